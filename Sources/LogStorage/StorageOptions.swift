@@ -35,7 +35,7 @@ public struct StorageOptions: Sendable {
     /// What other servers over the catalog have in no segment yet is held here, too: no more than this, queries are refused then.
     public var othersBytesMax = 512 << 20
     /// Raw bytes of a block: the unit of compression and of reading.
-    public var blockBytes = 1 << 20
+    public var blockBytes = 2 << 20
     public var blockRowsMax = 65_536
     /// zstd level of segments. Measured on 300 MB of mixed logs in blocks of 1 MiB: level 1 is smaller than 3 (57.6 against 59.6 MB), quicker
     /// to write (5.3 against 6.6 CPU s/GB in all) and to read (0.18 against 0.19 CPU s); level 6 comes to 54.7 MB at 11.6 CPU s/GB.
@@ -70,11 +70,9 @@ public struct StorageOptions: Sendable {
 
     public init() {}
 
-    /// For segments that merging writes: what is read less and kept longer may cost more to pack, and more to look for a single line in.
-    /// 5 % smaller on 300 MB of mixed logs (decision 0016).
+    /// For segments that merging writes: what is read less and kept longer may cost more to pack.
     var merged: StorageOptions {
         var options = self
-        options.blockBytes *= 2
         options.compressionLevel = max(compressionLevel, 9)
         return options
     }

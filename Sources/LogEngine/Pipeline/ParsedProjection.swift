@@ -15,7 +15,7 @@ struct ParsedProjection: LineProjection {
 
     /// What is known of templates: every block asks for the same ones.
     private final class Known: Sendable {
-        let templates = Mutex<[[UInt8]: ProjectedTemplate?]>([:])
+        let templates = Mutex<[TemplateText: ProjectedTemplate?]>([:])
     }
 
     /// - Parameters:
@@ -44,9 +44,9 @@ struct ParsedProjection: LineProjection {
         (self.reader, self.names, self.telling, self.unwrap) = (reader, names, telling, unwrap)
     }
 
-    func projected(_ template: [UInt8]) -> ProjectedTemplate? {
+    func projected(_ template: TemplateText) -> ProjectedTemplate? {
         if let known = known.templates.withLock({ $0[template] }) { return known }
-        let made = make(template)
+        let made = make(template.bytes)
         known.templates.withLock { $0[template] = .some(made) }
         return made
     }

@@ -16,7 +16,7 @@ struct ParsedValueFilter: ValueFilter {
 
     /// What is known of templates: every block asks for the same ones.
     private final class Uses: Sendable {
-        let known = Mutex<[[UInt8]: TemplateUse?]>([:])
+        let known = Mutex<[TemplateText: TemplateUse?]>([:])
     }
 
     /// The filters behind a first parser that can be decided by one value each.
@@ -67,9 +67,9 @@ struct ParsedValueFilter: ValueFilter {
         (self.reader, self.label, self.filter, self.names) = (reader, label, made, names)
     }
 
-    func use(of template: [UInt8]) -> TemplateUse? {
+    func use(of template: TemplateText) -> TemplateUse? {
         if let known = uses.known.withLock({ $0[template] }) { return known }
-        let use = readUse(of: template)
+        let use = readUse(of: template.bytes)
         uses.known.withLock { $0[template] = .some(use) }
         return use
     }

@@ -26,12 +26,16 @@ struct RowKinds {
 struct RunLabels {
     let kinds: RowKinds
     private let stream: Labels
+    /// What rows begin with that have no metadata.
+    private let plain: RowLabels.Base
     private var stages: RowStages
     private var line = RowLine()
     /// Labels that rows begin with, of the set of metadata that was asked for last.
     private var base: (set: Int, labels: RowLabels.Base) = (-1, RowLabels.Base())
 
-    init(_ stream: Labels, _ kinds: RowKinds, _ stages: RowStages) { (self.stream, self.kinds, self.stages) = (stream, kinds, stages) }
+    init(_ stream: Labels, _ plain: RowLabels.Base, _ kinds: RowKinds, _ stages: RowStages) {
+        (self.stream, self.plain, self.kinds, self.stages) = (stream, plain, kinds, stages)
+    }
 
     /// Whoever asks keeps what it makes of the labels for all rows of the kind.
     ///
@@ -39,7 +43,10 @@ struct RunLabels {
     /// - Returns: false: they fail.
     mutating func make(_ labels: inout RowLabels, of row: Int, in batch: LogBatch, _ names: inout RowNames) throws(QueryError) -> Bool {
         let set = batch.metadataCode(row)
-        if set != base.set { base = (set, RowLabels.base(stream: stream, metadata: batch.metadataSets[set], names: &names)) }
+        if set != base.set {
+            let metadata = batch.metadataSets[set]
+            base = (set, metadata.isEmpty ? plain : RowLabels.base(stream: stream, metadata: metadata, names: &names))
+        }
         labels.reset(base.labels)
         if stages.all.isEmpty { return true }
         guard !batch.lineEnds.isEmpty else { return try stages.run(&line, &labels, &names, time: 0) }

@@ -11,6 +11,11 @@ struct RowPipeline {
     var names = RowNames()
     private var line = RowLine()
     private var labels = RowLabels()
+    /// By the number of a stream: what its rows begin with that have no metadata.
+    private var bases: [(stream: Labels, base: RowLabels.Base)?] = []
+
+    /// Of so many streams it is kept.
+    private static let basesMost = 1 << 14
 
     /// Work between two looks at the clock: rows, and KiB of their lines.
     private static let workPerCheck = 256
@@ -71,11 +76,11 @@ struct RowPipeline {
                 rowsOfRun = .all(run.rows)
             }
             if let kinds {
-                var labels = RunLabels(streams[run.stream], kinds, stages)
+                var labels = RunLabels(streams[run.stream], base(of: run.stream, streams), kinds, stages)
                 try sink.take(rowsOfRun, &labels, of: batch, names: &names)
                 names.table.trim()
             } else {
-                try runRows(rowsOfRun, streams[run.stream], batch, &sink)
+                try runRows(rowsOfRun, streams[run.stream], base(of: run.stream, streams), batch, &sink)
             }
         }
     }
@@ -97,9 +102,20 @@ struct RowPipeline {
         return rows
     }
 
-    private mutating func runRows<Sink: RowSink>(_ rows: RunRows, _ stream: Labels, _ batch: LogBatch, _ sink: inout Sink)
-        throws(QueryError)
-    {
+    private mutating func base(of stream: Int, _ streams: [Labels]) -> RowLabels.Base {
+        if stream >= Self.basesMost { return RowLabels.base(stream: streams[stream], metadata: [], names: &names) }
+        if stream >= bases.count { bases += repeatElement(nil, count: min(Self.basesMost, streams.count) - bases.count) }
+        // A tail numbers its streams anew with every batch.
+        if let known = bases[stream], known.stream == streams[stream] { return known.base }
+        let made = RowLabels.base(stream: streams[stream], metadata: [], names: &names)
+        bases[stream] = (streams[stream], made)
+        return made
+    }
+
+    /// - Parameter plain: what rows of the stream begin with that have no metadata.
+    private mutating func runRows<Sink: RowSink>(
+        _ rows: RunRows, _ stream: Labels, _ plain: RowLabels.Base, _ batch: LogBatch, _ sink: inout Sink
+    ) throws(QueryError) {
         var bases: [Int: RowLabels.Base] = [:]
         var (base, baseCode) = (RowLabels.Base(), -1)
         var failure: QueryError?
@@ -110,8 +126,10 @@ struct RowPipeline {
                     let code = batch.metadataCode(row)
                     if code != baseCode {
                         if bases.count > 4096 { bases.removeAll(keepingCapacity: true) }
-                        base = bases[code] ?? RowLabels.base(stream: stream, metadata: batch.metadataSets[code], names: &names)
-                        (bases[code], baseCode) = (base, code)
+                        let metadata = batch.metadataSets[code]
+                        base = metadata.isEmpty ? plain : bases[code] ?? RowLabels.base(stream: stream, metadata: metadata, names: &names)
+                        if !metadata.isEmpty { bases[code] = base }
+                        baseCode = code
                     }
                     labels.reset(base)
                     line.reset(

@@ -201,23 +201,24 @@ final class ColumnBlock {
         }
     }
 
-    /// Of the given rows those of a template, and the numbers that their values have in one of its columns.
-    func values(of column: Int, template: Int, in rows: RowBits) -> (rows: [UInt32], values: [Int]) {
+    /// Of the given rows those of some templates, and the numbers that their values have in a column of them all.
+    func values(of column: Int, templates: [Int], in rows: RowBits) -> (rows: [UInt32], values: [Int]) {
+        let isIn = index.templates.indices.map { templates.contains($0) }
         var found: (rows: [UInt32], values: [Int]) = ([], [])
         if index.columns[column].count == count {
             found.rows = rows.rows
-            if rowsOfTemplate[template] < count { found.rows.removeAll { Int(codes[Int($0)]) != template } }
+            if isIn.contains(false) { found.rows.removeAll { !isIn[Int(codes[Int($0)])] } }
             found.values = found.rows.map { Int($0) }
             return found
         }
         let uses = uses(of: column)
         var next = 0
-        for (row, code) in codes.enumerated() {
-            if Int(code) == template && rows[row] {
+        for (row, code) in codes.enumerated() where uses[Int(code)] {
+            if isIn[Int(code)] && rows[row] {
                 found.rows.append(UInt32(row))
                 found.values.append(next)
             }
-            if uses[Int(code)] { next += 1 }
+            next &+= 1
         }
         return found
     }

@@ -1,7 +1,7 @@
 /// Writes shorter lines, of which a parser makes all the labels that a query reads, and no others: what nobody asks for is not put together.
 public protocol LineProjection: Sendable {
-    /// How lines of this template, in which a zero byte stands for each slot, are written; nil: as they are.
-    func projected(_ template: [UInt8]) -> ProjectedTemplate?
+    /// How lines of this template are written; nil: as they are.
+    func projected(_ template: TemplateText) -> ProjectedTemplate?
 }
 
 /// A template with some of the slots of another.

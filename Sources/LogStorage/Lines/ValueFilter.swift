@@ -6,8 +6,8 @@ public protocol ValueFilter: Sendable {
     /// Name of the label: where a stream or its metadata has one of that name, the parser's has another.
     var label: String { get }
 
-    /// What the value is in lines of this template, in which a zero byte stands for each slot; nil: nothing can be said of all of them.
-    func use(of template: [UInt8]) -> TemplateUse?
+    /// What the value is in lines of this template; nil: nothing can be said of all of them.
+    func use(of template: TemplateText) -> TemplateUse?
 
     /// Of a line with this value.
     func verdict(_ value: UnsafeRawBufferPointer) -> ValueVerdict

@@ -135,7 +135,7 @@ enum SettingsTable {
             meaning: "Pushes that may wait for the write-ahead log; beyond it they get 429 with Retry-After."),
         Setting(
             key: "storage.block_size", kind: .size(\.storage.blockSize, in: (4 << 10)...(64 << 20)),
-            meaning: "Raw bytes of a block, the unit of compression and of reading; merged segments have blocks twice as large."),
+            meaning: "Raw bytes of a block, the unit of compression and of reading."),
         Setting(
             key: "storage.compression_level", kind: .count(\.storage.compressionLevel, in: 1...19),
             meaning: "zstd level of segments; merges use at least 9."),

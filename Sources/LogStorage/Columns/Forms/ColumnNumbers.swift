@@ -12,6 +12,13 @@ struct ColumnNumbers {
         return (digits[place], scales.count == 0 ? 0 : Int(scales[place]))
     }
 
+    /// What is said of each number, by the number of its value: of a dictionary each is asked about once.
+    func verdicts(_ test: @escaping (_ digits: Int64, _ scale: Int) -> ValueVerdict) -> (Int) -> ValueVerdict {
+        if codes.count == 0 { return { index in test(digits[index], scales.count == 0 ? 0 : Int(scales[index])) } }
+        let known = (0..<digits.count).map { test(digits[$0], Int(scales[$0])) }
+        return { index in known[Int(codes[index])] }
+    }
+
     /// Nil: there are others among them.
     init?(_ column: OpenColumn, _ memory: ColumnMemory) {
         guard let cursor = column.plain else { return nil }

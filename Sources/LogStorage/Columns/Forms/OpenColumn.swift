@@ -58,8 +58,9 @@ final class OpenColumn {
     }
 
     private func write(_ times: (Int) -> Timestamp, _ ends: inout [UInt32], to out: inout LineBuffer) {
+        let readsTimes = pieces.contains { $0.cursor.kind == .times || $0.cursor.kind == .clock }
         for index in 0..<count {
-            let time = times(index)
+            let time = readsTimes ? times(index) : 0
             for piece in pieces where !(out.append(piece.text) && piece.cursor.append(index, time: time, to: &out)) { return }
             guard out.append(tail) else { return }
             ends.append(UInt32(out.count))

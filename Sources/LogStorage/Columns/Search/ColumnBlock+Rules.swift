@@ -29,7 +29,7 @@ extension ColumnBlock {
         var all: [ProjectedTemplate?] = []
         for template in index.templates {
             let known = templates[template.number]
-            let projected = projection.projected(known.bytes)
+            let projected = projection.projected(known.text)
             // Lines that became longer would not fit where the others do.
             if let projected, projected.texts.reduce(0, { $0 + $1.count }) <= known.bytes.count - known.slots,
                 try holds(projected.rules, template)

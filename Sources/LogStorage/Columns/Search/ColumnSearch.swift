@@ -163,8 +163,11 @@ struct ColumnSearch {
                 }
             }
         }
-        for (column, values) in block.index.columns.enumerated()
-        where look.mayHold(values) && block.users[column].contains(where: { !isSure[$0] }) {
+        var isOpen = [Bool](repeating: false, count: block.index.columns.count)
+        for (place, template) in block.index.templates.enumerated() where !isSure[place] {
+            for column in template.columns { isOpen[column] = true }
+        }
+        for column in isOpen.indices where isOpen[column] && look.mayHold(block.index.columns[column]) {
             try mark(column, holding: needle, in: &found.sure)
         }
         if isSure.contains(true) { found.sure.insert { isSure[Int(block.codes[$0])] } }
@@ -179,12 +182,15 @@ struct ColumnSearch {
         switch try block.column(column).codes(holding: needle) {
         case .none: return
         case .some(let holds, of: let values):
+            if values.count == block.count { return rows.insert { holds[Int(values[$0])] } }
             let uses = block.uses(of: column)
-            var next = 0
-            return rows.insert { row in
-                if !uses[Int(block.codes[row])] { return false }
-                defer { next &+= 1 }
-                return holds[Int(values[next])]
+            return block.codes.withUnsafeBufferPointer { codes in
+                var next = 0
+                rows.insert { row in
+                    if !uses[Int(codes[row])] { return false }
+                    defer { next &+= 1 }
+                    return holds[Int(values[next])]
+                }
             }
         case .unknown: break
         }

@@ -13,7 +13,7 @@ struct MeasuredValues {
             guard let slot = template?.slots.first(where: { $0.worth != nil && !$0.isTelling }), let worth = slot.worth else { continue }
             let column = block.index.templates[place].columns[slot.number]
             guard let numbers = ColumnNumbers(try block.column(column), block.frames.memory) else { continue }
-            let values = block.values(of: column, template: place, in: wanted)
+            let values = block.values(of: column, templates: [place], in: wanted)
             if byRow.isEmpty { byRow = Array(repeating: .nan, count: block.count) }
             let isComplete = byRow.withUnsafeMutableBufferPointer { byRow in
                 for (row, value) in zip(values.rows, values.values) {

@@ -8,6 +8,16 @@ struct ValueSearch {
         var slot: Int
     }
 
+    /// Templates whose deciding values stand in one column, and in the same text: what is said of a value is true of all of them.
+    private struct Group {
+        var use: TemplateUse
+        var column: Int
+        var places: [Place]
+
+        /// In the block.
+        var templates: [Int] { places.map(\.template) }
+    }
+
     let block: ColumnBlock
     private(set) var rowsFailed = 0
     /// By slot how many filters pass all values that are left.
@@ -17,85 +27,77 @@ struct ValueSearch {
 
     /// Takes the rows out whose values fail.
     mutating func apply(_ filter: any ValueFilter, to rows: inout RowBits) throws(FormatError) {
-        for (place, template) in block.index.templates.enumerated() where block.rowsOfTemplate[place] > 0 {
-            guard let use = filter.use(of: block.templates[template.number].bytes) else { continue }
-            if try applyToNumbers(use, place, template, &rows) { continue }
-            let wanted = block.values(of: template.columns[use.slot], template: place, in: rows)
-            if wanted.rows.isEmpty { continue }
-            if try !block.holds(use.rules, template) { continue }
-            let verdicts = try verdicts(filter, use, template.columns[use.slot], wanted)
+        for group in try groups(filter) {
+            let templates = group.templates
             var isSettled = true
-            for (at, row) in wanted.rows.enumerated() {
-                switch verdicts[at] {
-                case .passes: break
-                case .open: isSettled = false
-                case .fails:
-                    rows.remove(Int(row))
-                    rowsFailed += 1
+            if let verdicts = try verdictsOfNumbers(group, for: rows) {
+                let isOnly = templates.reduce(0) { $0 + block.rowsOfTemplate[$1] } == block.count
+                let isIn = block.index.templates.indices.map { templates.contains($0) }
+                rowsFailed += block.codes.withUnsafeBufferPointer { codes in
+                    rows.keep { row in
+                        if !isOnly && !isIn[Int(codes[row])] { return true }
+                        let verdict = verdicts(row)
+                        if verdict == .open { isSettled = false }
+                        return verdict != .fails
+                    }
                 }
-            }
-            if isSettled { settled[Place(template: place, slot: use.slot), default: 0] += 1 }
-        }
-    }
-
-    /// Decides by the numbers of the column where every row has one. False: it has to be done value by value.
-    private mutating func applyToNumbers(
-        _ use: TemplateUse, _ place: Int, _ template: BlockIndex.Template, _ rows: inout RowBits
-    ) throws(FormatError) -> Bool {
-        let (column, count) = (template.columns[use.slot], block.count)
-        guard let test = use.ofNumber, block.index.columns[column].count == count, rows.population > count / 8,
-            try block.holds(use.rules, template), let numbers = ColumnNumbers(try block.column(column), block.frames.memory)
-        else { return false }
-        let isOnly = block.rowsOfTemplate[place] == count
-        var isSettled = true
-        // Values repeat: of those that were asked about last the answers are known.
-        var known = [(digits: Int64, scale: Int, verdict: ValueVerdict)](repeating: (0, -1, .open), count: 64)
-        known.withUnsafeMutableBufferPointer { known in
-            block.codes.withUnsafeBufferPointer { codes in
-                rowsFailed += rows.keep { row in
-                    if !isOnly && Int(codes[row]) != place { return true }
-                    let (digits, scale) = numbers[row]
-                    let at = Int(truncatingIfNeeded: digits & 63)
-                    if known[at].digits != digits || known[at].scale != scale { known[at] = (digits, scale, test(digits, scale)) }
-                    switch known[at].verdict {
-                    case .fails: return false
-                    case .passes: return true
-                    case .open:
-                        isSettled = false
-                        return true
+            } else {
+                let wanted = block.values(of: group.column, templates: templates, in: rows)
+                if wanted.rows.isEmpty { continue }
+                for (row, verdict) in zip(wanted.rows, try verdicts(filter, group, wanted)) {
+                    switch verdict {
+                    case .passes: break
+                    case .open: isSettled = false
+                    case .fails:
+                        rows.remove(Int(row))
+                        rowsFailed += 1
                     }
                 }
             }
+            if isSettled { for place in group.places { settled[place, default: 0] += 1 } }
         }
-        if isSettled { settled[Place(template: place, slot: use.slot), default: 0] += 1 }
-        return true
+    }
+
+    /// Templates of which nothing can be said are in none.
+    private func groups(_ filter: any ValueFilter) throws(FormatError) -> [Group] {
+        var groups: [Group] = []
+        for (place, template) in block.index.templates.enumerated() where block.rowsOfTemplate[place] > 0 {
+            guard let use = filter.use(of: block.templates[template.number].text), try block.holds(use.rules, template) else { continue }
+            let column = template.columns[use.slot]
+            let known = groups.firstIndex { $0.column == column && $0.use.before == use.before && $0.use.behind == use.behind }
+            let found = Place(template: place, slot: use.slot)
+            if let known { groups[known].places.append(found) } else { groups.append(Group(use: use, column: column, places: [found])) }
+        }
+        return groups
+    }
+
+    /// By row, where every row has a number in the column; nil: it has to be done value by value.
+    private func verdictsOfNumbers(_ group: Group, for rows: RowBits) throws(FormatError) -> ((Int) -> ValueVerdict)? {
+        guard let test = group.use.ofNumber, block.index.columns[group.column].count == block.count, rows.population > block.count / 8,
+            let numbers = ColumnNumbers(try block.column(group.column), block.frames.memory)
+        else { return nil }
+        return numbers.verdicts(test)
     }
 
     private func verdicts(
-        _ filter: any ValueFilter, _ use: TemplateUse, _ column: Int, _ wanted: (rows: [UInt32], values: [Int])
+        _ filter: any ValueFilter, _ group: Group, _ wanted: (rows: [UInt32], values: [Int])
     ) throws(FormatError) -> [ValueVerdict] {
+        let column = block.index.columns[group.column]
         // Few rows need few values.
-        let isSparse = wanted.values.count < block.index.columns[column].count / 8
-        let open = isSparse ? try OpenColumn(block.index.columns[column], block.frames, only: wanted.values) : try block.column(column)
-        if let test = use.ofNumber, let numbers = ColumnNumbers(open, block.frames.memory) {
-            // Values repeat: of those that were asked about last the answers are known.
-            var known = [(digits: Int64, scale: Int, verdict: ValueVerdict)](repeating: (0, -1, .open), count: 64)
-            return wanted.values.indices.map { at in
-                let (digits, scale) = numbers[isSparse ? at : wanted.values[at]]
-                let place = Int(truncatingIfNeeded: digits & 63)
-                if known[place].digits == digits && known[place].scale == scale { return known[place].verdict }
-                known[place] = (digits, scale, test(digits, scale))
-                return known[place].verdict
-            }
+        let isSparse = wanted.values.count < column.count / 8
+        let open = isSparse ? try OpenColumn(column, block.frames, only: wanted.values) : try block.column(group.column)
+        if let test = group.use.ofNumber, let numbers = ColumnNumbers(open, block.frames.memory) {
+            let verdict = numbers.verdicts(test)
+            return isSparse ? wanted.values.indices.map(verdict) : wanted.values.map(verdict)
         }
         var text: [UInt8] = []
-        let rows = isSparse ? wanted.rows : block.rows(of: column)
+        let rows = isSparse ? wanted.rows : block.rows(of: group.column)
         let verdict = { (value: UnsafeRawBufferPointer) -> ValueVerdict in
-            if use.before.isEmpty && use.behind.isEmpty { return filter.verdict(value) }
+            if group.use.before.isEmpty && group.use.behind.isEmpty { return filter.verdict(value) }
             text.removeAll(keepingCapacity: true)
-            text += use.before
+            text += group.use.before
             text.append(contentsOf: value)
-            text += use.behind
+            text += group.use.behind
             return text.withUnsafeBytes { filter.verdict($0) }
         }
         let verdicts = try open.map(times: { block.times[Int(rows[$0])] }, verdict)

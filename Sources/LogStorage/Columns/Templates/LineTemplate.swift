@@ -2,15 +2,16 @@ import LogModel
 
 /// Text with slots: how lines of one kind are written.
 struct LineTemplate: Equatable, Sendable {
-    /// With a zero byte for each slot.
-    let bytes: [UInt8]
+    let text: TemplateText
     /// Text around the slots, one more than there are slots.
     let texts: [[UInt8]]
 
+    /// With a zero byte for each slot.
+    var bytes: [UInt8] { text.bytes }
     var slots: Int { texts.count - 1 }
 
     init(_ bytes: [UInt8]) {
-        self.bytes = bytes
+        text = TemplateText(bytes)
         texts = bytes.split(separator: 0, omittingEmptySubsequences: false).map { Array($0) }
     }
 

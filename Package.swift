@@ -131,10 +131,11 @@ let package = Package(
             name: "LogCatalogTests", dependencies: ["LogCatalog", "ObjectStores", "TestSupport"], exclude: ["Fixtures"],
             swiftSettings: house),
         .testTarget(
-            name: "LogStorageTests", dependencies: ["LogCatalog", "LogModel", "LogStorage", "ObjectStores", "TestSupport"],
+            name: "LogStorageTests", dependencies: ["CShims", "LogCatalog", "LogModel", "LogStorage", "ObjectStores", "TestSupport"],
             exclude: ["Fixtures"], swiftSettings: house),
         .testTarget(
-            name: "LogEngineTests", dependencies: ["LogEngine", "LogModel", "LogQL", "LogStorage", "TestSupport"], exclude: ["Scripts"],
+            name: "LogEngineTests", dependencies: ["LogEngine", "LogModel", "LogQL", "LogStorage", "ObjectStores", "TestSupport"],
+            exclude: ["Scripts"],
             swiftSettings: house),
         .testTarget(
             name: "SharedCatalogTests", dependencies: ["AWS", "LogCatalog", "LogModel", "ObjectStores", "SharedCatalog", "TestSupport"],

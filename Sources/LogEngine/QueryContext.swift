@@ -39,18 +39,21 @@ final class QueryContext: Sendable {
         return QueryError(error)
     }
 
-    /// Sorts, and ends when the query does: the comparison looks at the clock now and then.
-    func sorted(_ indices: Range<Int>, by comesFirst: (Int, Int) -> Bool) throws(QueryError) -> [Int] {
+    /// The places of the keys in their order, equal ones as they stand. It ends when the query does: the comparison looks at the clock now and then.
+    @inline(__always)
+    func order<Key: BitwiseCopyable>(of keys: [Key], by comesFirst: (Key, Key) -> Bool) throws(QueryError) -> [Int] {
         var compared = 0
+        // Else each comparison counts references to it.
+        let context = Unmanaged.passUnretained(self)
         do {
-            return try indices.sorted { a, b in
-                compared += 1
-                if compared & 0xFFFF == 0 { try check() }
-                return comesFirst(a, b)
+            return try keys.withUnsafeBufferPointer { keys in
+                try keys.indices.sorted { a, b in
+                    compared += 1
+                    if compared & 0xFFFF == 0 { try context.takeUnretainedValue().check() }
+                    return comesFirst(keys[a], keys[b])
+                }
             }
-        } catch {
-            throw error as? QueryError ?? QueryError(.internal, "\(error)")
-        }
+        } catch { throw error as? QueryError ?? QueryError(.internal, "\(error)") }
     }
 
     /// Counts memory that stays until the answer is made.

@@ -129,6 +129,7 @@ public final class LogStore: Sendable {
     public func append(_ entries: PushedEntries, tenant: String) async throws(StorageError) {
         if entries.isEmpty { return }
         let record = framing.with { WALRecord(tenant: tenant, entries: entries).encoded($0) }
+        let entries = PushedEntries(streams: entries.streams, columns: entries.columns)
         let failure: StorageError? = await withUnsafeContinuation { continuation in
             let refusal = committer.enqueue(
                 LogCommitter.Append(record: record, tenant: tenant, entries: entries) { continuation.resume(returning: $0) })

@@ -70,10 +70,4 @@ public struct StorageOptions: Sendable {
 
     public init() {}
 
-    /// For segments that merging writes: what is read less and kept longer may cost more to pack.
-    var merged: StorageOptions {
-        var options = self
-        options.compressionLevel = max(compressionLevel, 9)
-        return options
-    }
 }

@@ -41,6 +41,7 @@ enum PushOracle {
     }
 
     private static func misshapen(_ push: DecodedPush) -> String? {
+        if let packed = push.entries.packed, !isSame(packed, push.entries.columns) { return "packed lines that are not those of the push" }
         var seen: Set<Labels> = []
         for batch in push.streams {
             if !seen.insert(batch.labels).inserted { return "two batches of \(batch.labels)" }
@@ -66,6 +67,18 @@ enum PushOracle {
             if let objection = misshapen(pairs) { return "metadata of row \(row): \(objection)" }
         }
         return nil
+    }
+
+    private static func isSame(_ packed: PackedLines, _ entries: EntryColumns) -> Bool {
+        guard packed.starts.count == entries.count, let bytes = packed.block.withUnsafeBytes({ try? Snappy.decode($0, limit: .max) }) else {
+            return false
+        }
+        var end = 0
+        return packed.starts.enumerated().allSatisfy { row, start in
+            let line = entries.lines[entries.lineRange(row)]
+            defer { end = Int(start) + line.count }
+            return start >= end && bytes.dropFirst(Int(start)).starts(with: line)
+        }
     }
 
     private static func ascends(_ ends: [UInt32]) -> Bool { zip(ends, ends.dropFirst()).allSatisfy { $0 <= $1 } }

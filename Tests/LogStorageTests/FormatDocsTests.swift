@@ -37,7 +37,8 @@ import Testing
 
     @Test func `wal_md shows the bytes that are written`() throws {
         let blocks = try Self.hex("wal.md")
-        #expect(blocks.count == 2)
+        #expect(blocks.count == 3)
+        #expect(try WALRecord(payload: blocks[2][...]) == Self.sample)
         let disk = SimulatedDisk()
         let file = try WALFile(disk, folder: "wal", number: 2, previous: 1, previousLength: 40)
         try file.append(Self.sample.encoded())

@@ -69,7 +69,7 @@ extension TombstonedSnapshot {
                 try scan.read(unit, into: &batch, statistics: &statistics)
                 let metadataBytes = batch.metadataSets.map { MetadataCodec.encode($0).count }
                 let counted = try TombstonedScan.covered(&earlier, batch)
-                for row in RowLists.difference(try TombstonedScan.covered(&own, batch), counted, count: batch.count) ?? [] {
+                for row in RowLists.difference(try TombstonedScan.covered(&own, batch), counted, count: batch.count) {
                     totals.entries += 1
                     totals.bytes += batch.lineRange(Int(row)).count + metadataBytes[batch.metadataCode(Int(row))]
                 }

@@ -20,7 +20,7 @@ enum MetricAnswer {
         -> [ResultSample]
     {
         var series = try list(value, grid, context)
-        if case .vector(let aggregation) = query, aggregation.operation == .sort || aggregation.operation == .sortDesc {
+        if case .vector(let aggregation) = query, case .ordered = aggregation.operation.function {
             // As they came.
         } else {
             series = Self.sorted(series)
@@ -38,7 +38,7 @@ enum MetricAnswer {
     /// Series that `label_replace` has made equal are one where they take turns. Where two have a value at one time nobody could tell which
     /// is meant: an aggregation around them can.
     private static func distinct(_ all: [StepSeries]) throws(QueryError) -> [StepSeries] {
-        var numbers: [Labels: Int] = [:]
+        var numbers = [Labels: Int](minimumCapacity: all.count)
         var results: [StepSeries] = []
         for series in all {
             guard let known = numbers[series.labels] else {
@@ -75,5 +75,7 @@ enum MetricAnswer {
                 + "selectors, reducing the time range, or aggregating results with functions like sum(), count() or topk()")
     }
 
-    static func sorted(_ series: [StepSeries]) -> [StepSeries] { series.sorted { $0.labels < $1.labels } }
+    static func sorted(_ series: [StepSeries]) -> [StepSeries] {
+        series.map { $0.labels }.withUnsafeBufferPointer { labels in labels.indices.sorted { labels[$0] < labels[$1] } }.map { series[$0] }
+    }
 }

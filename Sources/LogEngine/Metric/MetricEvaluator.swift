@@ -41,7 +41,7 @@ struct MetricEvaluator {
     }
 
     private func vector(_ aggregation: VectorAggregation, named: [String]) async throws(QueryError) -> [StepSeries] {
-        if aggregation.operation == .approxTopk && grid.count > 1 {
+        if case .best(_, isInstantOnly: true) = aggregation.operation.function, grid.count > 1 {
             throw QueryError(.internal, "count min sketches are only supported on instant queries")
         }
         let grouping = VectorReduction.grouping(aggregation)
@@ -61,7 +61,7 @@ struct MetricEvaluator {
             }
         }
         // Series that topk and the like choose keep their labels; they choose from as many as answers may have.
-        let chooses = aggregation.parameter != nil || aggregation.operation == .sort || aggregation.operation == .sortDesc
+        let chooses = aggregation.operation.function.chooses
         var inner = try await series(aggregation.inner, named: chooses ? named + grouping.shown : grouping.shown)
         if chooses { inner = try MetricAnswer.bounded(inner.filter { !$0.isEmpty }, context) }
         return try reduced(aggregation, inner)

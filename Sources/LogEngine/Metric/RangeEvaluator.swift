@@ -88,7 +88,7 @@ struct RangeEvaluator {
         if !context.plain, let needed = Self.neededNames(aggregation, kept) {
             leeway.metadataNames = needed
             if !readingLines {
-                leeway.projection = ParsedProjection(stages, needed: needed, shown: shownNames, unwrap: aggregation.unwrap)
+                leeway.projection = ParsedUse(stages, needed: needed, shown: shownNames, unwrap: aggregation.unwrap)?.projection
                 leeway.measured = aggregation.unwrap?.label
             }
         }
@@ -193,20 +193,8 @@ struct RangeEvaluator {
             for filter in unwrap.filters { filter.collectNames(&names) }
         }
         for stage in aggregation.log.stages {
-            switch stage {
-            case .lineFilter, .json, .logfmt, .regexp, .pattern, .unpack, .decolorize: break
-            case .labelFilter(let filter): filter.collectNames(&names)
-            case .drop(let selections), .keep(let selections): names.formUnion(selections.map(\.name))
-            case .labelFormat(let formats):
-                for format in formats {
-                    names.insert(format.name)
-                    switch format.source {
-                    case .label(let name): names.insert(name)
-                    case .template(let text): guard Self.collect(text, .label, &names) else { return nil }
-                    }
-                }
-            case .lineFormat(let text): guard Self.collect(text, .line, &names) else { return nil }
-            }
+            guard let more = stage.names else { return nil }
+            names.formUnion(more)
         }
         // Whether details outlast their error depends on all that a parser finds.
         if names.contains(RowNames.errorDetails) { return nil }
@@ -215,25 +203,19 @@ struct RangeEvaluator {
         return names
     }
 
-    private static func collect(_ text: String, _ kind: Template.Kind, _ names: inout Set<String>) -> Bool {
-        guard let template = try? Template(parsing: text, kind: kind), !template.readsAllLabels else { return false }
-        names.formUnion(template.fieldNames)
-        return true
-    }
-
     private func evaluate(_ series: [RangeSink.Series]) throws(QueryError) -> [StepSeries] {
         if function.isAbsence {
             let result = absent(series)
             try context.reserve(result.byteCount)
             return [result]
         }
-        let function = function
+        let (function, isUnwrapped) = (function, aggregation.unwrap != nil)
         var results: [StepSeries] = []
         for one in series {
             var result = StepSeries(labels: one.labels)
-            if aggregation.unwrap == nil, let value = function.ofRows {
+            if !isUnwrapped, let value = function.ofRows {
                 result = counted(one, value)
-            } else if aggregation.unwrap != nil, let value = function.ofSamples {
+            } else if isUnwrapped, let value = function.ofSamples {
                 let samples = try SampleWindows(one, grid: grid, range: aggregation.range, context: context)
                 result = try samples.evaluate(value, parameter: aggregation.parameter ?? 0)
             }
@@ -244,15 +226,13 @@ struct RangeEvaluator {
     }
 
     private func counted(_ series: RangeSink.Series, _ value: (Double, Double, Double) -> Double) -> StepSeries {
-        var result = StepSeries(labels: series.labels, points: series.counts.points.clamped(to: 0..<grid.count))
         let seconds = Double(aggregation.range) / 1e9
         var (rows, bytes): (Int64, Int64) = (0, 0)
-        for point in result.points {
+        return StepSeries(labels: series.labels, points: series.counts.points.clamped(to: 0..<grid.count)) { point in
             rows += series.counts[change: point]
             bytes += series.bytes[change: point]
-            if rows > 0 { result[point] = value(Double(rows), Double(bytes), seconds) }
+            return rows > 0 ? value(Double(rows), Double(bytes), seconds) : nil
         }
-        return result
     }
 }
 

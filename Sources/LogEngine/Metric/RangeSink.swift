@@ -28,6 +28,8 @@ struct RangeSink: RowSink {
     /// A sample in its arrays, and what sorting them takes.
     private static let sampleBytes = 40
     private static let samplesPerReserve = 64
+    /// Fewer are not worth gathering by kind.
+    private static let rowsPerStepMin = 8
 
     private let measure: Measure
     private let grid: StepGrid
@@ -45,6 +47,8 @@ struct RangeSink: RowSink {
     private var lastKey: [UInt8] = []
     private var lastNumber = -1
     private var tally = KindTally()
+    private var known: KnownSamples
+    private let countsBytes: Bool
     private var spare = RowLabels()
     /// In which all samples are in the same windows.
     private var pane: (from: Timestamp, to: Timestamp) = (.max, .min)
@@ -85,6 +89,8 @@ struct RangeSink: RowSink {
         self.grouping = grouping
         self.context = context
         key = SeriesKey(grouping, names: &names)
+        known = KnownSamples(names: names.table.wanted)
+        if case .counts(bytes: true) = measure { countsBytes = true } else { countsBytes = false }
     }
 
     mutating func begin(_ batch: LogBatch) { touchedCut = false }
@@ -92,7 +98,8 @@ struct RangeSink: RowSink {
     mutating func take(_ rows: RunRows, _ labels: inout RunLabels, of batch: LogBatch, names: inout RowNames) throws(QueryError) {
         tally.begin(labels.kinds)
         try tick(rows.count)
-        guard case .counts(let countsBytes) = measure else {
+        known.begin(labels.stream)
+        guard case .counts = measure else {
             let kinds = labels.kinds
             return try rows.forEach { (row) throws(QueryError) in
                 let kind = kinds[row]
@@ -109,12 +116,14 @@ struct RangeSink: RowSink {
             passed += rows.count
             return try count(rows, batch.timestamps, in: series)
         }
+        let steps = batch.timestamps[rows[rows.count - 1]].saturatingSubtract(batch.timestamps[rows[0]]) / grid.step
+        if !grid.isInstant && rows.count / Self.rowsPerStepMin <= steps { return try countSingly(rows, &labels, batch, &names) }
         // Rows of a window come together, as times ascend.
         var place = 0
         while place < rows.count {
             let window = grid.windows(holding: batch.timestamps[rows[place]] &+ offset, range: range)
             let end = rows.place(behind: place, later: window.sameTo.saturatingSubtract(offset), batch.timestamps)
-            gather(rows[place..<end], labels.kinds, of: batch, countsBytes: countsBytes)
+            gather(rows[place..<end], labels.kinds, of: batch)
             for kind in tally.touched {
                 if !tally.knows(kind) { tally.learn(kind, try sample(of: tally.slots[kind].row, &labels, batch, &names)) }
                 let slot = tally.slots[kind]
@@ -124,6 +133,22 @@ struct RangeSink: RowSink {
             }
             tally.clear()
             place = end
+        }
+    }
+
+    private mutating func countSingly(_ rows: RunRows, _ labels: inout RunLabels, _ batch: LogBatch, _ names: inout RowNames)
+        throws(QueryError)
+    {
+        let kinds = labels.kinds
+        var window = grid.windows(holding: batch.timestamps[rows[0]] &+ offset, range: range)
+        for place in 0..<rows.count {
+            let row = rows[place]
+            let (kind, time) = (kinds[row], batch.timestamps[row] &+ offset)
+            if !tally.knows(kind) { tally.learn(kind, try sample(of: row, &labels, batch, &names)) }
+            guard let series = tally.slots[kind].series else { continue }
+            if time > window.sameTo { window = grid.windows(holding: time, range: range) }
+            passed += 1
+            try count(series, window.points, 1, countsBytes ? Int64(batch.lineRange(row).count) : 0)
         }
     }
 
@@ -142,7 +167,7 @@ struct RangeSink: RowSink {
         if held > 0 { try count(number, first, held, 0) }
     }
 
-    private mutating func gather(_ rows: RunRows, _ kinds: RowKinds, of batch: LogBatch, countsBytes: Bool) {
+    private mutating func gather(_ rows: RunRows, _ kinds: RowKinds, of batch: LogBatch) {
         if !kinds.codes.isEmpty {
             rows.forEach { row in tally.add(row, bytes: countsBytes ? batch.lineRange(row).count : 0, to: Int(kinds.codes[row])) }
         } else {
@@ -156,10 +181,14 @@ struct RangeSink: RowSink {
     private mutating func sample(of row: Int, _ run: inout RunLabels, _ batch: LogBatch, _ names: inout RowNames) throws(QueryError)
         -> (series: Int, value: Double)?
     {
+        let number = known.number(of: row, in: batch)
+        if let number, let sample = known[number] { return sample }
         var labels = RowLabels()
         swap(&labels, &spare)
         defer { swap(&labels, &spare) }
-        return try run.make(&labels, of: row, in: batch, &names) ? sample(&labels, &names) : nil
+        let sample = try run.make(&labels, of: row, in: batch, &names) ? sample(&labels, &names) : nil
+        if let number { known[number] = .some(sample) }
+        return sample
     }
 
     private mutating func sample(_ labels: inout RowLabels, _ names: inout RowNames) throws(QueryError) -> (series: Int, value: Double)? {
@@ -264,7 +293,7 @@ struct RangeSink: RowSink {
     private mutating func count(_ number: Int, _ points: Range<Int>, _ rows: Int64, _ bytes: Int64) throws(QueryError) {
         if points.isEmpty { return }
         var grown = series[number].counts.add(rows, to: points, pointsMax: grid.count)
-        if case .counts(bytes: true) = measure { grown += series[number].bytes.add(bytes, to: points, pointsMax: grid.count) }
+        if countsBytes { grown += series[number].bytes.add(bytes, to: points, pointsMax: grid.count) }
         if grown > 0 { try reserve(grown) }
     }
 
@@ -308,16 +337,19 @@ struct RangeSink: RowSink {
     /// The series of all workers, those of equal labels put together.
     static func merged(_ sinks: [RangeSink], _ grid: StepGrid) -> [Series] {
         var all: [Series] = []
-        var numbers: [Labels: Int] = [:]
+        var numbers = HashIndex()
+        all.reserveCapacity(sinks.reduce(0) { $0 + $1.series.count })
         for sink in sinks {
             for series in sink.series {
-                guard let known = numbers[series.labels] else {
-                    numbers[series.labels] = all.count
+                let hash = series.labels.hashValue
+                guard let known = numbers.number(hash, where: { all[$0].labels == series.labels }) else {
+                    numbers.add(hash)
                     all.append(series)
                     continue
                 }
                 all[known].counts.add(series.counts, pointsMax: grid.count)
                 all[known].bytes.add(series.bytes, pointsMax: grid.count)
+                if series.times.isEmpty { continue }
                 if !series.weights.isEmpty || !all[known].weights.isEmpty {
                     func weights(_ series: Series) -> [Int] {
                         series.weights.isEmpty ? [Int](repeating: 1, count: series.times.count) : series.weights

@@ -27,8 +27,7 @@ struct SampleWindows {
             return
         }
         // Stable: samples of one time stay in the order they came.
-        let given = series.times
-        let order = try context.sorted(given.indices) { (given[$0], $0) < (given[$1], $1) }
+        let order = try context.order(of: series.times) { $0 < $1 }
         times = order.map { series.times[$0] }
         values = order.map { series.values[$0] }
         weights = series.weights.isEmpty ? [] : order.map { series.weights[$0] }

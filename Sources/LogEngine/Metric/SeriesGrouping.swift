@@ -90,7 +90,7 @@ struct SeriesKey {
     /// What a series of these labels is called; nil: whoever asks has to look at all of them.
     func labels(_ labels: RowLabels, except: Int32?) -> Labels? {
         guard let shown else { return nil }
-        var made = Labels()
+        var made = Labels(reserving: 48)
         for (name, text) in shown where name != except {
             text.withUnsafeBytes { text in
                 labels.withValue(name) { value in

@@ -25,8 +25,11 @@ struct StepCounts: Sendable {
         let newStart = range.lowerBound < start ? max(0, min(range.lowerBound, start - before)) : start
         // The change behind the last point has a place too.
         let newEnd = range.upperBound >= end ? min(pointsMax + 1, max(range.upperBound + 1, end + before)) : end
-        if newStart < start { changes.insert(contentsOf: repeatElement(0, count: start - newStart), at: 0) }
-        changes.append(contentsOf: repeatElement(0, count: newEnd - end))
+        changes = [Int64](unsafeUninitializedCapacity: newEnd - newStart) { [changes] grown, filled in
+            filled = newEnd - newStart
+            grown[..<filled].initialize(repeating: 0)
+            _ = grown[(start - newStart)...].update(fromContentsOf: changes)
+        }
         points = newStart..<newEnd
         return (changes.count - before) * MemoryLayout<Int64>.stride
     }

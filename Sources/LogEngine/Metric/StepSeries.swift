@@ -16,6 +16,15 @@ struct StepSeries: Sendable {
         isPresent = [Bool](repeating: false, count: points.count)
     }
 
+    /// With a value, or none, for each of the points in their order.
+    @inline(__always)
+    init(labels: Labels, points: Range<Int>, _ value: (_ point: Int) -> Double?) {
+        self.init(labels: labels, points: points)
+        for place in 0..<points.count {
+            if let value = value(points.lowerBound + place) { (values[place], isPresent[place]) = (value, true) }
+        }
+    }
+
     /// The same value at every point.
     init(labels: Labels, repeating value: Double, count: Int) {
         self.labels = labels
@@ -80,7 +89,7 @@ extension Collection<StepSeries> {
     /// From the first point at which one of these may have a value to the last.
     var points: Range<Int> {
         var all = 0..<0
-        for points in lazy.map(\.points) where !points.isEmpty {
+        for points in lazy.map({ $0.points }) where !points.isEmpty {
             all = all.isEmpty ? points : Swift.min(all.lowerBound, points.lowerBound)..<Swift.max(all.upperBound, points.upperBound)
         }
         return all

@@ -4,17 +4,10 @@ import LogQL
 /// Evaluates a vector aggregation, point by point.
 enum VectorReduction {
     static func run(_ aggregation: VectorAggregation, _ series: [StepSeries], _ grid: StepGrid) -> [StepSeries] {
-        switch aggregation.operation {
-        case .sort, .sortDesc: sorted(series, grid, descending: aggregation.operation == .sortDesc)
-        case .topk, .approxTopk: best(aggregation, series, isBetter: { $0 > $1 || ($1.isNaN && !$0.isNaN) })
-        case .bottomk: best(aggregation, series, isBetter: { $0 < $1 || ($1.isNaN && !$0.isNaN) })
-        case .sum: totals(aggregation, series) { $0.sum }
-        case .avg: totals(aggregation, series) { $0.sum / Double($0.count) }
-        case .min: totals(aggregation, series) { $0.least }
-        case .max: totals(aggregation, series) { $0.greatest }
-        case .count: totals(aggregation, series) { Double($0.count) }
-        case .stdvar: totals(aggregation, series) { $0.squares / Double($0.count) }
-        case .stddev: totals(aggregation, series) { ($0.squares / Double($0.count)).squareRoot() }
+        switch aggregation.operation.function {
+        case .totals(let value): totals(aggregation, series, value)
+        case .best(let greatest, _): best(aggregation, series) { (greatest ? $0 > $1 : $0 < $1) || ($1.isNaN && !$0.isNaN) }
+        case .ordered(let descending): sorted(series, grid, descending: descending)
         }
     }
 
@@ -62,11 +55,12 @@ enum VectorReduction {
             for (index, one) in series.enumerated() { groups[grouping.labels(one.labels), default: []].append(index) }
         }
         typealias Candidate = (member: Int, value: Double)
+        let labels = series.map { $0.labels }
         // Among equals the first by labels is chosen, whichever order the scan brought them in.
         func comesFirst(_ a: Candidate, _ b: Candidate) -> Bool {
-            isBetter(a.value, b.value) || !isBetter(b.value, a.value) && series[a.member].labels < series[b.member].labels
+            isBetter(a.value, b.value) || !isBetter(b.value, a.value) && labels[a.member] < labels[b.member]
         }
-        var chosen: [Int: StepSeries] = [:]
+        var chosen = [StepSeries?](repeating: nil, count: series.count)
         for members in groups.values {
             let points = members.lazy.map { series[$0] }.points
             // Of each point; where few are asked for, the best so far in their order.
@@ -88,11 +82,14 @@ enum VectorReduction {
             for place in best.indices {
                 if !isFew { best[place].sort(by: comesFirst) }
                 for one in best[place].prefix(most) {
-                    chosen[one.member, default: StepSeries(labels: series[one.member].labels)][points.lowerBound + place] = one.value
+                    if chosen[one.member] == nil {
+                        chosen[one.member] = StepSeries(labels: series[one.member].labels, points: series[one.member].points)
+                    }
+                    chosen[one.member]?[points.lowerBound + place] = one.value
                 }
             }
         }
-        return MetricAnswer.sorted(Array(chosen.values))
+        return MetricAnswer.sorted(chosen.compactMap { $0 })
     }
 
     /// By the value at the only point of an instant query; in range queries order means nothing.

@@ -23,7 +23,7 @@ public struct ExtractedLabels {
     /// Makes ready for the next line; keeps the memory.
     public mutating func removeAll() {
         fields.removeAll(keepingCapacity: true)
-        scratch.removeAll(keepingCapacity: true)
+        if !scratch.isEmpty { scratch.removeAll(keepingCapacity: true) }
         generation &+= 1
         if generation == 0 {
             // After 2^32 lines the counter starts again; old marks would look like new ones.

@@ -1,7 +1,6 @@
 import LogModel
 import LogQL
 import LogStorage
-import Synchronization
 
 /// `| json | status >= 500` for storage: what the parser makes of a template is told from one line of it, and the filter is asked by value.
 ///
@@ -12,12 +11,7 @@ struct ParsedValueFilter: ValueFilter {
     private let reader: TemplateReader
     private let filter: LabelFilterStage
     private let names: RowNames
-    private let uses = Uses()
-
-    /// What is known of templates: every block asks for the same ones.
-    private final class Uses: Sendable {
-        let known = Mutex<[TemplateText: TemplateUse?]>([:])
-    }
+    private let uses = TemplateMemo<TemplateText, TemplateUse?>()
 
     /// The filters behind a first parser that can be decided by one value each.
     static func make(_ stages: [Stage]) -> [any ValueFilter] {
@@ -28,7 +22,7 @@ struct ParsedValueFilter: ValueFilter {
     /// - Parameter others: gets the names of labels that something else behind the parser reads.
     static func make(_ stages: [Stage], _ others: inout Set<String>) -> [any ValueFilter] {
         let rest = StageOrder.lineFiltersFirst(stages).dropFirst(StageOrder.leadingLineFilters(stages).count)
-        guard let reader = TemplateReader(rest) else { return [] }
+        let reader = TemplateReader(rest)
         var filters: [any ValueFilter] = []
         func add(_ filter: LabelFilter) {
             if case .and(let left, let right) = filter {
@@ -38,7 +32,7 @@ struct ParsedValueFilter: ValueFilter {
             }
             var names = Set<String>()
             filter.collectNames(&names)
-            if filter.isOfOneValue, let name = names.first, let made = ParsedValueFilter(reader, name, filter) {
+            if let reader, filter.isOfOneValue, let name = names.first, let made = ParsedValueFilter(reader, name, filter) {
                 filters.append(made)
             } else {
                 others.formUnion(names)
@@ -46,13 +40,11 @@ struct ParsedValueFilter: ValueFilter {
         }
         var isFirst = true
         for stage in rest.dropFirst() {
-            switch stage {
-            case .labelFilter(let filter) where isFirst: add(filter)
-            case .labelFilter(let filter): filter.collectNames(&others)
-            case .drop(let selections), .keep(let selections):
-                others.formUnion(selections.map(\.name))
+            if isFirst, case .labelFilter(let filter) = stage {
+                add(filter)
+            } else {
+                others.formUnion(stage.names ?? [])
                 isFirst = false
-            default: isFirst = false
             }
         }
         return filters
@@ -67,12 +59,7 @@ struct ParsedValueFilter: ValueFilter {
         (self.reader, self.label, self.filter, self.names) = (reader, label, made, names)
     }
 
-    func use(of template: TemplateText) -> TemplateUse? {
-        if let known = uses.known.withLock({ $0[template] }) { return known }
-        let use = readUse(of: template.bytes)
-        uses.known.withLock { $0[template] = .some(use) }
-        return use
-    }
+    func use(of template: TemplateText) -> TemplateUse? { uses.value(template) { readUse(of: template.bytes) } }
 
     private func readUse(of template: [UInt8]) -> TemplateUse? {
         var names = names.table

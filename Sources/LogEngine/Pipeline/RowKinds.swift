@@ -25,17 +25,16 @@ struct RowKinds {
 /// The labels that stages make for the rows of one run, kind by kind.
 struct RunLabels {
     let kinds: RowKinds
-    private let stream: Labels
+    let stream: Labels
     /// What rows begin with that have no metadata.
     private let plain: RowLabels.Base
-    private var stages: RowStages
+    /// Lent by the pipeline, with the buffers that they have grown.
+    var stages = RowStages(nil)
     private var line = RowLine()
     /// Labels that rows begin with, of the set of metadata that was asked for last.
     private var base: (set: Int, labels: RowLabels.Base) = (-1, RowLabels.Base())
 
-    init(_ stream: Labels, _ plain: RowLabels.Base, _ kinds: RowKinds, _ stages: RowStages) {
-        (self.stream, self.plain, self.kinds, self.stages) = (stream, plain, kinds, stages)
-    }
+    init(_ stream: Labels, _ plain: RowLabels.Base, _ kinds: RowKinds) { (self.stream, self.plain, self.kinds) = (stream, plain, kinds) }
 
     /// Whoever asks keeps what it makes of the labels for all rows of the kind.
     ///

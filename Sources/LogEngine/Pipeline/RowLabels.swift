@@ -51,7 +51,7 @@ struct RowLabels {
         bytes.append(contentsOf: base.bytes)
         baseCount = base.items.count
         error = nil
-        errorDetails.removeAll(keepingCapacity: true)
+        if !errorDetails.isEmpty { clearErrorDetails() }
         isOverfull = false
     }
 

@@ -6,7 +6,8 @@ import LogStorage
 struct RowPipeline {
     private var blockFilters: [LineFilterStage] = []
     private var stages: RowStages
-    private let plain: Bool
+    /// Whether stages may tell rows apart that have the same labels.
+    private var readsEntries = true
     private var workSinceCheck = 0
     var names = RowNames()
     private var line = RowLine()
@@ -21,7 +22,6 @@ struct RowPipeline {
     private static let workPerCheck = 256
 
     init(_ stages: [Stage], plain: Bool, context: QueryContext? = nil) throws(QueryError) {
-        self.plain = plain
         self.stages = RowStages(context)
         let stages = StageOrder.lineFiltersFirst(stages)
         for (index, stage) in stages.enumerated() {
@@ -41,6 +41,8 @@ struct RowPipeline {
                 if let parser = try ParserStage(stage, names: &names) { self.stages.all.append(.parser(parser, tests)) }
             }
         }
+
+        readsEntries = plain || stages.dropFirst(blockFilters.count).contains(where: \.readsEntry)
     }
 
     /// Whether the stages look at the lines of all rows that count. Counting rows needs none, and those of leading line filters are a matter
@@ -48,19 +50,14 @@ struct RowPipeline {
     static func needsLines(_ stages: [Stage], plain: Bool) -> Bool {
         let ordered = StageOrder.lineFiltersFirst(stages)
         let leading = plain || LineConditions.make(stages).isEmpty ? 0 : StageOrder.leadingLineFilters(stages).count
-        return ordered.dropFirst(leading).contains { stage in
-            switch stage {
-            case .labelFilter, .drop, .keep: false
-            case .labelFormat, .lineFormat, .lineFilter, .json, .logfmt, .regexp, .pattern, .unpack, .decolorize: true
-            }
-        }
+        return ordered.dropFirst(leading).contains(where: \.readsEntry)
     }
 
     /// Hands the rows of a block that pass to the sink.
     mutating func run<Sink: RowSink>(_ batch: LogBatch, streams: [Labels], into sink: inout Sink) throws(QueryError) {
         let rows = passingBlockFilters(batch)
         // Where no stage tells rows apart that have the same metadata, or where lines that repeat came once.
-        let isByKind = !batch.lineCodes.isEmpty || stages.all.isEmpty || !plain && !stages.all.contains(where: \.readsLines)
+        let isByKind = !batch.lineCodes.isEmpty || stages.all.isEmpty || !readsEntries
         let kinds = isByKind ? RowKinds(batch) : nil
         var next = 0
         sink.begin(batch)
@@ -76,7 +73,9 @@ struct RowPipeline {
                 rowsOfRun = .all(run.rows)
             }
             if let kinds {
-                var labels = RunLabels(streams[run.stream], base(of: run.stream, streams), kinds, stages)
+                var labels = RunLabels(streams[run.stream], base(of: run.stream, streams), kinds)
+                swap(&labels.stages, &stages)
+                defer { swap(&labels.stages, &stages) }
                 try sink.take(rowsOfRun, &labels, of: batch, names: &names)
                 names.table.trim()
             } else {

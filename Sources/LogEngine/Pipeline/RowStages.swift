@@ -12,12 +12,6 @@ struct RowStages {
         case labelFormat(LabelFormatStage)
         case selection(SelectionStage)
 
-        var readsLines: Bool {
-            switch self {
-            case .labelFilter, .selection: false
-            case .lineFilter, .parser, .decolorize, .lineFormat, .labelFormat: true
-            }
-        }
     }
 
     var all: [Stage] = []

@@ -8,9 +8,7 @@ import LogStorage
 /// parser reads a line.
 struct TemplateReader: Sendable {
     enum Parser: Sendable {
-        case json, logfmt
-        /// `json status="status", code="error_code"`: labels, and the keys that their values stand under.
-        case jsonKeys([(label: String, key: String)])
+        case json, unpack, logfmt
         case pattern(String, parts: [PatternText.Part])
     }
 
@@ -25,39 +23,53 @@ struct TemplateReader: Sendable {
     }
 
     let parser: Parser
+    /// `json status="status", code="error_code"`: labels, and the keys that their values stand under. Empty: every key is a label.
+    private var keys: [(label: String, key: String)] = []
 
     var isJSON: Bool {
         switch parser {
-        case .json, .jsonKeys: true
+        case .json, .unpack: true
         case .logfmt, .pattern: false
         }
     }
 
     /// Under which key the parser finds a label.
-    func key(of label: String) -> String {
-        if case .jsonKeys(let keys) = parser { keys.first { $0.label == label }?.key ?? label } else { label }
-    }
+    func key(of label: String) -> String { keys.first { $0.label == label }?.key ?? label }
 
     /// - Parameter stages: without the line filters that come first. Nil: they do not begin with a parser that templates can be told for.
     init?(_ stages: some Collection<Stage>) {
         switch stages.first {
-        case .json(let expressions) where expressions.isEmpty: parser = .json
         case .json(let expressions):
-            var keys: [(label: String, key: String)] = []
+            parser = .json
             for expression in expressions {
                 guard let path = try? JSONPath(parsing: expression.path), path.steps.count == 1, case .key(let key) = path.steps[0],
-                    key.utf8.allSatisfy(Sanitizer.isNameByte), !keys.contains(where: { $0.label == expression.name || $0.key == key })
+                    add(key, as: expression.name)
                 else { return nil }
-                keys.append((expression.name, key))
             }
-            parser = .jsonKeys(keys)
-        case .logfmt(let stage) where stage.extractions.isEmpty && !stage.strict && !stage.keepEmpty: parser = .logfmt
+        case .unpack: parser = .unpack
+        case .logfmt(let stage) where !stage.strict && !stage.keepEmpty:
+            parser = .logfmt
+            for expression in stage.extractions {
+                guard let path = try? LogfmtPath(parsing: expression.path), add(path.key, as: expression.name) else { return nil }
+            }
         case .pattern(let text):
             let pattern = PatternText(parsing: Array(text.utf8))
             guard pattern.parserFault == nil, pattern.parts.allSatisfy(Self.isFound) else { return nil }
             parser = .pattern(text, parts: pattern.parts)
         default: return nil
         }
+    }
+
+    /// False: it cannot be written as it is, or not be told from another.
+    private mutating func add(_ key: String, as label: String) -> Bool {
+        guard key.utf8.allSatisfy(Sanitizer.isNameByte), !keys.contains(where: { $0.label == label || $0.key == key }) else { return false }
+        keys.append((label, key))
+        return true
+    }
+
+    private func logfmt(_ names: inout LabelNameTable) -> LogfmtParser {
+        if keys.isEmpty { return LogfmtParser() }
+        return LogfmtParser(strict: false, keepEmpty: false, expressions: keys.map { ($0.label, Array($0.key.utf8)) }, names: &names)
     }
 
     /// Whether the part is found in a line wherever its template has it: no slot that is ``SlotRule/plain(orEmpty:)`` holds a byte of the text.
@@ -74,11 +86,15 @@ struct TemplateReader: Sendable {
         found.removeAll()
         let isRead = line.withUnsafeBytes { line in
             switch parser {
-            case .json: JSONParser().parse(line, names: &names, into: &found) == nil
-            case .jsonKeys(let keys):
+            case .unpack:
+                // A key that only becomes this name could not be written again.
+                UnpackParser().parse(line, names: &names, into: &found).failure == nil
+                    && !found.fields.contains { names.name($0.name) == "_entry" }
+            case .json where keys.isEmpty: JSONParser().parse(line, names: &names, into: &found) == nil
+            case .json:
                 JSONExpressions(keys.map { ($0.label, [.key(Array($0.key.utf8))]) }, names: &names)
                     .parse(line, names: &names, into: &found) == nil
-            case .logfmt: !Self.hasFault(line) && LogfmtParser().parse(line, names: &names, into: &found) == nil
+            case .logfmt: !Self.hasFault(line) && logfmt(&names).parse(line, names: &names, into: &found) == nil
             case .pattern(let text, _): (try? PatternParser(text, names: &names))?.parse(line, names: &names, into: &found) == .some(nil)
             }
         }
@@ -128,7 +144,7 @@ struct TemplateReader: Sendable {
             let behind = template[(slot + 1)...]
             let (isQuoted, isRead) = (Self.isQuoted(template, slot), read.contains(rules.count))
             switch parser {
-            case .json, .jsonKeys:
+            case .json, .unpack:
                 if isQuoted && behind.dropFirst().first(where: isInWord) == UInt8(ascii: ":") { return nil }
                 rules.append(isQuoted ? .anything : .scalar(orNull: !isRead))
             case .logfmt:

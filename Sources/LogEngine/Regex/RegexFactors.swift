@@ -72,6 +72,7 @@ struct RegexFactors {
             let texts = bytes.map { Text(bytes: [folds && $0 >= 65 && $0 <= 90 ? $0 | 0x20 : $0], folds: folds) }
             return Info(texts: Array(Set(texts)).sorted { $0.bytes[0] < $1.bytes[0] })
         case .something: return Info(.anything)
+        case .named(_, let inner): return info(inner)
         case .place: return Info(texts: [Text()], hasPlaces: true)
         case .concatenation(let parts): return concatenation(parts)
         case .alternation(let branches):
@@ -82,7 +83,7 @@ struct RegexFactors {
             }
             if let texts { return Info(texts: texts, hasPlaces: infos.contains(where: \.hasPlaces)) }
             return Info(.some(infos.map(\.condition)))
-        case .repetition(let inner, let least, let most): return repetition(info(inner), least: least, most: most)
+        case .repetition(let inner, let least, let most, _): return repetition(info(inner), least: least, most: most)
         }
     }
 
@@ -104,7 +105,9 @@ struct RegexFactors {
     private static func concatenation(_ parts: [RegexNode]) -> Info {
         joined(
             parts.flatMap { part -> [Info] in
-                guard case .repetition(let inner, let least, let most) = part, least > 0 else { return [info(part)] }
+                var part = part
+                while case .named(_, let inner) = part { part = inner }
+                guard case .repetition(let inner, let least, let most, _) = part, least > 0 else { return [info(part)] }
                 return writtenOut(info(inner), least: least, most: most)
             })
     }

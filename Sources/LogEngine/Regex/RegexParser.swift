@@ -1,8 +1,11 @@
 /// Reads a pattern that RE2 accepts. Conservative: a form it does not know makes the whole pattern unknown.
 struct RegexParser {
-    /// What `(?…)` switches; the others (`m`, `s`, `U`) change no literal.
+    /// What `(?…)` switches.
     private struct Flags {
         var folds = false
+        var isByLine = false
+        var dotTakesAll = false
+        var isLazy = false
     }
 
     /// The pattern holds a form that is not followed.
@@ -81,10 +84,10 @@ struct RegexParser {
             return try characterClass()
         case UInt8(ascii: "."):
             at += 1
-            return .something
+            return something(from: at - 1)
         case UInt8(ascii: "^"), UInt8(ascii: "$"):
             at += 1
-            return .place
+            return .place(flags.isByLine ? .other : text[at - 1] == UInt8(ascii: "^") ? .start : .end)
         case UInt8(ascii: "\\"):
             at += 1
             return try escape()
@@ -95,9 +98,11 @@ struct RegexParser {
 
     private mutating func group(depth: Int) throws(Unknown) -> RegexNode? {
         let outer = flags
+        var name: String?
         if take("?") {
             if peek() == UInt8(ascii: "P") || peek() == UInt8(ascii: "<") {
                 guard let close = text[at...].firstIndex(of: UInt8(ascii: ">")) else { throw Unknown() }
+                name = String(decoding: text[at..<close].drop { $0 != UInt8(ascii: "<") }.dropFirst(), as: UTF8.self)
                 at = close + 1
             } else if try !flagsOpenGroup() {
                 return nil
@@ -106,7 +111,7 @@ struct RegexParser {
         let inner = try alternation(depth: depth + 1)
         guard take(")") else { throw Unknown() }
         flags = outer
-        return inner
+        return name.map { .named($0, inner) } ?? inner
     }
 
     /// `(?i:` opens a group; `(?i)` acts to the end of the group it stands in.
@@ -116,7 +121,9 @@ struct RegexParser {
             at += 1
             switch byte {
             case UInt8(ascii: "i"): flags.folds = isOn
-            case UInt8(ascii: "m"), UInt8(ascii: "s"), UInt8(ascii: "U"): break
+            case UInt8(ascii: "m"): flags.isByLine = isOn
+            case UInt8(ascii: "s"): flags.dotTakesAll = isOn
+            case UInt8(ascii: "U"): flags.isLazy = isOn
             case UInt8(ascii: "-"): isOn = false
             case UInt8(ascii: ":"): return true
             case UInt8(ascii: ")"): return false
@@ -133,33 +140,41 @@ struct RegexParser {
         let start = at
         at += 1
         while let next = peek(), next & 0xC0 == 0x80 { at += 1 }
-        return Self.literal(Array(text[start..<at]), flags)
+        return literal(Array(text[start..<at]), from: start)
     }
 
-    private static func literal(_ bytes: [UInt8], _ flags: Flags) -> RegexNode {
+    /// What was read since `start`, with the flags that act on it.
+    private func something(from start: Int) -> RegexNode {
+        .something((flags.folds ? "(?i)" : "") + (flags.dotTakesAll ? "(?s)" : "") + String(decoding: text[start..<at], as: UTF8.self))
+    }
+
+    private func literal(_ bytes: [UInt8], from start: Int) -> RegexNode {
         // Go takes a broken byte of a line for U+FFFD; and what folds beyond ASCII may change its length.
-        if bytes == [0xEF, 0xBF, 0xBD] || flags.folds && bytes.contains(where: { $0 >= 0x80 }) { return .something }
+        if bytes == [0xEF, 0xBF, 0xBD] || flags.folds && bytes.contains(where: { $0 >= 0x80 }) { return something(from: start) }
         return .literal(bytes, folds: flags.folds)
     }
 
     private mutating func escape() throws(Unknown) -> RegexNode {
+        let start = at - 1
         guard let byte = peek() else { throw Unknown() }
         at += 1
         switch byte {
         case UInt8(ascii: "d"), UInt8(ascii: "D"), UInt8(ascii: "w"), UInt8(ascii: "W"), UInt8(ascii: "s"), UInt8(ascii: "S"):
-            return .something
-        case UInt8(ascii: "b"), UInt8(ascii: "B"), UInt8(ascii: "A"), UInt8(ascii: "z"): return .place
+            return something(from: start)
+        case UInt8(ascii: "b"), UInt8(ascii: "B"): return .place(.other)
+        case UInt8(ascii: "A"): return .place(.start)
+        case UInt8(ascii: "z"): return .place(.end)
         case UInt8(ascii: "p"), UInt8(ascii: "P"):
             if take("{") {
                 guard let close = text[at...].firstIndex(of: UInt8(ascii: "}")) else { throw Unknown() }
                 at = close + 1
             } else {
-                at += 1
+                at = min(at + 1, text.count)
             }
-            return .something
+            return something(from: start)
         default:
             at -= 1
-            return Self.literal(try escapedBytes(), flags)
+            return literal(try escapedBytes(), from: start)
         }
     }
 
@@ -199,6 +214,7 @@ struct RegexParser {
 
     /// `[abc]` with few ASCII characters is known; of others only that they are characters.
     private mutating func characterClass() throws(Unknown) -> RegexNode {
+        let start = at - 1
         let isNegated = take("^")
         var members: [UInt8]? = []
         var isFirst = true
@@ -230,7 +246,9 @@ struct RegexParser {
                 members = nil
             }
         }
-        guard let members, !isNegated, !members.isEmpty, members.count <= 8, members.allSatisfy({ $0 < 0x80 }) else { return .something }
+        guard let members, !isNegated, !members.isEmpty, members.count <= 8, members.allSatisfy({ $0 < 0x80 }) else {
+            return something(from: start)
+        }
         return .oneOf(Array(Set(members)).sorted(), folds: flags.folds)
     }
 
@@ -267,20 +285,20 @@ struct RegexParser {
     private mutating func repeated(_ node: RegexNode) throws(Unknown) -> RegexNode {
         var node = node
         while let byte = peek() {
+            let times: (least: Int, most: Int?)
             switch byte {
-            case UInt8(ascii: "*"): node = .repetition(node, least: 0, most: nil)
-            case UInt8(ascii: "+"): node = .repetition(node, least: 1, most: nil)
-            case UInt8(ascii: "?"): node = .repetition(node, least: 0, most: 1)
+            case UInt8(ascii: "*"): times = (0, nil)
+            case UInt8(ascii: "+"): times = (1, nil)
+            case UInt8(ascii: "?"): times = (0, 1)
             case UInt8(ascii: "{"):
                 // Braces that are no repetition stand for themselves.
                 guard let (least, most, end) = bounds() else { return node }
-                node = .repetition(node, least: least, most: most)
+                times = (least, most)
                 at = end - 1
             default: return node
             }
             at += 1
-            // How eager: of no matter for whether there is a match.
-            _ = take("?")
+            node = .repetition(node, least: times.least, most: times.most, isGreedy: take("?") == flags.isLazy)
         }
         return node
     }

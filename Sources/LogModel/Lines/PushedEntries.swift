@@ -17,17 +17,21 @@ public struct PushedEntries: Equatable, Sendable {
     /// In the order of their rows, and between them they have every row.
     public private(set) var streams: [Stream] = []
     public private(set) var columns = EntryColumns()
+    /// The same lines once more; nil as soon as a row comes or goes.
+    public var packed: PackedLines?
 
     public init() {}
 
     /// - Precondition: the streams have the rows in their order, each row once.
-    public init(streams: [Stream], columns: EntryColumns) {
-        (self.streams, self.columns) = (streams, columns)
+    public init(streams: [Stream], columns: EntryColumns, packed: PackedLines? = nil) {
+        (self.streams, self.columns, self.packed) = (streams, columns, packed)
     }
 
     public init(_ batches: [StreamBatch]) {
         for batch in batches { append(batch.labels, batch.entries, rows: 0..<batch.entries.count) }
     }
+
+    public static func == (a: PushedEntries, b: PushedEntries) -> Bool { a.streams == b.streams && a.columns == b.columns }
 
     public var isEmpty: Bool { columns.isEmpty }
     public var count: Int { columns.count }
@@ -44,6 +48,7 @@ public struct PushedEntries: Equatable, Sendable {
 
     public mutating func append(_ labels: Labels, _ entries: EntryColumns, rows: Range<Int>) {
         if rows.isEmpty { return }
+        packed = nil
         let start = columns.count
         columns.append(entries, rows: rows)
         streams.append(Stream(labels: labels, rows: start..<columns.count))
@@ -54,7 +59,7 @@ public struct PushedEntries: Equatable, Sendable {
         let kept = streams.filter { !isRefused($0) }
         if kept.count == streams.count { return }
         let old = columns
-        (streams, columns) = ([], EntryColumns())
+        self = PushedEntries()
         columns.reserve(rows: old.count, bytes: old.lines.count)
         for stream in kept { append(stream.labels, old, rows: stream.rows) }
     }

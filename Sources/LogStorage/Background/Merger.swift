@@ -129,7 +129,7 @@ struct Merger: Sendable {
                         try mergeStream(ofStream, labels, from: horizon.start(of: labels), into: writer)
                     }
                 }
-                _ = try batch.write(tenant: tenant, bytes: bytes, options: options.merged, origin: { _ in origin }, fill: fill)
+                _ = try batch.write(tenant: tenant, bytes: bytes, options: options, origin: { _ in origin }, fill: fill)
             }
             return try batch.finish()
         } catch {
@@ -156,10 +156,10 @@ struct Merger: Sendable {
                 if !hasBegun { writer.begin(labels) }
                 hasBegun = true
                 if next == cursor.time {
-                    try writer.append(Self.rows(of: cursor.time, open, labels))
+                    try Self.appendRows(of: cursor.time, open, labels, to: writer)
                 } else {
                     let rows = cursor.rows(through: next.map { $0 - 1 } ?? .max)
-                    try writer.append(cursor.entries, rows: rows)
+                    try writer.append(cursor.entries, rows: rows, from: cursor.columns)
                     try cursor.pass(rows)
                 }
             }
@@ -168,15 +168,23 @@ struct Merger: Sendable {
     }
 
     /// What several segments have of one time, exact copies once; the cursors stand behind it.
-    private static func rows(of time: Timestamp, _ cursors: [SegmentCursor], _ labels: Labels) throws(StorageError) -> EntryColumns {
-        var all = EntryColumns()
+    private static func appendRows(of time: Timestamp, _ cursors: [SegmentCursor], _ labels: Labels, to writer: SegmentWriter) throws {
+        var (seen, entry) = (NumberedTexts(), [UInt8]())
         for cursor in cursors {
             while !cursor.atEnd && cursor.labels == labels && cursor.time == time {
                 let rows = cursor.rows(through: time)
-                all.append(cursor.entries, rows: rows)
+                for row in rows {
+                    let line = cursor.entries.lineRange(row)
+                    entry.removeAll(keepingCapacity: true)
+                    entry.append(varint: line.count)
+                    entry += cursor.entries.lines[line]
+                    entry += cursor.entries.metadata[cursor.entries.metadataRange(row)]
+                    if entry.withUnsafeBytes({ seen.number(of: $0).isNew }) {
+                        try writer.append(cursor.entries, rows: row..<row + 1, from: cursor.columns)
+                    }
+                }
                 try cursor.pass(rows)
             }
         }
-        return all.sortedUnique()
     }
 }

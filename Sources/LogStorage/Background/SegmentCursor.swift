@@ -8,6 +8,7 @@ final class SegmentCursor {
     private var run = 0
     /// Rows of the current block.
     private(set) var entries = EntryColumns()
+    private(set) var columns = BlockColumns()
     /// Those of the current stream that were not passed yet; none at the end of the segment.
     private(set) var rows = 0..<0
     /// Of the current rows.
@@ -46,7 +47,7 @@ final class SegmentCursor {
             rows = 0..<0
             return
         }
-        try reader.readEntries(nextBlock, into: &entries, scratch: scratch)
+        columns = try reader.readEntries(nextBlock, into: &entries, scratch: scratch)
         run = 0
         enter(reader.directory.blocks[nextBlock].runs[0], at: 0)
         nextBlock += 1

@@ -106,7 +106,7 @@ public final class SegmentRewriting {
         do throws(ObjectStoreError) {
             let writer = try SegmentWriter(
                 store.merger.objects, name: SegmentRecord.objectName(id), tenant: live.record.tenant,
-                options: live.record.level > 0 ? store.options.merged : store.options)
+                options: store.options)
             output = Output(id: id, log: log, writer: writer)
         } catch { throw failure(error) }
     }

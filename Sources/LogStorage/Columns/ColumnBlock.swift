@@ -10,12 +10,8 @@ final class ColumnBlock {
     let codes: [UInt16]
     /// Of each template how many rows it has.
     let rowsOfTemplate: [Int]
-    /// Of each column the places of the templates that use it.
-    private(set) lazy var users: [[Int]] = {
-        var users = [[Int]](repeating: [], count: index.columns.count)
-        for (place, template) in index.templates.enumerated() { for column in template.columns { users[column].append(place) } }
-        return users
-    }()
+    /// Rows of sets of templates that were asked for: many columns have the same.
+    private var knownRows: [(templates: [Bool], rows: RowBits)] = []
     private var open: [OpenColumn?]
 
     init(_ index: BlockIndex, templates: [LineTemplate], frames: ColumnFrames, times: [Timestamp]) throws(FormatError) {
@@ -42,18 +38,23 @@ final class ColumnBlock {
         return column
     }
 
-    /// By place of a template whether its lines have a value of the column.
-    func uses(of column: Int) -> [Bool] { index.templates.map { $0.columns.contains(column) } }
-
-    /// Of each value of a column its row.
-    func rows(of column: Int) -> [UInt32] {
-        if index.columns[column].count == count { return (0..<UInt32(count)).map { $0 } }
-        let uses = uses(of: column)
-        var rows: [UInt32] = []
-        rows.reserveCapacity(index.columns[column].count)
-        for (row, code) in codes.enumerated() where uses[Int(code)] { rows.append(UInt32(row)) }
+    /// The rows of some templates, which are given by their places.
+    func rows(ofTemplates isIn: [Bool]) -> RowBits {
+        if !isIn.contains(false) { return RowBits(all: count) }
+        if let known = knownRows.suffix(16).first(where: { $0.templates == isIn }) { return known.rows }
+        var rows = RowBits(none: count)
+        isIn.withUnsafeBufferPointer { isIn in codes.withUnsafeBufferPointer { codes in rows.insert { isIn[Int(codes[$0])] } } }
+        knownRows.append((isIn, rows))
         return rows
     }
+
+    /// Those that have a value of the column.
+    func users(of column: Int) -> RowBits {
+        index.columns[column].count == count ? RowBits(all: count) : rows(ofTemplates: index.templates.map { $0.columns.contains(column) })
+    }
+
+    /// Of each value of a column its row.
+    func rows(of column: Int) -> [UInt32] { index.columns[column].count == count ? RowLists.all(0..<count) : users(of: column).rows }
 
     /// Writes the lines of `wanted` (nil: all) into the batch; rows in between have no bytes.
     ///
@@ -63,39 +64,45 @@ final class ColumnBlock {
     func render(
         _ wanted: RowBits?, bytesMax: Int, projected: [ProjectedTemplate?] = [], into lines: inout [UInt8], ends: inout [UInt32]
     ) throws(FormatError) {
-        let sources = index.templates.enumerated().map { place, template -> Source in
+        // Few lines need few values.
+        let listed = wanted?.rows
+        let isSparse = (listed?.count ?? count) < count / 8
+        var needed = rowsOfTemplate
+        if let listed {
+            needed = Array(repeating: 0, count: needed.count)
+            for row in listed { needed[Int(codes[Int(row)])] += 1 }
+        }
+        let sources = needed.indices.map { place -> Source? in
+            if needed[place] == 0 { return nil }
+            let template = index.templates[place]
             guard !projected.isEmpty, let projected = projected[place] else {
                 return Source(texts: templates[template.number].texts, columns: template.columns)
             }
             return Source(texts: projected.texts, columns: projected.slots.map { template.columns[$0.number] })
         }
-        var isNeeded = [Bool](repeating: false, count: index.templates.count)
         var capacity = 0
-        var longest: [Int] = []
-        for source in sources {
-            longest.append(source.columns.reduce(source.texts.reduce(0) { $0 + $1.count }) { $0 + index.columns[$1].stamp.longest })
-        }
-        for row in 0..<count where wanted?[row] != false {
-            isNeeded[Int(codes[row])] = true
-            capacity = min(bytesMax, capacity + longest[Int(codes[row])])
-        }
-        // Few lines need few values.
-        let isSparse = wanted.map { $0.population < count / 8 } ?? false
         var isRead = [Bool](repeating: false, count: index.columns.count)
-        for (source, isNeeded) in zip(sources, isNeeded) where isNeeded { for column in source.columns { isRead[column] = true } }
-        let picks = isSparse ? valuesOfRows(wanted!.rows, isRead) : []
-        let plans = try plan(sources, isNeeded, isRead) { column throws(FormatError) in
-            isSparse ? try OpenColumn(index.columns[column], frames, only: picks[column]) : try self.column(column)
+        for case (let source?, let rows) in zip(sources, needed) {
+            let longest = source.columns.reduce(source.texts.reduce(0) { $0 + $1.count }) { $0 + index.columns[$1].stamp.longest }
+            capacity = min(bytesMax, capacity + min(bytesMax, longest) * rows)
+            for column in source.columns { isRead[column] = true }
         }
-        defer { for plan in plans { plan.ops.deallocate() } }
+        var picked = [OpenColumn?](repeating: nil, count: isSparse ? isRead.count : 0)
+        let plans = try plan(sources, isRead) { column throws(FormatError) in
+            guard isSparse, let wanted else { return try self.column(column) }
+            if picked[column] == nil {
+                picked[column] = try OpenColumn(index.columns[column], frames, only: users(of: column).places(of: wanted))
+            }
+            return picked[column]!
+        }
+
         if lines.count < capacity { lines.append(contentsOf: repeatElement(0, count: capacity - lines.count)) }
-        ends.removeAll(keepingCapacity: true)
-        ends.reserveCapacity(count)
+        if ends.count != count { ends = Array(repeating: 0, count: count) }
         var failed: Int?
         lines.withUnsafeMutableBufferPointer { buffer in
             guard let base = buffer.baseAddress ?? UnsafeMutablePointer(bitPattern: 1) else { return }
-            var out = LineBuffer(base, capacity: capacity)
-            failed = isSparse ? writeFew(plans, wanted!.rows, to: &out, ends: &ends) : write(plans, wanted, to: &out, ends: &ends)
+            let out = LineBuffer(base, capacity: capacity)
+            failed = ends.withUnsafeMutableBufferPointer { write(plans, listed, countsOthers: !isSparse, to: out, ends: $0) }
         }
         if let failed { throw FormatError(.invalid("line \(failed) cannot be put together"), at: 0) }
         guard wanted != nil || !projected.isEmpty || Int(ends.last ?? 0) == bytesMax else {
@@ -126,47 +133,42 @@ final class ColumnBlock {
     }
 
     private struct Plan {
-        var ops: UnsafeMutableBufferPointer<Op>
+        var ops: Stored<Op>
         /// Those of its columns that are read in any template, each once.
-        var columns: UnsafeMutableBufferPointer<Int>
+        var columns: Stored<Int>
     }
 
     /// For each template what to write, one after the other; nothing for those that no wanted line has.
-    private func plan(
-        _ sources: [Source], _ isNeeded: [Bool], _ isRead: [Bool], _ column: (Int) throws(FormatError) -> OpenColumn
-    ) throws(FormatError) -> [Plan] {
-        var all: [[Op]] = []
-        for (place, source) in sources.enumerated() {
-            var ops: [Op] = []
-            if isNeeded[place] {
-                // What comes before the next value that is not the same in all lines.
-                var text: [UInt8] = []
+    private func plan(_ sources: [Source?], _ isRead: [Bool], _ column: (Int) throws(FormatError) -> OpenColumn) throws(FormatError)
+        -> Stored<Plan>
+    {
+        var (plans, ops, read): ([Plan], [Op], [Int]) = ([], [], [])
+        // What comes before the next value that is not the same in all lines.
+        var text: [UInt8] = []
+        func close(_ cursor: ColumnCursor?, _ column: Int) {
+            ops.append(op(text, cursor, column))
+            text.removeAll(keepingCapacity: true)
+        }
+        for (template, source) in zip(index.templates, sources) {
+            if let source {
                 for (slot, number) in source.columns.enumerated() {
                     let open = try column(number)
                     text += source.texts[slot]
                     for piece in open.pieces {
-                        text += piece.text
-                        if piece.cursor.kind == .constant {
-                            text += piece.cursor.texts.bytes.raw
-                        } else {
-                            ops.append(op(text, piece.cursor, number))
-                            text = []
-                        }
+                        text += piece.text.buffer
+                        if piece.cursor.kind == .constant { text += piece.cursor.texts.bytes.buffer } else { close(piece.cursor, number) }
                     }
                     text += open.tail
                 }
-                ops.append(op(text + source.texts[source.columns.count], nil, 0))
+                text += source.texts[source.columns.count]
+                close(nil, 0)
             }
-            all.append(ops)
+            for column in template.columns where isRead[column] { read.append(column) }
+            plans.append(Plan(ops: frames.memory.copy(ops), columns: frames.memory.copy(read)))
+            ops.removeAll(keepingCapacity: true)
+            read.removeAll(keepingCapacity: true)
         }
-        return zip(all, index.templates).map { ops, template in
-            let copy = UnsafeMutableBufferPointer<Op>.allocate(capacity: ops.count)
-            _ = copy.initialize(from: ops)
-            let read = template.columns.filter { isRead[$0] }
-            let columns = frames.memory.allocate(Int.self, read.count)
-            for (at, column) in read.enumerated() { columns[at] = column }
-            return Plan(ops: copy, columns: UnsafeMutableBufferPointer(start: columns, count: read.count))
-        }
+        return frames.memory.copy(plans)
     }
 
     private func op(_ text: [UInt8], _ cursor: ColumnCursor?, _ column: Int) -> Op {
@@ -178,81 +180,37 @@ final class ColumnBlock {
         return Op(text: frames.memory.copy(text), cursor: held, column: column)
     }
 
-    /// The row that could not be written, if there is one.
-    private func write(_ plans: [Plan], _ wanted: RowBits?, to out: inout LineBuffer, ends: inout [UInt32]) -> Int? {
+    /// Answers the row that could not be written, if there is one.
+    ///
+    /// - Parameters:
+    ///   - rows: nil: all.
+    ///   - countsOthers: columns have the values of the rows in between, too.
+    private func write(
+        _ plans: Stored<Plan>, _ rows: [UInt32]?, countsOthers: Bool, to room: LineBuffer, ends: UnsafeMutableBufferPointer<UInt32>
+    ) -> Int? {
         // Of each column the number of its next value.
-        let next = UnsafeMutablePointer<Int>.allocate(capacity: max(1, index.columns.count))
-        next.update(repeating: 0, count: index.columns.count)
-        defer { next.deallocate() }
-        return plans.withUnsafeBufferPointer { plans in
-            times.withUnsafeBufferPointer { times in
-                codes.withUnsafeBufferPointer { codes -> Int? in
-                    for row in 0..<codes.count {
-                        let plan = plans[Int(codes[row])]
-                        if wanted == nil || wanted![row] {
-                            for at in plan.ops.indices where !plan.ops[at].write(next, time: times[row], to: &out) { return row }
-                        }
-                        for column in plan.columns { next[column] &+= 1 }
-                        ends.append(UInt32(truncatingIfNeeded: out.count))
-                    }
-                    return nil
-                }
-            }
+        let next = frames.memory.allocate(Int.self, index.columns.count)
+        next.initialize(repeating: 0, count: index.columns.count)
+        let (codes, times) = (codes, times)
+        var (out, passed) = (room, 0)
+        for row in (rows ?? RowLists.all(0..<count)).lazy.map({ Int($0) }) {
+            let end = UInt32(truncatingIfNeeded: out.count)
+            for other in passed..<row { ends[other] = end }
+            if countsOthers { for other in passed..<row { for column in plans[Int(codes[other])].columns.buffer { next[column] &+= 1 } } }
+            let (plan, time) = (plans[Int(codes[row])], times[row])
+            for op in plan.ops.buffer where !op.write(next, time: time, to: &out) { return row }
+            for column in plan.columns.buffer { next[column] &+= 1 }
+            (ends[row], passed) = (UInt32(truncatingIfNeeded: out.count), row + 1)
         }
+        ends[passed...].update(repeating: UInt32(truncatingIfNeeded: out.count))
+        return nil
     }
 
     /// Of the given rows those of some templates, and the numbers that their values have in a column of them all.
     func values(of column: Int, templates: [Int], in rows: RowBits) -> (rows: [UInt32], values: [Int]) {
-        let isIn = index.templates.indices.map { templates.contains($0) }
-        var found: (rows: [UInt32], values: [Int]) = ([], [])
-        if index.columns[column].count == count {
-            found.rows = rows.rows
-            if isIn.contains(false) { found.rows.removeAll { !isIn[Int(codes[Int($0)])] } }
-            found.values = found.rows.map { Int($0) }
-            return found
-        }
-        let uses = uses(of: column)
-        var next = 0
-        for (row, code) in codes.enumerated() where uses[Int(code)] {
-            if isIn[Int(code)] && rows[row] {
-                found.rows.append(UInt32(row))
-                found.values.append(next)
-            }
-            next &+= 1
-        }
-        return found
+        var wanted = self.rows(ofTemplates: index.templates.indices.map { templates.contains($0) })
+        wanted.formIntersection(rows)
+        return (wanted.rows, users(of: column).places(of: wanted))
     }
 
-    /// Of each column that is read the numbers of the values that stand in these rows, ascending.
-    private func valuesOfRows(_ rows: [UInt32], _ isRead: [Bool]) -> [[Int]] {
-        var values = [[Int]](repeating: [], count: index.columns.count)
-        // Where every row has a value it has the number of the row.
-        let isWhole = index.columns.map { $0.count == count }
-        let columns = index.templates.map { $0.columns.filter { isRead[$0] } }
-        let isAnyCounted = columns.contains { $0.contains { !isWhole[$0] } }
-        var rowsBefore = [Int](repeating: 0, count: index.templates.count)
-        var next = 0
-        for row in rows.lazy.map({ Int($0) }) {
-            if isAnyCounted { for passed in next..<row { rowsBefore[Int(codes[passed])] &+= 1 } }
-            next = row
-            for column in columns[Int(codes[row])] {
-                values[column].append(isWhole[column] ? row : users[column].reduce(0) { $0 + rowsBefore[$1] })
-            }
-        }
-        return values
-    }
-
-    /// Like `write`, from columns that have the values of these rows only.
-    private func writeFew(_ plans: [Plan], _ rows: [UInt32], to out: inout LineBuffer, ends: inout [UInt32]) -> Int? {
-        var next = [Int](repeating: 0, count: index.columns.count)
-        for row in rows.lazy.map({ Int($0) }) {
-            ends.append(contentsOf: repeatElement(UInt32(truncatingIfNeeded: out.count), count: row - ends.count))
-            let plan = plans[Int(codes[row])]
-            for at in plan.ops.indices where !plan.ops[at].write(next, time: times[row], to: &out) { return row }
-            for column in plan.columns { next[column] &+= 1 }
-            ends.append(UInt32(truncatingIfNeeded: out.count))
-        }
-        ends.append(contentsOf: repeatElement(UInt32(truncatingIfNeeded: out.count), count: codes.count - ends.count))
-        return nil
-    }
 }

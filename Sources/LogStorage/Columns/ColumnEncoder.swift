@@ -2,30 +2,28 @@ import LogModel
 
 /// Finds the form for the values of a slot: the narrowest that gives them all back.
 struct ColumnEncoder {
-    let lines: UnsafePointer<UInt8>
+    /// What the ranges of values count in.
+    var lines: UnsafePointer<UInt8>
     let times: UnsafePointer<Timestamp>
     var frames = FrameBuilder()
     var grams = GramBuilder()
     var keys = KeyBuilder()
-    private var distinct = DistinctValues()
 
-    init(lines: UnsafePointer<UInt8>, times: UnsafePointer<Timestamp>) {
-        (self.lines, self.times) = (lines, times)
-    }
-
-    /// A dictionary of so few values is better than any number.
-    private static let smallDictionary = 256
+    init(lines: UnsafePointer<UInt8>, times: UnsafePointer<Timestamp>) { (self.lines, self.times) = (lines, times) }
 
     mutating func encode(_ values: SlotValues, depth: Int = 0) -> Column {
         if let column = ConstantForm.column(values, &self) { return column }
-        var distinct = DistinctValues()
-        swap(&distinct, &self.distinct)
-        defer { swap(&distinct, &self.distinct) }
-        let isSmall = distinct.fill(values, lines, most: max(1, values.count / 3))
-        if isSmall && distinct.count <= Self.smallDictionary { return DictionaryForm.column(distinct, values.count, &self) }
-        if isSmall, let column = DictionaryForm.sharedIDs(distinct, values.count, &self) { return column }
-        if SlotValues.count(values.ranges[0]) > 0, let column = numbers(values) { return column }
-        if isSmall { return DictionaryForm.column(distinct, values.count, &self) }
+        let most = max(1, values.count / 3)
+        if let few = DistinctValues(values, lines, most: min(most, DictionaryForm.fewMax)) {
+            return DictionaryForm.column(few.values, few.codes, &self)
+        }
+        let bytes = SlotValues.count(values.ranges[0])
+        let mayBeIDs = bytes > DictionaryForm.numberBytesMax
+        if bytes > 0 && !mayBeIDs, let column = numbers(values) { return column }
+        let distinct = most > DictionaryForm.fewMax ? DistinctValues(values, lines, most: most) : nil
+        if let distinct, let column = DictionaryForm.sharedIDs(distinct.values, distinct.codes, &self) { return column }
+        if mayBeIDs, let column = numbers(values) { return column }
+        if let distinct { return DictionaryForm.column(distinct.values, distinct.codes, &self) }
         if depth < Column.depthMax - 1, let column = ShapeForm.column(values, depth: depth, &self) { return column }
         return StringsForm.column(values.ranges, &self)
     }
@@ -34,5 +32,15 @@ struct ColumnEncoder {
     private mutating func numbers(_ values: SlotValues) -> Column? {
         TimesForm.column(values, &self) ?? ClockForm.column(values, &self) ?? IntegersForm.column(values, &self)
             ?? DigitsForm.column(values, &self) ?? DecimalsForm.column(values, &self) ?? HexForm.column(values, &self)
+    }
+
+    /// Values of other blocks: as they are packed there where their forms agree, else written out and looked at anew.
+    mutating func encode(_ values: MovedValues) throws(FormatError) -> Column {
+        if let column = try values.sources[0].column.form.joined(values, &self) { return column }
+        let (memory, rows) = (ColumnMemory(), values.rows())
+        defer { withExtendedLifetime(memory) {} }
+        let texts = try values.written(to: memory) { [times] in times[Int(rows[$0])] }
+        lines = texts.bytes.buffer.baseAddress!
+        return encode(SlotValues(texts, rows: rows), depth: values.depth)
     }
 }

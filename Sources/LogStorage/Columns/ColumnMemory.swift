@@ -22,7 +22,7 @@ final class ColumnMemory {
     }
 
     private func new(_ bytes: Int) -> UnsafeMutableRawPointer {
-        let allocation = UnsafeMutableRawPointer.allocate(byteCount: bytes, alignment: Self.alignment)
+        let allocation = UnsafeMutableRawPointer.allocate(byteCount: bytes + Stored<UInt8>.slack, alignment: Self.alignment)
         allocations.append(allocation)
         return allocation
     }

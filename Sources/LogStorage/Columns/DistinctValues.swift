@@ -4,50 +4,90 @@ import Glibc
 struct DistinctValues {
     private(set) var values: [UInt64] = []
     private(set) var codes: [Int64] = []
-    private var table: [UInt32] = []
+
+    /// The ends of a value, which are all of a short one.
+    private struct Key: Equatable {
+        var first: UInt64
+        var last: UInt64 = 0
+        var count: Int
+
+        /// - Parameter room: bytes that may be read.
+        @inline(__always)
+        init(_ bytes: UnsafePointer<UInt8>, _ count: Int, room: Int) {
+            self.count = count
+            first = 0
+            if room < 8 {
+                for at in 0..<count { first |= UInt64(bytes[at]) &<< UInt64(8 &* at) }
+                return
+            }
+            let (raw, half) = (UnsafeRawPointer(bytes), UInt64(truncatingIfNeeded: 4 &* min(count, 8)))
+            first = UInt64(littleEndian: raw.loadUnaligned(as: UInt64.self)) & ~((UInt64.max &<< half) &<< half)
+            last = raw.loadUnaligned(fromByteOffset: max(0, count &- 8), as: UInt64.self) & UInt64(truncatingIfNeeded: (8 &- count) >> 63)
+        }
+
+        @inline(__always)
+        func hash(_ bytes: UnsafePointer<UInt8>) -> Int {
+            var hash = ByteHash.mix(first &+ UInt64(truncatingIfNeeded: count))
+            var at = 8
+            while at &+ 8 < count {
+                hash = ByteHash.mix(hash ^ UnsafeRawPointer(bytes + at).loadUnaligned(as: UInt64.self))
+                at &+= 8
+            }
+            return Int(truncatingIfNeeded: ByteHash.mix(hash ^ last))
+        }
+    }
 
     var count: Int { values.count }
 
-    mutating func fill(_ texts: StoredTexts, most: Int) -> Bool {
-        var slots = SlotValues()
-        for (at, end) in texts.ends.buffer.enumerated() { slots.append(start: at == 0 ? 0 : texts.ends[at - 1], end: end, row: 0) }
-        return fill(slots, texts.bytes.buffer.baseAddress!, most: most)
+    init?(_ texts: StoredTexts, most: Int) { self.init(SlotValues(texts), texts.bytes.buffer.baseAddress!, most: most) }
+
+    init?(_ slots: SlotValues, _ lines: UnsafePointer<UInt8>, most: Int) {
+        var values: [UInt64] = []
+        codes = [Int64](unsafeUninitializedCapacity: slots.count) { codes, filled in
+            values = [UInt64](unsafeUninitializedCapacity: most) { values, distinct in
+                guard let found = slots.ranges.withUnsafeBufferPointer({ Self.fill($0, lines, most, values, codes) }) else { return }
+                (distinct, filled) = (found, slots.count)
+            }
+        }
+        if codes.count < slots.count { return nil }
+        self.values = values
     }
 
-    mutating func fill(_ slots: SlotValues, _ lines: UnsafePointer<UInt8>, most: Int) -> Bool {
-        values.removeAll(keepingCapacity: true)
-        codes.removeAll(keepingCapacity: true)
-        codes.reserveCapacity(slots.count)
-        // Room for twice as many as may be.
-        let bits = max(4, Int.bitWidth - (2 * most).leadingZeroBitCount)
-        let mask = 1 << bits - 1
-        table.removeAll(keepingCapacity: true)
-        table.append(contentsOf: repeatElement(0, count: mask + 1))
-        return table.withUnsafeMutableBufferPointer { table in
-            for (index, range) in slots.ranges.enumerated() {
-                let (start, count) = (lines + SlotValues.start(range), SlotValues.count(range))
-                var at = Int(truncatingIfNeeded: ByteHash.hash(start, count)) & mask
-                while true {
-                    let entry = table[at]
-                    if entry == 0 {
-                        // Ids show early that they do not repeat.
-                        if values.count == most || most < slots.count && index < 256 && index >= 64 && values.count * 10 > index * 9 {
-                            return false
-                        }
-                        values.append(range)
-                        table[at] = UInt32(values.count)
-                        codes.append(Int64(values.count - 1))
-                        break
-                    }
-                    let known = values[Int(entry) - 1]
-                    if SlotValues.count(known) == count && memcmp(lines + SlotValues.start(known), start, count) == 0 {
-                        codes.append(Int64(entry) - 1)
-                        break
-                    }
-                    at = (at + 1) & mask
-                }
-            }
-            return true
+    private static func fill(
+        _ ranges: UnsafeBufferPointer<UInt64>, _ lines: UnsafePointer<UInt8>, _ most: Int, _ values: UnsafeMutableBufferPointer<UInt64>,
+        _ codes: UnsafeMutableBufferPointer<Int64>
+    ) -> Int? {
+        // Room for twice as many as may be, or more.
+        let mask = 1 << (Int.bitWidth - (2 * most + 1).leadingZeroBitCount) - 1
+        let table = UnsafeMutablePointer<UInt32>.allocate(capacity: mask + 1)
+        let keys = UnsafeMutablePointer<Key>.allocate(capacity: most + 1)
+        defer {
+            table.deallocate()
+            keys.deallocate()
         }
+        table.initialize(repeating: 0, count: mask + 1)
+        let end = SlotValues.end(ranges.last ?? 0)
+        var distinct = 0
+        for index in ranges.indices {
+            let (start, count) = (SlotValues.start(ranges[index]), SlotValues.count(ranges[index]))
+            let key = Key(lines + start, count, room: max(count, end &- start))
+            var at = key.hash(lines + start) & mask
+            while table[at] != 0 {
+                let known = Int(table[at]) &- 1
+                if keys[known] == key && (count <= 16 || memcmp(lines + SlotValues.start(values[known]), lines + start, count) == 0) {
+                    break
+                }
+                at = (at &+ 1) & mask
+            }
+            if table[at] == 0 {
+                // Ids show early that they do not repeat.
+                if distinct == most || most < ranges.count && index < 256 && index >= 64 && distinct * 10 > index * 9 { return nil }
+                (keys[distinct], values[distinct]) = (key, ranges[index])
+                distinct += 1
+                table[at] = UInt32(distinct)
+            }
+            codes[index] = Int64(table[at]) &- 1
+        }
+        return distinct
     }
 }

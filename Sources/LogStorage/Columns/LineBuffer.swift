@@ -1,8 +1,12 @@
+import Glibc
+
 /// Room for lines that are put together; what does not fit is refused, whatever a damaged column says.
 struct LineBuffer {
     let base: UnsafeMutablePointer<UInt8>
     let capacity: Int
     private(set) var count = 0
+    /// The day of the time written last, and its eight digits.
+    var date: (day: Int64, digits: UInt64) = (-1, 0)
 
     init(_ base: UnsafeMutablePointer<UInt8>, capacity: Int) {
         (self.base, self.capacity) = (base, capacity)
@@ -17,7 +21,35 @@ struct LineBuffer {
     }
 
     @inline(__always)
-    mutating func append(_ text: Stored<UInt8>) -> Bool { append(text.buffer.baseAddress!, text.count) }
+    mutating func append(_ text: Stored<UInt8>) -> Bool {
+        let (bytes, step) = (text.buffer.baseAddress.unsafelyUnwrapped, Stored<UInt8>.slack)
+        if text.count > capacity &- count { return false }
+        if text.count <= step && step <= capacity &- count {
+            memcpy(base + count, bytes, step)
+        } else {
+            memcpy(base + count, bytes, text.count)
+        }
+        count &+= text.count
+        return true
+    }
+
+    /// The lowest bytes of a word, the lowest first.
+    @inline(__always)
+    mutating func append(word: UInt64, _ more: Int = 8) -> Bool {
+        if capacity &- count >= 8 {
+            UnsafeMutableRawPointer(base + count).storeBytes(of: word.littleEndian, as: UInt64.self)
+        } else {
+            if more > capacity &- count { return false }
+            Self.store(word, more, at: base + count)
+        }
+        count &+= more
+        return true
+    }
+
+    @inline(never)
+    private static func store(_ word: UInt64, _ count: Int, at out: UnsafeMutablePointer<UInt8>) {
+        for at in 0..<count { out[at] = UInt8(truncatingIfNeeded: word >> (8 * at)) }
+    }
 
     @inline(__always)
     mutating func append(_ text: [UInt8]) -> Bool {
@@ -35,44 +67,28 @@ struct LineBuffer {
     /// At least `width` digits of a number that is not negative: zeros in front.
     @inline(__always)
     mutating func append(digits number: Int64, width: Int) -> Bool {
-        var rest = UInt64(bitPattern: number)
-        var digits = 1
-        var power: UInt64 = 10
-        while digits < 19 && rest >= power {
-            digits &+= 1
-            power &*= 10
-        }
-        digits = max(digits, width)
-        if digits > capacity &- count { return false }
-        var at = count &+ digits
-        while rest > 99 {
-            let pair = UInt8(truncatingIfNeeded: rest % 100)
-            rest /= 100
-            at &-= 2
-            base[at] = 48 &+ pair / 10
-            base[at &+ 1] = 48 &+ pair % 10
-        }
-        while at > count {
-            at &-= 1
-            base[at] = 48 &+ UInt8(truncatingIfNeeded: rest % 10)
-            rest /= 10
-        }
-        count &+= digits
-        return true
+        let number = UInt64(bitPattern: number)
+        if number >= 100_000_000 || width > 8 { return append(manyDigits: number, width: width) }
+        let digits = DigitText.eight(number)
+        let count = max(width, 8 &- ((digits ^ DigitText.zeros) | 1 << 56).trailingZeroBitCount >> 3)
+        return append(word: digits &>> UInt64(truncatingIfNeeded: 64 &- 8 &* count), count)
+    }
+
+    @inline(never)
+    private mutating func append(manyDigits number: UInt64, width: Int) -> Bool {
+        append(digits: Int64(number / 100_000_000), width: width - 8) && append(word: DigitText.eight(number % 100_000_000))
     }
 
     /// - Parameter bytes: two digits each; an odd last one is a high one.
+    @inline(__always)
     mutating func append(hex bytes: Stored<UInt8>, width: Int, isUpper: Bool) -> Bool {
-        if width > capacity &- count { return false }
-        let bytes = bytes[0..<(width &+ 1) >> 1].buffer
-        let letters: UInt8 = isUpper ? 55 : 87
-        let out = base + count
-        for at in 0..<width {
-            let byte = bytes[at >> 1]
-            let nibble = at & 1 == 0 ? byte >> 4 : byte & 15
-            out[at] = nibble < 10 ? 48 &+ nibble : letters &+ nibble
+        let packed = bytes[0..<(width &+ 1) >> 1].raw.baseAddress.unsafelyUnwrapped
+        var at = 0
+        while at < width {
+            let four = UInt32(littleEndian: packed.loadUnaligned(fromByteOffset: at >> 1, as: UInt32.self))
+            guard append(word: HexText.digits(four, isUpper: isUpper), min(8, width &- at)) else { return false }
+            at &+= 8
         }
-        count &+= width
         return true
     }
 }

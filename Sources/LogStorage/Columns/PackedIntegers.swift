@@ -53,15 +53,13 @@ struct PackedIntegers: Equatable, Sendable {
             if width > 0 {
                 let count = values.count
                 packed.place = frames.add(count * width, partBytes: count) { out in
-                    var before: Int64 = 0
-                    for at in 0..<count {
-                        var rest = UInt64(bitPattern: values[at] &- before &- base)
-                        if isDelta { before = values[at] }
-                        var plane = at
-                        for _ in 0..<width {
-                            out[plane] = UInt8(truncatingIfNeeded: rest)
-                            rest >>= 8
-                            plane &+= count
+                    for plane in 0..<width {
+                        let (bytes, shift) = (out + plane * count, Int64(8 * plane))
+                        bytes[0] = UInt8(truncatingIfNeeded: (first &- base) &>> shift)
+                        if isDelta {
+                            for at in 1..<count { bytes[at] = UInt8(truncatingIfNeeded: (values[at] &- values[at &- 1] &- base) &>> shift) }
+                        } else {
+                            for at in 1..<count { bytes[at] = UInt8(truncatingIfNeeded: (values[at] &- base) &>> shift) }
                         }
                     }
                 }
@@ -112,20 +110,22 @@ struct PackedIntegers: Equatable, Sendable {
                 return [UInt16](repeating: first, count: count)
             }
             let packed = try packed(frames)
-            var found = [Int](repeating: 0, count: 256)
-            let codes = [UInt16](unsafeUninitializedCapacity: count) { out, filled in
-                filled = count
-                found.withUnsafeMutableBufferPointer { found in
-                    for at in 0..<count {
-                        out[at] = first &+ UInt16(packed[at])
-                        found[Int(packed[at])] &+= 1
-                    }
-                }
+            let count = count
+            var largest: UInt8 = 0
+            for at in 0..<count { largest = max(largest, packed[at]) }
+            guard Int(base) + Int(largest) < counts.count else {
+                throw FormatError(.invalid("value \(Int(base) + Int(largest)) of \(counts.count)"), at: 0)
             }
-            for (code, times) in found.enumerated() where times > 0 {
-                let place = Int(base) + code
-                guard place < counts.count else { throw FormatError(.invalid("value \(place) of \(counts.count)"), at: 0) }
-                counts[place] += times
+            // Four counts for each code, so that a row does not wait for the one before.
+            withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 4 * (Int(largest) + 1)) { found in
+                found.initialize(repeating: 0)
+                for at in 0..<count { found[Int(packed[at]) << 2 | at & 3] &+= 1 }
+                for at in found.indices { counts[Int(base) + at >> 2] += Int(found[at]) }
+            }
+            let codes = [UInt16](unsafeUninitializedCapacity: count) { [first] out, filled in
+                let out = out
+                for at in 0..<count { out[at] = first &+ UInt16(packed[at]) }
+                filled = count
             }
             return codes
         }

@@ -14,13 +14,28 @@ struct RowBits: Equatable {
         if count % 64 > 0 { words[words.count - 1] = 1 << UInt64(count % 64) - 1 }
     }
 
+    /// - Parameter rows: ascending; nil: all.
     init(_ rows: [UInt32]?, count: Int) {
         guard let rows else {
             self.init(all: count)
             return
         }
         self.init(none: count)
-        for row in rows { insert(Int(row)) }
+        var at = 0
+        while at < rows.count {
+            let row = Int(rows[at])
+            let isFull = row & 63 == 0 && at + 63 < rows.count && Int(rows[at + 63]) == row + 63
+            words[row >> 6] |= isFull ? .max : 1 << UInt64(row & 63)
+            at += isFull ? 64 : 1
+        }
+    }
+
+    /// Those whose codes are marked.
+    ///
+    /// - Precondition: there is a mark for each code.
+    init(_ codes: Stored<UInt32>, among marks: [Bool]) {
+        self.init(none: codes.count)
+        if marks.contains(true) { marks.withUnsafeBufferPointer { [codes = codes.buffer] marks in insert { marks[Int(codes[$0])] } } }
     }
 
     subscript(row: Int) -> Bool { words[row >> 6] >> UInt64(row & 63) & 1 == 1 }
@@ -34,26 +49,44 @@ struct RowBits: Equatable {
     mutating func insert(where isIn: (Int) -> Bool) {
         for index in words.indices {
             var word: UInt64 = 0
-            for row in index << 6..<min(count, (index + 1) << 6) where isIn(row) { word |= 1 << UInt64(row & 63) }
+            for row in index << 6..<min(count, (index + 1) << 6) {
+                word |= UInt64(unsafeBitCast(isIn(row), to: UInt8.self)) &<< UInt64(truncatingIfNeeded: row)
+            }
             words[index] |= word
         }
     }
 
-    /// Takes out those that `isKept` refuses, and answers how many that were.
-    @inline(__always)
-    mutating func keep(_ isKept: (Int) -> Bool) -> Int {
-        var refused = 0
-        for index in words.indices where words[index] != 0 {
-            var (rest, kept) = (words[index], words[index])
+    /// Those of its rows whose places among them are in `places`.
+    func picked(_ places: RowBits) -> RowBits {
+        if places.count == count { return places }
+        var (picked, place) = (self, 0)
+        for index in words.indices {
+            var (rest, word): (UInt64, UInt64) = (words[index], 0)
             while rest != 0 {
-                let bit = rest.trailingZeroBitCount
-                if !isKept(index << 6 + bit) { kept &= ~(1 << UInt64(bit)) }
-                rest &= rest - 1
+                let lowest = rest & (0 &- rest)
+                word |= lowest & (0 &- places.words[place >> 6] &>> UInt64(truncatingIfNeeded: place) & 1)
+                (rest, place) = (rest ^ lowest, place &+ 1)
             }
-            refused += (words[index] ^ kept).nonzeroBitCount
-            words[index] = kept
+            picked.words[index] = word
         }
-        return refused
+        return picked
+    }
+
+    /// The places that some of its rows have among them all.
+    func places(of some: RowBits) -> [Int] {
+        let population = some.population
+        return [Int](unsafeUninitializedCapacity: population) { places, filled in
+            var (before, at) = (0, 0)
+            for (word, wanted) in zip(words, some.words) {
+                var rest = word & wanted
+                while rest != 0 {
+                    places[at] = before &+ (word == .max ? rest.trailingZeroBitCount : (word & ~rest & (rest &- 1)).nonzeroBitCount)
+                    (rest, at) = (rest & (rest &- 1), at &+ 1)
+                }
+                before &+= word.nonzeroBitCount
+            }
+            filled = at
+        }
     }
 
     mutating func formUnion(_ other: RowBits) {

@@ -7,15 +7,6 @@ struct SlotValues {
 
     var count: Int { ranges.count }
 
-    private var expected = 0
-
-    /// So many more values are to come.
-    mutating func expect(_ more: Int) {
-        expected += more
-        ranges.reserveCapacity(expected)
-        rows.reserveCapacity(expected)
-    }
-
     /// Bytes of the shortest and of the longest value.
     var lengths: (shortest: Int, longest: Int) {
         var (shortest, longest) = (Int.max, 0)
@@ -27,10 +18,7 @@ struct SlotValues {
     }
 
     @inline(__always)
-    mutating func append(start: UInt32, end: UInt32, row: UInt32) {
-        ranges.append(UInt64(start) | UInt64(end) << 32)
-        rows.append(row)
-    }
+    static func range(_ start: Int, _ end: Int) -> UInt64 { UInt64(truncatingIfNeeded: start | end << 32) }
 
     @inline(__always)
     static func start(_ range: UInt64) -> Int { Int(range & 0xFFFF_FFFF) }
@@ -38,4 +26,10 @@ struct SlotValues {
     static func end(_ range: UInt64) -> Int { Int(range >> 32) }
     @inline(__always)
     static func count(_ range: UInt64) -> Int { end(range) &- start(range) }
+}
+
+extension SlotValues {
+    init(_ texts: StoredTexts, rows: [UInt32] = []) {
+        self.init(ranges: (0..<texts.count).map { Self.range($0 == 0 ? 0 : Int(texts.ends[$0 - 1]), Int(texts.ends[$0])) }, rows: rows)
+    }
 }

@@ -4,10 +4,16 @@ struct Stored<Element: BitwiseCopyable>: @unchecked Sendable {
     private let base: UnsafePointer<Element>
     let count: Int
 
+    /// - Precondition: the memory is that of ``ColumnMemory`` or ``SharedBytes``, which leave ``slack``.
     init(_ base: UnsafePointer<Element>, count: Int) { (self.base, self.count) = (base, count) }
 
-    /// Never followed, as it has no values.
-    static var none: Stored { Stored(UnsafePointer(bitPattern: 16)!, count: 0) }
+    /// So many bytes behind the last value are memory too, of no meaning: a short text is copied in one step, whatever its length.
+    static var slack: Int { 32 }
+
+    static var none: Stored {
+        let slack: StaticString = "no values, and 32 bytes behind them"
+        return Stored(UnsafeRawPointer(slack.utf8Start).assumingMemoryBound(to: Element.self), count: 0)
+    }
 
     @inline(__always)
     subscript(index: Int) -> Element {

@@ -6,7 +6,7 @@ final class SharedBytes: @unchecked Sendable {
 
     /// - Parameter fill: writes all bytes.
     init<E: Error>(_ count: Int, fill: (UnsafeMutableRawBufferPointer) throws(E) -> Void) throws(E) {
-        let memory = UnsafeMutableRawPointer.allocate(byteCount: max(1, count), alignment: 16)
+        let memory = UnsafeMutableRawPointer.allocate(byteCount: count + Stored<UInt8>.slack, alignment: 16)
         (base, self.count) = (UnsafePointer(memory.bindMemory(to: UInt8.self, capacity: max(1, count))), count)
         try fill(UnsafeMutableRawBufferPointer(start: memory, count: count))
     }

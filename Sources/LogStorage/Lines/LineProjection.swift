@@ -1,7 +1,9 @@
 /// Writes shorter lines, of which a parser makes all the labels that a query reads, and no others: what nobody asks for is not put together.
 public protocol LineProjection: Sendable {
     /// How lines of this template are written; nil: as they are.
-    func projected(_ template: TemplateText) -> ProjectedTemplate?
+    ///
+    /// - Parameter slots: what each of them holds in the block at hand.
+    func projected(_ template: TemplateText, slots: () -> [SlotBytes]) -> ProjectedTemplate?
 }
 
 /// A template with some of the slots of another.

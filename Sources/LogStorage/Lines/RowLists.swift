@@ -1,5 +1,12 @@
 /// Lists of row numbers, ascending and without repetition, under the operations of sets.
 public enum RowLists {
+    static func all(_ rows: Range<Int>) -> [UInt32] {
+        [UInt32](unsafeUninitializedCapacity: rows.count) { list, filled in
+            for at in 0..<rows.count { list[at] = UInt32(truncatingIfNeeded: rows.lowerBound &+ at) }
+            filled = rows.count
+        }
+    }
+
     public static func union(_ a: [UInt32], _ b: [UInt32]) -> [UInt32] {
         if a.isEmpty { return b }
         if b.isEmpty { return a }

@@ -85,6 +85,16 @@ struct MetadataColumns {
         return try MetadataText.sets(texts, ends: ends)
     }
 
+    /// The same row after row, for entries that have none yet.
+    func append(to entries: inout EntryColumns) throws(FormatError) {
+        var (texts, ends): ([UInt8], [UInt32]) = ([], [])
+        try block.render(nil, bytesMax: textBytes, into: &texts, ends: &ends)
+        for (start, end) in zip([0] + ends, ends) {
+            try MetadataText.appendSet(texts[Int(start)..<Int(end)], to: &entries.metadata)
+            entries.metadataEnds.append(UInt32(entries.metadata.count))
+        }
+    }
+
     /// Brings the sets of the rows that count.
     ///
     /// - Parameter names: those that are looked at; nil: all.

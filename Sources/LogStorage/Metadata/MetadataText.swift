@@ -62,22 +62,23 @@ enum MetadataText {
             }
             numbers[text] = UInt32(sets.count)
             codes.append(UInt32(sets.count))
-            sets.append(try set(text))
+            sets.append([])
+            try appendSet(text, to: &sets[sets.count - 1])
         }
         return (sets, codes)
     }
 
-    private static func set(_ text: ArraySlice<UInt8>) throws(FormatError) -> [UInt8] {
-        var out: [UInt8] = []
-        var rest = text
-        while !rest.isEmpty {
-            for end in [nameEnd, valueEnd] {
-                guard let at = rest.firstIndex(of: end) else { throw FormatError(.invalid("metadata without an end"), at: rest.startIndex) }
-                out.append(varint: at - rest.startIndex)
-                out.append(contentsOf: rest[..<at])
-                rest = rest[(at + 1)...]
+    /// One text as ``MetadataCodec`` has it.
+    static func appendSet(_ text: ArraySlice<UInt8>, to out: inout [UInt8]) throws(FormatError) {
+        let isWhole = text.withUnsafeBufferPointer { text in
+            var (start, end) = (0, nameEnd)
+            for at in text.indices where text[at] == end {
+                out.append(varint: at - start)
+                out += UnsafeBufferPointer(rebasing: text[start..<at])
+                (start, end) = (at + 1, end == nameEnd ? valueEnd : nameEnd)
             }
+            return start == text.count && end == nameEnd
         }
-        return out
+        guard isWhole else { throw FormatError(.invalid("metadata without an end"), at: text.startIndex) }
     }
 }

@@ -16,8 +16,12 @@ struct RowSelection {
                 dense = rows.upperBound
                 return
             }
-            listed.append(contentsOf: 0..<UInt32(count))
+            listed = RowLists.all(0..<count)
             dense = nil
+        }
+        if copies.isEmpty {
+            listed += RowLists.all(rows)
+            return
         }
         var next = copies.makeIterator()
         var copy = next.next()
@@ -29,7 +33,7 @@ struct RowSelection {
     /// Nil: all rows.
     var rows: [UInt32]? {
         guard let count = dense else { return listed }
-        return count == total ? nil : (0..<UInt32(count)).map { $0 }
+        return count == total ? nil : RowLists.all(0..<count)
     }
 }
 
@@ -49,7 +53,7 @@ extension LogBatch {
     /// storage does not know.
     mutating func keepFirst(_ most: Int, _ order: ScanRequest.Order) {
         guard most > 0, selection?.count ?? count > most else { return }
-        let rows = selection ?? (0..<UInt32(count)).map { $0 }
+        let rows = selection ?? RowLists.all(0..<count)
         var times: [Timestamp] = []
         if selection == nil {
             // Rows of a run ascend: no more of it can be among them.

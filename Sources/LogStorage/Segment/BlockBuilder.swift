@@ -9,6 +9,7 @@ struct BlockBuilder {
     /// Distinct metadata of the block; set 0 is the empty one.
     private var sets = DistinctTexts()
     private(set) var codes: [UInt32] = []
+    private(set) var moved = (lines: MovedRows(), metadata: MovedRows())
 
     init() { _ = sets.number(of: UnsafeRawBufferPointer(start: nil, count: 0)) }
 
@@ -17,8 +18,18 @@ struct BlockBuilder {
     var rows: Int { timestamps.count }
     var bytes: Int { lines.count }
 
+    /// No rows; the buffer of the lines stays.
+    mutating func removeAll() {
+        var next = BlockBuilder()
+        swap(&next.lines, &lines)
+        next.lines.removeAll(keepingCapacity: true)
+        self = next
+    }
+
     /// Takes rows that ascend by time; the caller keeps to the block's size.
-    mutating func append(stream: Int, columns: EntryColumns, rows: Range<Int>) {
+    mutating func append(stream: Int, columns: EntryColumns, rows: Range<Int>, from source: BlockColumns) {
+        moved.lines.append(rows, of: source.lines)
+        moved.metadata.append(rows, of: source.metadata)
         extendRun(
             stream: stream, rows: rows.count, first: columns.timestamps[rows.lowerBound], last: columns.timestamps[rows.upperBound - 1])
         timestamps.append(contentsOf: columns.timestamps[rows])

@@ -64,19 +64,23 @@ extension SegmentReader {
         }
     }
 
-    /// The same for entries.
-    func readMetadata(_ number: Int, into entries: inout EntryColumns, _ scratch: Scratch) throws(StorageError) {
+    /// The same for entries; answers the columns that it was read from, if any.
+    func readMetadata(_ number: Int, into entries: inout EntryColumns, _ scratch: Scratch) throws(StorageError) -> ColumnBlock? {
         entries.metadata.removeAll(keepingCapacity: true)
         entries.metadataEnds.removeAll(keepingCapacity: true)
-        if directory.blocks[number][.metadata].rawBytes == 0 { return }
+        let range = directory.blocks[number][.metadata]
+        if range.rawBytes == 0 { return nil }
+        var columns: MetadataColumns?
         try decoding(number) {
+            if range.codec == .columns { columns = try metadataColumns(number, times: entries.timestamps, scratch) }
+            if let columns { return try columns.append(to: &entries) }
             let (sets, codes) = try metadata(number, times: entries.timestamps, scratch)
-            entries.metadataEnds.reserveCapacity(codes.count)
             for code in codes {
                 entries.metadata += sets[Int(code)]
                 entries.metadataEnds.append(UInt32(entries.metadata.count))
             }
         }
+        return columns?.block
     }
 
     private func metadata(_ number: Int, times: [Timestamp], _ scratch: Scratch) throws -> (sets: [[UInt8]], codes: [UInt32]) {

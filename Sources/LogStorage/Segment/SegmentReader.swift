@@ -147,7 +147,7 @@ final class SegmentReader: Sendable {
         } else if directory.blocks[number][.lines].codec == .columns && !request.isPlain {
             try searchColumns(number, request, leeway, into: &batch, scratch: scratch, statistics: &statistics)
         } else {
-            statistics.compressedBytesRead += try readLines(number, into: &batch, scratch: scratch)
+            statistics.compressedBytesRead += try readLines(number, into: &batch, scratch: scratch).storedBytes
             LineSearch.apply(request.conditions, to: &batch)
             statistics.bytesRendered += directory.blocks[number][.lines].rawBytes
         }
@@ -249,19 +249,22 @@ final class SegmentReader: Sendable {
         }
     }
 
-    private func readLines(_ number: Int, into batch: inout LogBatch, scratch: Scratch) throws(StorageError) -> Int {
+    private func readLines(_ number: Int, into batch: inout LogBatch, scratch: Scratch) throws(StorageError) -> (
+        storedBytes: Int, columns: ColumnBlock?
+    ) {
         let block = directory.blocks[number]
+        var columns: ColumnBlock?
         try decoding(number) {
             if block[.lines].codec == .columns {
-                let lines = try columnBlock(number, index(scratch), times: batch.timestamps, scratch)
-                try lines.render(nil, bytesMax: block[.lines].rawBytes, into: &batch.lines, ends: &batch.lineEnds)
+                columns = try columnBlock(number, index(scratch), times: batch.timestamps, scratch)
+                try columns?.render(nil, bytesMax: block[.lines].rawBytes, into: &batch.lines, ends: &batch.lineEnds)
             } else {
                 try BlockDecoder.ends(
                     try unpack(block[.lengths], scratch), lineBytes: block[.lines].rawBytes, rows: block.rows, into: &batch.lineEnds)
                 try unpackLines(block[.lines], into: &batch.lines, scratch)
             }
         }
-        return block[.lengths].storedBytes + block[.lines].storedBytes
+        return (block[.lengths].storedBytes + block[.lines].storedBytes, columns)
     }
 
     func decoding(_ number: Int, _ body: () throws -> Void) throws(StorageError) {
@@ -277,18 +280,19 @@ final class SegmentReader: Sendable {
     }
 
     /// Replaces what `entries` held by all rows of block `number`, streams one behind the other: for merging and for telling duplicates.
-    func readEntries(_ number: Int, into entries: inout EntryColumns, scratch: Scratch) throws(StorageError) {
+    @discardableResult
+    func readEntries(_ number: Int, into entries: inout EntryColumns, scratch: Scratch) throws(StorageError) -> BlockColumns {
         var batch = LogBatch()
         swap(&batch.timestamps, &entries.timestamps)
         swap(&batch.lineEnds, &entries.lineEnds)
         swap(&batch.lines, &entries.lines)
         _ = try readTimes(number, into: &batch, scratch: scratch)
-        _ = try readLines(number, into: &batch, scratch: scratch)
+        let lines = try readLines(number, into: &batch, scratch: scratch).columns
         swap(&batch.timestamps, &entries.timestamps)
         swap(&batch.lineEnds, &entries.lineEnds)
         swap(&batch.lines, &entries.lines)
         entries.lines.removeLast(entries.lines.count - Int(entries.lineEnds.last ?? 0))
-        try readMetadata(number, into: &entries, scratch)
+        return BlockColumns(lines: lines, metadata: try readMetadata(number, into: &entries, scratch))
     }
 
     /// Stored bytes, checked; unpacked into the scratch's column buffer.

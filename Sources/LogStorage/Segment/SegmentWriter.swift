@@ -49,7 +49,9 @@ final class SegmentWriter {
     func append(_ columns: EntryColumns) throws(ObjectStoreError) { try append(columns, rows: 0..<columns.count) }
 
     /// Takes rows that ascend by time.
-    func append(_ columns: EntryColumns, rows: Range<Int>) throws(ObjectStoreError) {
+    ///
+    /// - Parameter source: what all of `columns` was read from.
+    func append(_ columns: EntryColumns, rows: Range<Int>, from source: BlockColumns = BlockColumns()) throws(ObjectStoreError) {
         counts.add(columns, rows: rows)
         var row = rows.lowerBound
         while row < rows.upperBound {
@@ -58,7 +60,7 @@ final class SegmentWriter {
             let rowsLeft = options.blockRowsMax - block.rows
             let bytesLeft = options.blockBytes - block.bytes
             while end < rows.upperBound && end - row < rowsLeft && Int(columns.lineEnds[end - 1]) - start < bytesLeft { end += 1 }
-            block.append(stream: streams.count - 1, columns: columns, rows: row..<end)
+            block.append(stream: streams.count - 1, columns: columns, rows: row..<end, from: source)
             note(
                 rows: end - row, bytes: columns.byteCount(of: row..<end), first: columns.timestamps[row], last: columns.timestamps[end - 1])
             if block.bytes >= options.blockBytes || block.rows >= options.blockRowsMax { try closeBlock() }
@@ -92,7 +94,7 @@ final class SegmentWriter {
         directory.blocks.append(
             SegmentDirectory.Block(
                 rows: block.rows, first: block.timestamps.min()!, last: block.timestamps.max()!, columns: columns, runs: block.runs))
-        block = BlockBuilder()
+        block.removeAll()
     }
 
     /// A range on its way into the file.
@@ -108,6 +110,17 @@ final class SegmentWriter {
             if stored.count < raw.count { return Packed(codec: .zstd, stored: stored, rawBytes: raw.count) }
         }
         return Packed(codec: .plain, stored: raw, rawBytes: raw.count)
+    }
+
+    /// Whether zstd leaves less than so much; of many bytes some samples tell first whether it comes near.
+    private func isPacked(_ raw: [UInt8], below size: Int) -> Bool {
+        let (samples, sampleBytes) = (4, 32 << 10)
+        if raw.count > 4 * samples * sampleBytes {
+            var sample: [UInt8] = []
+            for number in 0..<samples { sample += raw[(raw.count / samples * number)...].prefix(sampleBytes) }
+            if packed(sample).stored.count * raw.count / sample.count > size + size / 8 { return false }
+        }
+        return packed(raw).stored.count < size
     }
 
     private func packedTimes() -> Packed {
@@ -127,12 +140,14 @@ final class SegmentWriter {
     /// The block's lines as columns; nil where rows are smaller.
     private func encodedColumns() throws(ObjectStoreError) -> Packed? {
         guard options.blockEncoding == .columns || options.blockEncoding == .smaller && block.rows >= Self.columnRowsMin,
-            var encoded = encoder.encode(lines: block.lines, ends: block.lineEnds, times: block.timestamps)
+            var encoded = encoder.encode(lines: block.lines, ends: block.lineEnds, times: block.timestamps, moved: block.moved.lines)
         else { return nil }
         let index = describe(&encoded)
         let size = encoded.stored.count + encoded.grams.count + encoded.keys.count + index.count / 3
         // Only where columns gain little it is worth the time to see what rows would come to.
-        if options.blockEncoding == .smaller && size * Self.doubtfulRatio > block.bytes && packed(block.lines).stored.count < size {
+        if options.blockEncoding == .smaller && !encoded.isMoved && size * Self.doubtfulRatio > block.bytes
+            && isPacked(block.lines, below: size)
+        {
             return nil
         }
         keep(encoded, index)
@@ -159,12 +174,13 @@ final class SegmentWriter {
         let isWanted =
             options.blockEncoding == .columns || options.blockEncoding == .smaller && block.metadataSets.count >= Self.columnRowsMin
         guard isWanted && block.metadataSets.count > 1, let texts = MetadataText.texts(block.metadataSets, codes: block.codes),
-            var encoded = encoder.encode(lines: texts.bytes, ends: texts.ends, times: block.timestamps, isMetadata: true)
+            var encoded = encoder.encode(
+                lines: texts.bytes, ends: texts.ends, times: block.timestamps, isMetadata: true, moved: block.moved.metadata)
         else { return nil }
         let index = describe(&encoded)
         let size = encoded.stored.count + index.count / 3
-        if options.blockEncoding == .smaller && size * Self.doubtfulRatio > texts.bytes.count
-            && packed(block.metadataColumn()).stored.count < size * Self.metadataShare / 100
+        if options.blockEncoding == .smaller && !encoded.isMoved && size * Self.doubtfulRatio > texts.bytes.count
+            && isPacked(block.metadataColumn(), below: size * Self.metadataShare / 100)
         {
             return nil
         }

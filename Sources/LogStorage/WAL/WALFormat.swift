@@ -8,7 +8,9 @@ import LogModel
 enum WALFormat {
     /// "SIGYNWAL"
     static let magic: [UInt8] = Array("SIGYNWAL".utf8)
-    static let version: UInt32 = 1
+    static let version: UInt32 = 2
+    /// What readers know.
+    static let versions: ClosedRange<UInt32> = 1...2
 
     /// magic, version u32, number of this file u64, number of the file before u64, length of that file that counts u64, CRC-32C of
     /// these bytes u32.
@@ -38,6 +40,8 @@ enum WALFormat {
         case plain = 0
         /// raw length as a varint, then an lz4 block
         case lz4 = 1
+        /// a counted snappy block that holds the lines, then a payload of another codec whose body says where
+        case linesAsSent = 2
     }
 
     static func fileName(_ number: UInt64) -> String {

@@ -15,11 +15,12 @@ struct WALRecord: Equatable {
         scratch.column.removeAll(keepingCapacity: true)
         scratch.column.append(string: tenant)
         scratch.column.append(varint: entries.streams.count)
-        for stream in entries.streams { Self.encode(stream, of: entries.columns, &scratch.column) }
-        return Self.frame(scratch)
+        let sent = SentLines.worthKeeping(of: entries)
+        for stream in entries.streams { Self.encode(stream, of: entries.columns, sent, &scratch.column) }
+        return Self.frame(scratch, sent)
     }
 
-    private static func encode(_ stream: PushedEntries.Stream, of entries: EntryColumns, _ out: inout [UInt8]) {
+    private static func encode(_ stream: PushedEntries.Stream, of entries: EntryColumns, _ sent: PackedLines?, _ out: inout [UInt8]) {
         let rows = stream.rows
         out.append(varint: stream.labels.count)
         out.append(contentsOf: stream.labels.encoded)
@@ -31,7 +32,7 @@ struct WALRecord: Equatable {
         }
         let lines = entries.lineRange(rows.lowerBound).lowerBound..<Int(entries.lineEnds[rows.upperBound - 1])
         appendLengths(entries.lineEnds[rows], from: lines.lowerBound, &out)
-        out.append(contentsOf: entries.lines[lines])
+        if let sent { SentLines.appendGaps(sent, of: entries, rows: rows, to: &out) } else { out.append(contentsOf: entries.lines[lines]) }
         let metadata = entries.metadataRange(rows.lowerBound).lowerBound..<entries.metadataRange(rows.upperBound - 1).upperBound
         out.append(metadata.isEmpty ? 0 : 1)
         if !metadata.isEmpty {
@@ -48,14 +49,18 @@ struct WALRecord: Equatable {
         }
     }
 
-    private static func frame(_ scratch: Scratch) -> [UInt8] {
+    private static func frame(_ scratch: Scratch, _ sent: PackedLines?) -> [UInt8] {
         let raw = scratch.column.count
         let packed = lz4(scratch)
         var record: [UInt8] = []
-        record.reserveCapacity(WALFormat.recordHeaderBytes + (packed ?? raw) + 16)
+        record.reserveCapacity(WALFormat.recordHeaderBytes + (sent?.block.count ?? 0) + (packed ?? raw) + 32)
         record.append(uint32: WALFormat.recordMagic)
         record.append(uint32: 0)
         record.append(uint32: 0)
+        if let sent {
+            record.append(WALFormat.Codec.linesAsSent.rawValue)
+            record.append(counted: sent.block)
+        }
         if let packed {
             record.append(WALFormat.Codec.lz4.rawValue)
             record.append(varint: raw)
@@ -95,15 +100,19 @@ struct WALRecord: Equatable {
 
     /// - Parameter payload: what stands behind the record header, checked already.
     init(payload: ArraySlice<UInt8>) throws(FormatError) {
-        guard let first = payload.first, let codec = WALFormat.Codec(rawValue: first) else {
-            throw FormatError(.invalid("unknown codec of a record"), at: 0)
-        }
-        switch codec {
-        case .plain:
-            self = try payload.dropFirst().withBytes { (bytes) throws(FormatError) in try Self.decode(bytes) }
-        case .lz4:
-            let body = try payload.dropFirst().withBytes { (bytes) throws(FormatError) in try Self.unpack(bytes) }
-            self = try body.withBytes { (bytes) throws(FormatError) in try Self.decode(bytes) }
+        self = try payload.withBytes { (bytes) throws(FormatError) in try Self.decode(payload: bytes, nil) }
+    }
+
+    private static func decode(payload: UnsafeRawBufferPointer, _ sent: SentLines?) throws(FormatError) -> WALRecord {
+        let rest = UnsafeRawBufferPointer(rebasing: payload.dropFirst())
+        switch payload.first.flatMap({ WALFormat.Codec(rawValue: $0) }) {
+        case .plain: return try decode(rest, sent)
+        case .lz4: return try unpack(rest).withBytes { (bytes) throws(FormatError) in try decode(bytes, sent) }
+        case .linesAsSent where sent == nil:
+            var reader = ByteReader(rest)
+            let lines = try SentLines(reader.bytes(count: reader.varintCount()))
+            return try decode(payload: reader.bytes(count: reader.left), lines)
+        case .linesAsSent, nil: throw FormatError(.invalid("unknown codec of a record"), at: 0)
         }
     }
 
@@ -127,7 +136,8 @@ struct WALRecord: Equatable {
         return body
     }
 
-    private static func decode(_ bytes: UnsafeRawBufferPointer) throws(FormatError) -> WALRecord {
+    private static func decode(_ bytes: UnsafeRawBufferPointer, _ sent: SentLines?) throws(FormatError) -> WALRecord {
+        var sent = sent
         var reader = ByteReader(bytes)
         var record = WALRecord(tenant: try reader.string(), entries: PushedEntries())
         for _ in 0..<(try reader.boundedCount()) {
@@ -142,7 +152,8 @@ struct WALRecord: Equatable {
                 entries.timestamps.append(time)
             }
             entries.lineEnds = try ends(&reader, rows)
-            entries.lines = [UInt8](try reader.bytes(count: Int(entries.lineEnds.last ?? 0)))
+            if sent == nil { entries.lines = [UInt8](try reader.bytes(count: Int(entries.lineEnds.last ?? 0))) }
+            try sent?.read(&reader, into: &entries)
             if try reader.uint8() != 0 {
                 entries.metadataEnds = try ends(&reader, rows)
                 entries.metadata = [UInt8](try reader.bytes(count: Int(entries.metadataEnds.last ?? 0)))

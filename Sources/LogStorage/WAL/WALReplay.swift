@@ -32,7 +32,7 @@ struct WALReplay {
             guard buffer.starts(with: WALFormat.magic) else { throw FormatError(.badMagic, at: 0) }
             try reader.skip(WALFormat.magic.count)
             let version = try reader.uint32()
-            guard version == WALFormat.version else { throw FormatError(.unknownVersion(Int(version)), at: 8) }
+            guard WALFormat.versions.contains(version) else { throw FormatError(.unknownVersion(Int(version)), at: 8) }
             let header = Header(
                 number: try reader.uint64(), previous: try reader.uint64(), previousLength: Int(clamping: try reader.uint64()))
             let computed = CRC32C.checksum(UnsafeRawBufferPointer(rebasing: buffer[0..<reader.offset]))

@@ -68,9 +68,11 @@ struct PushBuilder {
     }
 
     /// The push; the builder is of no use afterwards.
-    mutating func finish() -> DecodedPush {
+    ///
+    /// - Parameter packed: the lines of all entries that were appended.
+    mutating func finish(packed: PackedLines? = nil) -> DecodedPush {
         columns.trim()
-        push.entries = PushedEntries(streams: streams, columns: columns)
+        push.entries = PushedEntries(streams: streams, columns: columns, packed: packed?.starts.count == columns.count ? packed : nil)
         if firsts.count < streams.count { push.entries = together() }
         return push
     }

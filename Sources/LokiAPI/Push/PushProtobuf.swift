@@ -8,6 +8,8 @@ import LogModel
 struct PushProtobuf {
     private let bytes: UnsafeRawBufferPointer
     var builder: PushBuilder
+    /// By entry where its line begins in the message.
+    private(set) var lineStarts: [UInt32] = []
     /// Label texts of this request already read: clients repeat them, one stream object per line.
     private var labelsOfText: [[UInt8]: Result<Labels, DuplicateLabel>] = [:]
 
@@ -75,7 +77,7 @@ struct PushProtobuf {
     private mutating func entry(_ message: UnsafeRawBufferPointer) throws(APIError) {
         var reader = ProtobufReader(message)
         var time: Timestamp = 0
-        var line = UnsafeRawBufferPointer(start: nil, count: 0)
+        var line = UnsafeRawBufferPointer(rebasing: message[..<0])
         var hasMetadata = false
         while let (field, wire) = try reader.key() {
             switch field {
@@ -93,6 +95,9 @@ struct PushProtobuf {
             }
         }
         try builder.append(time: time, line: line, hasMetadata: hasMetadata)
+        if let start = line.baseAddress, let base = bytes.baseAddress, let offset = UInt32(exactly: start - base) {
+            lineStarts.append(offset)
+        }
     }
 
     private func timestamp(_ message: UnsafeRawBufferPointer) throws(APIError) -> Timestamp {

@@ -104,7 +104,8 @@ public enum PushRequest {
             (push, streamsSeen) = try message.withBytes { (bytes) throws(APIError) in
                 var decoder = PushProtobuf(bytes)
                 try decoder.decode()
-                return (decoder.builder.finish(), decoder.builder.streamsSeen)
+                let packed = PackedLines(block: Array(body), starts: decoder.lineStarts)
+                return (decoder.builder.finish(packed: packed), decoder.builder.streamsSeen)
             }
             push.decodedBytes = message.count
         }

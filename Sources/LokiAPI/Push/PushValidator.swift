@@ -37,7 +37,9 @@ public struct PushValidator: Sendable {
         verdict.refusedLines += check.bad.count
         let isWhole = check.bad.isEmpty && !check.mustCut && streams.count == push.entries.streams.count
         push.entries =
-            isWhole ? PushedEntries(streams: streams, columns: push.entries.columns) : check.passed(of: push.entries.columns, streams)
+            isWhole
+            ? PushedEntries(streams: streams, columns: push.entries.columns, packed: push.entries.packed)
+            : check.passed(of: push.entries.columns, streams)
         verdict.lines = push.entries.count
         verdict.bytes = push.entries.byteCount
         levels?.add(to: &push.entries)

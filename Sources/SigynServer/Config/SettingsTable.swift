@@ -138,7 +138,7 @@ enum SettingsTable {
             meaning: "Raw bytes of a block, the unit of compression and of reading."),
         Setting(
             key: "storage.compression_level", kind: .count(\.storage.compressionLevel, in: 1...19),
-            meaning: "zstd level of segments; merges use at least 9."),
+            meaning: "zstd level of segments."),
         Setting(
             key: "storage.merge_segments_min", kind: .count(\.storage.mergeSegmentsMin, in: 2...1000),
             meaning: "So many neighbouring segments of one level are merged into one of the next."),

@@ -9,12 +9,12 @@ import Testing
 /// the answers are the same.
 struct StoredColumnsTests {
     /// Values as they stand in lines: some change how a parser reads what is around them.
-    private static let texts = [
+    static let texts = [
         "500", "200", "-1", "0.5", "1e3", "", "null", "true", "error", "ERROR", "a b", "a=b", "x\\\"y", "\\u0041", "bad \\q", "\\\\", "é",
         "3.5s",
         "12KB", "1_000", "1e400", "a,b", "{", "}", "[1", "k\":\"v", "status=500 ", "\"", "a:b/c_d-e.f", "007",
     ]
-    private static let scalars = [
+    static let scalars = [
         "500", "404", "200", "-1", "0.5", "1e3", "1e400", "null", "true", "false", "nul", "\"500\"", "{}", "[500]", "5{0", "12",
     ]
 
@@ -24,10 +24,11 @@ struct StoredColumnsTests {
         #"{"a":{"b":#},"list":[#,"%"],"status":#} tail # "%""#, #"{"a-b":"%","a_b":#,"level":"%"}"#, #"{"status":#,"x":#"#,
         #"level=% status=# took=%"#, #"level="%" status=# msg="%""#, #"% status=#, took=#ms level=%"#, #"msg=%"%" status=#"#,
         #"12=# status=# status=%"#,
-        #"GET /%/# status=# "% x""#, #"level=%ms took=#s"#,
+        #"GET /%/# status=# "% x""#, #"level=%ms took=#s"#, ##"{"level":"%","_entry":"status=# %","status":"#"}"##,
+        ##"{"_entry":#,"took":"#s","status":#,"status":"%"}"##,
     ]
 
-    private static func line(_ random: inout SeededRandom, _ shape: String, _ texts: [String], _ scalars: [String]) -> String {
+    static func line(_ random: inout SeededRandom, _ shape: String, _ texts: [String], _ scalars: [String]) -> String {
         var line = ""
         for character in shape {
             switch character {
@@ -81,7 +82,24 @@ struct StoredColumnsTests {
         }
     }
 
-    /// Of `json`: mostly none.
+    /// Mostly one for such lines.
+    static func parser(_ random: inout SeededRandom, isJSON: Bool) -> Stage {
+        if isJSON != random.oneIn(9) { return random.oneIn(5) ? .unpack : .json(expressions(&random)) }
+        var stage = LogfmtStage(strict: random.oneIn(8), keepEmpty: random.oneIn(8))
+        stage.extractions = expressions(&random).filter { !$0.path.contains(".") }
+        return .logfmt(stage)
+    }
+
+    /// A label under another name.
+    static func copy(_ names: [String], _ random: inout SeededRandom) -> Stage {
+        let (from, to) = (names.randomElement(using: &random)!, names.randomElement(using: &random)!)
+        let sources: [LabelFormat.Source] = [
+            .label(from), .template("{{.\(from)}}"), .template("1{{.\(from)}}"), .template("{{len __line__}}"),
+        ]
+        return .labelFormat([LabelFormat(name: to, source: sources.randomElement(using: &random)!)])
+    }
+
+    /// Mostly none.
     static func expressions(_ random: inout SeededRandom) -> [LabelExtraction] {
         if !random.oneIn(3) { return [] }
         let keys = ["status", "level", "took", "ok", "a", "a.b", "nosuch", "msg"]
@@ -107,9 +125,7 @@ struct StoredColumnsTests {
         let snapshot = store.snapshot(tenant: "t")
         let engine = EngineHarness.engine()
         for _ in 0..<60 {
-            let parser: Stage =
-                isJSON != random.oneIn(9)
-                ? .json(Self.expressions(&random)) : .logfmt(LogfmtStage(strict: random.oneIn(6), keepEmpty: random.oneIn(6)))
+            let parser = Self.parser(&random, isJSON: isJSON)
             var stages = [parser] + (0..<Int.random(in: 1...2, using: &random)).map { _ in Stage.labelFilter(Self.filter(&random)) }
             if random.oneIn(4) {
                 stages.insert(.lineFilter(LineFilter(operation: .contains, alternatives: [.text(Array("0".utf8))])), at: 0)
@@ -130,11 +146,12 @@ struct StoredColumnsTests {
     }
 
     /// An aggregation of what a parser finds, by some of it.
-    static func metric(_ random: inout SeededRandom, isJSON: Bool) -> MetricQuery {
-        var stages: [Stage] = [
-            isJSON != random.oneIn(9) ? .json(expressions(&random)) : .logfmt(LogfmtStage(strict: false, keepEmpty: false))
-        ]
+    static func metric(_ random: inout SeededRandom, isJSON: Bool) -> MetricQuery { metric(parser(&random, isJSON: isJSON), &random) }
+
+    static func metric(_ parser: Stage, _ random: inout SeededRandom) -> MetricQuery {
+        var stages = [parser]
         if random.oneIn(2) { stages.append(.labelFilter(Self.filter(&random))) }
+        if random.oneIn(4) { stages.insert(copy(["status", "level", "took", "ok"], &random), at: random.oneIn(2) ? 1 : stages.count) }
         if random.oneIn(5) { stages += RandomFilters.secondParser(["status", "level", "took", "status_extracted"], &random) }
         if random.oneIn(5) {
             stages.insert(.lineFilter(LineFilter(operation: .contains, alternatives: [.text(Array("0".utf8))])), at: 0)
@@ -145,8 +162,8 @@ struct StoredColumnsTests {
             without: random.oneIn(8),
             labels: (0..<Int.random(in: 0...2, using: &random)).map { _ in names.randomElement(using: &random)! })
         let unwrap = Unwrap(
-            label: ["status", "took", "ok"].randomElement(using: &random)!,
-            conversion: [.none, .duration].randomElement(using: &random)!,
+            label: ["status", "status", "took", "took", "ok", "level_extracted"].randomElement(using: &random)!,
+            conversion: [.none, .none, .duration, .duration, .bytes].randomElement(using: &random)!,
             filters: [.string(Matcher("__error__", .equal, ""))])
         let operation: RangeAggregation.Operation = [
             .countOverTime, .countOverTime, .bytesOverTime, .sumOverTime, .maxOverTime, .minOverTime, .avgOverTime,
@@ -255,6 +272,20 @@ struct StoredColumnsTests {
             "msg=\"a long text\" status=# took=#ms",
             "avg_over_time({app=\"a\"} | logfmt | status > 1 | unwrap duration(took) [1m]) by (status)",
             "status=200 took=200ms"
+        ),
+        ("msg=\"a long text\" status=#", #"sum by (s) (count_over_time({app="a"} | logfmt s="status" [1m]))"#, "status=200"),
+        ("msg=\"a long text\" status=#", #"sum by (s) (count_over_time({app="a"} | logfmt | label_format s=status [1m]))"#, "status=200"),
+        (
+            ##"{"_entry":"a long text","pod":"#"}"##, #"sum by (pod) (count_over_time({app="a"} | unpack [1m]))"#,
+            #"{"pod":"200","_entry":""}"#
+        ),
+        (
+            "id=### status=# took=#ms", #"sum by (s) (count_over_time({app="a"} | regexp `status=(?P<s>\d+)` [1m]))"#,
+            "id=0 status=200 took=0ms"
+        ),
+        (
+            "10.0.0.# GET /a/# # #", #"sum by (s) (count_over_time({app="a"} | regexp `(?P<ip>\S+) (GET|PUT) \S+ (?P<s>\d{3})` [1m]))"#,
+            "0 GET 0 200 0"
         ),
         // Every label counts, or the line does.
         ("msg=\"a long text\" status=#", "count_over_time({app=\"a\"} | logfmt [1m])", "msg=\"a long text\" status=200"),

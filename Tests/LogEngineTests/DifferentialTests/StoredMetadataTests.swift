@@ -61,6 +61,7 @@ struct StoredMetadataTests {
         if random.oneIn(4) { stages.append(.lineFilter(LineFilter(operation: .contains, alternatives: [.text(Array("1".utf8))]))) }
         if random.oneIn(4) { stages.append(.logfmt(LogfmtStage(strict: false, keepEmpty: random.oneIn(2)))) }
         if random.oneIn(6) { stages.append(.drop([LabelSelection(name: asked.randomElement(using: &random)!)])) }
+        if random.oneIn(6) { stages.append(StoredColumnsTests.copy(asked, &random)) }
         for _ in 0..<Int.random(in: 0...2, using: &random) { stages.append(.labelFilter(filter(&random))) }
         if random.oneIn(6) {
             stages.append(.keep([LabelSelection(name: "app"), LabelSelection(name: asked.randomElement(using: &random)!)]))

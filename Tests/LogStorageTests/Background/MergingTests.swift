@@ -14,6 +14,7 @@ import Testing
         var options = StoreTests.options()
         options.background = false
         options.mergeSegmentsMin = 2
+        options.blockEncoding = random.oneIn(2) ? .columns : .smaller
         options.blockBytes = [200, 3000, 1 << 20].randomElement(using: &random)!
         let store = try StoreTests.open(folder, options)
         let isWide = random.chance(0.5)

@@ -11,7 +11,7 @@ struct ColumnSample {
     let zstd = Zstd()
 
     /// Nil: the lines did not come back, so that a segment would hold rows.
-    init?(_ lines: [[UInt8]], times: [Timestamp]) throws {
+    init?(_ lines: [[UInt8]], times: [Timestamp], moved: MovedRows = MovedRows()) throws {
         let zstd = Zstd()
         let encoder = ColumnBlockEncoder(zstd: zstd, level: 1)
         var ends: [UInt32] = []
@@ -20,7 +20,7 @@ struct ColumnSample {
             bytes += line
             ends.append(UInt32(bytes.count))
         }
-        guard var encoded = encoder.encode(lines: bytes, ends: ends, times: times) else { return nil }
+        guard var encoded = encoder.encode(lines: bytes, ends: ends, times: times, moved: moved) else { return nil }
         encoded.index.grams = 0..<encoded.grams.count
         encoded.index.keys = encoded.grams.count..<encoded.grams.count + encoded.keys.count
         self.encoded = encoded

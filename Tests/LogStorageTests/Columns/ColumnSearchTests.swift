@@ -26,6 +26,41 @@ import Testing
         var random = SeededRandom(seed: seed)
         let lines = OddLines(&random, count: Int.random(in: 1...40, using: &random))
         let sample = try #require(try ColumnSample(lines.lines, times: lines.times), "seed \(seed)")
+        try compare(sample, lines, seed: seed, &random)
+    }
+
+    /// Pieces of three blocks by turns, with rows left out between them.
+    @Test(arguments: SeededRandom.seeds(8)) func `columns that were moved agree, too`(part: UInt64) throws {
+        var moves = 0
+        for seed in (0..<UInt64(max(40, Self.blocks / 50))).map({ part << 32 | $0 }) {
+            var random = SeededRandom(seed: seed)
+            let size = [40, 150, 400].randomElement(using: &random)!
+            var lines = OddLines(&random, count: 3 * size)
+            let blocks = try (0..<3).map { number in
+                let rows = number * size..<(number + 1) * size
+                return try #require(try ColumnSample(Array(lines.lines[rows]), times: Array(lines.times[rows]))).block()
+            }
+            var (moved, next, kept) = (MovedRows(), [0, 0, 0], [Int]())
+            for _ in 0..<6 {
+                let number = Int.random(in: 0..<3, using: &random)
+                let start = next[number] + Int.random(in: 0...2, using: &random)
+                next[number] = min(size, start + Int.random(in: 1...size / 2, using: &random))
+                if start >= size { continue }
+                moved.append(start..<next[number], of: blocks[number])
+                kept += (start..<next[number]).map { number * size + $0 }
+            }
+            lines.keep(kept)
+            let sample = try #require(try ColumnSample(lines.lines, times: lines.times, moved: moved), "seed \(seed)")
+            // A move that went wrong would be hidden by cutting anew.
+            var layout = BlockLayout()
+            #expect(sample.encoded.isMoved == (moved.codes(&layout) != nil), "seed \(seed)")
+            if sample.encoded.isMoved { moves += 1 }
+            try Self.compare(sample, lines, seed: seed, &random)
+        }
+        #expect(moves > 0)
+    }
+
+    private static func compare(_ sample: ColumnSample, _ lines: OddLines, seed: UInt64, _ random: inout SeededRandom) throws {
         #expect(try sample.lines() == lines.lines, "seed \(seed)")
         let block = try sample.block()
         for number in 0..<conditionsPerBlock {

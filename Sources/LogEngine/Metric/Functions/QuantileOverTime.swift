@@ -11,7 +11,7 @@ extension SampleWindows {
     fileprivate func quantiles(_ rank: Double, _ result: inout StepSeries) throws(QueryError) {
         if weights.isEmpty && range / grid.step <= Self.sortedWindowsMax { return sortedQuantiles(rank, &result) }
         let values = values
-        let byValue = try context.sorted(values.indices) { WindowRanks.isBefore(values[$0], values[$1]) }
+        let byValue = try context.order(of: values) { WindowRanks.isBefore($0, $1) }
         var places = [Int32](repeating: 0, count: values.count)
         for (place, index) in byValue.enumerated() { places[index] = Int32(truncatingIfNeeded: place) }
         var ranks = WindowRanks(sorted: byValue.map { values[$0] })

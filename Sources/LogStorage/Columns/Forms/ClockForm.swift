@@ -31,6 +31,11 @@ struct ClockForm: ColumnForm {
             form: ClockForm(fraction: fraction, numbers: PackedIntegers.encode(numbers, into: &encoder.frames)))
     }
 
+    func joined(_ values: MovedValues, _ encoder: inout ColumnEncoder) throws(FormatError) -> Column? {
+        guard values.are(Self.self, { $0.fraction == fraction }) else { return nil }
+        return values.column(Self(fraction: fraction, numbers: values.numbers(into: &encoder.frames)))
+    }
+
     func encode(_ out: inout [UInt8]) {
         out.append(UInt8(fraction))
         numbers.encode(&out)

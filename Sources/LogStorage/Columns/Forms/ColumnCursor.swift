@@ -52,6 +52,7 @@ struct ColumnCursor {
         }
     }
 
+    @inline(__always)
     private static func append(_ number: Int64, to out: inout LineBuffer) -> Bool {
         if number >= 0 { return out.append(digits: number, width: 1) }
         return number > .min && out.append(UInt8(ascii: "-")) && out.append(digits: -number, width: 1)
@@ -61,9 +62,8 @@ struct ColumnCursor {
         if scale == 0 { return append(number, to: &out) }
         guard number > .min else { return false }
         if number < 0 && !out.append(UInt8(ascii: "-")) { return false }
-        var power: Int64 = 1
-        for _ in 0..<scale { power &*= 10 }
-        let (whole, part) = abs(number).quotientAndRemainder(dividingBy: power)
+
+        let (whole, part) = abs(number).quotientAndRemainder(dividingBy: DigitText.power(scale))
         return out.append(digits: whole, width: 1) && out.append(UInt8(ascii: ".")) && out.append(digits: part, width: scale)
     }
 }

@@ -13,6 +13,12 @@ protocol ColumnForm: Sendable {
 
     static func decode(_ reader: inout ByteReader, _ head: Column.Head) throws(FormatError) -> Self
 
+    /// One column of values of other blocks, the first of which has this form, without writing them out; nil: the forms do not agree.
+    func joined(_ values: MovedValues, _ encoder: inout ColumnEncoder) throws(FormatError) -> Column?
+
+    /// Itself, where its values can be those of a dictionary.
+    var dictionaryTexts: (any DictionaryTexts)? { get }
+
     /// Adds where its values lie.
     func open(_ values: ValueChoice, into column: OpenColumn) throws(FormatError)
 
@@ -21,6 +27,10 @@ protocol ColumnForm: Sendable {
 }
 
 extension ColumnForm {
+    var dictionaryTexts: (any DictionaryTexts)? { nil }
+
+    func joined(_ values: MovedValues, _ encoder: inout ColumnEncoder) throws(FormatError) -> Column? { nil }
+
     func mayHold(_ piece: ArraySlice<UInt8>, isWhole: Bool, _ look: PieceProof) -> Bool { true }
 }
 
@@ -47,4 +57,8 @@ struct ValueChoice {
 protocol DictionaryTexts: ColumnForm {
     /// All values, written out.
     func texts(_ frames: ColumnFrames, count: Int) throws(FormatError) -> StoredTexts
+}
+
+extension DictionaryTexts {
+    var dictionaryTexts: (any DictionaryTexts)? { self }
 }

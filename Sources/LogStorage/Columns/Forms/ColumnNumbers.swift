@@ -12,11 +12,12 @@ struct ColumnNumbers {
         return (digits[place], scales.count == 0 ? 0 : Int(scales[place]))
     }
 
-    /// What is said of each number, by the number of its value: of a dictionary each is asked about once.
-    func verdicts(_ test: @escaping (_ digits: Int64, _ scale: Int) -> ValueVerdict) -> (Int) -> ValueVerdict {
-        if codes.count == 0 { return { index in test(digits[index], scales.count == 0 ? 0 : Int(scales[index])) } }
-        let known = (0..<digits.count).map { test(digits[$0], Int(scales[$0])) }
-        return { index in known[Int(codes[index])] }
+    /// What is said of the values: of a dictionary each is asked about once.
+    ///
+    /// - Parameter wanted: their numbers, ascending; of the others anything may be said.
+    func verdicts(_ test: (_ digits: Int64, _ scale: Int) -> ValueVerdict, wanted: () -> [Int]) -> ValueVerdicts {
+        if codes.count > 0 { return ValueVerdicts(codes, (0..<digits.count).map { test(digits[$0], Int(scales[$0])) }) }
+        return ValueVerdicts(count: digits.count, wanted()) { test(digits[$0], scales.count == 0 ? 0 : Int(scales[$0])) }
     }
 
     /// Nil: there are others among them.

@@ -22,6 +22,10 @@ struct ConstantForm: ColumnForm {
         return ConstantForm(bytes: Array(UnsafeBufferPointer(start: start, count: count))).column(count: values.count)
     }
 
+    func joined(_ values: MovedValues, _ encoder: inout ColumnEncoder) throws(FormatError) -> Column? {
+        try DictionaryForm.joined(values, &encoder)
+    }
+
     func encode(_ out: inout [UInt8]) { out.append(counted: bytes) }
 
     static func decode(_ reader: inout ByteReader, _ head: Column.Head) throws(FormatError) -> ConstantForm {

@@ -29,9 +29,7 @@ struct DecimalsForm: ColumnForm {
             guard let whole = DigitText.number(value, from..<dot), let part = dot < count ? DigitText.number(value, dot + 1..<count) : 0
             else { return nil }
             let scale = max(0, count - dot - 1)
-            var number = whole
-            for _ in 0..<scale { number &*= 10 }
-            number += part
+            let number = whole &* DigitText.power(scale) &+ part
             // The sign of -0.0 would be lost.
             if isNegative && number == 0 { return nil }
             hasSign = hasSign || isNegative
@@ -46,6 +44,13 @@ struct DecimalsForm: ColumnForm {
             form: DecimalsForm(
                 numbers: PackedIntegers.encode(numbers, into: &encoder.frames), scales: PackedIntegers.encode(scales, into: &encoder.frames)
             ))
+    }
+
+    func joined(_ values: MovedValues, _ encoder: inout ColumnEncoder) throws(FormatError) -> Column? {
+        guard values.are(Self.self) else { return nil }
+        let scales = values.gathered { $0.codes[$1] }.map { Int64($0) }
+        return values.column(
+            Self(numbers: values.numbers(into: &encoder.frames), scales: PackedIntegers.encode(scales, into: &encoder.frames)))
     }
 
     func encode(_ out: inout [UInt8]) {

@@ -4,27 +4,65 @@ import LogModel
 struct DictionaryForm: ColumnForm {
     static let number: UInt8 = 2
     /// Values of so many digits may be numbers.
-    private static let numberBytesMax = 18
+    static let numberBytesMax = 18
+    /// A dictionary of so few values is better than any number.
+    static let fewMax = 256
 
     var values: Column
     var codes: PackedIntegers
 
-    static func column(_ distinct: DistinctValues, _ count: Int, _ encoder: inout ColumnEncoder) -> Column {
-        column(StringsForm.column(distinct.values, &encoder), distinct.codes, count, &encoder)
+    /// - Parameter distinct: ranges, as in ``SlotValues``.
+    static func column(_ distinct: [UInt64], _ codes: [Int64], _ encoder: inout ColumnEncoder) -> Column {
+        column(StringsForm.column(distinct, &encoder), codes, &encoder)
     }
 
     /// Ids that several rows have, `trace_id` of a request above all: each of them once, in half its digits. Nil: the values are others.
-    static func sharedIDs(_ distinct: DistinctValues, _ count: Int, _ encoder: inout ColumnEncoder) -> Column? {
-        guard distinct.values.allSatisfy({ SlotValues.count($0) > numberBytesMax }) else { return nil }
-        var ids = SlotValues()
-        for range in distinct.values { ids.append(start: UInt32(SlotValues.start(range)), end: UInt32(SlotValues.end(range)), row: 0) }
-        return HexForm.column(ids, &encoder).map { column($0, distinct.codes, count, &encoder) }
+    static func sharedIDs(_ distinct: [UInt64], _ codes: [Int64], _ encoder: inout ColumnEncoder) -> Column? {
+        guard distinct.allSatisfy({ SlotValues.count($0) > numberBytesMax }) else { return nil }
+        return HexForm.column(SlotValues(ranges: distinct), &encoder).map { column($0, codes, &encoder) }
     }
 
-    private static func column(_ values: Column, _ codes: [Int64], _ count: Int, _ encoder: inout ColumnEncoder) -> Column {
+    private static func column(_ values: Column, _ codes: [Int64], _ encoder: inout ColumnEncoder) -> Column {
         Column(
-            count: count, stamp: values.stamp,
+            count: codes.count, stamp: values.stamp,
             form: DictionaryForm(values: values, codes: PackedIntegers.encode(codes, into: &encoder.frames)))
+    }
+
+    func joined(_ values: MovedValues, _ encoder: inout ColumnEncoder) throws(FormatError) -> Column? { try Self.joined(values, &encoder) }
+
+    /// Of dictionaries and constants: the texts that are used become one dictionary, and codes are translated.
+    static func joined(_ values: MovedValues, _ encoder: inout ColumnEncoder) throws(FormatError) -> Column? {
+        guard values.sources.allSatisfy({ $0.column.form is DictionaryForm || $0.column.form is ConstantForm }) else { return nil }
+        // One byte in front, so that there is an address even of nothing.
+        var (bytes, used): ([UInt8], SlotValues) = ([0], SlotValues())
+        var places = values.sources.map { [Int64](repeating: -1, count: $0.cursor.texts.count) }
+        var codes: [Int64] = []
+        codes.reserveCapacity(values.count)
+        for slice in values.slices {
+            let cursor = values.sources[slice.source].cursor
+            places[slice.source].withUnsafeMutableBufferPointer { places in
+                for value in slice.values {
+                    let code = cursor.kind == .constant ? 0 : Int(cursor.codes[value])
+                    if places[code] < 0 {
+                        places[code] = Int64(used.count)
+                        used.ranges.append(SlotValues.range(bytes.count, bytes.count + cursor.texts[code].count))
+                        bytes += cursor.texts[code].buffer
+                    }
+                    codes.append(places[code])
+                }
+            }
+        }
+        return bytes.withUnsafeBufferPointer { bytes in
+            encoder.lines = bytes.baseAddress!
+            if let one = ConstantForm.column(used, &encoder) { return Column(count: values.count, stamp: one.stamp, form: one.form) }
+            let distinct = DistinctValues(used, encoder.lines, most: used.count)!
+            let codes = codes.map { distinct.codes[Int($0)] }
+            if distinct.count > fewMax {
+                if let ids = sharedIDs(distinct.values, codes, &encoder) { return ids }
+                if values.stamp.classes.isSubset(of: [.digit, .dash, .dot]) { return nil }
+            }
+            return column(distinct.values, codes, &encoder)
+        }
     }
 
     func encode(_ out: inout [UInt8]) {
@@ -47,7 +85,7 @@ struct DictionaryForm: ColumnForm {
     }
 
     func open(_ choice: ValueChoice, into column: OpenColumn) throws(FormatError) {
-        guard let texts = values.form as? any DictionaryTexts else { throw FormatError(.invalid("a dictionary of no strings"), at: 0) }
+        guard let texts = values.form.dictionaryTexts else { throw FormatError(.invalid("a dictionary of no strings"), at: 0) }
         var cursor = ColumnCursor(.dictionary)
         cursor.texts = try texts.texts(choice.frames, count: values.count)
         cursor.codes = try codes.codes(choice.frames, below: values.count, only: choice.picks)

@@ -1,5 +1,26 @@
-/// Decimal digits, to numbers.
+/// Decimal digits, to numbers and back.
 enum DigitText {
+    /// "00000000"
+    static var zeros: UInt64 { 0x3030_3030_3030_3030 }
+
+    /// The eight digits of a number below 10^8, the first in the lowest byte: halves, their halves and theirs are divided side by side.
+    @inline(__always)
+    static func eight(_ number: UInt64) -> UInt64 {
+        let fours = number / 10_000 | (number % 10_000) << 32
+        let hundreds = (fours &* 5243) >> 19 & 0x7F_0000_007F
+        let twos = hundreds | (fours &- hundreds &* 100) << 16
+        let tens = (twos &* 103) >> 10 & 0x000F_000F_000F_000F
+        return tens | (twos &- tens &* 10) << 8 | zeros
+    }
+
+    /// 10^exponent, up to 10^18.
+    @inline(__always)
+    static func power(_ exponent: Int) -> Int64 {
+        let low: Int64 = (exponent & 1 == 0 ? 1 : 10) &* (exponent & 2 == 0 ? 1 : 100)
+        let middle: Int64 = (exponent & 4 == 0 ? 1 : 10_000) &* (exponent & 8 == 0 ? 1 : 100_000_000)
+        return low &* (exponent & 16 == 0 ? middle : 10_000_000_000_000_000)
+    }
+
     /// Nil: there is something else.
     ///
     /// - Precondition: they are at most 18.

@@ -24,6 +24,11 @@ struct DigitsForm: ColumnForm {
             form: DigitsForm(width: width, numbers: PackedIntegers.encode(numbers, into: &encoder.frames)))
     }
 
+    func joined(_ values: MovedValues, _ encoder: inout ColumnEncoder) throws(FormatError) -> Column? {
+        guard values.are(Self.self, { $0.width == width }) else { return nil }
+        return values.column(Self(width: width, numbers: values.numbers(into: &encoder.frames)))
+    }
+
     func encode(_ out: inout [UInt8]) {
         out.append(varint: width)
         numbers.encode(&out)

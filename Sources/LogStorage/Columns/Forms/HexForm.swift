@@ -39,6 +39,18 @@ struct HexForm: DictionaryTexts {
             form: HexForm(width: width, isUpper: hasUpper, bytes: place))
     }
 
+    func joined(_ values: MovedValues, _ encoder: inout ColumnEncoder) throws(FormatError) -> Column? {
+        guard values.are(Self.self, { $0.width == width && $0.isUpper == isUpper }) else { return nil }
+        let one = valueBytes
+        let packed = values.gathered { $0.packed[$1.lowerBound * one..<$1.upperBound * one] }
+        let isRandom = width > Self.shortWidth && packed.contains { $0 & 15 > 9 }
+        let place = encoder.frames.add(packed.count, isRandom: isRandom) { out in
+            out.update(from: packed, count: packed.count)
+            for value in 0..<values.count { encoder.keys.add(out + value * one, one, width: width) }
+        }
+        return values.column(Self(width: width, isUpper: isUpper, bytes: place))
+    }
+
     func encode(_ out: inout [UInt8]) {
         out.append(varint: width << 1 | (isUpper ? 1 : 0))
         bytes.encode(&out)

@@ -25,6 +25,17 @@ enum HexText {
         return true
     }
 
+    /// The eight digits of four bytes, the first in the lowest byte.
+    @inline(__always)
+    static func digits(_ four: UInt32, isUpper: Bool) -> UInt64 {
+        var spread = UInt64(four)
+        spread = (spread | spread << 16) & 0x0000_FFFF_0000_FFFF
+        spread = (spread | spread << 8) & 0x00FF_00FF_00FF_00FF
+        let values = (spread >> 4 | spread << 8) & 0x0F0F_0F0F_0F0F_0F0F
+        let letters = (values &+ 0x0606_0606_0606_0606) >> 4 & 0x0101_0101_0101_0101
+        return values &+ DigitText.zeros &+ letters &* (isUpper ? 7 : 39)
+    }
+
     /// Two digits to the byte, high one first; a last one alone is a high one.
     @inline(__always)
     static func pack(_ digits: UnsafePointer<UInt8>, _ width: Int, into out: UnsafeMutablePointer<UInt8>) {

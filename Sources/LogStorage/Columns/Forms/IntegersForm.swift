@@ -28,6 +28,11 @@ struct IntegersForm: ColumnForm {
             form: IntegersForm(numbers: PackedIntegers.encode(numbers, into: &encoder.frames)))
     }
 
+    func joined(_ values: MovedValues, _ encoder: inout ColumnEncoder) throws(FormatError) -> Column? {
+        guard values.are(Self.self) else { return nil }
+        return values.column(Self(numbers: values.numbers(into: &encoder.frames)))
+    }
+
     func encode(_ out: inout [UInt8]) { numbers.encode(&out) }
 
     static func decode(_ reader: inout ByteReader, _ head: Column.Head) throws(FormatError) -> IntegersForm {

@@ -10,8 +10,7 @@ extension OpenColumn {
             return ((0..<cursor.texts.count).map { Array(cursor.texts[$0].raw) }, Array(cursor.codes.buffer))
         default:
             let texts = try written(times)
-            var found = DistinctValues()
-            _ = found.fill(texts, most: count)
+            let found = DistinctValues(texts, most: count)!
             return (found.values.map { Array(texts.bytes[SlotValues.start($0)..<SlotValues.end($0)].raw) }, found.codes.map { UInt32($0) })
         }
     }
@@ -29,8 +28,7 @@ extension OpenColumn {
             case .texts, .hex, .times, .clock: break
             }
         }
-        var found = DistinctValues()
-        return found.fill(try written(times), most: most) ? RowCodes(found.codes.map { UInt32($0) }, count: found.count) : nil
+        return DistinctValues(try written(times), most: most).map { RowCodes($0.codes.map { UInt32($0) }, count: $0.count) }
     }
 
     /// Nil: they lie too far apart.

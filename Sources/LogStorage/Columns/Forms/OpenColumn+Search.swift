@@ -10,27 +10,10 @@ extension OpenColumn {
         case .dictionary?:
             let cursor = pieces[0].cursor
             guard let found = Self.search(cursor.texts, needle) else { return nil }
-            var bits = RowBits(none: count)
-            for (index, code) in cursor.codes.buffer.enumerated() where found[Int(code)] { bits.insert(index) }
-            return bits
+            return RowBits(cursor.codes, among: (0..<found.count).map { found[$0] })
         case .hex? where needle.bytes.count == pieces[0].cursor.width: return pieces[0].cursor.wholeHex(needle, count: count)
         default: return Self.search(try written(times), needle)
         }
-    }
-
-    /// What the texts of a dictionary say of a needle.
-    enum HoldingCodes {
-        /// By code whether its text holds it; and the code of each value.
-        case some([Bool], of: Stored<UInt32>)
-        case none
-        /// The column is no dictionary.
-        case unknown
-    }
-
-    func codes(holding needle: LineNeedle) -> HoldingCodes {
-        guard let cursor = plain, cursor.kind == .dictionary else { return .unknown }
-        guard let found = Self.search(cursor.texts, needle) else { return .none }
-        return .some((0..<cursor.texts.count).map { found[$0] }, of: cursor.codes)
     }
 
     private static func search(_ texts: StoredTexts, _ needle: LineNeedle) -> RowBits? {

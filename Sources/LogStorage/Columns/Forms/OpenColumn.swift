@@ -3,7 +3,7 @@ import LogModel
 /// A column whose values are at hand: texts and values by turns, more than one value only where it has a shape.
 final class OpenColumn {
     struct Piece {
-        var text: [UInt8]
+        var text: Stored<UInt8>
         var cursor: ColumnCursor
     }
 
@@ -26,12 +26,12 @@ final class OpenColumn {
     func add(_ text: [UInt8]) { tail += text }
 
     func add(_ cursor: ColumnCursor) {
-        pieces.append(Piece(text: tail, cursor: cursor))
+        pieces.append(Piece(text: frames.memory.copy(tail), cursor: cursor))
         tail = []
     }
 
     /// Nil: values have a shape, or text around them.
-    var plain: ColumnCursor? { pieces.count == 1 && tail.isEmpty && pieces[0].text.isEmpty ? pieces[0].cursor : nil }
+    var plain: ColumnCursor? { pieces.count == 1 && tail.isEmpty && pieces[0].text.count == 0 ? pieces[0].cursor : nil }
 
     /// All values, written one behind the other.
     func written(_ times: (Int) -> Timestamp) throws(FormatError) -> StoredTexts {
@@ -58,10 +58,13 @@ final class OpenColumn {
     }
 
     private func write(_ times: (Int) -> Timestamp, _ ends: inout [UInt32], to out: inout LineBuffer) {
+        let (tail, cursors, texts) = (frames.memory.copy(tail), frames.memory.copy(pieces.map { $0.cursor }).buffer, pieces.map { $0.text })
         let readsTimes = pieces.contains { $0.cursor.kind == .times || $0.cursor.kind == .clock }
         for index in 0..<count {
             let time = readsTimes ? times(index) : 0
-            for piece in pieces where !(out.append(piece.text) && piece.cursor.append(index, time: time, to: &out)) { return }
+            for at in cursors.indices {
+                guard out.append(texts[at]), ColumnCursor.append(cursors.baseAddress! + at, index, time: time, to: &out) else { return }
+            }
             guard out.append(tail) else { return }
             ends.append(UInt32(out.count))
         }

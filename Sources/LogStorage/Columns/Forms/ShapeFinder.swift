@@ -3,6 +3,7 @@ import Glibc
 /// Finds what all values of a slot have in common: separators at the same places, or the same start and end.
 enum ShapeFinder {
     private static let partsMax = 12
+    private static let wordBytes = (0...255).map { isWord($0) }
 
     private static func isWord(_ byte: UInt8) -> Bool {
         byte &- 48 < 10 || (byte | 0x20) &- 97 < 26 || byte >= 0x80
@@ -11,34 +12,32 @@ enum ShapeFinder {
     /// `10.0.0.1:80` → parts between ".", ".", ".", ":". Nil: the values differ in their separators, or there are none.
     static func split(_ values: SlotValues, _ lines: UnsafePointer<UInt8>) -> ([[UInt8]], [SlotValues])? {
         guard let separators = separators(values.ranges[0], lines) else { return nil }
-        var parts = [SlotValues](repeating: SlotValues(), count: separators.count - 1)
-        for index in parts.indices {
-            parts[index].ranges.reserveCapacity(values.count)
-            parts[index].rows = values.rows
-        }
-        // One after the other over all values: each part's list stays in one place.
-        var at = values.ranges.map { SlotValues.start($0) }
-        for (number, separator) in separators.enumerated() {
-            let fits = separator.withUnsafeBufferPointer { separator in
-                for index in at.indices {
-                    let end = SlotValues.end(values.ranges[index])
-                    guard end - at[index] >= separator.count else { return false }
-                    for offset in 0..<separator.count where lines[at[index] + offset] != separator[offset] { return false }
-                    let start = at[index] + separator.count
-                    var next = start
-                    if number < parts.count {
-                        while next < end && isWord(lines[next]) { next += 1 }
-                        if next == start { return false }
-                        parts[number].ranges.append(UInt64(start) | UInt64(next) << 32)
-                    } else if next != end {
-                        return false
+        let (count, words) = (values.count, separators.count - 1)
+        let (bytes, lengths) = (Array(separators.joined()), separators.map(\.count))
+        // Part after part.
+        let all = [UInt64](unsafeUninitializedCapacity: count * words) { out, filled in
+            let isWord = wordBytes
+            for (index, range) in values.ranges.enumerated() {
+                var (at, next) = (SlotValues.start(range), 0)
+                let end = SlotValues.end(range)
+                for part in 0...words {
+                    if end &- at < lengths[part] { return }
+                    for _ in 0..<lengths[part] {
+                        if lines[at] != bytes[next] { return }
+                        (at, next) = (at &+ 1, next &+ 1)
                     }
-                    at[index] = next
+                    if part == words { break }
+                    let start = at
+                    while at < end && isWord[Int(lines[at])] { at &+= 1 }
+                    if at == start { return }
+                    out[part &* count &+ index] = SlotValues.range(start, at)
                 }
-                return true
+                if at != end { return }
             }
-            if !fits { return nil }
+            filled = count * words
         }
+        if all.isEmpty { return nil }
+        let parts = (0..<words).map { SlotValues(ranges: Array(all[$0 * count..<($0 + 1) * count]), rows: values.rows) }
         return (separators, parts)
     }
 

@@ -15,7 +15,10 @@ struct ShapeForm: ColumnForm {
     }
 
     private static func column(_ separators: [[UInt8]], _ parts: [SlotValues], _ depth: Int, _ encoder: inout ColumnEncoder) -> Column {
-        let columns = parts.map { encoder.encode($0, depth: depth + 1) }
+        column(separators, parts.map { encoder.encode($0, depth: depth + 1) })
+    }
+
+    private static func column(_ separators: [[UInt8]], _ columns: [Column]) -> Column {
         var stamp = ColumnStamp()
         for separator in separators {
             stamp.classes.formUnion(ByteClasses(separator))
@@ -31,6 +34,13 @@ struct ShapeForm: ColumnForm {
         // Letters in a separator join the words beside it.
         if separators.contains(where: { ColumnStamp.ofValue($0).longestWord > 0 }) { stamp.longestWord = stamp.longest }
         return Column(count: columns[0].count, stamp: stamp, form: ShapeForm(separators: separators, parts: columns))
+    }
+
+    func joined(_ values: MovedValues, _ encoder: inout ColumnEncoder) throws(FormatError) -> Column? {
+        guard values.are(Self.self, { $0.separators == separators }) else { return nil }
+        var columns: [Column] = []
+        for part in parts.indices { columns.append(try encoder.encode(values.part(part))) }
+        return Self.column(separators, columns)
     }
 
     func encode(_ out: inout [UInt8]) {

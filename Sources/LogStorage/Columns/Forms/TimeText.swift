@@ -15,11 +15,7 @@ struct TimeShape: Equatable, Sendable {
 /// Times as lines write them, to numbers and back.
 enum TimeText {
     /// Nanoseconds of the last digit.
-    static func unit(fraction: Int) -> Int64 {
-        var unit: Int64 = 1_000_000_000
-        for _ in 0..<fraction { unit /= 10 }
-        return unit
-    }
+    static func unit(fraction: Int) -> Int64 { DigitText.power(9 - fraction) }
 
     static func floor(_ value: Int64, _ unit: Int64) -> Int64 {
         let quotient = value / unit
@@ -31,7 +27,7 @@ enum TimeText {
         return rest < 0 ? rest + divisor : rest
     }
 
-    static func unitsPerDay(fraction: Int) -> Int64 { 86_400 * (1_000_000_000 / unit(fraction: fraction)) }
+    static func unitsPerDay(fraction: Int) -> Int64 { 86_400 * DigitText.power(fraction) }
 
     static func clock(of time: Timestamp, fraction: Int) -> Int64 {
         modulo(floor(time, unit(fraction: fraction)), unitsPerDay(fraction: fraction))
@@ -58,23 +54,18 @@ enum TimeText {
         return text[8] == UInt8(ascii: ".") ? count - 9 : nil
     }
 
+    @inline(__always)
     private static func digits(_ text: UnsafePointer<UInt8>, _ from: Int, _ count: Int) -> Int64? {
-        var number: Int64 = 0
-        for at in from..<from + count {
-            let digit = text[at] &- 48
-            if digit > 9 { return nil }
-            number = number * 10 + Int64(digit)
-        }
-        return number
+        DigitText.number(text, from..<from &+ count)
     }
 
-    /// In units of the last digit since 1970.
-    static func parse(_ text: UnsafePointer<UInt8>, _ shape: TimeShape) -> Int64? {
-        guard self.shape(text, shape.byteCount) == shape, let year = digits(text, 0, 4), let month = digits(text, 5, 2),
-            let day = digits(text, 8, 2), (1971...2200).contains(year), (1...12).contains(month), day >= 1,
-            day <= CivilDate.days(inMonth: month, year: year), let clock = parseClock(text + 11, shape.fraction)
+    /// Days since 1970 of the first ten bytes.
+    static func day(_ text: UnsafePointer<UInt8>) -> Int64? {
+        guard let year = digits(text, 0, 4), let month = digits(text, 5, 2), let day = digits(text, 8, 2), (1971...2200).contains(year),
+            (1...12).contains(month), day >= 1,
+            day <= CivilDate.days(inMonth: month, year: year)
         else { return nil }
-        return CivilDate(year: year, month: month, day: day).dayNumber * unitsPerDay(fraction: shape.fraction) + clock
+        return CivilDate(year: year, month: month, day: day).dayNumber
     }
 
     /// In units of the last digit since midnight.
@@ -85,30 +76,39 @@ enum TimeText {
         let seconds = (hour * 60 + minute) * 60 + second
         if fraction == 0 { return seconds }
         guard text[8] == UInt8(ascii: "."), let part = digits(text, 9, fraction) else { return nil }
-        return seconds * (1_000_000_000 / unit(fraction: fraction)) + part
+        return seconds * DigitText.power(fraction) + part
     }
 
     /// Writes a time of `shape`; false: it lies outside of the years that are written so.
     static func write(_ time: Int64, _ shape: TimeShape, to out: inout LineBuffer) -> Bool {
-        let perDay = unitsPerDay(fraction: shape.fraction)
-        let day = floor(time, perDay)
+        let (seconds, part) = time.quotientAndRemainder(dividingBy: DigitText.power(shape.fraction))
+        let day = seconds / 86_400
         // 1970 … 2261
-        guard day >= 0 && day < 106_751 else { return false }
-        let date = CivilDate(dayNumber: day)
+        guard time >= 0 && day < 106_751 else { return false }
+        if day != out.date.day {
+            let date = CivilDate(dayNumber: day)
+            out.date = (day, DigitText.eight(UInt64(date.year * 10_000 + date.month * 100 + date.day)))
+        }
+        let (digits, dash) = (out.date.digits, UInt8(ascii: "-"))
         let written =
-            out.append(digits: date.year, width: 4) && out.append(UInt8(ascii: "-")) && out.append(digits: date.month, width: 2)
-            && out.append(UInt8(ascii: "-")) && out.append(digits: date.day, width: 2)
-            && out.append(UInt8(ascii: shape.hasLetter ? "T" : " "))
-        return written && writeClock(time - day * perDay, shape.fraction, to: &out) && (!shape.isZulu || out.append(UInt8(ascii: "Z")))
+            out.append(word: digits, 4) && out.append(dash) && out.append(word: digits >> 32, 2) && out.append(dash)
+            && out.append(word: digits >> 48, 2)
+            && out.append(shape.hasLetter ? UInt8(ascii: "T") : UInt8(ascii: " "))
+        return written && writeClock(seconds % 86_400, part, shape.fraction, to: &out) && (!shape.isZulu || out.append(UInt8(ascii: "Z")))
     }
 
     static func writeClock(_ clock: Int64, _ fraction: Int, to out: inout LineBuffer) -> Bool {
-        let perSecond = 1_000_000_000 / unit(fraction: fraction)
-        let seconds = clock / perSecond
-        let written =
-            out.append(digits: seconds / 3600, width: 2) && out.append(UInt8(ascii: ":")) && out.append(digits: seconds / 60 % 60, width: 2)
-            && out.append(UInt8(ascii: ":")) && out.append(digits: seconds % 60, width: 2)
-        if !written || fraction == 0 { return written }
-        return out.append(UInt8(ascii: ".")) && out.append(digits: clock % perSecond, width: fraction)
+        let (seconds, part) = clock.quotientAndRemainder(dividingBy: DigitText.power(fraction))
+        return writeClock(seconds, part, fraction, to: &out)
+    }
+
+    @inline(__always)
+    private static func writeClock(_ seconds: Int64, _ part: Int64, _ fraction: Int, to out: inout LineBuffer) -> Bool {
+        let seconds = UInt64(bitPattern: seconds)
+        let (hour, minute, second) = (seconds / 3600, seconds / 60 % 60, seconds % 60)
+        // A zero where a colon belongs, which is ten characters further on.
+        let digits = DigitText.eight(hour &* 1_000_000 &+ minute &* 1000 &+ second)
+        guard out.append(word: digits &+ 0x0A00_000A_0000) else { return false }
+        return fraction == 0 || out.append(UInt8(ascii: ".")) && out.append(digits: part, width: fraction)
     }
 }

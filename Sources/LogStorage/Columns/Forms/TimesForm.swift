@@ -1,3 +1,4 @@
+import Glibc
 import LogModel
 
 /// `2026-01-15T10:00:00.057Z`, as difference to the entry's own time in units of the last digit.
@@ -13,11 +14,15 @@ struct TimesForm: ColumnForm {
         let unit = TimeText.unit(fraction: shape.fraction)
         var numbers: [Int64] = []
         numbers.reserveCapacity(values.count)
+        let perDay = TimeText.unitsPerDay(fraction: shape.fraction)
+        var date = lines + SlotValues.start(first)
+        var day = TimeText.day(date)
         for (index, range) in values.ranges.enumerated() {
-            guard SlotValues.count(range) == shape.byteCount, let time = TimeText.parse(lines + SlotValues.start(range), shape) else {
-                return nil
-            }
-            numbers.append(time &- TimeText.floor(encoder.times[Int(values.rows[index])], unit))
+            let text = lines + SlotValues.start(range)
+            guard TimeText.shape(text, SlotValues.count(range)) == shape else { return nil }
+            if memcmp(text, date, 10) != 0 { (date, day) = (text, TimeText.day(text)) }
+            guard let day, let clock = TimeText.parseClock(text + 11, shape.fraction) else { return nil }
+            numbers.append((day * perDay + clock) &- TimeText.floor(encoder.times[Int(values.rows[index])], unit))
         }
         var classes: ByteClasses = [.digit, .dash, .colon]
         if shape.fraction > 0 { classes.insert(.dot) }
@@ -26,6 +31,11 @@ struct TimesForm: ColumnForm {
         return Column(
             count: values.count, stamp: ColumnStamp(classes: classes, shortest: shape.byteCount, longest: shape.byteCount, longestWord: 10),
             form: TimesForm(shape: shape, numbers: PackedIntegers.encode(numbers, into: &encoder.frames)))
+    }
+
+    func joined(_ values: MovedValues, _ encoder: inout ColumnEncoder) throws(FormatError) -> Column? {
+        guard values.are(Self.self, { $0.shape == shape }) else { return nil }
+        return values.column(Self(shape: shape, numbers: values.numbers(into: &encoder.frames)))
     }
 
     func encode(_ out: inout [UInt8]) {

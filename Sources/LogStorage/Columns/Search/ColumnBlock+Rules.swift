@@ -4,8 +4,8 @@ extension ColumnBlock {
     /// Whether all slots of a template are as they must be.
     func holds(_ rules: [SlotRule], _ template: BlockIndex.Template) throws(FormatError) -> Bool {
         for (slot, rule) in rules.enumerated() {
-            let column = index.columns[template.columns[slot]]
-            let (classes, mayBeEmpty) = (column.stamp.classes, column.stamp.shortest == 0)
+            let stamp = index.columns[template.columns[slot]].stamp
+            let (classes, mayBeEmpty) = (stamp.classes, stamp.shortest == 0)
             switch rule {
             case .anything: continue
             case .plain(let orEmpty):
@@ -16,7 +16,8 @@ extension ColumnBlock {
             case .scalar(let orNull):
                 if classes.isSubset(of: [.digit, .dash, .dot]) { continue }
                 // A word: every one of them is looked at, as long as they are few.
-                guard column.form is ConstantForm || column.form is DictionaryForm,
+                let form = index.columns[template.columns[slot]].form
+                guard form is ConstantForm || form is DictionaryForm,
                     try self.column(template.columns[slot]).areScalars(orNull: orNull)
                 else { return false }
             }
@@ -29,16 +30,21 @@ extension ColumnBlock {
         var all: [ProjectedTemplate?] = []
         for template in index.templates {
             let known = templates[template.number]
-            let projected = projection.projected(known.text)
-            // Lines that became longer would not fit where the others do.
-            if let projected, projected.texts.reduce(0, { $0 + $1.count }) <= known.bytes.count - known.slots,
-                try holds(projected.rules, template)
-            {
+            let projected = projection.projected(known.text) { template.columns.map { SlotBytes(index.columns[$0].stamp) } }
+            if let projected, isNoLonger(projected, than: template), try holds(projected.rules, template) {
                 all.append(projected)
             } else {
                 all.append(nil)
             }
         }
         return all
+    }
+
+    /// Lines that became longer would not fit where the others do.
+    private func isNoLonger(_ projected: ProjectedTemplate, than template: BlockIndex.Template) -> Bool {
+        var room = templates[template.number].bytes.count - template.columns.count
+        for column in template.columns { room += min(1, index.columns[column].stamp.shortest) }
+        for slot in projected.slots { room -= min(1, index.columns[template.columns[slot.number]].stamp.shortest) }
+        return projected.texts.reduce(0) { $0 + $1.count } <= room
     }
 }

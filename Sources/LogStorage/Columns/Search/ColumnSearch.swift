@@ -85,6 +85,9 @@ struct ColumnSearch {
                 (batch.lineCodes, batch.lineRows, batch.lineValues) = (repeated.codes, repeated.rows, measured?.byRow ?? [])
                 written = repeated.written(of: block.count)
             }
+        } else if !projected.isEmpty {
+            (batch.lineCodes, batch.lineRows) = (Array(repeating: 0, count: block.count), wanted.rows)
+            for (code, row) in batch.lineRows.enumerated() { batch.lineCodes[Int(row)] = UInt32(code) }
         }
         try block.render(
             written.population == block.count ? nil : written, bytesMax: lineBytes, projected: projected, into: &batch.lines,
@@ -167,11 +170,12 @@ struct ColumnSearch {
         for (place, template) in block.index.templates.enumerated() where !isSure[place] {
             for column in template.columns { isOpen[column] = true }
         }
-        for column in isOpen.indices where isOpen[column] && look.mayHold(block.index.columns[column]) {
+        for column in isOpen.indices
+        where isOpen[column] && look.admits(block.index.columns[column].stamp) && look.mayHold(block.index.columns[column]) {
             try mark(column, holding: needle, in: &found.sure)
         }
-        if isSure.contains(true) { found.sure.insert { isSure[Int(block.codes[$0])] } }
-        if isPossible.contains(true) { found.possible.insert { isPossible[Int(block.codes[$0])] } }
+        if isSure.contains(true) { found.sure.formUnion(block.rows(ofTemplates: isSure)) }
+        if isPossible.contains(true) { found.possible.formUnion(block.rows(ofTemplates: isPossible)) }
         found.possible.formUnion(found.sure)
         if let number, found.possible.isEmpty { map.note(.noneByColumn, of: number) }
         return found
@@ -179,27 +183,13 @@ struct ColumnSearch {
 
     private func mark(_ column: Int, holding needle: LineNeedle, in rows: inout RowBits) throws(FormatError) {
         let block = block
-        switch try block.column(column).codes(holding: needle) {
-        case .none: return
-        case .some(let holds, of: let values):
-            if values.count == block.count { return rows.insert { holds[Int(values[$0])] } }
-            let uses = block.uses(of: column)
-            return block.codes.withUnsafeBufferPointer { codes in
-                var next = 0
-                rows.insert { row in
-                    if !uses[Int(codes[row])] { return false }
-                    defer { next &+= 1 }
-                    return holds[Int(values[next])]
-                }
-            }
-        case .unknown: break
-        }
+
         var ofColumn: [UInt32]?
         func row(_ value: Int) -> Int {
             if ofColumn == nil { ofColumn = block.rows(of: column) }
             return Int(ofColumn![value])
         }
         guard let held = try block.column(column).holding(needle, times: { block.times[row($0)] }) else { return }
-        if held.count == block.count { rows.formUnion(held) } else { for value in held.rows { rows.insert(row(Int(value))) } }
+        rows.formUnion(block.users(of: column).picked(held))
     }
 }

@@ -13,6 +13,12 @@ struct ColumnStamp: Equatable, Sendable {
         ColumnStamp(classes: ByteClasses(bytes), shortest: bytes.count, longest: bytes.count, longestWord: longestWord(bytes[...]))
     }
 
+    func union(_ other: ColumnStamp) -> ColumnStamp {
+        ColumnStamp(
+            classes: classes.union(other.classes), shortest: min(shortest, other.shortest), longest: max(longest, other.longest),
+            longestWord: max(longestWord, other.longestWord))
+    }
+
     func encode(_ out: inout [UInt8]) {
         out.append(varint: Int(classes.rawValue))
         out.append(varint: shortest)

@@ -96,7 +96,7 @@ struct KeyBuilder {
 enum KeyFilter {
     static let bitsPerKey = 6
     static let probes = 4
-    private static let factors: [UInt64] = [1, 0xD6E8_FEB8_6659_FD93, 0xE703_7ED1_A0B4_28DB, 0x8EBC_6AF0_9C88_C6E3]
+    private static var factors: SIMD4<UInt64> { SIMD4(1, 0xD6E8_FEB8_6659_FD93, 0xE703_7ED1_A0B4_28DB, 0x8EBC_6AF0_9C88_C6E3) }
 
     @inline(__always)
     static func hash(_ packed: UnsafePointer<UInt8>, _ bytes: Int, width: Int) -> UInt64 {

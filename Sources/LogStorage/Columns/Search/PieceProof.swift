@@ -15,19 +15,18 @@ final class PieceProof {
     }
 
     /// Whether a value can hold all of the needle.
-    func mayHold(_ column: Column) -> Bool {
-        // Most columns are ruled out here, for every block a query looks at.
-        guard map.stamp.mayLie(in: column.stamp) || hasSigns(column) else { return false }
-        return mayHold(column, needle.bytes[...], isWhole: false)
-    }
+    func mayHold(_ column: Column) -> Bool { admits(column.stamp) && mayHold(column, needle.bytes[...], isWhole: false) }
+
+    /// Most columns are ruled out here, for every block a query looks at.
+    func admits(_ stamp: ColumnStamp) -> Bool { map.stamp.mayLie(in: stamp) || hasSigns(stamp) }
 
     /// Letters beyond ASCII that fold to a k or an s of the needle are longer than it.
-    private func hasSigns(_ column: Column) -> Bool { needle.meetsSigns && column.stamp.classes.contains(.beyondASCII) }
+    private func hasSigns(_ stamp: ColumnStamp) -> Bool { stamp.classes.contains(.beyondASCII) && needle.meetsSigns }
 
     private func isAll(_ piece: ArraySlice<UInt8>) -> Bool { piece.count == needle.bytes.count }
 
     func mayHold(_ column: Column, _ piece: ArraySlice<UInt8>, isWhole: Bool) -> Bool {
-        if hasSigns(column) { return true }
+        if hasSigns(column.stamp) { return true }
         let stamp = isAll(piece) ? map.stamp : NeedleStamp(piece, isFolded: needle.isFolded)
         guard stamp.mayLie(in: column.stamp, isWhole: isWhole) else { return false }
         return piece.isEmpty || column.form.mayHold(piece, isWhole: isWhole, self)

@@ -14,8 +14,6 @@ struct ValueSearch {
         var column: Int
         var places: [Place]
 
-        /// In the block.
-        var templates: [Int] { places.map(\.template) }
     }
 
     let block: ColumnBlock
@@ -28,33 +26,28 @@ struct ValueSearch {
     /// Takes the rows out whose values fail.
     mutating func apply(_ filter: any ValueFilter, to rows: inout RowBits) throws(FormatError) {
         for group in try groups(filter) {
-            let templates = group.templates
-            var isSettled = true
-            if let verdicts = try verdictsOfNumbers(group, for: rows) {
-                let isOnly = templates.reduce(0) { $0 + block.rowsOfTemplate[$1] } == block.count
-                let isIn = block.index.templates.indices.map { templates.contains($0) }
-                rowsFailed += block.codes.withUnsafeBufferPointer { codes in
-                    rows.keep { row in
-                        if !isOnly && !isIn[Int(codes[row])] { return true }
-                        let verdict = verdicts(row)
-                        if verdict == .open { isSettled = false }
-                        return verdict != .fails
-                    }
-                }
-            } else {
-                let wanted = block.values(of: group.column, templates: templates, in: rows)
-                if wanted.rows.isEmpty { continue }
-                for (row, verdict) in zip(wanted.rows, try verdicts(filter, group, wanted)) {
-                    switch verdict {
-                    case .passes: break
-                    case .open: isSettled = false
-                    case .fails:
-                        rows.remove(Int(row))
-                        rowsFailed += 1
-                    }
-                }
-            }
-            if isSettled { for place in group.places { settled[place, default: 0] += 1 } }
+            var isIn = [Bool](repeating: false, count: block.index.templates.count)
+            for place in group.places { isIn[place.template] = true }
+            var wanted = block.rows(ofTemplates: isIn)
+            wanted.formIntersection(rows)
+            if wanted.isEmpty { continue }
+            // Few rows need few values.
+            let users = block.users(of: group.column)
+            let isSparse = wanted.population < block.index.columns[group.column].count / 8
+            let column =
+                isSparse
+                ? try OpenColumn(block.index.columns[group.column], block.frames, only: users.places(of: wanted))
+                : try block.column(group.column)
+            let held = isSparse ? wanted : users
+            let verdicts = try verdicts(filter, group.use, column, held: held, wanted: wanted)
+            var (failing, open) = (
+                held.picked(verdicts.failing), verdicts.open.isEmpty ? RowBits(none: block.count) : held.picked(verdicts.open)
+            )
+            failing.formIntersection(wanted)
+            open.formIntersection(wanted)
+            rows.subtract(failing)
+            rowsFailed += failing.population
+            if open.isEmpty { for place in group.places { settled[place, default: 0] += 1 } }
         }
     }
 
@@ -71,36 +64,28 @@ struct ValueSearch {
         return groups
     }
 
-    /// By row, where every row has a number in the column; nil: it has to be done value by value.
-    private func verdictsOfNumbers(_ group: Group, for rows: RowBits) throws(FormatError) -> ((Int) -> ValueVerdict)? {
-        guard let test = group.use.ofNumber, block.index.columns[group.column].count == block.count, rows.population > block.count / 8,
-            let numbers = ColumnNumbers(try block.column(group.column), block.frames.memory)
-        else { return nil }
-        return numbers.verdicts(test)
-    }
-
-    private func verdicts(
-        _ filter: any ValueFilter, _ group: Group, _ wanted: (rows: [UInt32], values: [Int])
-    ) throws(FormatError) -> [ValueVerdict] {
-        let column = block.index.columns[group.column]
-        // Few rows need few values.
-        let isSparse = wanted.values.count < column.count / 8
-        let open = isSparse ? try OpenColumn(column, block.frames, only: wanted.values) : try block.column(group.column)
-        if let test = group.use.ofNumber, let numbers = ColumnNumbers(open, block.frames.memory) {
-            let verdict = numbers.verdicts(test)
-            return isSparse ? wanted.values.indices.map(verdict) : wanted.values.map(verdict)
+    /// - Parameter held: the rows whose values the column has.
+    private func verdicts(_ filter: any ValueFilter, _ use: TemplateUse, _ column: OpenColumn, held: RowBits, wanted: RowBits)
+        throws(FormatError) -> ValueVerdicts
+    {
+        if let test = use.ofNumber, let numbers = ColumnNumbers(column, block.frames.memory) {
+            return numbers.verdicts(test) { held.places(of: wanted) }
         }
         var text: [UInt8] = []
-        let rows = isSparse ? wanted.rows : block.rows(of: group.column)
-        let verdict = { (value: UnsafeRawBufferPointer) -> ValueVerdict in
-            if group.use.before.isEmpty && group.use.behind.isEmpty { return filter.verdict(value) }
+        func verdict(_ value: Stored<UInt8>) -> ValueVerdict {
+            if use.before.isEmpty && use.behind.isEmpty { return filter.verdict(value.raw) }
             text.removeAll(keepingCapacity: true)
-            text += group.use.before
-            text.append(contentsOf: value)
-            text += group.use.behind
+            text += use.before
+            text += value.buffer
+            text += use.behind
             return text.withUnsafeBytes { filter.verdict($0) }
         }
-        let verdicts = try open.map(times: { block.times[Int(rows[$0])] }, verdict)
-        return isSparse ? verdicts : wanted.values.map { verdicts[$0] }
+        if let cursor = column.plain, cursor.kind == .constant || cursor.kind == .dictionary, cursor.texts.count <= column.count {
+            let codes = cursor.kind == .dictionary ? cursor.codes : block.frames.memory.copy([UInt32](repeating: 0, count: column.count))
+            return ValueVerdicts(codes, (0..<cursor.texts.count).map { verdict(cursor.texts[$0]) })
+        }
+        let rows = held.rows
+        let texts = try column.written { block.times[Int(rows[$0])] }
+        return ValueVerdicts(count: column.count, held.places(of: wanted)) { verdict(texts[$0]) }
     }
 }

@@ -36,8 +36,7 @@ enum WordGrams {
 
     @inline(__always)
     private static func hash(_ gram: UnsafePointer<UInt8>) -> UInt64 {
-        var value: UInt64 = 0
-        for at in 0..<gramBytes { value = value << 8 | UInt64(GramFilter.lower(gram[at])) }
-        return ByteHash.mix(value ^ salt)
+        // Digits have the bit that makes letters small.
+        ByteHash.mix((UInt64(bigEndian: UnsafeRawPointer(gram).loadUnaligned(as: UInt64.self)) | 0x2020_2020_2020_2020) ^ salt)
     }
 }

@@ -72,6 +72,7 @@ struct LineParser: ~Copyable {
         (templateBytes, slotCount, textStart) = (0, 0, 0)
     }
 
+    @inline(__always)
     private mutating func appendText(_ line: UnsafePointer<UInt8>, _ end: Int) {
         let bytes = end - textStart
         ShortCopy.copy(line + textStart, to: template + templateBytes, bytes)
@@ -79,6 +80,7 @@ struct LineParser: ~Copyable {
     }
 
     /// False: too many slots, or two without text between them.
+    @inline(__always)
     private mutating func emit(_ line: UnsafePointer<UInt8>, _ from: Int, _ to: Int) -> Bool {
         if slotCount == Self.slotsMax || slotCount > 0 && from == textStart { return false }
         appendText(line, from)
@@ -92,9 +94,16 @@ struct LineParser: ~Copyable {
     }
 
     /// Where the string that begins behind the quote before `from` ends; `count` when it does not.
+    @inline(__always)
     private func stringEnd(_ line: UnsafePointer<UInt8>, _ from: Int, _ count: Int) -> Int {
         var at = from
         while at < count {
+            if at &+ 8 <= count {
+                let eight = EightBytes(line + at)
+                let passed = EightBytes.before(eight.equal(UInt8(ascii: "\"")) | eight.equal(UInt8(ascii: "\\")) | eight.below(1))
+                at &+= passed
+                if passed == 8 { continue }
+            }
             let byte = line[at]
             if byte == UInt8(ascii: "\"") { return at }
             if byte == 0 { return count }
@@ -156,6 +165,7 @@ struct LineParser: ~Copyable {
         return true
     }
 
+    @inline(__always)
     private mutating func token(_ line: UnsafePointer<UInt8>, _ count: Int, _ at: inout Int) -> Bool {
         let from = at
         var digits: UInt8 = 0
@@ -177,9 +187,15 @@ struct LineParser: ~Copyable {
     }
 
     /// What stands behind `key=`.
+    @inline(__always)
     private mutating func value(_ line: UnsafePointer<UInt8>, _ count: Int, _ at: inout Int) -> Bool {
         if at < count && line[at] == UInt8(ascii: "\"") { return true }
         let from = at
+        while at &+ 8 <= count {
+            let passed = EightBytes.before(EightBytes(line + at).below(33))
+            at &+= passed
+            if passed < 8 { break }
+        }
         while at < count && line[at] > 32 { at += 1 }
         var end = at
         while end > from,

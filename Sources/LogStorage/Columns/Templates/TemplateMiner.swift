@@ -3,11 +3,11 @@ import Glibc
 /// Numbers the templates of a block's lines and keeps their slots, before it is known which of them get columns.
 struct TemplateMiner {
     /// By row: its template, -1: the line goes whole.
-    private(set) var templateOfRow: [Int32] = []
+    private var templateOfRow: [Int32] = []
     /// By template.
-    private(set) var rows: [Int] = []
-    private(set) var slots: [Int] = []
-    private(set) var wholeRows = 0
+    private var rows: [Int] = []
+    private var slots: [Int] = []
+    private var wholeRows = 0
     private var starts: [Int] = []
     private var texts: [UInt8] = []
     private var hashes: [UInt64] = []
@@ -17,7 +17,12 @@ struct TemplateMiner {
     /// Start and end in the line by turns, row after row.
     private var slotBounds: [UInt32] = []
 
-    var count: Int { rows.count }
+    /// The same column after column, and the row of each.
+    private var ranges: [UInt64] = []
+    private var rowOfRange: [UInt32] = []
+
+    /// Templates with fewer rows are not worth columns: their lines go into one column as they are.
+    private static let rowsMin = 8
 
     mutating func removeAll() {
         templateOfRow.removeAll(keepingCapacity: true)
@@ -32,7 +37,7 @@ struct TemplateMiner {
         last = -1
     }
 
-    mutating func addWhole(_ start: UInt32, _ end: UInt32) {
+    mutating func addWhole() {
         templateOfRow.append(-1)
         wholeRows += 1
     }
@@ -87,13 +92,48 @@ struct TemplateMiner {
         starts[template]..<(template + 1 < starts.count ? starts[template + 1] : texts.count) - 1
     }
 
-    func bytes(of template: Int) -> [UInt8] { Array(texts[bytes(template)]) }
+    /// Gives the block the templates that are worth it; answers of each row the place of its own.
+    func codes(_ layout: inout BlockLayout) -> [Int64] {
+        let places = rows.indices.map { rows[$0] < Self.rowsMin ? nil : layout.place(of: TemplateText(Array(texts[bytes($0)]))) }
+        let whole = wholeRows > 0 || places.contains(nil) ? layout.place(of: LineTemplate.whole.text)! : 0
+        return templateOfRow.map { Int64($0 < 0 ? whole : places[Int($0)] ?? whole) }
+    }
 
-    func withSlots(_ body: (UnsafePointer<UInt32>) -> Void) {
-        if slotBounds.isEmpty {
-            withUnsafePointer(to: 0) { body($0) }
-        } else {
-            slotBounds.withUnsafeBufferPointer { body($0.baseAddress!) }
+    /// - Parameter ends: of the lines.
+    mutating func forEachColumn(_ layout: BlockLayout, codes: [Int64], ends: [UInt32], _ body: (SlotValues) -> Void) {
+        let counts = layout.valueCounts(codes)
+        var next = counts.reduce(into: [0]) { $0.append($0[$0.count - 1] + $1) }
+        if let total = next.last, total > ranges.count {
+            (ranges, rowOfRange) = (Array(repeating: 0, count: total), Array(repeating: 0, count: total))
+        }
+        let whole = layout.templates.firstIndex { layout.known[$0.number] == .whole }
+        let columns = layout.templates.flatMap(\.columns)
+        let firsts = layout.templates.reduce(into: [0]) { $0.append($0[$0.count - 1] + $1.columns.count) }
+        let (bounds, templateOfRow, slots) = (slotBounds, templateOfRow, slots)
+        next.withUnsafeMutableBufferPointer { next in
+            ranges.withUnsafeMutableBufferPointer { ranges in
+                rowOfRange.withUnsafeMutableBufferPointer { rows in
+                    var (bound, start) = (0, 0)
+                    for row in codes.indices {
+                        let (place, end) = (Int(codes[row]), Int(ends[row]))
+                        var own = bound
+                        for slot in firsts[place]..<firsts[place + 1] {
+                            let at = next[columns[slot]]
+                            next[columns[slot]] = at &+ 1
+                            ranges[at] =
+                                place == whole
+                                ? SlotValues.range(start, end) : SlotValues.range(start &+ Int(bounds[own]), start &+ Int(bounds[own &+ 1]))
+                            rows[at] = UInt32(truncatingIfNeeded: row)
+                            own &+= 2
+                        }
+                        if templateOfRow[row] >= 0 { bound += 2 * slots[Int(templateOfRow[row])] }
+                        start = end
+                    }
+                }
+            }
+        }
+        for (count, end) in zip(counts, next) {
+            body(SlotValues(ranges: Array(ranges[(end - count)..<end]), rows: Array(rowOfRange[(end - count)..<end])))
         }
     }
 }

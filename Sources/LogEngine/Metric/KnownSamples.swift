@@ -1,0 +1,70 @@
+import LogModel
+
+/// What the stages made of kinds of rows in earlier runs and blocks: streams mostly differ in labels that the query does not read.
+struct KnownSamples {
+    /// Nil: such rows do not count.
+    typealias Sample = (series: Int, value: Double)?
+
+    /// The labels of the stream that are read, then metadata and line of the row at hand.
+    private var key = [UInt8](repeating: 0, count: keyBytesMax)
+    /// Nil: nothing is known of rows of this stream.
+    private var streamBytes: Int?
+    private var numbers = NumberedTexts()
+    private var samples: [Sample?] = []
+    private let names: [String]?
+
+    /// Long lines hardly repeat.
+    private static let keyBytesMax = 256
+    private static let countMax = 1 << 13
+
+    /// - Parameter names: the only ones that the query reads; nil: it may read any.
+    init(names: Set<String>?) { self.names = names.map { Array($0) } }
+
+    mutating func begin(_ stream: Labels) {
+        guard let names else { return }
+        var count: Int? = 0
+        for (place, name) in names.enumerated() {
+            _ = stream.withValue(of: name) { value in
+                withUnsafeBytes(of: place) { append($0, at: &count) }
+                append(value, at: &count)
+            }
+        }
+        append(UnsafeRawBufferPointer(start: nil, count: 0), at: &count)
+        streamBytes = count
+    }
+
+    /// Under which what is known of such rows is kept, until the next call; nil: nothing is.
+    mutating func number(of row: Int, in batch: LogBatch) -> Int? {
+        var count = streamBytes
+        if count == nil { return nil }
+        let line = batch.lineCodes.isEmpty ? 0..<0 : batch.lineRange(Int(batch.lineRows[Int(batch.lineCodes[row])]))
+        batch.lines.withUnsafeBytes { append(UnsafeRawBufferPointer(rebasing: $0[line]), at: &count) }
+        for pair in batch.metadataSets[batch.metadataCode(row)] {
+            var (name, value) = (pair.name, pair.value)
+            name.withUTF8 { append(UnsafeRawBufferPointer($0), at: &count) }
+            value.withUTF8 { append(UnsafeRawBufferPointer($0), at: &count) }
+        }
+        guard let count else { return nil }
+        if samples.count == Self.countMax { (numbers, samples) = (NumberedTexts(), []) }
+        let (number, isNew) = key.withUnsafeBytes { numbers.number(of: UnsafeRawBufferPointer(rebasing: $0[..<count])) }
+        if isNew { samples.append(.none) }
+        return number
+    }
+
+    subscript(number: Int) -> Sample? {
+        get { samples[number] }
+        set { samples[number] = newValue }
+    }
+
+    private mutating func append(_ text: UnsafeRawBufferPointer, at end: inout Int?) {
+        guard let start = end, start + text.count < Self.keyBytesMax else {
+            end = nil
+            return
+        }
+        key.withUnsafeMutableBytes { key in
+            key[start] = UInt8(text.count)
+            UnsafeMutableRawBufferPointer(rebasing: key[(start + 1)...]).copyMemory(from: text)
+        }
+        end = start + 1 + text.count
+    }
+}

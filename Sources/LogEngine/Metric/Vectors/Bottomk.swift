@@ -1,0 +1,3 @@
+extension VectorFunction {
+    static let bottomk = best(greatest: false)
+}

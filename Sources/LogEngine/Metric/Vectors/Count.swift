@@ -1,0 +1,3 @@
+extension VectorFunction {
+    static let count = totals { Double($0.count) }
+}

@@ -1,0 +1,3 @@
+extension VectorFunction {
+    static let max = totals { $0.greatest }
+}

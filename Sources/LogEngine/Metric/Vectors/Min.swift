@@ -1,0 +1,3 @@
+extension VectorFunction {
+    static let min = totals { $0.least }
+}

@@ -1,0 +1,3 @@
+extension VectorFunction {
+    static let sort = ordered(descending: false)
+}

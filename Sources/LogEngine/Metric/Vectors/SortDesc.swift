@@ -1,0 +1,3 @@
+extension VectorFunction {
+    static let sortDesc = ordered(descending: true)
+}

@@ -1,0 +1,3 @@
+extension VectorFunction {
+    static let sum = totals { $0.sum }
+}

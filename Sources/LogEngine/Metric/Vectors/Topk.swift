@@ -1,0 +1,3 @@
+extension VectorFunction {
+    static let topk = best(greatest: true)
+}

@@ -1,0 +1,101 @@
+import LogStorage
+
+/// All ways that a match can take through lines of a template, whatever their slots hold.
+///
+/// Where each of them passes a slot inside one loop that takes every byte the slot may have, the value decides nothing: with another in its place
+/// there are the same ways, in the same order, and so the same match.
+struct RegexWays {
+    typealias States = RegexStates.States
+
+    struct Passage {
+        /// Those that may take bytes of the slot.
+        var states: States
+        /// The value decides nothing.
+        var isWhole: Bool
+    }
+
+    /// A character of the template, or a slot.
+    private struct Step {
+        /// States that take some of what may stand here, and those that take all of it.
+        var possible: States
+        var sure: States
+        var slot: SlotBytes?
+    }
+
+    private let regex: RegexStates
+    private var steps: [Step] = []
+
+    /// - Precondition: the template is ASCII.
+    init(_ regex: RegexStates, template: [UInt8], slots: [SlotBytes]) {
+        self.regex = regex
+        var slots = slots.makeIterator()
+        for byte in template {
+            guard byte == 0, let slot = slots.next() else {
+                steps.append(Step(possible: regex.taking[Int(byte)], sure: regex.taking[Int(byte)]))
+                continue
+            }
+            let taking = slot.ascii.map { regex.taking[Int($0)] }
+            steps.append(
+                Step(
+                    possible: slot.isASCII ? taking.reduce(RegexStates.outside, |) : .max,
+                    sure: slot.isASCII && !slot.mayBeEmpty ? taking.reduce(regex.loops, &) : RegexStates.outside, slot: slot))
+        }
+        // The first match counts: none begins behind one that every line has.
+        for at in sureStart..<steps.count { steps[at].possible &= ~RegexStates.before }
+    }
+
+    /// By slot.
+    var passages: [Passage] {
+        var reached = RegexStates.before
+        var forward: [(before: States, inside: States)] = []
+        for step in steps {
+            let entered = RegexStates.union(reached) { regex.following[$0] } & step.possible
+            let inside = Self.closure(entered) { RegexStates.union($0) { following($0, inside: step) } }
+            forward.append((reached, inside))
+            reached = inside | (step.slot?.mayBeEmpty == true ? reached : 0)
+        }
+        var (useful, passages): (States, [Passage]) = (reached & regex.last, [])
+        for (step, reached) in zip(steps, forward).reversed() {
+            let inside = Self.closure(useful & reached.inside) { later in
+                RegexStates.union(reached.inside) { following($0, inside: step) & later == 0 ? 0 : 1 << $0 }
+            }
+            let across = step.slot?.mayBeEmpty == true ? useful & reached.before : 0
+            if step.slot != nil {
+                let changes = RegexStates.union(inside) { following($0, inside: step) & inside & ~(1 << $0) }
+                passages.append(Passage(states: inside, isWhole: (inside | across) & ~step.sure == 0 && changes == 0))
+            }
+            useful = leading(reached.before, to: inside) | across
+        }
+        return passages.reversed()
+    }
+
+    /// The first step at which every line has a match; their count where there is none.
+    private var sureStart: Int {
+        var (start, later) = (steps.count, States?.none)
+        for at in steps.indices.reversed() {
+            let ending = later.map { leading(steps[at].sure, to: $0) } ?? steps[at].sure & regex.last
+            if ending & regex.following[0] & ~RegexStates.before != 0 { start = at }
+            later = ending
+        }
+        return start
+    }
+
+    /// States that may take the next byte of the same value.
+    private func following(_ state: Int, inside step: Step) -> States {
+        if step.slot == nil { return 0 }
+        return (regex.greedyEnds & step.sure) >> state & 1 == 1 ? 1 << state : regex.following[state] & step.possible
+    }
+
+    private func leading(_ states: States, to later: States) -> States {
+        RegexStates.union(states) { regex.following[$0] & later == 0 ? 0 : 1 << $0 }
+    }
+
+    private static func closure(_ states: States, _ more: (States) -> States) -> States {
+        var (all, added) = (states, states)
+        while added != 0 {
+            added = more(added) & ~all
+            all |= added
+        }
+        return all
+    }
+}

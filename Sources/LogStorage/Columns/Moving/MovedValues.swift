@@ -1,0 +1,97 @@
+import LogModel
+
+/// The values of a column on its way into a block, where they stand in the columns of others.
+struct MovedValues {
+    struct Source {
+        let column: Column
+        /// One, or one for each innermost part of a shape.
+        let cursors: ArraySlice<ColumnCursor>
+
+        var cursor: ColumnCursor { cursors[cursors.startIndex] }
+
+        /// None: it has no shape.
+        var parts: [Source] {
+            var rest = cursors
+            return ((column.form as? ShapeForm)?.parts ?? []).map { part in
+                let count = Self.texts(around: part).count - 1
+                defer { rest = rest.dropFirst(count) }
+                return Source(column: part, cursors: rest.prefix(count))
+            }
+        }
+
+        /// What stands before, between and behind its cursors.
+        fileprivate static func texts(around column: Column) -> [[UInt8]] {
+            guard let shape = column.form as? ShapeForm else { return [[], []] }
+            var all = [shape.separators[0]]
+            for (part, separator) in zip(shape.parts, shape.separators.dropFirst()) {
+                let inner = texts(around: part)
+                all[all.count - 1] += inner[0]
+                all += inner.dropFirst()
+                all[all.count - 1] += separator
+            }
+            return all
+        }
+    }
+
+    var sources: [Source] = []
+    /// In the order of the new rows.
+    var slices: [(source: Int, values: Range<Int>)] = []
+    var count = 0
+    /// Of all lines of the new block.
+    var bytesMax = 0
+    /// Of each value its new row.
+    var rows: () -> [UInt32] = { [] }
+    /// How many shapes are around it.
+    private(set) var depth = 0
+
+    func are<Form: ColumnForm>(_ type: Form.Type, _ agrees: (Form) -> Bool = { _ in true }) -> Bool {
+        sources.allSatisfy { ($0.column.form as? Form).map(agrees) == true }
+    }
+
+    var stamp: ColumnStamp { sources.reduce(sources[0].column.stamp) { $0.union($1.column.stamp) } }
+
+    func column(_ form: some ColumnForm) -> Column { Column(count: count, stamp: stamp, form: form) }
+
+    /// Of shapes that agree.
+    func part(_ number: Int) -> MovedValues {
+        var part = self
+        (part.sources, part.depth) = (sources.map { $0.parts[number] }, depth + 1)
+        return part
+    }
+
+    func gathered<T>(_ some: (ColumnCursor, _ values: Range<Int>) -> Stored<T>) -> [T] {
+        var all: [T] = []
+        all.reserveCapacity(count)
+        for slice in slices { all += some(sources[slice.source].cursor, slice.values).buffer }
+        return all
+    }
+
+    func numbers(into frames: inout FrameBuilder) -> PackedIntegers { PackedIntegers.encode(gathered { $0.numbers[$1] }, into: &frames) }
+
+    /// - Parameter time: of the row of a value.
+    func written(to memory: ColumnMemory, time: (Int) -> Timestamp) throws(FormatError) -> StoredTexts {
+        let capacity = min(bytesMax, count * min(bytesMax, stamp.longest))
+        let texts = sources.map { Source.texts(around: $0.column).map { memory.copy($0) } }
+        var ends: [UInt32] = []
+        ends.reserveCapacity(count)
+        let bytes = memory.make(UInt8.self, capacity) { room in
+            var out = LineBuffer(room, capacity: capacity)
+            for slice in slices {
+                let texts = texts[slice.source]
+                sources[slice.source].cursors.withUnsafeBufferPointer { cursors in
+                    for value in slice.values {
+                        let time = time(ends.count)
+                        for at in cursors.indices {
+                            guard out.append(texts[at]), ColumnCursor.append(cursors.baseAddress! + at, value, time: time, to: &out) else {
+                                return
+                            }
+                        }
+                        if out.append(texts[cursors.count]) { ends.append(UInt32(out.count)) }
+                    }
+                }
+            }
+        }
+        guard ends.count == count else { throw FormatError(.invalid("a value that cannot be written"), at: 0) }
+        return StoredTexts(bytes: bytes, ends: memory.copy(ends))
+    }
+}

@@ -76,6 +76,7 @@ enum MetricAnswer {
     }
 
     static func sorted(_ series: [StepSeries]) -> [StepSeries] {
-        series.map { $0.labels }.withUnsafeBufferPointer { labels in labels.indices.sorted { labels[$0] < labels[$1] } }.map { series[$0] }
+        let labels = series.map { $0.labels }
+        return series.indices.sorted { labels[$0] < labels[$1] }.map { series[$0] }
     }
 }

@@ -216,7 +216,8 @@ struct RangeEvaluator {
             if !isUnwrapped, let value = function.ofRows {
                 result = counted(one, value)
             } else if isUnwrapped, let value = function.ofSamples {
-                let samples = try SampleWindows(one, grid: grid, range: aggregation.range, context: context)
+                let samples = try SampleWindows(
+                    one, grid: grid, range: aggregation.range, isByWindow: function.remainder == .near && !context.plain, context: context)
                 result = try samples.evaluate(value, parameter: aggregation.parameter ?? 0)
             }
             try context.reserve(result.byteCount)

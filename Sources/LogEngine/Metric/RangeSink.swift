@@ -341,7 +341,7 @@ struct RangeSink: RowSink {
         all.reserveCapacity(sinks.reduce(0) { $0 + $1.series.count })
         for sink in sinks {
             for series in sink.series {
-                let hash = series.labels.hashValue
+                let hash = series.labels.encoded.withUnsafeBytes { KeyedHash.of($0) }
                 guard let known = numbers.number(hash, where: { all[$0].labels == series.labels }) else {
                     numbers.add(hash)
                     all.append(series)

@@ -17,7 +17,8 @@ struct SampleWindows {
         return start..<max(start, grid.windows(holding: last, range: range).points.upperBound)
     }
 
-    init(_ series: RangeSink.Series, grid: StepGrid, range: Int64, context: QueryContext) throws(QueryError) {
+    /// - Parameter isByWindow: the order of samples that are in the same windows is of no matter.
+    init(_ series: RangeSink.Series, grid: StepGrid, range: Int64, isByWindow: Bool = false, context: QueryContext) throws(QueryError) {
         labels = series.labels
         self.grid = grid
         self.range = range
@@ -27,10 +28,30 @@ struct SampleWindows {
             return
         }
         // Stable: samples of one time stay in the order they came.
-        let order = try context.order(of: series.times) { $0 < $1 }
+        let order =
+            isByWindow && series.times.count > grid.count
+            ? Self.orderByWindows(series.times, grid, range) : try context.order(of: series.times) { $0 < $1 }
         times = order.map { series.times[$0] }
         values = order.map { series.values[$0] }
         weights = series.weights.isEmpty ? [] : order.map { series.weights[$0] }
+    }
+
+    /// By how many edges of windows lie before each time: counted, not compared.
+    private static func orderByWindows(_ times: [Timestamp], _ grid: StepGrid, _ range: Int64) -> [Int] {
+        var window = grid.windows(holding: times[0], range: range)
+        var next = [Int](repeating: 0, count: 2 * grid.count + 2)
+        let edges = times.map { time in
+            if time < window.sameFrom || time > window.sameTo { window = grid.windows(holding: time, range: range) }
+            return window.points.lowerBound + window.points.upperBound
+        }
+        for edges in edges { next[edges + 1] += 1 }
+        for at in next.indices.dropFirst() { next[at] += next[at - 1] }
+        var order = edges
+        for (sample, edges) in edges.enumerated() {
+            order[next[edges]] = sample
+            next[edges] += 1
+        }
+        return order
     }
 
     func evaluate(_ function: RangeFunction.OfSamples, parameter: Double) throws(QueryError) -> StepSeries {

@@ -25,11 +25,9 @@ struct StepCounts: Sendable {
         let newStart = range.lowerBound < start ? max(0, min(range.lowerBound, start - before)) : start
         // The change behind the last point has a place too.
         let newEnd = range.upperBound >= end ? min(pointsMax + 1, max(range.upperBound + 1, end + before)) : end
-        changes = [Int64](unsafeUninitializedCapacity: newEnd - newStart) { [changes] grown, filled in
-            filled = newEnd - newStart
-            grown[..<filled].initialize(repeating: 0)
-            _ = grown[(start - newStart)...].update(fromContentsOf: changes)
-        }
+        changes.reserveCapacity(newEnd - newStart)
+        changes.append(contentsOf: repeatElement(0, count: newEnd - end))
+        if newStart < start { changes.insert(contentsOf: repeatElement(0, count: start - newStart), at: 0) }
         points = newStart..<newEnd
         return (changes.count - before) * MemoryLayout<Int64>.stride
     }

@@ -5,68 +5,54 @@ import LogModel
 struct StepSeries: Sendable {
     var labels: Labels
     private(set) var points: Range<Int>
-    private var values: [Double]
-    private var isPresent: [Bool]
+    /// Bits of the values.
+    private var values: [UInt64] = []
+
+    /// A signalling NaN, which no calculation gives.
+    private static let absent: UInt64 = 0x7FF0_0000_0000_0001
 
     /// - Parameter points: that are about to get values.
-    init(labels: Labels, points: Range<Int> = 0..<0) {
-        self.labels = labels
-        self.points = points
-        values = [Double](repeating: 0, count: points.count)
-        isPresent = [Bool](repeating: false, count: points.count)
-    }
+    init(labels: Labels, points: Range<Int> = 0..<0) { self.init(labels: labels, points: points) { _ in nil } }
 
     /// With a value, or none, for each of the points in their order.
     @inline(__always)
     init(labels: Labels, points: Range<Int>, _ value: (_ point: Int) -> Double?) {
-        self.init(labels: labels, points: points)
-        for place in 0..<points.count {
-            if let value = value(points.lowerBound + place) { (values[place], isPresent[place]) = (value, true) }
-        }
+        (self.labels, self.points) = (labels, points)
+        if !points.isEmpty { values = points.map { value($0)?.bitPattern ?? Self.absent } }
     }
 
     /// The same value at every point.
-    init(labels: Labels, repeating value: Double, count: Int) {
-        self.labels = labels
-        points = 0..<count
-        values = [Double](repeating: value, count: count)
-        isPresent = [Bool](repeating: true, count: count)
-    }
+    init(labels: Labels, repeating value: Double, count: Int) { self.init(labels: labels, points: 0..<count) { _ in value } }
 
-    /// What it takes.
+    /// What it takes, with some room to grow.
     var byteCount: Int { 64 + 9 * points.count }
 
-    var isEmpty: Bool { !isPresent.contains(true) }
+    var isEmpty: Bool { values.allSatisfy { $0 == Self.absent } }
 
     subscript(point: Int) -> Double? {
         get {
-            let place = point - points.lowerBound
-            return points.contains(point) && isPresent[place] ? values[place] : nil
+            let bits = points.contains(point) ? values[point - points.lowerBound] : Self.absent
+            return bits == Self.absent ? nil : Double(bitPattern: bits)
         }
         set {
             if !points.contains(point) {
                 if newValue == nil { return }
                 extend(to: point)
             }
-            isPresent[point - points.lowerBound] = newValue != nil
-            values[point - points.lowerBound] = newValue ?? 0
+            values[point - points.lowerBound] = newValue?.bitPattern ?? Self.absent
         }
     }
 
     func forEachValue<E: Error>(_ body: (_ point: Int, _ value: Double) throws(E) -> Void) throws(E) {
-        for place in values.indices where isPresent[place] { try body(points.lowerBound + place, values[place]) }
+        for (point, bits) in zip(points, values) where bits != Self.absent { try body(point, Double(bitPattern: bits)) }
     }
 
     private mutating func extend(to point: Int) {
         if points.isEmpty { points = point..<point }
         let before = max(0, points.lowerBound - point)
         let behind = max(0, point + 1 - points.upperBound)
-        if before > 0 {
-            values.insert(contentsOf: repeatElement(0, count: before), at: 0)
-            isPresent.insert(contentsOf: repeatElement(false, count: before), at: 0)
-        }
-        values.append(contentsOf: repeatElement(0, count: behind))
-        isPresent.append(contentsOf: repeatElement(false, count: behind))
+        if before > 0 { values.insert(contentsOf: repeatElement(Self.absent, count: before), at: 0) }
+        values.append(contentsOf: repeatElement(Self.absent, count: behind))
         points = points.lowerBound - before..<points.upperBound + behind
     }
 }

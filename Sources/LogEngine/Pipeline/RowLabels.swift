@@ -57,6 +57,8 @@ struct RowLabels {
 
     static func base(stream: Labels, metadata: [Label], names: inout RowNames) -> Base {
         var base = Base()
+        base.items.reserveCapacity(stream.count + metadata.count)
+        base.bytes.reserveCapacity(stream.encoded.count)
         for pair in stream.pairs { base.append(names.number(pair.name), pair.value, .stream, .own) }
         for pair in metadata {
             let name = names.number(pair.name)

@@ -7,6 +7,8 @@ public struct FormatError: Error, Equatable, Sendable, CustomStringConvertible {
         case badMagic
         case unknownVersion(Int)
         case invalid(String)
+        /// The bytes could not be had when they were needed: nothing is known to be wrong with them.
+        case unread(String)
     }
 
     public var problem: Problem
@@ -27,7 +29,7 @@ public struct FormatError: Error, Equatable, Sendable, CustomStringConvertible {
             case .overlongVarint: "a varint runs past ten bytes"
             case .badMagic: "this is no file of ours: the magic number differs"
             case .unknownVersion(let version): "version \(version) is not known to this program"
-            case .invalid(let reason): reason
+            case .invalid(let reason), .unread(let reason): reason
             }
         return "byte \(offset): \(what)"
     }

@@ -11,9 +11,7 @@ public struct NumberedTexts: Sendable {
 
     /// The number of a text, which may be a new one.
     public mutating func number(of text: UnsafeRawBufferPointer) -> (number: Int, isNew: Bool) {
-        var hasher = Hasher()
-        hasher.combine(bytes: text)
-        let hash = hasher.finalize()
+        let hash = KeyedHash.of(text)
         let known = texts.bytes.withUnsafeBytes { bytes in
             index.number(hash) { number in
                 let range = texts.range(number)

@@ -174,10 +174,10 @@ struct Merger: Sendable {
             while !cursor.atEnd && cursor.labels == labels && cursor.time == time {
                 let rows = cursor.rows(through: time)
                 for row in rows {
-                    let line = cursor.entries.lineRange(row)
+                    let line = try cursor.line(row)
                     entry.removeAll(keepingCapacity: true)
                     entry.append(varint: line.count)
-                    entry += cursor.entries.lines[line]
+                    entry += line
                     entry += cursor.entries.metadata[cursor.entries.metadataRange(row)]
                     if entry.withUnsafeBytes({ seen.number(of: $0).isNew }) {
                         try writer.append(cursor.entries, rows: row..<row + 1, from: cursor.columns)

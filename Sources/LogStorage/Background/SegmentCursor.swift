@@ -6,7 +6,7 @@ final class SegmentCursor {
     private let scratch = Scratch()
     private var nextBlock = 0
     private var run = 0
-    /// Rows of the current block.
+    /// Rows of the current block; their lines may still be in `columns`.
     private(set) var entries = EntryColumns()
     private(set) var columns = BlockColumns()
     /// Those of the current stream that were not passed yet; none at the end of the segment.
@@ -21,6 +21,10 @@ final class SegmentCursor {
 
     var atEnd: Bool { rows.isEmpty }
     var time: Timestamp { entries.timestamps[rows.lowerBound] }
+
+    func line(_ row: Int) throws(FormatError) -> ArraySlice<UInt8> {
+        try columns.lines?.bytes(entries.lineRange(row)) ?? entries.lines[entries.lineRange(row)]
+    }
 
     /// The current rows with times up to this one, itself included.
     func rows(through time: Timestamp) -> Range<Int> {
@@ -47,7 +51,7 @@ final class SegmentCursor {
             rows = 0..<0
             return
         }
-        columns = try reader.readEntries(nextBlock, into: &entries, scratch: scratch)
+        columns = try reader.readEntries(nextBlock, into: &entries, scratch: scratch, isMoving: true)
         run = 0
         enter(reader.directory.blocks[nextBlock].runs[0], at: 0)
         nextBlock += 1

@@ -27,19 +27,11 @@ final class ColumnBlockEncoder {
     var templates: [LineTemplate] { layout.known }
 
     /// Nil: the lines do not come back from the columns as they were. That would be a defect of ours, and rows are always right.
-    ///
-    /// - Parameter moved: where the same rows are columns already.
-    func encode(lines: [UInt8], ends: [UInt32], times: [Timestamp], isMetadata: Bool = false, moved: MovedRows = MovedRows()) -> Encoded? {
+    func encode(lines: [UInt8], ends: [UInt32], times: [Timestamp], isMetadata: Bool = false) -> Encoded? {
         lines.withUnsafeBufferPointer { buffer in
             times.withUnsafeBufferPointer { timesBuffer -> Encoded? in
                 guard let base = buffer.baseAddress, let firstTime = timesBuffer.baseAddress else { return nil }
                 var encoder = ColumnEncoder(lines: base, times: firstTime)
-                if let index = try? move(moved, lineBytes: lines.count, &encoder),
-                    comesBack(index, encoder.frames.frames, base, ends, times)
-                {
-                    return packed(index, encoder, isMoved: true)
-                }
-                encoder = ColumnEncoder(lines: base, times: firstTime)
                 Self.cut(base, ends, isMetadata: isMetadata, &parser, &miner)
                 layout.beginBlock()
                 let codes = miner.codes(&layout)
@@ -50,24 +42,36 @@ final class ColumnBlockEncoder {
         }
     }
 
-    private func move(_ rows: MovedRows, lineBytes: Int, _ encoder: inout ColumnEncoder) throws(FormatError) -> BlockIndex? {
+    /// The same of rows that are columns already, without their lines. Nil: they are better cut anew, or a value does not come back as it was.
+    func encode(_ rows: MovedRows, lineBytes: Int, times: [Timestamp]) -> Encoded? {
         // Cursors point into their blocks.
         defer { withExtendedLifetime(rows) {} }
         layout.beginBlock()
-        guard let codes = rows.codes(&layout) else { return nil }
-        var index = BlockIndex(templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
-        for values in try rows.values(layout, codes: codes, lineBytes: lineBytes) { index.columns.append(try encoder.encode(values)) }
-        return index
+        guard let codes = rows.codes(&layout), rows.times == times else { return nil }
+        return try? times.withUnsafeBufferPointer { timesBuffer -> Encoded? in
+            var encoder = ColumnEncoder(lines: Stored<UInt8>.none.buffer.baseAddress!, times: timesBuffer.baseAddress!)
+            var index = BlockIndex(templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
+            let columns = try rows.values(layout, codes: codes, lineBytes: lineBytes)
+            for values in columns { index.columns.append(try encoder.encode(values)) }
+            let block = try ColumnBlock(index, templates: templates, frames: ColumnFrames(encoder.frames.frames, zstd: zstd), times: times)
+            defer { withExtendedLifetime(block) {} }
+            guard block.codes.elementsEqual(codes, by: { Int64($0) == $1 }) else { return nil }
+            for (number, values) in columns.enumerated() {
+                guard try values.stand(in: MovedValues.Source(number, of: block), times: encoder.times) else { return nil }
+            }
+            return packed(index, encoder, isMoved: true)
+        }
     }
 
     private static func cut(
         _ lines: UnsafePointer<UInt8>, _ ends: [UInt32], isMetadata: Bool, _ parser: inout LineParser, _ miner: inout TemplateMiner
     ) {
         miner.removeAll()
+        var marks = ByteMarks(UnsafeBufferPointer(start: lines, count: Int(ends.last ?? 0)))
         var start: UInt32 = 0
         for end in ends {
             let (text, count) = (lines + Int(start), Int(end - start))
-            if isMetadata ? parser.parseMetadata(text, count) : parser.parse(text, count) {
+            if isMetadata ? parser.parseMetadata(text, count) : marks.line(Int(start)..<Int(end)).map({ parser.parse(text, $0) }) == true {
                 miner.add(parser.template, parser.templateBytes, slots: parser.slots, parser.slotCount)
             } else {
                 miner.addWhole()

@@ -37,7 +37,7 @@ struct ColumnEncoder {
     /// Values of other blocks: as they are packed there where their forms agree, else written out and looked at anew.
     mutating func encode(_ values: MovedValues) throws(FormatError) -> Column {
         if let column = try values.sources[0].column.form.joined(values, &self) { return column }
-        let (memory, rows) = (ColumnMemory(), values.rows())
+        let (memory, rows) = (ColumnMemory(), values.rows)
         defer { withExtendedLifetime(memory) {} }
         let texts = try values.written(to: memory) { [times] in times[Int(rows[$0])] }
         lines = texts.bytes.buffer.baseAddress!

@@ -19,7 +19,9 @@ struct FrameBuilder {
     private var open: Int?
 
     /// - Parameter fill: writes all `count` bytes.
-    mutating func add(_ count: Int, isRandom: Bool = false, partBytes: Int = .max, _ fill: (UnsafeMutablePointer<UInt8>) -> Void) -> FramePlace {
+    mutating func add(_ count: Int, isRandom: Bool = false, partBytes: Int = .max, _ fill: (UnsafeMutablePointer<UInt8>) -> Void)
+        -> FramePlace
+    {
         if count > Self.sharedBytesMax {
             frames.append(
                 Frame(
@@ -51,7 +53,8 @@ final class ColumnFrames {
 
     let memory = ColumnMemory()
     private let ranges: [Range]
-    private let stored: SharedBytes
+    private var stored: SharedBytes?
+    private let read: () throws -> SharedBytes
     private let starts: [Int]
     private var unpacked: [UnsafePointer<UInt8>?]
     /// Keeps what `unpacked` points to.
@@ -59,27 +62,35 @@ final class ColumnFrames {
     private let zstd: Zstd
     private let cache: (BlockCache, BlockCache.Key)?
 
+    /// - Parameter stored: all frames, one behind the other.
+    convenience init(_ ranges: [Range], stored: SharedBytes, zstd: Zstd) throws(FormatError) {
+        try self.init(ranges, storedBytes: stored.count, zstd: zstd, cache: nil) { stored }
+    }
+
     /// - Parameters:
-    ///   - stored: all frames, one behind the other.
-    ///   - cache: where unpacked frames are kept, and the key of the range.
-    init(_ ranges: [Range], stored: SharedBytes, zstd: Zstd, cache: (BlockCache, BlockCache.Key)? = nil) throws(FormatError) {
+    ///   - cache: where unpacked frames are kept, and the key of the range. Those that nobody asks for take no room there.
+    ///   - read: gives all frames, once one is needed that is not kept.
+    init(_ ranges: [Range], storedBytes: Int, zstd: Zstd, cache: (BlockCache, BlockCache.Key)?, read: @escaping () throws -> SharedBytes)
+        throws(FormatError)
+    {
         var starts: [Int] = []
+        starts.reserveCapacity(ranges.count)
         var at = 0
         for range in ranges {
             starts.append(at)
             at += range.storedBytes
         }
-        guard at == stored.count else { throw FormatError(.truncated(needed: at, left: stored.count), at: 0) }
-        (self.ranges, self.stored, self.starts, self.zstd, self.cache) = (ranges, stored, starts, zstd, cache)
+        guard at == storedBytes else { throw FormatError(.truncated(needed: at, left: storedBytes), at: 0) }
+        (self.ranges, self.read, self.starts, self.zstd, self.cache) = (ranges, read, starts, zstd, cache)
         unpacked = Array(repeating: nil, count: ranges.count)
     }
 
     /// Frames that were just made, before they are compressed: for the look at what would be read.
     init(_ frames: [FrameBuilder.Frame], zstd: Zstd) {
         ranges = frames.map { Range(storedBytes: $0.bytes.count, rawBytes: $0.bytes.count) }
-        held = frames.map { frame in SharedBytes(frame.bytes.count) { $0.copyBytes(from: frame.bytes) } }
+        held = frames.map { frame in SharedBytes(frame.bytes.count) { out in frame.bytes.withUnsafeBytes { out.copyMemory(from: $0) } } }
         unpacked = held.map(\.base)
-        (stored, starts, self.zstd, cache) = (SharedBytes(0) { _ in }, Array(repeating: 0, count: frames.count), zstd, nil)
+        (read, starts, self.zstd, cache) = ({ SharedBytes(0) { _ in } }, Array(repeating: 0, count: frames.count), zstd, nil)
     }
 
     /// `count` bytes from `place` on.
@@ -98,15 +109,16 @@ final class ColumnFrames {
 
     private func unpack(_ frame: Int) throws(FormatError) -> UnsafePointer<UInt8> {
         let range = ranges[frame]
-        let source = stored.base + starts[frame]
-        if range.storedBytes == range.rawBytes { return source }
+        let isPlain = range.storedBytes == range.rawBytes
+        if isPlain && cache == nil { return try source(frame) }
         // zstd packs a byte into no less than a 30,000th of it or so: a frame that claims more is damaged.
         guard range.rawBytes >> 17 <= range.storedBytes else {
             throw FormatError(.invalid("a frame of \(range.rawBytes) bytes"), at: starts[frame])
         }
         func make() throws(FormatError) -> SharedBytes {
             try SharedBytes(range.rawBytes) { (out) throws(FormatError) in
-                try zstd.decompress(UnsafeRawBufferPointer(start: source, count: range.storedBytes), into: out, offset: starts[frame])
+                let source = UnsafeRawBufferPointer(start: try source(frame), count: range.storedBytes)
+                if isPlain { out.copyMemory(from: source) } else { try zstd.decompress(source, into: out, offset: starts[frame]) }
             }
         }
         let bytes: SharedBytes
@@ -117,5 +129,13 @@ final class ColumnFrames {
         }
         held.append(bytes)
         return bytes.base
+    }
+
+    private func source(_ frame: Int) throws(FormatError) -> UnsafePointer<UInt8> {
+        do {
+            let bytes = try stored ?? read()
+            stored = bytes
+            return bytes.base + starts[frame]
+        } catch { throw error as? FormatError ?? FormatError(.unread("\(error)"), at: 0) }
     }
 }

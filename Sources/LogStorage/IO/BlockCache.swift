@@ -5,7 +5,7 @@ import Synchronization
 /// Segments never change, so nothing is ever out of date. What was used since the hand last came by is passed over once (CLOCK; Corbató,
 /// "A paging experiment with the Multics system", 1968): a query over a year takes the place of what nobody asked for twice.
 final class BlockCache: Sendable {
-    /// One range of a segment as it is stored, or one of the frames in it, unpacked.
+    /// One range of a segment, or one of the frames in it, unpacked.
     struct Key: Hashable {
         var segment: UInt64
         /// Of the range in the file.

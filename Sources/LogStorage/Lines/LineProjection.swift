@@ -19,18 +19,29 @@ public struct ProjectedTemplate: Sendable {
         /// What a value is worth that is written as `digits / 10^scale`, with `scale` digits behind the point; nil: its text has to be looked at.
         public var worth: (@Sendable (_ digits: Int64, _ scale: Int) -> Double?)?
 
+        /// A value that passes these filters, where nothing else looks at it: it may be written for all that do.
+        public var standIn: [UInt8]?
+
         public init(_ number: Int, isTelling: Bool = true, filters: Int = 0, worth: (@Sendable (Int64, Int) -> Double?)? = nil) {
             (self.number, self.isTelling, self.filters, self.worth) = (number, isTelling, filters, worth)
         }
     }
 
     /// Text around the slots, one more than there are slots.
-    public var texts: [[UInt8]]
-    public var slots: [Slot]
+    public let texts: [[UInt8]]
+    public let slots: [Slot]
     /// Of every slot there was; where one does not hold, lines stay as they are.
-    public var rules: [SlotRule]
+    public let rules: [SlotRule]
+    /// The same with the stand-ins in their slots; none where no slot has one.
+    private(set) var withStandIns: [ProjectedTemplate] = []
 
     public init(texts: [[UInt8]], slots: [Slot], rules: [SlotRule]) {
         (self.texts, self.slots, self.rules) = (texts, slots, rules)
+        if slots.allSatisfy({ $0.standIn == nil }) { return }
+        var fewer = [texts[0]]
+        for (slot, text) in zip(slots, texts.dropFirst()) {
+            if let standIn = slot.standIn { fewer[fewer.count - 1] += standIn + text } else { fewer.append(text) }
+        }
+        withStandIns = [ProjectedTemplate(texts: fewer, slots: slots.filter { $0.standIn == nil }, rules: rules)]
     }
 }

@@ -4,7 +4,10 @@ import LogModel
 struct BlockBuilder {
     private(set) var timestamps: [Timestamp] = []
     private(set) var runs: [SegmentDirectory.Run] = []
+    /// Whole behind ``writeLines()``.
     private(set) var lines: [UInt8] = []
+    /// What is to come behind them.
+    private var unwritten: [(lines: UnwrittenLines, bytes: Range<Int>)] = []
     private(set) var lineEnds: [UInt32] = []
     /// Distinct metadata of the block; set 0 is the empty one.
     private var sets = DistinctTexts()
@@ -16,7 +19,7 @@ struct BlockBuilder {
     var metadataSets: ByteTexts { sets.texts }
 
     var rows: Int { timestamps.count }
-    var bytes: Int { lines.count }
+    var bytes: Int { Int(lineEnds.last ?? 0) }
 
     /// No rows; the buffer of the lines stays.
     mutating func removeAll() {
@@ -27,16 +30,19 @@ struct BlockBuilder {
     }
 
     /// Takes rows that ascend by time; the caller keeps to the block's size.
-    mutating func append(stream: Int, columns: EntryColumns, rows: Range<Int>, from source: BlockColumns) {
-        moved.lines.append(rows, of: source.lines)
+    mutating func append(stream: Int, columns: EntryColumns, rows: Range<Int>, from source: BlockColumns) throws(FormatError) {
+        moved.lines.append(rows, of: source.lines?.block)
         moved.metadata.append(rows, of: source.metadata)
         extendRun(
             stream: stream, rows: rows.count, first: columns.timestamps[rows.lowerBound], last: columns.timestamps[rows.upperBound - 1])
         timestamps.append(contentsOf: columns.timestamps[rows])
         let start = columns.lineRange(rows.lowerBound).lowerBound
-        let shift = UInt32(lines.count) &- UInt32(start)
+        let shift = UInt32(bytes) &- UInt32(start)
         for end in columns.lineEnds[rows] { lineEnds.append(end &+ shift) }
-        lines.append(contentsOf: columns.lines[start..<Int(columns.lineEnds[rows.upperBound - 1])])
+        let range = start..<Int(columns.lineEnds[rows.upperBound - 1])
+        if let lines = source.lines { unwritten.append((lines, range)) }
+        if moved.lines.isGivenUp { try writeLines() }
+        if source.lines == nil { lines.append(contentsOf: columns.lines[range]) }
         if columns.metadataEnds.isEmpty {
             codes.append(contentsOf: repeatElement(0, count: rows.count))
         } else {
@@ -46,6 +52,11 @@ struct BlockBuilder {
                 }
             }
         }
+    }
+
+    mutating func writeLines() throws(FormatError) {
+        for piece in unwritten { lines += try piece.lines.bytes(piece.bytes) }
+        unwritten = []
     }
 
     private mutating func extendRun(stream: Int, rows: Int, first: Timestamp, last: Timestamp) {

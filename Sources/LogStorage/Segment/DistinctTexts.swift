@@ -19,9 +19,7 @@ struct DistinctTexts {
     func isText(_ number: Int, _ text: UnsafeRawBufferPointer) -> Bool { texts.withBytes(number) { ByteOrder.areEqual($0, text) } }
 
     private mutating func find(_ text: UnsafeRawBufferPointer) -> Int {
-        var hasher = Hasher()
-        hasher.combine(bytes: text)
-        let hash = hasher.finalize()
+        let hash = KeyedHash.of(text)
         if let known = index.number(hash, where: { isText($0, text) }) { return known }
         texts.append(text)
         index.add(hash)

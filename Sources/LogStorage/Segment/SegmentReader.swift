@@ -147,7 +147,7 @@ final class SegmentReader: Sendable {
         } else if directory.blocks[number][.lines].codec == .columns && !request.isPlain {
             try searchColumns(number, request, leeway, into: &batch, scratch: scratch, statistics: &statistics)
         } else {
-            statistics.compressedBytesRead += try readLines(number, into: &batch, scratch: scratch).storedBytes
+            statistics.compressedBytesRead += try readLines(number, into: &batch, scratch: scratch)
             LineSearch.apply(request.conditions, to: &batch)
             statistics.bytesRendered += directory.blocks[number][.lines].rawBytes
         }
@@ -214,8 +214,12 @@ final class SegmentReader: Sendable {
         let cache = id == nil || range.storedBytes == 0 ? nil : scratch.cache
         let key = BlockCache.Key(segment: id ?? 0, offset: range.offset)
         func read() throws -> SharedBytes { try SharedBytes(range.storedBytes) { try load(range, into: $0) } }
-        let frames = try ColumnFrames(
-            block.frames, stored: cache?.bytes(key, make: read) ?? read(), zstd: scratch.zstd, cache: cache.map { ($0, key) })
+        let frames =
+            if let cache {
+                try ColumnFrames(block.frames, storedBytes: range.storedBytes, zstd: scratch.zstd, cache: (cache, key), read: read)
+            } else {
+                try ColumnFrames(block.frames, stored: read(), zstd: scratch.zstd)
+            }
         return try ColumnBlock(block, templates: index.templates, frames: frames, times: times)
     }
 
@@ -249,22 +253,19 @@ final class SegmentReader: Sendable {
         }
     }
 
-    private func readLines(_ number: Int, into batch: inout LogBatch, scratch: Scratch) throws(StorageError) -> (
-        storedBytes: Int, columns: ColumnBlock?
-    ) {
+    private func readLines(_ number: Int, into batch: inout LogBatch, scratch: Scratch) throws(StorageError) -> Int {
         let block = directory.blocks[number]
-        var columns: ColumnBlock?
         try decoding(number) {
             if block[.lines].codec == .columns {
-                columns = try columnBlock(number, index(scratch), times: batch.timestamps, scratch)
-                try columns?.render(nil, bytesMax: block[.lines].rawBytes, into: &batch.lines, ends: &batch.lineEnds)
+                let lines = try columnBlock(number, index(scratch), times: batch.timestamps, scratch)
+                try lines.render(nil, bytesMax: block[.lines].rawBytes, into: &batch.lines, ends: &batch.lineEnds)
             } else {
                 try BlockDecoder.ends(
                     try unpack(block[.lengths], scratch), lineBytes: block[.lines].rawBytes, rows: block.rows, into: &batch.lineEnds)
                 try unpackLines(block[.lines], into: &batch.lines, scratch)
             }
         }
-        return (block[.lengths].storedBytes + block[.lines].storedBytes, columns)
+        return block[.lengths].storedBytes + block[.lines].storedBytes
     }
 
     func decoding(_ number: Int, _ body: () throws -> Void) throws(StorageError) {
@@ -273,6 +274,7 @@ final class SegmentReader: Sendable {
         } catch let error as StorageError {
             throw error
         } catch let error as FormatError {
+            if case .unread(let reason) = error.problem { throw StorageError(.unavailable, "segment \(name), block \(number): \(reason)") }
             throw StorageError(.corrupt, "segment \(name), block \(number): \(error); the block cannot be read")
         } catch {
             throw StorageError(.unavailable, "segment \(name), block \(number): \(error)")
@@ -280,18 +282,32 @@ final class SegmentReader: Sendable {
     }
 
     /// Replaces what `entries` held by all rows of block `number`, streams one behind the other: for merging and for telling duplicates.
+    ///
+    /// - Parameter isMoving: lines that are columns are not put together.
     @discardableResult
-    func readEntries(_ number: Int, into entries: inout EntryColumns, scratch: Scratch) throws(StorageError) -> BlockColumns {
+    func readEntries(_ number: Int, into entries: inout EntryColumns, scratch: Scratch, isMoving: Bool = false) throws(StorageError)
+        -> BlockColumns
+    {
         var batch = LogBatch()
         swap(&batch.timestamps, &entries.timestamps)
         swap(&batch.lineEnds, &entries.lineEnds)
         swap(&batch.lines, &entries.lines)
         _ = try readTimes(number, into: &batch, scratch: scratch)
-        let lines = try readLines(number, into: &batch, scratch: scratch).columns
+        var lines: UnwrittenLines?
+        let range = directory.blocks[number][.lines]
+        if isMoving && range.codec == .columns {
+            try decoding(number) {
+                lines = try UnwrittenLines(columnBlock(number, index(scratch), times: batch.timestamps, scratch), lineBytes: range.rawBytes)
+            }
+            (batch.lines, batch.lineEnds) = ([], lines?.ends ?? [])
+        } else {
+            _ = try readLines(number, into: &batch, scratch: scratch)
+            batch.lines.removeLast(batch.lines.count - Int(batch.lineEnds.last ?? 0))
+        }
         swap(&batch.timestamps, &entries.timestamps)
         swap(&batch.lineEnds, &entries.lineEnds)
         swap(&batch.lines, &entries.lines)
-        entries.lines.removeLast(entries.lines.count - Int(entries.lineEnds.last ?? 0))
+
         return BlockColumns(lines: lines, metadata: try readMetadata(number, into: &entries, scratch))
     }
 

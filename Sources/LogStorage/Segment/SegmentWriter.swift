@@ -60,12 +60,18 @@ final class SegmentWriter {
             let rowsLeft = options.blockRowsMax - block.rows
             let bytesLeft = options.blockBytes - block.bytes
             while end < rows.upperBound && end - row < rowsLeft && Int(columns.lineEnds[end - 1]) - start < bytesLeft { end += 1 }
-            block.append(stream: streams.count - 1, columns: columns, rows: row..<end, from: source)
+            do throws(FormatError) { try block.append(stream: streams.count - 1, columns: columns, rows: row..<end, from: source) } catch {
+                throw Self.unreadable(error)
+            }
             note(
                 rows: end - row, bytes: columns.byteCount(of: row..<end), first: columns.timestamps[row], last: columns.timestamps[end - 1])
             if block.bytes >= options.blockBytes || block.rows >= options.blockRowsMax { try closeBlock() }
             row = end
         }
+    }
+
+    private static func unreadable(_ error: FormatError) -> ObjectStoreError {
+        ObjectStoreError(.unavailable, "lines of another segment cannot be read: \(error); sigyn check --deep names it")
     }
 
     private func note(rows: Int, bytes: Int, first: Timestamp, last: Timestamp) {
@@ -139,9 +145,12 @@ final class SegmentWriter {
 
     /// The block's lines as columns; nil where rows are smaller.
     private func encodedColumns() throws(ObjectStoreError) -> Packed? {
-        guard options.blockEncoding == .columns || options.blockEncoding == .smaller && block.rows >= Self.columnRowsMin,
-            var encoded = encoder.encode(lines: block.lines, ends: block.lineEnds, times: block.timestamps, moved: block.moved.lines)
-        else { return nil }
+        let isWanted = options.blockEncoding == .columns || options.blockEncoding == .smaller && block.rows >= Self.columnRowsMin
+        let moved = isWanted ? encoder.encode(block.moved.lines, lineBytes: block.bytes, times: block.timestamps) : nil
+        do throws(FormatError) { if moved == nil { try block.writeLines() } } catch { throw Self.unreadable(error) }
+        guard isWanted, var encoded = moved ?? encoder.encode(lines: block.lines, ends: block.lineEnds, times: block.timestamps) else {
+            return nil
+        }
         let index = describe(&encoded)
         let size = encoded.stored.count + encoded.grams.count + encoded.keys.count + index.count / 3
         // Only where columns gain little it is worth the time to see what rows would come to.
@@ -174,8 +183,8 @@ final class SegmentWriter {
         let isWanted =
             options.blockEncoding == .columns || options.blockEncoding == .smaller && block.metadataSets.count >= Self.columnRowsMin
         guard isWanted && block.metadataSets.count > 1, let texts = MetadataText.texts(block.metadataSets, codes: block.codes),
-            var encoded = encoder.encode(
-                lines: texts.bytes, ends: texts.ends, times: block.timestamps, isMetadata: true, moved: block.moved.metadata)
+            var encoded = encoder.encode(block.moved.metadata, lineBytes: texts.bytes.count, times: block.timestamps)
+                ?? encoder.encode(lines: texts.bytes, ends: texts.ends, times: block.timestamps, isMetadata: true)
         else { return nil }
         let index = describe(&encoded)
         let size = encoded.stored.count + index.count / 3

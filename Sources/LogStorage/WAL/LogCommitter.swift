@@ -40,6 +40,9 @@ final class LogCommitter: Sendable {
         }
     }
 
+    /// Nanoseconds.
+    private static let paceMax = 500e6
+
     private let queue = Monitor(Queue())
     private let state: Monitor<StoreState>
     private let options: StorageOptions
@@ -141,6 +144,7 @@ final class LogCommitter: Sendable {
     }
 
     private func commit(_ appends: [Append], _ work: inout Work) {
+        keepPace()
         if let refusal = waitForRoom() {
             state.withLock { $0.metrics.refusedAppends += appends.count }
             for append in appends { append.done(refusal) }
@@ -190,6 +194,15 @@ final class LogCommitter: Sendable {
         for append in appends { done(append) }
         for reader in readers { reader.resume() }
         if full { sealHead(log) }
+    }
+
+    /// While flushes work but do not keep up, pushes wait the longer the fuller the last head is: filling it at once would only end in a long wait, with more memory.
+    private func keepPace() {
+        func isBehind(_ state: inout StoreState) -> Bool {
+            state.sealed.count >= max(2, options.sealedHeadsMax) && state.flushFailure == nil
+        }
+        let share = state.withLock { isBehind(&$0) ? min(1, Double($0.active.bytes) / Double(options.headBytesMax)) : 0 }
+        if share > 0 && options.background { _ = state.wait(nanoseconds: Int64(share * Self.paceMax)) { isBehind(&$0) ? nil : true } }
     }
 
     /// Heads that cannot be flushed must not fill the memory: waits while a flush is under way, refuses when flushes fail.

@@ -166,7 +166,7 @@ struct StoredColumnsTests {
             conversion: [.none, .none, .duration, .duration, .bytes].randomElement(using: &random)!,
             filters: [.string(Matcher("__error__", .equal, ""))])
         let operation: RangeAggregation.Operation = [
-            .countOverTime, .countOverTime, .bytesOverTime, .sumOverTime, .maxOverTime, .minOverTime, .avgOverTime,
+            .countOverTime, .countOverTime, .bytesOverTime, .sumOverTime, .maxOverTime, .minOverTime, .avgOverTime, .quantileOverTime,
         ].randomElement(using: &random)!
         let own = Grouping(without: random.oneIn(3), labels: ["status", "level"])
         return .vector(
@@ -174,7 +174,9 @@ struct StoredColumnsTests {
                 operation: [.sum, .sum, .max, .min].randomElement(using: &random)!, grouping: grouping,
                 inner: .range(
                     RangeAggregation(
-                        operation: operation, parameter: nil, log: LogQuery(matchers: [Matcher("app", .matches, ".+")], stages: stages),
+                        operation: operation,
+                        parameter: operation == .quantileOverTime ? [0.5, 0.9, 0.99, 1].randomElement(using: &random) : nil,
+                        log: LogQuery(matchers: [Matcher("app", .matches, ".+")], stages: stages),
                         unwrap: operation.needsUnwrap ? unwrap : nil, range: 50_000_000, offset: 0,
                         grouping: operation.allowsGrouping && random.oneIn(3) ? own : nil))))
     }

@@ -39,7 +39,9 @@ import Testing
         for segment in segments {
             let cursor = try SegmentCursor(store.cache.reader(segment))
             while !cursor.atEnd {
-                merged[cursor.labels, default: EntryColumns()].append(cursor.entries, rows: cursor.rows)
+                var entries = cursor.entries
+                entries.lines = try (0..<entries.count).flatMap { try cursor.line($0) }
+                merged[cursor.labels, default: EntryColumns()].append(entries, rows: cursor.rows)
                 try cursor.pass(cursor.rows)
             }
         }

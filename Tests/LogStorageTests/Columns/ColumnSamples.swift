@@ -1,4 +1,5 @@
 import LogModel
+import Testing
 
 @testable import LogStorage
 
@@ -20,7 +21,10 @@ struct ColumnSample {
             bytes += line
             ends.append(UInt32(bytes.count))
         }
-        guard var encoded = encoder.encode(lines: bytes, ends: ends, times: times, moved: moved) else { return nil }
+        guard
+            var encoded = encoder.encode(moved, lineBytes: bytes.count, times: times)
+                ?? encoder.encode(lines: bytes, ends: ends, times: times)
+        else { return nil }
         encoded.index.grams = 0..<encoded.grams.count
         encoded.index.keys = encoded.grams.count..<encoded.grams.count + encoded.keys.count
         self.encoded = encoded
@@ -52,6 +56,7 @@ struct ColumnSample {
         var bytes: [UInt8] = []
         var ends: [UInt32] = []
         try block().render(nil, bytesMax: lineBytes, into: &bytes, ends: &ends)
+        #expect(try UnwrittenLines(block(), lineBytes: lineBytes).ends == ends)
         var start = 0
         return ends.map { end in
             defer { start = Int(end) }

@@ -46,13 +46,23 @@ import Testing
         #expect(try sample.lines() == lines)
     }
 
-    @Test func `columns that give other lines are not taken`() throws {
-        let times = (0..<100).map { Timestamp($0) }
-        var lines = times.map { Array("took=\($0)".utf8) }
-        var moved = MovedRows()
-        moved.append(0..<100, of: try ColumnSample(lines, times: times)?.block())
-        lines[50] = Array("took=51".utf8)
-        let sample = try #require(try ColumnSample(lines, times: times, moved: moved))
-        #expect(try !sample.encoded.isMoved && sample.lines() == lines)
+    @Test(
+        arguments: ["words", "integers", "digits", "decimals", "hex", "shared ids", "times", "clock", "address"], [nil, "something else"])
+    func `a column with one other value is not taken`(kind: String, other: String?) throws {
+        let times = (0..<Self.rows).map { Timestamp($0) }
+        var texts = (0..<Self.rows).map { Self.value(kind, $0) }
+        func block() throws -> ColumnBlock {
+            try #require(try ColumnSample(texts.map { Array(#"{"v":"\#($0)"}"#.utf8) }, times: times)).block()
+        }
+        let old = try block()
+        texts[500] = other ?? texts[504]
+        let new = try block()
+        var (moved, layout) = (MovedRows(), BlockLayout())
+        moved.append(0..<Self.rows, of: old)
+        let codes = moved.codes(&layout)
+        let values = try moved.values(layout, codes: #require(codes), lineBytes: 1 << 20)[0]
+        let verdicts = try [old, new].map { try values.stand(in: MovedValues.Source(0, of: $0), times: times) }
+        #expect(verdicts == [true, false])
+        withExtendedLifetime((old, new)) {}
     }
 }

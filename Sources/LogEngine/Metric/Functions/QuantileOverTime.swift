@@ -29,10 +29,29 @@ extension SampleWindows {
         var window: [Double] = []
         eachWindow { point, rows in
             window.removeAll(keepingCapacity: true)
-            window.append(contentsOf: values[rows])
+            // Most ranks that are asked for are high: what is below a value that enough others reach need not be sorted.
+            let needed = rank > 0.5 && rank <= 1 ? rows.count - Int(rank * Double(rows.count - 1)) : rows.count
+            if let least = context.plain ? nil : reached(by: needed, of: rows) {
+                for value in values[rows] where value >= least { window.append(value) }
+            } else {
+                window.append(contentsOf: values[rows])
+            }
             window.sort { WindowRanks.isBefore($0, $1) }
-            result[point] = Self.quantile(rank, count: window.count) { window[$0] }
+            result[point] = Self.quantile(rank, count: rows.count) { window[$0 - (rows.count - window.count)] }
         }
+    }
+
+    /// The least of the greatest values of so many parts; nil: there is no such value to speak of.
+    private func reached(by count: Int, of rows: Range<Int>) -> Double? {
+        let size = rows.count / count
+        if size < 4 { return nil }
+        var least = Double.infinity
+        for start in stride(from: rows.lowerBound, to: rows.lowerBound + count * size, by: size) {
+            var greatest = -Double.infinity
+            for at in start..<start + size { greatest = values[at] > greatest ? values[at] : greatest }
+            least = min(least, greatest)
+        }
+        return least == -.infinity ? nil : least
     }
 
     private func weight(_ index: Int) -> Int { weights.isEmpty ? 1 : weights[index] }

@@ -19,6 +19,25 @@ struct ColumnCursor {
 
     init(_ kind: Kind) { self.kind = kind }
 
+    /// Which of the texts a value is, where there are any.
+    @inline(__always)
+    func text(of index: Int) -> Int { kind == .dictionary ? Int(codes[index]) : kind == .constant ? 0 : index }
+
+    /// Adds to each the bytes that its value is written in.
+    func addLengths(to lengths: UnsafeMutableBufferPointer<UInt32>) {
+        @inline(__always)
+        func add(_ length: (Int) -> Int) { for at in lengths.indices { lengths[at] &+= UInt32(truncatingIfNeeded: length(at)) } }
+        switch kind {
+        case .constant, .texts, .dictionary: add { texts[text(of: $0)].count }
+        case .integers: add { DigitText.count(numbers[$0].magnitude) &+ (numbers[$0] < 0 ? 1 : 0) }
+        case .decimals:
+            add { max(DigitText.count(numbers[$0].magnitude), Int(codes[$0]) &+ 1) &+ min(1, Int(codes[$0])) &+ (numbers[$0] < 0 ? 1 : 0) }
+        case .digits, .hex: add { _ in width }
+        case .times: add { _ in shape.byteCount }
+        case .clock: add { _ in TimeText.clockBytes(fraction: shape.fraction) }
+        }
+    }
+
     func append(_ index: Int, time: Timestamp, to out: inout LineBuffer) -> Bool {
         withUnsafePointer(to: self) { Self.append($0, index, time: time, to: &out) }
     }

@@ -42,7 +42,7 @@ struct DictionaryForm: ColumnForm {
             let cursor = values.sources[slice.source].cursor
             places[slice.source].withUnsafeMutableBufferPointer { places in
                 for value in slice.values {
-                    let code = cursor.kind == .constant ? 0 : Int(cursor.codes[value])
+                    let code = cursor.text(of: value)
                     if places[code] < 0 {
                         places[code] = Int64(used.count)
                         used.ranges.append(SlotValues.range(bytes.count, bytes.count + cursor.texts[code].count))

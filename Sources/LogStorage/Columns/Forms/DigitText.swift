@@ -13,6 +13,16 @@ enum DigitText {
         return tens | (twos &- tens &* 10) << 8 | zeros
     }
 
+    /// How many digits a number has.
+    @inline(__always)
+    static func count(_ number: UInt64) -> Int {
+        var (rest, count) = (number, 1)
+        while rest >= 1_000_000 { (rest, count) = (rest / 1_000_000, count &+ 6) }
+        @inline(__always)
+        func above(_ limit: UInt64) -> Int { Int((limit &- rest) >> 63) }
+        return count &+ above(9) &+ above(99) &+ above(999) &+ above(9999) &+ above(99_999)
+    }
+
     /// 10^exponent, up to 10^18.
     @inline(__always)
     static func power(_ exponent: Int) -> Int64 {

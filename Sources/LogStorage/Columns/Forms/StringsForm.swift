@@ -25,15 +25,10 @@ struct StringsForm: DictionaryTexts {
                 stamp.shortest = min(stamp.shortest, count)
                 stamp.longest = max(stamp.longest, count)
                 let value = lines + SlotValues.start(range)
-                var run = 0
-                for at in 0..<count {
-                    let kind = table[Int(value[at])]
-                    classes |= kind
-                    run = kind & ByteClasses.word != 0 ? run &+ 1 : 0
-                    longestWord = max(longestWord, run)
-                }
+                let kinds = Self.kinds(value, count, table)
+                (classes, longestWord) = (classes | kinds.classes, max(longestWord, kinds.longestWord))
                 encoder.grams.add(value, count)
-                if longestWord >= WordGrams.windowBytes { encoder.keys.addWords(value, count) }
+                if kinds.longestWord >= WordGrams.windowBytes { encoder.keys.addWords(value, count) }
             }
         }
         stamp.classes = ByteClasses(rawValue: classes)
@@ -48,6 +43,21 @@ struct StringsForm: DictionaryTexts {
             }
         }
         return Column(count: ranges.count, stamp: stamp, form: StringsForm(lengths: packed, bytes: place, byteCount: byteCount))
+    }
+
+    /// Without a branch on what a byte is: nobody can guess where words end.
+    @inline(never)
+    private static func kinds(_ value: UnsafePointer<UInt8>, _ count: Int, _ table: UnsafeBufferPointer<UInt16>) -> (
+        classes: UInt16, longestWord: Int
+    ) {
+        var (classes, run, longest): (UInt16, Int, Int) = (0, 0, 0)
+        for at in 0..<count {
+            let kind = table[Int(value[at])]
+            classes |= kind
+            run = (run &+ 1) & ((0 &- Int(kind & ByteClasses.word)) >> 63)
+            longest = max(longest, run)
+        }
+        return (classes, longest)
     }
 
     func encode(_ out: inout [UInt8]) {

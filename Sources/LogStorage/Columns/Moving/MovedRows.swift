@@ -6,7 +6,7 @@ struct MovedRows {
     /// Those of one block ascend.
     private var pieces: [(block: Int, rows: Range<Int>)] = []
     private var count = 0
-    private var isGivenUp = false
+    private(set) var isGivenUp = false
 
     /// No more are held in memory for one block.
     private static let blocksMax = 64
@@ -30,6 +30,8 @@ struct MovedRows {
         }
         count += rows.count
     }
+
+    var times: [Timestamp] { pieces.reduce(into: []) { $0 += blocks[$1.block].times[$1.rows] } }
 
     /// Of each row the place of its template; nil: the lines are better cut anew.
     func codes(_ layout: inout BlockLayout) -> [Int64]? {
@@ -67,8 +69,7 @@ struct MovedRows {
                 let column = layout.templates[Int(codes[start + run.row - rows.lowerBound])].columns[run.slot]
                 if walks[number].sources[run.column] == nil {
                     walks[number].sources[run.column] = (column, all[column].sources.count)
-                    let cursors = try block.column(run.column).pieces.map(\.cursor)
-                    all[column].sources.append(MovedValues.Source(column: block.index.columns[run.column], cursors: cursors[...]))
+                    all[column].sources.append(try MovedValues.Source(run.column, of: block))
                 }
                 guard let source = walks[number].sources[run.column], source.column == column else { throw Self.unlike }
                 all[column].slices.append((source.number, run.values))
@@ -79,7 +80,7 @@ struct MovedRows {
         guard all.map(\.count) == layout.valueCounts(codes) else { throw Self.unlike }
         for column in all.indices {
             all[column].bytesMax = lineBytes
-            all[column].rows = { [templates = layout.templates] in
+            all[column].findRows = { [templates = layout.templates] in
                 let uses = templates.map { $0.columns.contains(column) }
                 return (0..<UInt32(codes.count)).filter { uses[Int(codes[Int($0)])] }
             }

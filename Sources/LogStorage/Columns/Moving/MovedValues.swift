@@ -40,7 +40,7 @@ struct MovedValues {
     /// Of all lines of the new block.
     var bytesMax = 0
     /// Of each value its new row.
-    var rows: () -> [UInt32] = { [] }
+    var findRows: () -> [UInt32] = { [] }
     /// How many shapes are around it.
     private(set) var depth = 0
 
@@ -49,6 +49,9 @@ struct MovedValues {
     }
 
     var stamp: ColumnStamp { sources.reduce(sources[0].column.stamp) { $0.union($1.column.stamp) } }
+
+    /// As far as they matter: for the times that are written from those of the rows, which all have colons.
+    var rows: [UInt32] { stamp.classes.contains(.colon) ? findRows() : Array(repeating: 0, count: count) }
 
     func column(_ form: some ColumnForm) -> Column { Column(count: count, stamp: stamp, form: form) }
 
@@ -93,5 +96,11 @@ struct MovedValues {
         }
         guard ends.count == count else { throw FormatError(.invalid("a value that cannot be written"), at: 0) }
         return StoredTexts(bytes: bytes, ends: memory.copy(ends))
+    }
+}
+
+extension MovedValues.Source {
+    init(_ column: Int, of block: ColumnBlock) throws(FormatError) {
+        self.init(column: block.index.columns[column], cursors: try block.column(column).pieces.map { $0.cursor }[...])
     }
 }

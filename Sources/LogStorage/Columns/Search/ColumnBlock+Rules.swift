@@ -25,17 +25,25 @@ extension ColumnBlock {
         return true
     }
 
-    /// Of each template how its lines are written instead; nil: as they are.
-    func projected(by projection: any LineProjection) throws(FormatError) -> [ProjectedTemplate?] {
-        var all: [ProjectedTemplate?] = []
-        for template in index.templates {
-            let known = templates[template.number]
-            let projected = projection.projected(known.text) { template.columns.map { SlotBytes(index.columns[$0].stamp) } }
-            if let projected, isNoLonger(projected, than: template), try holds(projected.rules, template) {
-                all.append(projected)
-            } else {
-                all.append(nil)
+    /// Of each template how its wanted lines are written instead; nil: as they are.
+    ///
+    /// - Parameter settled: how many value filters all values of a slot pass.
+    func projected(by projection: any LineProjection, in wanted: RowBits, settled: [ValueSearch.Place: Int]) throws(FormatError)
+        -> [ProjectedTemplate?]
+    {
+        var all = [ProjectedTemplate?](repeating: nil, count: index.templates.count)
+        var isWanted = [Bool](repeating: wanted.population > count / 8, count: all.count)
+        if isWanted.contains(false) { for row in wanted.rows { isWanted[Int(codes[Int(row)])] = true } }
+        for (place, template) in index.templates.enumerated() where isWanted[place] {
+            let found = projection.projected(templates[template.number].text) {
+                template.columns.map { SlotBytes(index.columns[$0].stamp) }
             }
+            guard let found, try holds(found.rules, template) else { continue }
+            let isSettled = found.slots.allSatisfy {
+                $0.standIn == nil || settled[ValueSearch.Place(template: place, slot: $0.number), default: 0] >= $0.filters
+            }
+            if isSettled { all[place] = found.withStandIns.first { isNoLonger($0, than: template) } }
+            if all[place] == nil && isNoLonger(found, than: template) { all[place] = found }
         }
         return all
     }

@@ -72,7 +72,10 @@ struct ColumnSearch {
             batch.lineEnds.append(contentsOf: repeatElement(0, count: block.count))
             return
         }
-        let projected = try leeway.projection.map { (projection) throws(FormatError) in try block.projected(by: projection) } ?? []
+        let projected =
+            try leeway.projection.map { (projection) throws(FormatError) in
+                try block.projected(by: projection, in: wanted, settled: settled)
+            } ?? []
         var written = wanted
         // Few lines are written quicker than compared.
         if !projected.isEmpty && wanted.population > block.count / 6 {

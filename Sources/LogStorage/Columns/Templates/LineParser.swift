@@ -10,7 +10,7 @@ import LogModel
 ///     {"status":200,"ok":true}       →  "{\"status\":\0,\"ok\":\0}"    200, true
 struct LineParser: ~Copyable {
     static let slotsMax = 96
-    static let lineBytesMax = 1 << 16
+    static let lineBytesMax = ByteMarks.lineBytesMax
 
     /// The template of the line parsed last.
     let template = UnsafeMutablePointer<UInt8>.allocate(capacity: lineBytesMax + slotsMax + 8)
@@ -19,37 +19,21 @@ struct LineParser: ~Copyable {
     let slots = UnsafeMutablePointer<UInt32>.allocate(capacity: 2 * slotsMax)
     private(set) var slotCount = 0
     private var textStart = 0
-    private let classes = UnsafeMutablePointer<UInt8>.allocate(capacity: 256)
-
-    private static let word: UInt8 = 0
-    private static let digit: UInt8 = 1
-    private static let delimiter: UInt8 = 2
-    private static let quote: UInt8 = 3
-    private static let equals: UInt8 = 4
-
-    init() {
-        classes.update(repeating: Self.word, count: 256)
-        for byte in UInt8(ascii: "0")...UInt8(ascii: "9") { classes[Int(byte)] = Self.digit }
-        for byte in 0...UInt8(ascii: " ") { classes[Int(byte)] = Self.delimiter }
-        for byte in ",;()[]{}<>|".utf8 { classes[Int(byte)] = Self.delimiter }
-        classes[Int(UInt8(ascii: "\""))] = Self.quote
-        classes[Int(UInt8(ascii: "="))] = Self.equals
-    }
 
     deinit {
         template.deallocate()
         slots.deallocate()
-        classes.deallocate()
+
     }
 
     /// False: the line is not worth it, or cannot be cut.
-    mutating func parse(_ line: UnsafePointer<UInt8>, _ count: Int) -> Bool {
-        if count > Self.lineBytesMax { return false }
+    mutating func parse(_ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line) -> Bool {
+        let count = marks.count
         start()
         let isJSON = count >= 2 && line[0] == UInt8(ascii: "{") && line[count - 1] == UInt8(ascii: "}")
-        if !(isJSON && json(line, count)) {
+        if !(isJSON && json(line, marks)) {
             start()
-            guard text(line, count) else { return false }
+            guard text(line, marks) else { return false }
         }
         appendText(line, count)
         return true
@@ -95,30 +79,20 @@ struct LineParser: ~Copyable {
 
     /// Where the string that begins behind the quote before `from` ends; `count` when it does not.
     @inline(__always)
-    private func stringEnd(_ line: UnsafePointer<UInt8>, _ from: Int, _ count: Int) -> Int {
-        var at = from
-        while at < count {
-            if at &+ 8 <= count {
-                let eight = EightBytes(line + at)
-                let passed = EightBytes.before(eight.equal(UInt8(ascii: "\"")) | eight.equal(UInt8(ascii: "\\")) | eight.below(1))
-                at &+= passed
-                if passed == 8 { continue }
-            }
-            let byte = line[at]
-            if byte == UInt8(ascii: "\"") { return at }
-            if byte == 0 { return count }
-            at &+= byte == UInt8(ascii: "\\") ? 2 : 1
-        }
-        return count
+    private func stringEnd(_ line: UnsafePointer<UInt8>, _ from: Int, _ marks: ByteMarks.Line) -> Int {
+        var at = marks.next(.inString, from: from)
+        while at < marks.count && line[at] != UInt8(ascii: "\"") { at = line[at] == 0 ? marks.count : marks.next(.inString, from: at &+ 2) }
+        return at
     }
 
-    private mutating func json(_ line: UnsafePointer<UInt8>, _ count: Int) -> Bool {
+    private mutating func json(_ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line) -> Bool {
+        let count = marks.count
         var at = 0
         while at < count {
             let byte = line[at]
             switch byte {
             case UInt8(ascii: "\""):
-                let end = stringEnd(line, at + 1, count)
+                let end = stringEnd(line, at + 1, marks)
                 if end >= count { return false }
                 var next = end + 1
                 while next < count && line[next] == UInt8(ascii: " ") { next += 1 }
@@ -143,60 +117,40 @@ struct LineParser: ~Copyable {
         return true
     }
 
-    private mutating func text(_ line: UnsafePointer<UInt8>, _ count: Int) -> Bool {
+    private mutating func text(_ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line) -> Bool {
         var at = 0
-        while at < count {
-            switch classes[Int(line[at])] {
-            case Self.delimiter:
-                if line[at] == 0 { return false }
-                at += 1
-            case Self.quote:
-                let end = stringEnd(line, at + 1, count)
-                if end < count {
-                    guard emit(line, at + 1, end) else { return false }
-                    at = end
-                }
-                at += 1
-            case Self.equals: at += 1
-            default:
-                guard token(line, count, &at) else { return false }
+        while true {
+            let found = marks.next(.slot, from: at)
+            if found == marks.count { return true }
+            if line[found] == UInt8(ascii: "\"") {
+                let end = stringEnd(line, found &+ 1, marks)
+                if end < marks.count && !emit(line, found &+ 1, end) { return false }
+                at = (end < marks.count ? end : found) &+ 1
+                continue
             }
+            if line[found] == 0 { return false }
+            // The word with this digit, or before this equals sign.
+            let from = marks.behindLast(.wordEnd, from: at, to: found)
+            at = marks.next(.wordEnd, from: found)
+            if at < marks.count && line[at] == UInt8(ascii: "=") && !Self.isDigit(line[from]) {
+                at &+= 1
+                if from < found && !value(line, marks, &at) { return false }
+                continue
+            }
+            var end = at
+            while end > from &+ 1 && (line[end &- 1] == UInt8(ascii: ":") || line[end &- 1] == UInt8(ascii: ".")) { end &-= 1 }
+            guard emit(line, from, numberEnd(line, from, end)) else { return false }
         }
-        return true
     }
 
-    @inline(__always)
-    private mutating func token(_ line: UnsafePointer<UInt8>, _ count: Int, _ at: inout Int) -> Bool {
-        let from = at
-        var digits: UInt8 = 0
-        while at < count {
-            let kind = classes[Int(line[at])]
-            if kind > Self.digit { break }
-            digits |= kind
-            at += 1
-        }
-        let isName = classes[Int(line[from])] == Self.word
-        if isName && at < count && line[at] == UInt8(ascii: "=") {
-            at += 1
-            return value(line, count, &at)
-        }
-        if digits == 0 { return true }
-        var end = at
-        while end > from + 1 && (line[end - 1] == UInt8(ascii: ":") || line[end - 1] == UInt8(ascii: ".")) { end -= 1 }
-        return emit(line, from, numberEnd(line, from, end))
-    }
+    private static func isDigit(_ byte: UInt8) -> Bool { byte &- 48 < 10 }
 
     /// What stands behind `key=`.
     @inline(__always)
-    private mutating func value(_ line: UnsafePointer<UInt8>, _ count: Int, _ at: inout Int) -> Bool {
-        if at < count && line[at] == UInt8(ascii: "\"") { return true }
+    private mutating func value(_ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line, _ at: inout Int) -> Bool {
+        if at < marks.count && line[at] == UInt8(ascii: "\"") { return true }
         let from = at
-        while at &+ 8 <= count {
-            let passed = EightBytes.before(EightBytes(line + at).below(33))
-            at &+= passed
-            if passed < 8 { break }
-        }
-        while at < count && line[at] > 32 { at += 1 }
+        at = marks.next(.space, from: at)
         var end = at
         while end > from,
             [UInt8(ascii: ","), UInt8(ascii: ";"), UInt8(ascii: ")"), UInt8(ascii: "]"), UInt8(ascii: "}")].contains(line[end - 1])
@@ -207,10 +161,19 @@ struct LineParser: ~Copyable {
     }
 
     /// Of `31ms` the end of the number; what has no unit ends where it ends.
+    @inline(__always)
     private func numberEnd(_ line: UnsafePointer<UInt8>, _ from: Int, _ end: Int) -> Int {
-        guard from < end, classes[Int(line[from])] == Self.digit, classes[Int(line[end - 1])] == Self.word else { return end }
+        // `%`, and the letters that units end in: `B`, `h`, `m`, `s`.
+        let letters: UInt64 = 1 << 2 | 1 << 40 | 1 << 45 | 1 << 51
+        guard from < end, letters &>> UInt64(line[end &- 1]) & UInt64(line[end &- 1] >> 6) & 1 == 1 || line[end &- 1] == UInt8(ascii: "%"),
+            Self.isDigit(line[from])
+        else { return end }
+        return unitStart(line, from, end)
+    }
+
+    private func unitStart(_ line: UnsafePointer<UInt8>, _ from: Int, _ end: Int) -> Int {
         var at = from
-        while at < end && (classes[Int(line[at])] == Self.digit || line[at] == UInt8(ascii: ".")) { at += 1 }
+        while at < end && (Self.isDigit(line[at]) || line[at] == UInt8(ascii: ".")) { at += 1 }
         let unit = end - at
         if unit > 3 { return end }
         let last = line[end - 1]

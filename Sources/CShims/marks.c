@@ -1,0 +1,42 @@
+#include "shims.h"
+#include <string.h>
+
+typedef uint8_t bytes32 __attribute__((ext_vector_type(32)));
+typedef bool bits32 __attribute__((ext_vector_type(32)));
+
+#define PUT(kind, test)                                             \
+    do {                                                            \
+        bits32 bits = __builtin_convertvector((test) != 0, bits32); \
+        memcpy(marks + (kind) * stride + at / 8, &bits, 4);         \
+    } while (0)
+
+__attribute__((always_inline)) static inline void mark(const uint8_t *text, size_t count, uint8_t *marks, size_t stride) {
+    for (size_t at = 0; at < count; at += 32) {
+        bytes32 b;
+        if (count - at >= 32) {
+            memcpy(&b, text + at, 32);
+        } else {
+            uint8_t rest[32] = {0};
+            memcpy(rest, text + at, count - at);
+            memcpy(&b, rest, 32);
+        }
+        bytes32 small = b | 0x20;
+        PUT(0, (b == '"') | (b == '\\') | (b == 0));
+        PUT(1, (b == '"') | (b == '=') | (b == 0) | (b - '0' < 10));
+        PUT(2, (b <= ' ') | (b == '"') | (b == ',') | (b - '(' < 2) | (b - ';' < 4) | (small == '{') | (small == '}') | (b == '|'));
+        PUT(3, b <= ' ');
+    }
+}
+
+#if defined(__x86_64__)
+__attribute__((target("avx2"))) static void mark_avx2(const uint8_t *text, size_t count, uint8_t *marks, size_t stride) {
+    mark(text, count, marks, stride);
+}
+#endif
+
+void shim_mark_bytes(const void *text, size_t count, void *marks, size_t stride) {
+#if defined(__x86_64__)
+    if (__builtin_cpu_supports("avx2")) return mark_avx2(text, count, marks, stride);
+#endif
+    mark(text, count, marks, stride);
+}

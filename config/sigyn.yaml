@@ -79,9 +79,9 @@ storage:
   # heads_waiting_max: 2
   # Pushes that may wait for the write-ahead log; beyond it they get 429 with Retry-After. [size, e.g. 256KiB]
   # push_queue_max: 64MiB
-  # Raw bytes of a block, the unit of compression and of reading; merged segments have blocks twice as large. [size, e.g. 256KiB]
-  # block_size: 1MiB
-  # zstd level of segments; merges use at least 9. [number, 1 to 19]
+  # Raw bytes of a block, the unit of compression and of reading. [size, e.g. 256KiB]
+  # block_size: 2MiB
+  # zstd level of segments. [number, 1 to 19]
   # compression_level: 1
   # So many neighbouring segments of one level are merged into one of the next. [number, 2 to 1000]
   # merge_segments_min: 8

@@ -9,6 +9,7 @@ With `--cluster` the other server has its catalog and its log outside, too, and 
 asked of one of three servers, may take twice the time that it takes of one server.
 """
 import argparse
+import concurrent.futures
 import http.client
 import os
 import random
@@ -34,7 +35,7 @@ PANELS = [
     'sum(count_over_time({app=~"app-0.", part="0000"}[5m]))', '{app=~".+"} |= "nowhere to be found"',
 ]
 STREAMS, LINES, BODIES, CLIENTS = 20, 350, 16, 4
-REFRESHES, NEW_PUSHES = 12, 3
+REFRESHES, NEW_PUSHES = 16, 3
 
 
 def varint(value):
@@ -107,23 +108,28 @@ def push(server, bodies, pack, numbers):
     return failures
 
 
-def dashboard(server, start, end):
-    """Seconds for all panels, one after the other."""
-    connection = http.client.HTTPConnection("127.0.0.1", server.port, timeout=120)
-    begin = time.monotonic()
-    for panel in PANELS:
+def dashboard(server, start, end, at_once):
+    """Seconds for all panels, so many of them at a time."""
+    def ask(panel):
+        connection = http.client.HTTPConnection("127.0.0.1", server.port, timeout=120)
         query = urllib.parse.urlencode({"query": panel, "start": start, "end": end, "step": 15, "limit": 100})
         connection.request("GET", "/loki/api/v1/query_range?" + query)
         answer = connection.getresponse()
         text = answer.read()
+        connection.close()
         if answer.status != 200:
             sys.exit("bench-store: %s: %d %s" % (panel, answer.status, text[:200]))
-    connection.close()
+
+    begin = time.monotonic()
+    with concurrent.futures.ThreadPoolExecutor(at_once) as pool:
+        list(pool.map(ask, PANELS))
     return time.monotonic() - begin
 
 
 def warm_dashboard(servers, bodies, pack, count, generator, end):
-    """Milliseconds of a refresh, while new lines still come to each server. However many there are, they get the same lines, by turns."""
+    """Milliseconds of a refresh, with all panels at once and with one after the other, while new lines still come to each server.
+
+    However many there are, they get the same lines, by turns."""
     for server in servers:
         server.environment.update(SIGYN_QUERY_PARTS_CACHE="16MiB", SIGYN_LIMITS_MAX_QUERY_SERIES="500")
         server.start()
@@ -138,8 +144,8 @@ def warm_dashboard(servers, bodies, pack, count, generator, end):
             for number in range(NEW_PUSHES):
                 push(servers[number % len(servers)], [body(generator, start)[0]], pack, [0])
                 start += 10
-            times.append(dashboard(servers[0], end - 3600, end))
-        return 1000 * statistics.median(times[2:])
+            times.append(dashboard(servers[0], end - 3600, end, 1 if refresh % 2 else len(PANELS)))
+        return 1000 * statistics.median(times[2::2]), 1000 * statistics.median(times[3::2])
     finally:
         for server in servers:
             server.stop(120)
@@ -199,10 +205,10 @@ def main():
     print("median of %d: disk %.2f, %s %.2f CPU s/GB: %.2f times (at most %.1f)" % (arguments.runs, disk, other, far, far / disk, share_max))
     missed = far > disk * share_max
     if dashboards:
-        one, three = dashboards
-        print("a refresh of %d panels: one server %.0f ms, one of three %.0f ms: %.2f times (at most %.1f)"
-              % (len(PANELS), one, three, three / one, DASHBOARD_SHARE_MAX))
-        missed = missed or three > one * DASHBOARD_SHARE_MAX
+        for way, one, three in zip(("at once", "one after the other"), *dashboards):
+            print("a refresh of %d panels, %s: one server %.0f ms, one of three %.0f ms: %.2f times (at most %.1f)"
+                  % (len(PANELS), way, one, three, three / one, DASHBOARD_SHARE_MAX))
+            missed = missed or three > one * DASHBOARD_SHARE_MAX
     sys.exit(1 if missed else 0)
 
 

@@ -44,10 +44,13 @@ BARS = [
     ("json p99 by host", "CPU ms", CPU, lambda t: warm(t, "json-p99"), 227, 60, 25),
     ("logfmt duration > 1 s", "CPU ms", CPU, lambda t: warm(t, "logfmt-slow"), 375, 50, 20),
     ("ALB pattern", "CPU ms", CPU, lambda t: warm(t, "alb-pattern"), 97, 30, 12),
-    ("rate of everything", "CPU ms", CPU, lambda t: warm(t, "rate-all"), 43, 6, 4),
+    ("rate of everything", "CPU ms", CPU, lambda t: warm(t, "rate-all"), 43, 6, 2),
     ("histogram by level", "CPU ms", CPU, lambda t: warm(t, "hist-level"), 19, 4, 2),
     ("dashboard of 12 panels", "CPU ms", CPU, lambda t: warm(t, "dashboard"), 525, 60, 30),
 ]
+# Floors and goals from so many bytes on, where segments are merged as well.
+LARGE_BYTES = 2 * RAW_BYTES
+LARGE_BARS = {"ingest, flushed, settled, stopped": (13, 10), "peak memory while ingesting": (400, 300)}
 # Shown, and held against nothing.
 SHOWN = [
     ("ingest, to the last ack", "CPU s/GB", lambda t: t["ingest"]["cpu_ack_per_gb"]),
@@ -152,6 +155,12 @@ def print_figures(runs):
         measured = median(runs, figure)
         if measured is None:
             continue
+        if raw > LARGE_BYTES:
+            if unit == "CPU ms":
+                # Queries are held against their own growth then.
+                print("  %-40s %10.2f %s" % (name, measured, unit))
+                continue
+            floor, goal = LARGE_BARS.get(name, (floor, goal))
         floor, goal = floor * scales[scale], goal * scales[scale]
         judged = "goal met" if measured <= goal else "floor met" if measured <= floor else "MISSED"
         print("  %-40s %10.2f %-9s %9.1f %9.2f %9.2f   %s" % (name, measured, unit, peer, floor, goal, judged))
@@ -224,7 +233,7 @@ def verdict(paths, work=None, metadata=()):
             runs.append(json.load(f))
     print_figures(runs)
     before = usual_runs(work) if work else []
-    if before and (median(runs, lambda t: t["ingest"]["raw"]) or 0) > 2 * RAW_BYTES:
+    if before and (median(runs, lambda t: t["ingest"]["raw"]) or 0) > LARGE_BYTES:
         print_growth(runs, before)
     problems = [problem for run in runs for problem in problems_of(run)]
     problems += print_metadata(metadata, zstd3_of(runs) / ZSTD3_CPU_PER_GB)

@@ -107,7 +107,7 @@ final class QueryContext: Sendable {
     /// For so long a query keeps a thread that others may wait for.
     private static let slice = Duration.milliseconds(5)
 
-    /// Reads unit after unit with `parallelism` workers; each worker has a state of its own, which `finish` gets at its end.
+    /// Reads unit after unit with up to `parallelism` workers; each worker has a state of its own, which `finish` gets at its end.
     ///
     /// - Parameters:
     ///   - isNeeded: whether the unit may still matter.
@@ -121,12 +121,14 @@ final class QueryContext: Sendable {
     ) async throws(QueryError) -> [Worker] {
         let next = Atomic(0)
         let context = self
-        let work = { @Sendable () async -> Result<Worker, QueryError> in
+        // `pace` is told how many units are done, and how long that took.
+        let work = { @Sendable (pace: (Int, Duration) -> Void) async -> Result<Worker, QueryError> in
             do throws(QueryError) {
                 var worker = try make()
                 var batch = LogBatch()
                 var statistics = QueryStatistics()
-                var sliceEnd = ContinuousClock.now + Self.slice
+                let start = ContinuousClock.now
+                var sliceEnd = start + Self.slice
                 while true {
                     let unit = next.wrappingAdd(1, ordering: .relaxed).oldValue
                     if unit >= scan.units.count { break }
@@ -141,8 +143,9 @@ final class QueryContext: Sendable {
                     }
                     statistics.metadataBytesProcessed += batch.metadataByteCount
                     try body(&worker, unit, batch)
-                    // The thread goes to others that wait for one, if there are.
                     let now = ContinuousClock.now
+                    pace(unit + 1, now - start)
+                    // The thread goes to others that wait for one, if there are.
                     if now > sliceEnd {
                         await Task.yield()
                         sliceEnd = ContinuousClock.now + Self.slice
@@ -156,10 +159,18 @@ final class QueryContext: Sendable {
                 return .failure(error)
             }
         }
-        let workers = max(1, min(parallelism, scan.units.count))
+        let (units, alone) = (scan.units.count, limits.aloneMax)
         let results = await withTaskGroup(of: Result<Worker, QueryError>.self) { group in
-            for _ in 0..<workers { group.addTask { await work() } }
-            var all: [Result<Worker, QueryError>] = []
+            var workers = 1
+            func getHelp(_ done: Int, _ took: Duration) {
+                // The first units are slower than the rest, and tell little.
+                while workers < min(parallelism, units - done) && took * 8 >= alone && took * units >= alone * done {
+                    group.addTask { @Sendable in await work { _, _ in } }
+                    workers += 1
+                }
+            }
+            getHelp(0, .zero)
+            var all = [await work(getHelp)]
             for await result in group { all.append(result) }
             return all
         }

@@ -20,5 +20,8 @@ public struct QueryLimits: Sendable, Equatable {
     /// Where there are more series than `series`, answers the first of them and a warning in place of an error.
     public var answersPartly = false
 
+    /// Reading that looks as if it were done within so long stays on one thread: others would each make the same labels and series again.
+    public var aloneMax = Duration.zero
+
     public init() {}
 }

@@ -37,8 +37,7 @@ public struct StorageOptions: Sendable {
     /// Raw bytes of a block: the unit of compression and of reading.
     public var blockBytes = 2 << 20
     public var blockRowsMax = 65_536
-    /// zstd level of segments. Measured on 300 MB of mixed logs in blocks of 1 MiB: level 1 is smaller than 3 (57.6 against 59.6 MB), quicker
-    /// to write (5.3 against 6.6 CPU s/GB in all) and to read (0.18 against 0.19 CPU s); level 6 comes to 54.7 MB at 11.6 CPU s/GB.
+    /// zstd level of segments (decision 0007).
     public var compressionLevel: Int32 = 1
     /// How blocks store their lines; for tests and measurements, the rest has no reason to ask for anything but the smaller.
     public var blockEncoding = BlockEncoding.smaller

@@ -199,14 +199,18 @@ import Testing
         #expect(try bytes.list("catalog/checkpoints/").count == 2, "seed \(seed)")
     }
 
-    @Test func `who has slept while entries were removed reads the newest state`() throws {
-        let bytes = MemoryBytes()
-        let place = (journal: BucketJournal(bytes), bytes: bytes)
-        let server = Server()
-        let catalog = try server.start(place)
+    @Test(arguments: Places.allCases) func `who has slept while entries were removed reads the newest state`(place: Places) throws {
+        let place = try place.make()
+        let catalog = try JournalCatalog.open(place.journal, place.bytes, clock: .system, checkpointsEvery: 8)
+        try catalog.begin(about: "test")
         let sleeper = try JournalCatalog.open(place.journal, place.bytes, clock: .system)
-        for id in 1...1600 { #expect(catalog.commit(Self.change(adding: [UInt64(id)])) == .done) }
-        #expect(try sleeper.load().segments.count == 1600)
+        let number = sleeper.state.number
+        #expect(try sleeper.load(after: number) == nil)
+        for id in 1...30 { #expect(catalog.commit(Self.change(adding: [UInt64(id)])) == .done) }
+        #expect(try place.journal.entries(behind: number).isEmpty)
+        #expect(try sleeper.load().segments.count == 30)
+        #expect(catalog.commit(Self.change(adding: [31])) == .done)
+        #expect(try sleeper.load().segments.count == 31)
     }
 
     @Test func `a move that was cut off is made again, and takes nobody else's place`() throws {

@@ -59,6 +59,9 @@ public struct LabelNameTable: Sendable {
 
     public func bytes(_ id: Int) -> [UInt8] { nameBytes[id] }
 
+    /// In byte order.
+    func isBefore(_ a: Int, _ b: Int) -> Bool { nameBytes[a].lexicographicallyPrecedes(nameBytes[b]) }
+
     func isWanted(_ id: Int) -> Bool { isWanted[id] }
 
     func isNeeded(_ id: Int) -> Bool { isNeeded[id] }

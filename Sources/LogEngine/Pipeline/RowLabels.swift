@@ -59,11 +59,11 @@ struct RowLabels {
         var base = Base()
         base.items.reserveCapacity(stream.count + metadata.count)
         base.bytes.reserveCapacity(stream.encoded.count)
-        for pair in stream.pairs { base.append(names.number(pair.name), pair.value, .stream, .own) }
+        stream.forEach({ name, value in base.append(names.number(name), value, .stream, .own) })
         for pair in metadata {
             let name = names.number(pair.name)
             let isDisplaced = stream.has(pair.name)
-            base.append(isDisplaced ? names.extracted(name) : name, pair.value, .metadata, isDisplaced ? .displaced : .own)
+            base.append(isDisplaced ? names.extracted(name) : name, pair.value.utf8, .metadata, isDisplaced ? .displaced : .own)
         }
         return base
     }
@@ -146,7 +146,7 @@ struct RowLabels {
     /// As an answer shows them: text, with the error labels.
     func labels(_ names: RowNames, _ categories: Set<Category>) -> Labels {
         let shown = items.filter { categories.contains($0.category) }.sorted {
-            names.table.bytes(Int($0.name)).lexicographicallyPrecedes(names.table.bytes(Int($1.name)))
+            names.table.isBefore(Int($0.name), Int($1.name))
         }
         var labels = Labels(reserving: shown.reduce(0) { $0 + Int($1.count) + names.table.bytes(Int($1.name)).count + 4 })
         for item in shown {
@@ -167,11 +167,13 @@ struct RowLabels {
 }
 
 extension RowLabels.Base {
-    fileprivate mutating func append(_ name: Int32, _ value: String, _ category: RowLabels.Category, _ standing: RowLabels.Standing) {
+    fileprivate mutating func append(
+        _ name: Int32, _ value: some Collection<UInt8>, _ category: RowLabels.Category, _ standing: RowLabels.Standing
+    ) {
         // `pod_extracted` may be the name of a pair, and what another becomes.
         if category == .metadata { items.removeAll { $0.name == name } }
         let start = bytes.count
-        bytes.append(contentsOf: value.utf8)
+        bytes.append(contentsOf: value)
         items.append(
             RowLabels.Item(name: name, start: Int32(start), count: Int32(bytes.count - start), category: category, standing: standing))
     }

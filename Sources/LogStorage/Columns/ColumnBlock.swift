@@ -97,7 +97,7 @@ final class ColumnBlock {
         }
 
         if lines.count < capacity { lines.append(contentsOf: repeatElement(0, count: capacity - lines.count)) }
-        if ends.count != count { ends = Array(repeating: 0, count: count) }
+        if ends.count > count { ends.removeLast(ends.count - count) } else { ends += repeatElement(0, count: count - ends.count) }
         var failed: Int?
         lines.withUnsafeMutableBufferPointer { buffer in
             guard let base = buffer.baseAddress ?? UnsafeMutablePointer(bitPattern: 1) else { return }
@@ -145,6 +145,8 @@ final class ColumnBlock {
         var (plans, ops, read): ([Plan], [Op], [Int]) = ([], [], [])
         // What comes before the next value that is not the same in all lines.
         var text: [UInt8] = []
+        text.reserveCapacity(256)
+        plans.reserveCapacity(sources.count)
         func close(_ cursor: ColumnCursor?, _ column: Int) {
             ops.append(op(text, cursor, column))
             text.removeAll(keepingCapacity: true)

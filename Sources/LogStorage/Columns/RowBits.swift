@@ -5,7 +5,7 @@ struct RowBits: Equatable {
 
     init(none count: Int) {
         self.count = count
-        words = Array(repeating: 0, count: (count + 63) / 64)
+        words = (0..<(count + 63) / 64).map { _ in 0 }
     }
 
     init(all count: Int) {
@@ -44,16 +44,15 @@ struct RowBits: Equatable {
 
     mutating func remove(_ row: Int) { words[row >> 6] &= ~(1 << UInt64(row & 63)) }
 
-    /// Adds those that `isIn` says; it is asked about every row, in their order.
+    /// Adds those that `isIn` says; it is asked about every row.
     @inline(__always)
     mutating func insert(where isIn: (Int) -> Bool) {
-        for index in words.indices {
+        for index in 0..<count >> 6 {
             var word: UInt64 = 0
-            for row in index << 6..<min(count, (index + 1) << 6) {
-                word |= UInt64(unsafeBitCast(isIn(row), to: UInt8.self)) &<< UInt64(truncatingIfNeeded: row)
-            }
+            for bit in (0..<64).reversed() { word = word &+ word &+ UInt64(unsafeBitCast(isIn(index << 6 &+ bit), to: UInt8.self)) }
             words[index] |= word
         }
+        for row in count & ~63..<count where isIn(row) { insert(row) }
     }
 
     /// Those of its rows whose places among them are in `places`.

@@ -32,14 +32,13 @@ final class BucketLogWriter: LogWriter {
         var object = WALFormat.header(number: 0, previous: 0, previousLength: 0)
         object.reserveCapacity(object.count + records.reduce(0) { $0 + $1.count })
         for record in records { object += record }
-        undecided = object
+        undecided = consume object
         try settle()
     }
 
     /// The same bytes under the same number, until something is known to stand there.
     func settle() throws(LogFailure) {
-        guard var object = undecided else { return }
-        undecided = nil
+        guard var object = undecided.take() else { return }
         var isOpen = true
         defer { if isOpen { undecided = object } }
         while true {

@@ -10,6 +10,8 @@ final class S3ObjectWriter: ObjectWriter {
     private var parts: [S3Part] = []
     private var bytes = 0
 
+    private static let smallBytes = 1 << 20
+
     init(_ store: S3Store, _ name: String) {
         self.store = store
         self.name = name
@@ -19,7 +21,9 @@ final class S3ObjectWriter: ObjectWriter {
     private var key: String { store.location.key(name) }
 
     func append(_ more: [UInt8]) throws(ObjectStoreError) {
-        held.append(contentsOf: more)
+        // An object that comes in one piece is not copied, and a large one not each time it has doubled.
+        if held.count > Self.smallBytes { held.reserveCapacity(2 * store.partBytes + Self.smallBytes) }
+        if held.isEmpty { held = more } else { held.append(contentsOf: more) }
         bytes += more.count
         // The last part stays here: a finish that broke is compared with it.
         while held.count >= 2 * store.partBytes {

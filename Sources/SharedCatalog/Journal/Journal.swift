@@ -6,6 +6,9 @@ public protocol Journal: Sendable {
     /// The entries behind a number, in order, until one is missing. An empty one is of an upload that broke: it takes its number and means
     /// nothing.
     func entries(behind number: UInt64) throws(CatalogError) -> [(number: UInt64, text: [UInt8])]
+    /// The entries, *then* the pointer: had some been removed, the end that was found might be an old one.
+    func reading(behind number: UInt64) throws(CatalogError) -> (entries: [[UInt8]], pointer: JournalPointer?)
+
     /// Puts an entry unless its number is taken.
     ///
     /// - Returns: what stands there afterwards, this one or another's. After an error it may stand there, or come to stand there later.
@@ -24,6 +27,13 @@ public protocol Journal: Sendable {
     /// By server.
     func beats() throws(CatalogError) -> [UInt64: String]
     func forgetBeat(of node: UInt64) throws(CatalogError)
+}
+
+extension Journal {
+    public func reading(behind number: UInt64) throws(CatalogError) -> (entries: [[UInt8]], pointer: JournalPointer?) {
+        let entries = try entries(behind: number).map(\.text)
+        return (entries, try pointer())
+    }
 }
 
 /// Which checkpoint is the newest, and up to where entries may be gone.

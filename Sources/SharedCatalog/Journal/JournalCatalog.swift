@@ -336,10 +336,9 @@ public final class JournalCatalog: Catalog, RuleCatalog {
     /// Takes what others have put meanwhile.
     private func refresh(_ held: inout Held) throws(CatalogError) {
         var state = held.state
-        for (_, text) in try journal.entries(behind: state.number) { state.apply(try read(text)) }
-        // Read behind the entries: had some been removed, the end that was found might be an old one.
-        guard let pointer = try journal.pointer() else { throw Self.isGone }
-        held.state = pointer.removed <= held.state.number ? state : try stateAnew()
+        guard case (let entries, let pointer?) = try journal.reading(behind: state.number) else { throw Self.isGone }
+        if pointer.removed > state.number { state = try stateAnew() } else { for text in entries { state.apply(try read(text)) } }
+        held.state = state
     }
 
     /// From the newest checkpoint on.

@@ -18,11 +18,25 @@ public struct TableJournal: Journal {
     private func key(_ key: String) -> [String: String] { ["cluster": cluster, "key": key] }
 
     public func entries(behind number: UInt64) throws(CatalogError) -> [(number: UInt64, text: [UInt8])] {
-        let items = try calling { () throws(AWSError) in
+        Self.entries(in: try items(behind: number), behind: number)
+    }
+
+    /// One request where nothing has changed, as for most queries: the pointer's key comes behind all numbers, and the newest entries are never removed.
+    public func reading(behind number: UInt64) throws(CatalogError) -> (entries: [[UInt8]], pointer: JournalPointer?) {
+        let items = try items(behind: number)
+        if items.count == 1 && items[0]["key"] == Self.pointerKey { return ([], try pointer(in: items[0])) }
+        return (Self.entries(in: items, behind: number).map(\.text), try pointer())
+    }
+
+    private func items(behind number: UInt64) throws(CatalogError) -> [[String: String]] {
+        try calling { () throws(AWSError) in
             try table.query(
-                partition: ("cluster", cluster), sort: "key", from: BucketJournal.digits(number + 1), to: "9999999999999999",
+                partition: ("cluster", cluster), sort: "key", from: BucketJournal.digits(number + 1), to: Self.pointerKey,
                 attributes: ["key", "change"])
         }
+    }
+
+    private static func entries(in items: [[String: String]], behind number: UInt64) -> [(number: UInt64, text: [UInt8])] {
         var found: [(number: UInt64, text: [UInt8])] = []
         for item in items {
             // Behind a gap stands what was put at numbers that had been removed.
@@ -47,6 +61,10 @@ public struct TableJournal: Journal {
 
     public func pointer() throws(CatalogError) -> JournalPointer? {
         guard let item = try calling({ () throws(AWSError) in try table.get(key(Self.pointerKey)) }) else { return nil }
+        return try pointer(in: item)
+    }
+
+    private func pointer(in item: [String: String]) throws(CatalogError) -> JournalPointer {
         guard let pointer = JournalPointer(parsing: Array((item["change"] ?? "").utf8)) else {
             throw CatalogError(.corrupt, "the pointer of \(cluster) in \(table.name) is damaged")
         }

@@ -45,7 +45,7 @@ struct FairSchedule<Job> {
         var tenant = tenants[key.tenant] ?? Tenant()
         if tenant.waiting == 0 {
             // Who comes back after a pause has no claim on the time that went by.
-            let least = tenants.values.lazy.filter { $0.waiting > 0 }.map(\.used).min() ?? tenant.used
+            let least = tenants.values.lazy.filter { $0.waiting > 0 }.map({ $0.used }).min() ?? tenant.used
             tenant.used = max(tenant.used, least)
         }
         tenant.waiting += 1
@@ -66,7 +66,7 @@ struct FairSchedule<Job> {
         let ready = tenant.lines.lazy.filter { isReady($0.value) }
         let query =
             usedMax == nil && tenant.turns % 4 == 0
-            ? ready.map(\.key).min() : ready.min { ($0.value.used, $0.key) < ($1.value.used, $1.key) }?.key
+            ? ready.map({ $0.key }).min() : ready.min { ($0.value.used, $0.key) < ($1.value.used, $1.key) }?.key
         guard let query, let job = tenant.lines[query]?.take() else { return nil }
         tenant.waiting -= 1
         tenants[name] = tenant
@@ -89,7 +89,7 @@ struct FairSchedule<Job> {
 
     /// Tenants without queries are kept only as long as their use tells them from others.
     private mutating func forget(_ name: String) {
-        let busy = tenants.values.lazy.filter { !$0.lines.isEmpty }.map(\.used).min()
+        let busy = tenants.values.lazy.filter { !$0.lines.isEmpty }.map({ $0.used }).min()
         tenants = tenants.filter { _, tenant in
             if !tenant.lines.isEmpty { return true }
             guard let busy else { return false }

@@ -32,7 +32,7 @@ struct QueryService: Sendable {
             bounds: bounds)
         memory = MemoryPool(limit: config.query.memoryMax)
         parts = KeptParts(bytesMax: config.query.partsCache)
-        memoryBase = 4 * config.storage.blockSize * threads
+        memoryBase = 2 * config.storage.blockSize * threads
         self.metrics = metrics
         self.bounds = bounds
         self.clock = clock
@@ -337,6 +337,7 @@ extension Config.Limits {
     /// What the engine holds a query against.
     fileprivate var query: QueryLimits {
         var limits = QueryLimits()
+        limits.aloneMax = .milliseconds(20)
         limits.entries = maxEntriesLimitPerQuery == 0 ? .max : maxEntriesLimitPerQuery
         limits.series = maxQuerySeries
         limits.queryLength = maxQueryLength

@@ -13,7 +13,7 @@ extension MovedValues {
         if !(sources + [new]).contains(where: { $0.column.form is ShapeForm }) && arePacked(in: new.cursor) { return true }
         var read = self
         (read.sources, read.slices) = ([new], [(0, 0..<count)])
-        let (memory, rows) = (ColumnMemory(), findRows())
+        let (memory, rows) = (ColumnMemory(), rows)
         defer { withExtendedLifetime(memory) {} }
         let (ours, theirs) = (try written(to: memory) { times[Int(rows[$0])] }, try read.written(to: memory) { times[Int(rows[$0])] })
         let all = 0..<Int(ours.ends[count - 1])

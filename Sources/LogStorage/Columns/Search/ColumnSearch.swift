@@ -89,7 +89,9 @@ struct ColumnSearch {
                 written = repeated.written(of: block.count)
             }
         } else if !projected.isEmpty {
-            (batch.lineCodes, batch.lineRows) = (Array(repeating: 0, count: block.count), wanted.rows)
+            batch.forgetLineCodes()
+            batch.lineCodes += repeatElement(0, count: block.count)
+            batch.lineRows = wanted.rows
             for (code, row) in batch.lineRows.enumerated() { batch.lineCodes[Int(row)] = UInt32(code) }
         }
         try block.render(

@@ -69,6 +69,8 @@ import Testing
         if !isRunning { run.stop() }
         File.append("two\n", to: real)
         rename(real, "\(real).20260701-100000")
+        // The link leads nowhere for a while.
+        if isRunning { #expect(server.wait { $0.count == 2 }) }
         folder.write("pods/0.log", "three\n")
         if !isRunning { run = try RunningAgent(config()) }
         #expect(server.wait { $0.count >= 3 })

@@ -41,6 +41,8 @@ extension FileSource {
                 isIdle = false
             }
         }
+        // Behind a link the next file comes in a folder that nobody watches.
+        if files.contains(where: { !$0.isClosed && $0.rotatedAt != nil }) { isBlind = true }
         suspects = suspects.filter { suspect in new.contains { FileNode($0.info) == suspect.key } }
         var closed = new.isEmpty ? KnownFiles([]) : memory.closed
         for (path, info) in new where !flow.isOver {

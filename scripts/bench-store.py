@@ -6,7 +6,7 @@ All of a server's life counts: start, pushes, flushes, merges, stop. Exit status
 fifth more than the disk.
 
 With `--cluster` the other server has its catalog and its log outside, too, and may cost 1.3 times as much; and a dashboard of twelve panels that refreshes,
-asked of one of three servers, may take twice the time that it takes of one server.
+asked of one of three servers, may take twice the time that it takes of one server. Its panels are asked at once, as by Grafana and by `make bench`.
 """
 import argparse
 import concurrent.futures
@@ -205,10 +205,12 @@ def main():
     print("median of %d: disk %.2f, %s %.2f CPU s/GB: %.2f times (at most %.1f)" % (arguments.runs, disk, other, far, far / disk, share_max))
     missed = far > disk * share_max
     if dashboards:
-        for way, one, three in zip(("at once", "one after the other"), *dashboards):
-            print("a refresh of %d panels, %s: one server %.0f ms, one of three %.0f ms: %.2f times (at most %.1f)"
-                  % (len(PANELS), way, one, three, three / one, DASHBOARD_SHARE_MAX))
-            missed = missed or three > one * DASHBOARD_SHARE_MAX
+        (one, one_by_one), (three, three_by_one) = dashboards
+        print("a refresh of %d panels: one server %.0f ms, one of three %.0f ms: %.2f times (at most %.1f)"
+              % (len(PANELS), one, three, three / one, DASHBOARD_SHARE_MAX))
+        print("one panel after the other, each waiting for the table by itself: %.0f ms, %.0f ms: %.2f times"
+              % (one_by_one, three_by_one, three_by_one / one_by_one))
+        missed = missed or three > one * DASHBOARD_SHARE_MAX
     sys.exit(1 if missed else 0)
 
 

@@ -87,7 +87,16 @@ indirect enum LabelFilterStage: Sendable {
             }
         case .duration(_, let comparison, let literal):
             guard let unit = text.withUnsafeBytes({ ValueText.unit($0) }) else { return nil }
+            let factors = (0...9).map { scale in (0..<scale).reduce(Double(unit)) { factor, _ in factor / 10 } }
+            let margin = 2 + Double(literal).magnitude / 1e9
             return { digits, scale in
+                // Most are so far from the limit that how they are rounded is of no matter.
+                if scale < factors.count && digits >= 0 {
+                    let rough = Double(digits) * factors[scale]
+                    if rough < 1e18 && (rough - Double(literal)).magnitude > margin {
+                        return comparison.holds(rough, Double(literal)) ? .passes : .fails
+                    }
+                }
                 guard let value = ValueText.duration(digits, scale, unit: unit) else { return .open }
                 return comparison.holds(value, literal) ? .passes : .fails
             }

@@ -12,20 +12,23 @@ final class ColumnBlock {
     let rowsOfTemplate: [Int]
     /// Rows of sets of templates that were asked for: many columns have the same.
     private var knownRows: [(templates: [Bool], rows: RowBits)] = []
+    private let keptRows: TemplateRows?
     private var open: [OpenColumn?]
 
     init(_ index: BlockIndex, templates: [LineTemplate], frames: ColumnFrames, times: [Timestamp]) throws(FormatError) {
         (self.index, self.templates, self.frames, self.times) = (index, templates, frames, times)
         guard index.templates.count <= UInt16.max else { throw FormatError(.invalid("\(index.templates.count) templates"), at: 0) }
         var counts = [Int](repeating: 0, count: index.templates.count)
-        let codes = try index.codes.shortCodes(frames, counting: &counts)
+        let codes = try index.codes.shortCodes(frames, below: counts.count)
+        let kept = TemplateRows(codes, templates: counts.count, frames)
+        if let kept { counts = counts.indices.map { kept.count(of: $0) } } else { for code in codes { counts[Int(code)] &+= 1 } }
         guard codes.count == times.count else { throw FormatError(.truncated(needed: times.count, left: codes.count), at: 0) }
         var rows = [Int](repeating: 0, count: index.columns.count)
         for (template, count) in zip(index.templates, counts) { for column in template.columns { rows[column] += count } }
         for (column, rows) in rows.enumerated() where rows != index.columns[column].count {
             throw FormatError(.invalid("column \(column) of \(index.columns[column].count) values for \(rows) rows"), at: 0)
         }
-        (self.codes, rowsOfTemplate) = (codes, counts)
+        (self.codes, rowsOfTemplate, keptRows) = (codes, counts, kept)
         open = Array(repeating: nil, count: index.columns.count)
     }
 
@@ -41,6 +44,7 @@ final class ColumnBlock {
     /// The rows of some templates, which are given by their places.
     func rows(ofTemplates isIn: [Bool]) -> RowBits {
         if !isIn.contains(false) { return RowBits(all: count) }
+        if let keptRows { return keptRows.rows(of: isIn) }
         if let known = knownRows.suffix(16).first(where: { $0.templates == isIn }) { return known.rows }
         var rows = RowBits(none: count)
         isIn.withUnsafeBufferPointer { isIn in codes.withUnsafeBufferPointer { codes in rows.insert { isIn[Int(codes[$0])] } } }

@@ -14,13 +14,14 @@ struct ColumnEncoder {
     mutating func encode(_ values: SlotValues, depth: Int = 0) -> Column {
         if let column = ConstantForm.column(values, &self) { return column }
         let most = max(1, values.count / 3)
-        if let few = DistinctValues(values, lines, most: min(most, DictionaryForm.fewMax)) {
-            return DictionaryForm.column(few.values, few.codes, &self)
-        }
         let bytes = SlotValues.count(values.ranges[0])
         let mayBeIDs = bytes > DictionaryForm.numberBytesMax
+        // Numbers need not be told apart any further than to know that they are many.
+        let first = mayBeIDs ? most : min(most, DictionaryForm.fewMax)
+        var distinct = DistinctValues(values, lines, most: first)
+        if let distinct, distinct.count <= DictionaryForm.fewMax { return DictionaryForm.column(distinct.values, distinct.codes, &self) }
         if bytes > 0 && !mayBeIDs, let column = numbers(values) { return column }
-        let distinct = most > DictionaryForm.fewMax ? DistinctValues(values, lines, most: most) : nil
+        if most > first { distinct = DistinctValues(values, lines, most: most) }
         if let distinct, let column = DictionaryForm.sharedIDs(distinct.values, distinct.codes, &self) { return column }
         if mayBeIDs, let column = numbers(values) { return column }
         if let distinct { return DictionaryForm.column(distinct.values, distinct.codes, &self) }

@@ -107,6 +107,12 @@ final class ColumnFrames {
         return Stored(frame + place.offset, count: count)
     }
 
+    /// One piece that is worked out from the frames, kept as they are; nil: they are not.
+    func keptBeside(_ make: () -> SharedBytes) -> SharedBytes? {
+        guard let (cache, key) = cache else { return nil }
+        return cache.bytes(BlockCache.Key(segment: key.segment, offset: key.offset, frame: ranges.count), make: make)
+    }
+
     private func unpack(_ frame: Int) throws(FormatError) -> UnsafePointer<UInt8> {
         let range = ranges[frame]
         let isPlain = range.storedBytes == range.rawBytes

@@ -101,37 +101,23 @@ struct PackedIntegers: Equatable, Sendable {
         return try frames.bytes(place, count: bytes).buffer.baseAddress!
     }
 
-    /// The values, each the place of one of the counts, to which it is added.
-    func shortCodes(_ frames: ColumnFrames, counting counts: inout [Int]) throws(FormatError) -> [UInt16] {
-        if !isDelta && width <= 1 && base >= 0 && base < Int64(counts.count) {
-            let first = UInt16(base)
-            if width == 0 {
-                counts[Int(base)] += count
-                return [UInt16](repeating: first, count: count)
-            }
-            let packed = try packed(frames)
-            let count = count
-            var largest: UInt8 = 0
-            for at in 0..<count { largest = max(largest, packed[at]) }
-            guard Int(base) + Int(largest) < counts.count else {
-                throw FormatError(.invalid("value \(Int(base) + Int(largest)) of \(counts.count)"), at: 0)
-            }
-            // Four counts for each code, so that a row does not wait for the one before.
-            withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 4 * (Int(largest) + 1)) { found in
-                found.initialize(repeating: 0)
-                for at in 0..<count { found[Int(packed[at]) << 2 | at & 3] &+= 1 }
-                for at in found.indices { counts[Int(base) + at >> 2] += Int(found[at]) }
-            }
-            let codes = [UInt16](unsafeUninitializedCapacity: count) { [first] out, filled in
-                let out = out
-                for at in 0..<count { out[at] = first &+ UInt16(packed[at]) }
-                filled = count
-            }
-            return codes
+    /// The values, all of them in 0..<limit.
+    ///
+    /// - Precondition: `limit` is at most 2^16.
+    func shortCodes(_ frames: ColumnFrames, below limit: Int) throws(FormatError) -> [UInt16] {
+        if !isDelta && width == 0 && base == 0 && limit > 0 { return Array(repeating: 0, count: count) }
+        guard !isDelta && width == 1 && base == 0 else {
+            return try codes(frames, below: limit).buffer.map { UInt16(truncatingIfNeeded: $0) }
         }
-        let packed = try codes(frames, below: counts.count)
-        for code in packed.buffer { counts[Int(code)] &+= 1 }
-        return packed.buffer.map { UInt16(truncatingIfNeeded: $0) }
+        let (packed, count) = (try packed(frames), count)
+        var largest: UInt8 = 0
+        for at in 0..<count { largest = max(largest, packed[at]) }
+        guard Int(largest) < limit else { throw FormatError(.invalid("value \(largest) of \(limit)"), at: 0) }
+        return [UInt16](unsafeUninitializedCapacity: count) { out, filled in
+            let out = out
+            for at in 0..<count { out[at] = UInt16(packed[at]) }
+            filled = count
+        }
     }
 
     /// The values, all of them in 0..<limit.

@@ -59,12 +59,17 @@ struct RowBits: Equatable {
     func picked(_ places: RowBits) -> RowBits {
         if places.count == count { return places }
         var (picked, place) = (self, 0)
-        for index in words.indices {
+        for index in words.indices where words[index] != 0 {
             var (rest, word): (UInt64, UInt64) = (words[index], 0)
-            while rest != 0 {
-                let lowest = rest & (0 &- rest)
-                word |= lowest & (0 &- places.words[place >> 6] &>> UInt64(truncatingIfNeeded: place) & 1)
-                (rest, place) = (rest ^ lowest, place &+ 1)
+            let (rows, shift) = (rest.nonzeroBitCount, place & 63)
+            let all = UInt64.max >> (64 - rows)
+            var bits = (places.words[place >> 6] >> shift | (shift + rows > 64 ? places.words[place >> 6 + 1] << (64 - shift) : 0)) & all
+            place += rows
+            if bits == all { continue }
+            if rows == 64 { swap(&word, &bits) }
+            while bits != 0 {
+                word |= rest & (0 &- rest) & (0 &- bits & 1)
+                (rest, bits) = (rest & (rest &- 1), bits >> 1)
             }
             picked.words[index] = word
         }
@@ -91,6 +96,8 @@ struct RowBits: Equatable {
     mutating func formUnion(_ other: RowBits) {
         for index in words.indices { words[index] |= other.words[index] }
     }
+
+    mutating func formUnion(_ other: Stored<UInt64>) { for index in words.indices { words[index] |= other[index] } }
 
     mutating func formIntersection(_ other: RowBits) {
         for index in words.indices { words[index] &= other.words[index] }

@@ -286,7 +286,7 @@ struct StoredColumnsTests {
             "id=0 status=200 took=0ms"
         ),
         (
-            "10.0.0.# GET /a/# # #", #"sum by (s) (count_over_time({app="a"} | regexp `(?P<ip>\S+) (GET|PUT) \S+ (?P<s>\d{3})` [1m]))"#,
+            "10.0.0.# GET /a/# # #", #"sum by (s) (count_over_time({app="a"} | regexp `^(?P<ip>\S+) (GET|PUT) \S+ (?P<s>\d{3})` [1m]))"#,
             "0 GET 0 200 0"
         ),
         // Every label counts, or the line does.

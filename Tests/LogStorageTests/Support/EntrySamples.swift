@@ -35,8 +35,9 @@ struct Row: Hashable, Comparable, CustomStringConvertible {
     var metadata: [Label]
 
     static func < (a: Row, b: Row) -> Bool {
-        (a.time, a.labels.description, String(decoding: a.line, as: UTF8.self), "\(a.metadata)")
-            < (b.time, b.labels.description, String(decoding: b.line, as: UTF8.self), "\(b.metadata)")
+        if (a.time, a.labels) != (b.time, b.labels) { return (a.time, a.labels.description) < (b.time, b.labels.description) }
+        // As bytes: lines that are no UTF-8 may be the same text.
+        return a.line == b.line ? "\(a.metadata)" < "\(b.metadata)" : a.line.lexicographicallyPrecedes(b.line)
     }
 
     var description: String { "\(labels) \(time) \(String(decoding: line, as: UTF8.self)) \(metadata.map { "\($0.name)=\($0.value)" })" }

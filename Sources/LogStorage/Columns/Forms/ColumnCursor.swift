@@ -77,6 +77,7 @@ struct ColumnCursor {
         return number > .min && out.append(UInt8(ascii: "-")) && out.append(digits: -number, width: 1)
     }
 
+    @inline(__always)
     static func append(_ number: Int64, scale: Int, to out: inout LineBuffer) -> Bool {
         if scale == 0 { return append(number, to: &out) }
         guard number > .min else { return false }

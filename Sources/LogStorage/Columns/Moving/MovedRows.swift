@@ -82,7 +82,9 @@ struct MovedRows {
             all[column].bytesMax = lineBytes
             all[column].findRows = { [templates = layout.templates] in
                 let uses = templates.map { $0.columns.contains(column) }
-                return (0..<UInt32(codes.count)).filter { uses[Int(codes[Int($0)])] }
+                var rows = RowBits(none: codes.count)
+                rows.insert { uses[Int(codes[$0])] }
+                return rows.rows
             }
         }
         return all

@@ -1,4 +1,3 @@
-import CShims
 import LogModel
 
 /// The lines of a record that keeps them as their sender packed them: the body tells how many bytes lie between them.
@@ -9,7 +8,7 @@ struct SentLines {
     /// Nil: packing anew saves more than it costs, as the block is hardly packed, or holds much else.
     static func worthKeeping(of entries: PushedEntries) -> PackedLines? {
         guard let packed = entries.packed, packed.block.count < entries.columns.lines.count / 4 * 3,
-            packed.block.withUnsafeBytes({ length(of: $0) }) != nil
+            packed.block.withUnsafeBytes({ fitting($0) != nil })
         else { return nil }
         return packed
     }
@@ -21,25 +20,14 @@ struct SentLines {
         }
     }
 
-    /// Unpacked; nil: more than a record may hold, or than snappy makes of so few bytes.
-    private static func length(of block: UnsafeRawBufferPointer) -> Int? {
-        var reader = ByteReader(block)
-        guard let length = try? reader.varintCount(), (1...WALFormat.payloadBytesMax).contains(length), length / 32 <= block.count else {
-            return nil
-        }
-        return length
+    /// Nil: more than a record may hold.
+    private static func fitting(_ bytes: UnsafeRawBufferPointer) -> SnappyBlock? {
+        SnappyBlock(bytes).flatMap { (1...WALFormat.payloadBytesMax).contains($0.length) ? $0 : nil }
     }
 
     init(_ block: UnsafeRawBufferPointer) throws(FormatError) {
-        let fault = FormatError(.invalid("snappy block of a record"), at: 1)
-        guard var length = Self.length(of: block) else { throw fault }
-        bytes = [UInt8](unsafeUninitializedCapacity: length) { out, used in
-            let status = out.withMemoryRebound(to: CChar.self) { out in
-                snappy_uncompress(block.assumingMemoryBound(to: CChar.self).baseAddress, block.count, out.baseAddress, &length)
-            }
-            used = status == SNAPPY_OK ? length : 0
-        }
-        if bytes.isEmpty { throw fault }
+        guard let bytes = Self.fitting(block)?.unpacked() else { throw FormatError(.invalid("snappy block of a record"), at: 1) }
+        self.bytes = bytes
     }
 
     /// The next ones, for entries whose lengths are known.

@@ -1,30 +1,15 @@
 import CShims
+import LogModel
 
 /// The snappy block format (not the framed one), as protobuf pushes use it.
 package enum Snappy {
     /// - Throws: 400 `snappy: corrupt input`; 413 when the length that the block names is above `limit`.
     package static func decode(_ block: UnsafeRawBufferPointer, limit: Int) throws(APIError) -> [UInt8] {
         let corrupt = APIError(400, "snappy: corrupt input")
-        let input = block.assumingMemoryBound(to: CChar.self)
-        guard let start = input.baseAddress else { throw corrupt }
-        var length = 0
-        guard snappy_uncompressed_length(start, input.count, &length) == SNAPPY_OK else { throw corrupt }
-        if length > limit { throw PushRequest.tooLarge(length, limit) }
-        // No block grows by more than 64 bytes for three: a larger claim is a lie, told to make us allocate.
-        guard length / 32 <= block.count else { throw corrupt }
-        var isValid = true
-        let out = [UInt8](unsafeUninitializedCapacity: length) { buffer, count in
-            // snappy refuses a null pointer even for no bytes.
-            var none: CChar = 0
-            var written = length
-            let status = buffer.withMemoryRebound(to: CChar.self) { out in
-                withUnsafeMutablePointer(to: &none) { snappy_uncompress(start, input.count, out.baseAddress ?? $0, &written) }
-            }
-            isValid = status == SNAPPY_OK && written <= length
-            count = isValid ? written : 0
-        }
-        if !isValid { throw corrupt }
-        return out
+        guard let block = SnappyBlock(block) else { throw corrupt }
+        if block.length > limit { throw PushRequest.tooLarge(block.length, limit) }
+        guard let bytes = block.unpacked() else { throw corrupt }
+        return bytes
     }
 
     /// A block of `bytes`, for clients and tests.

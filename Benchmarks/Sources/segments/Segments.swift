@@ -32,7 +32,7 @@ struct Segments {
                     var some = EntryColumns()
                     some.append(entries, rows: rows)
                     writer.begin(labels)
-                    try writer.append(some)
+                    try writer.append(some, rows: 0..<some.count)
                 }
                 records.append(try writer.finish(id: UInt64(part), order: UInt64(part), level: 0))
             }

@@ -10,11 +10,11 @@ struct BlockBuilder {
     private var unwritten: [(lines: UnwrittenLines, bytes: Range<Int>)] = []
     private(set) var lineEnds: [UInt32] = []
     /// Distinct metadata of the block; set 0 is the empty one.
-    private var sets = DistinctTexts()
+    private var sets = NumberedTexts()
     private(set) var codes: [UInt32] = []
     private(set) var moved = (lines: MovedRows(), metadata: MovedRows())
 
-    init() { _ = sets.number(of: UnsafeRawBufferPointer(start: nil, count: 0)) }
+    init() { _ = sets.number(ofRepeating: UnsafeRawBufferPointer(start: nil, count: 0)) }
 
     var metadataSets: ByteTexts { sets.texts }
 
@@ -48,7 +48,7 @@ struct BlockBuilder {
         } else {
             columns.metadata.withUnsafeBytes { bytes in
                 for row in rows {
-                    codes.append(UInt32(sets.number(of: UnsafeRawBufferPointer(rebasing: bytes[columns.metadataRange(row)]))))
+                    codes.append(UInt32(sets.number(ofRepeating: UnsafeRawBufferPointer(rebasing: bytes[columns.metadataRange(row)]))))
                 }
             }
         }

@@ -5,7 +5,7 @@ import ObjectStores
 /// Writes one segment: streams in the order of their labels, the rows of each ascending by time.
 ///
 ///     let writer = try SegmentWriter(store, record id, tenant, options)
-///     try writer.begin(labels); try writer.append(columns) …
+///     try writer.begin(labels); try writer.append(columns, rows: 0..<columns.count) …
 ///     let record = try writer.finish()
 final class SegmentWriter {
     private let object: any ObjectWriter
@@ -45,8 +45,6 @@ final class SegmentWriter {
         streams.append(SegmentDirectory.Stream(labels: labels, rows: 0, rawBytes: 0, first: .max, last: .min))
         counts.begin()
     }
-
-    func append(_ columns: EntryColumns) throws(ObjectStoreError) { try append(columns, rows: 0..<columns.count) }
 
     /// Takes rows that ascend by time.
     ///

@@ -47,8 +47,8 @@ struct StreamTable: Equatable, Sendable {
     /// - Parameter streams: in the order of their labels.
     init(_ streams: [SegmentDirectory.Stream]) {
         for stream in streams { append(rows: stream.rows, rawBytes: stream.rawBytes, first: stream.first, last: stream.last) }
-        var names = DistinctTexts()
-        var values: [DistinctTexts] = []
+        var names = NumberedTexts()
+        var values: [NumberedTexts] = []
         /// By name and stream: the value's number plus 1, 0: there is none.
         var codes: [[UInt32]] = []
         // Most streams have the names of the one before.
@@ -57,14 +57,14 @@ struct StreamTable: Equatable, Sendable {
             var at = 0
             stream.labels.forEach { text, value in
                 let isKnown = at < namesOfLast.count && names.isText(namesOfLast[at], text)
-                let name = isKnown ? namesOfLast[at] : names.number(of: text)
+                let name = isKnown ? namesOfLast[at] : names.number(of: text).number
                 if at == namesOfLast.count { namesOfLast.append(name) } else { namesOfLast[at] = name }
                 at += 1
                 if name == values.count {
-                    values.append(DistinctTexts())
+                    values.append(NumberedTexts())
                     codes.append(Array(repeating: 0, count: streams.count))
                 }
-                codes[name][number] = UInt32(values[name].number(of: value) + 1)
+                codes[name][number] = UInt32(values[name].number(ofRepeating: value) + 1)
             }
         }
         for name in names.texts.sorted() {

@@ -15,7 +15,7 @@ import Testing
         let writer = try SegmentWriter(store, name: SegmentRecord.objectName(1), tenant: "t", options: options)
         for (labels, entries) in streams.sorted(by: { $0.0 < $1.0 }) {
             writer.begin(labels)
-            try writer.append(entries)
+            try writer.append(entries, rows: 0..<entries.count)
         }
         return (store, try writer.finish(id: 1, origin: .flushed(1, log: 1, logBytes: 0)))
     }

@@ -28,30 +28,43 @@ struct SampleWindows {
             return
         }
         // Stable: samples of one time stay in the order they came.
-        let order =
-            isByWindow && series.times.count > grid.count
-            ? Self.orderByWindows(series.times, grid, range) : try context.order(of: series.times) { $0 < $1 }
+        if isByWindow && series.times.count > grid.count {
+            let runs = Self.runsByWindows(series.times, grid, range)
+            func ordered<T>(_ all: [T]) -> [T] {
+                var ordered: [T] = []
+                ordered.reserveCapacity(all.count)
+                all.withUnsafeBufferPointer { all in for run in runs { ordered += UnsafeBufferPointer(rebasing: all[run]) } }
+                return ordered
+            }
+            (times, values, weights) = (
+                ordered(series.times), ordered(series.values), series.weights.isEmpty ? [] : ordered(series.weights)
+            )
+            return
+        }
+        let order = try context.order(of: series.times) { $0 < $1 }
         times = order.map { series.times[$0] }
         values = order.map { series.values[$0] }
         weights = series.weights.isEmpty ? [] : order.map { series.weights[$0] }
     }
 
-    /// By how many edges of windows lie before each time: counted, not compared.
-    private static func orderByWindows(_ times: [Timestamp], _ grid: StepGrid, _ range: Int64) -> [Int] {
-        var window = grid.windows(holding: times[0], range: range)
-        var next = [Int](repeating: 0, count: 2 * grid.count + 2)
-        let edges = times.map { time in
-            if time < window.sameFrom || time > window.sameTo { window = grid.windows(holding: time, range: range) }
-            return window.points.lowerBound + window.points.upperBound
+    /// Neighbours that are in the same windows, by how many edges of windows lie before them: counted, not compared.
+    private static func runsByWindows(_ times: [Timestamp], _ grid: StepGrid, _ range: Int64) -> [Range<Int>] {
+        var runs: [(end: Int, edges: Int)] = []
+        var (next, end) = ([Int](repeating: 0, count: 2 * grid.count + 2), 0)
+        while end < times.count {
+            let window = grid.windows(holding: times[end], range: range)
+            repeat { end += 1 } while end < times.count && times[end] >= window.sameFrom && times[end] <= window.sameTo
+            let edges = window.points.lowerBound + window.points.upperBound
+            runs.append((end, edges))
+            next[edges + 1] += 1
         }
-        for edges in edges { next[edges + 1] += 1 }
         for at in next.indices.dropFirst() { next[at] += next[at - 1] }
-        var order = edges
-        for (sample, edges) in edges.enumerated() {
-            order[next[edges]] = sample
+        var (ordered, start) = (runs.map { _ in 0..<0 }, 0)
+        for (end, edges) in runs {
+            (ordered[next[edges]], start) = (start..<end, end)
             next[edges] += 1
         }
-        return order
+        return ordered
     }
 
     func evaluate(_ function: RangeFunction.OfSamples, parameter: Double) throws(QueryError) -> StepSeries {

@@ -59,8 +59,7 @@ indirect enum LabelFilterStage: Sendable {
             _ comparison: LabelFilter.Comparison, _ literal: T, _ convert: (UnsafeRawBufferPointer) -> Result<T, ValueFault>
         ) -> ValueVerdict {
             guard let value else { return .fails }
-            guard case .success(let number) = convert(value) else { return .open }
-            return comparison.holds(number, literal) ? .passes : .fails
+            return comparison.verdict(try? convert(value).get(), literal)
         }
         switch self {
         case .string(_, let test): return test.holds(value ?? Self.nothing) ? .passes : .fails
@@ -78,27 +77,21 @@ indirect enum LabelFilterStage: Sendable {
     }
 
     /// The same of `digits / 10^scale` before a text, without writing it; nil: the text has to be looked at.
-    func verdictOfNumber(before text: [UInt8]) -> (@Sendable (_ digits: Int64, _ scale: Int) -> ValueVerdict)? {
+    func numberTest(before text: [UInt8]) -> NumberTest? {
         switch self {
         case .number(_, let comparison, let literal) where text.isEmpty:
-            return { digits, scale in
-                guard let value = ValueText.number(digits, scale) else { return .open }
-                return comparison.holds(value, literal) ? .passes : .fails
+            return NumberTest(limit: literal, margin: 0, most: .infinity, below: comparison.verdict(0, 1), above: comparison.verdict(1, 0))
+            { digits, scale in
+                comparison.verdict(ValueText.number(digits, scale), literal)
             }
         case .duration(_, let comparison, let literal):
             guard let unit = text.withUnsafeBytes({ ValueText.unit($0) }) else { return nil }
-            let factors = (0...9).map { scale in (0..<scale).reduce(Double(unit)) { factor, _ in factor / 10 } }
-            let margin = 2 + Double(literal).magnitude / 1e9
-            return { digits, scale in
-                // Most are so far from the limit that how they are rounded is of no matter.
-                if scale < factors.count && digits >= 0 {
-                    let rough = Double(digits) * factors[scale]
-                    if rough < 1e18 && (rough - Double(literal)).magnitude > margin {
-                        return comparison.holds(rough, Double(literal)) ? .passes : .fails
-                    }
-                }
-                guard let value = ValueText.duration(digits, scale, unit: unit) else { return .open }
-                return comparison.holds(value, literal) ? .passes : .fails
+            // Durations are cut to whole nanoseconds, and end behind 10^18 of them.
+            return NumberTest(
+                limit: Double(literal) / Double(unit), margin: 2 / Double(unit), most: 1e18 / Double(unit), below: comparison.verdict(0, 1),
+                above: comparison.verdict(1, 0)
+            ) { digits, scale in
+                comparison.verdict(ValueText.duration(digits, scale, unit: unit), literal)
             }
         default: return nil
         }
@@ -152,6 +145,11 @@ extension LabelFilter.Comparison {
         case .less: a < b
         case .lessOrEqual: a <= b
         }
+    }
+
+    /// - Parameter value: nil: it is not known.
+    fileprivate func verdict<T: Comparable>(_ value: T?, _ literal: T) -> ValueVerdict {
+        value.map { holds($0, literal) ? .passes : .fails } ?? .open
     }
 }
 

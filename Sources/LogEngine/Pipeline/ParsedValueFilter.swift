@@ -68,7 +68,7 @@ struct ParsedValueFilter: ValueFilter {
             let rules = reader.rules(template, for: [field], areLabels: false)
         else { return nil }
         var use = TemplateUse(slot: field.slot, before: field.before, behind: field.behind, rules: rules)
-        if field.before.isEmpty { use.ofNumber = filter.verdictOfNumber(before: field.behind) }
+        if field.before.isEmpty { use.numberTest = filter.numberTest(before: field.behind) }
         return use
     }
 

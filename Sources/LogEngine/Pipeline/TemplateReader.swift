@@ -150,7 +150,9 @@ struct TemplateReader: Sendable {
             case .logfmt:
                 let isValue = template[..<slot].reversed().prefix(while: isInWord).contains(UInt8(ascii: "="))
                 if !isQuoted && !isValue && behind.prefix(while: isInWord).contains(UInt8(ascii: "=")) { return nil }
-                rules.append(isQuoted ? .unescaped(orEmpty: !isRead) : .plain(orEmpty: !isRead))
+                // A bad escape costs its own pair, and what stands before the next space.
+                let isAlone = isQuoted && behind.dropFirst().first.map(isInWord) != true && !fields.contains { $0.slot == rules.count }
+                rules.append(isAlone ? .closed : isQuoted ? .unescaped(orEmpty: !isRead) : .plain(orEmpty: !isRead))
             case .pattern: return nil
             }
         }

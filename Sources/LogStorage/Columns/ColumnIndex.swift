@@ -61,12 +61,19 @@ final class ColumnIndex: Sendable {
 
     /// By block why the conditions leave none of its rows, as far as earlier queries have found out.
     func reasonsKnown(for conditions: [LineCondition]) -> [BlockSkips.Reason?] {
-        var verdicts: [LineNeedle: [NeedleMap.Verdict]] = [:]
-        known.withLock { known in
-            for needle in conditions.flatMap(\.factors.needles) { verdicts[needle] = known[needle]?.allVerdicts }
+        let needles = conditions.flatMap(\.factors.needles)
+        let verdicts = known.withLock { known in
+            needles.compactMap { needle in known[needle].map { (needle: needle, all: $0.allVerdicts) } }
         }
         if verdicts.isEmpty { return [] }
-        return blocks.indices.map { block in BlockProof.ruledOut(by: conditions) { verdicts[$0]?[block] ?? .unknown } }
+        var reason: BlockSkips.Reason?
+        return blocks.indices.map { block in
+            // Most blocks are as the one before.
+            if block == 0 || verdicts.contains(where: { $0.all[block] != $0.all[block - 1] }) {
+                reason = BlockProof.ruledOut(by: conditions) { needle in verdicts.first { $0.needle == needle }?.all[block] ?? .unknown }
+            }
+            return reason
+        }
     }
 
     func proof(_ block: Int) -> BlockProof? {

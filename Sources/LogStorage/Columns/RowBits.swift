@@ -114,6 +114,7 @@ struct RowBits: Equatable {
     /// Ascending.
     var rows: [UInt32] {
         let population = population
+        if population == count { return RowLists.all(0..<count) }
         return [UInt32](unsafeUninitializedCapacity: population) { rows, filled in
             filled = population
             var at = 0

@@ -31,6 +31,8 @@ public enum SlotRule: Sendable {
     case plain(orEmpty: Bool)
     /// No backslash or control character.
     case unescaped(orEmpty: Bool)
+    /// No backslash at its end, which might take the quote behind it for its own.
+    case closed
 }
 
 /// Where the deciding value of a line stands.
@@ -41,8 +43,8 @@ public struct TemplateUse: Sendable {
     public var behind: [UInt8]
     /// By slot.
     public var rules: [SlotRule]
-    /// The verdict where the slot holds `digits / 10^scale`, with `scale` digits behind the point; nil: the text has to be looked at.
-    public var ofNumber: (@Sendable (_ digits: Int64, _ scale: Int) -> ValueVerdict)?
+    /// For where the slot holds numbers; nil: the text has to be looked at.
+    public var numberTest: NumberTest?
 
     public init(slot: Int, before: [UInt8], behind: [UInt8], rules: [SlotRule]) {
         (self.slot, self.before, self.behind, self.rules) = (slot, before, behind, rules)

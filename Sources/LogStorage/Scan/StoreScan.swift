@@ -49,6 +49,7 @@ struct StoreScan: LogScan {
     }
 
     private mutating func listUnits() {
+        let readsLines = leeway.readsLines(for: request)
         for (source, reader) in readers.enumerated() {
             let numbers = plan.numbers[source]
             let known = reader.reasonsKnown(request)
@@ -72,7 +73,7 @@ struct StoreScan: LogScan {
                     arrival: source << 32 | number)
                 if let reason = known.isEmpty ? nil : known[number] {
                     planning.skips[reason] += 1
-                    count(unit, &planning)
+                    Self.count(unit, readsLines: readsLines, &planning)
                 } else {
                     units.append(unit)
                     parts.append(.block(source: source, block: number))
@@ -95,9 +96,9 @@ struct StoreScan: LogScan {
     }
 
     /// What a unit counts for, read or not.
-    private func count(_ unit: ScanUnit, _ statistics: inout QueryStatistics) {
+    private static func count(_ unit: ScanUnit, readsLines: Bool, _ statistics: inout QueryStatistics) {
         statistics.linesProcessed += unit.rows
-        if leeway.readsLines(for: request) { statistics.bytesProcessed += unit.bytes }
+        if readsLines { statistics.bytesProcessed += unit.bytes }
     }
 
     /// Small streams share a unit; a large one whose times ascend is cut into several.
@@ -143,7 +144,7 @@ struct StoreScan: LogScan {
         case .block(let source, let block): try readBlock(source, block, time, into: &batch, &statistics)
         case .head(let source, let slices): try readHead(source, slices, time, into: &batch, &statistics)
         }
-        count(units[unit], &statistics)
+        Self.count(units[unit], readsLines: leeway.readsLines(for: request), &statistics)
     }
 
     func name(of unit: Int) -> String {

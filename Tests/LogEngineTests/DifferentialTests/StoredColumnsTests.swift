@@ -292,7 +292,10 @@ struct StoredColumnsTests {
         // Every label counts, or the line does.
         ("msg=\"a long text\" status=#", "count_over_time({app=\"a\"} | logfmt [1m])", "msg=\"a long text\" status=200"),
         ("msg=\"a long text\" status=#", "sum(bytes_over_time({app=\"a\"} | logfmt [1m]))", "msg=\"a long text\" status=200"),
-        ("msg=\"a \\\\ text\" status=#", "sum by (status) (count_over_time({app=\"a\"} | logfmt [1m]))", "msg=\"a \\\\ text\" status=200"),
+        // Escapes matter only where they may reach the next pair.
+        (#"msg="a \" \q text" status=#"#, #"sum by (status) (count_over_time({app="a"} | logfmt [1m]))"#, "status=200"),
+        (#"msg="1\" status=#"#, #"sum by (status) (count_over_time({app="a"} | logfmt [1m]))"#, #"msg="1\" status=200"#),
+        (#"msg="\q"status=#"#, #"sum by (status) (count_over_time({app="a"} | logfmt [1m]))"#, #"msg="\q"status=200"#),
     ])
     func `of lines only what is read is written`(shape: String, query: String, written: String) async throws {
         var entries = EntryColumns()

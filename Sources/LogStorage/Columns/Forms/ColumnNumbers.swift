@@ -12,12 +12,34 @@ struct ColumnNumbers {
         return (digits[place], scales.count == 0 ? 0 : Int(scales[place]))
     }
 
-    /// What is said of the values: of a dictionary each is asked about once.
-    ///
-    /// - Parameter wanted: their numbers, ascending; of the others anything may be said.
-    func verdicts(_ test: (_ digits: Int64, _ scale: Int) -> ValueVerdict, wanted: () -> [Int]) -> ValueVerdicts {
-        if codes.count > 0 { return ValueVerdicts(codes, (0..<digits.count).map { test(digits[$0], Int(scales[$0])) }) }
-        return ValueVerdicts(count: digits.count, wanted()) { test(digits[$0], scales.count == 0 ? 0 : Int(scales[$0])) }
+    /// What is said of the values: of a dictionary each is asked about once, of others only those near the limit.
+    func verdicts(_ test: NumberTest) -> ValueVerdicts {
+        if codes.count > 0 { return ValueVerdicts(codes, (0..<digits.count).map { test.exact(digits[$0], Int(scales[$0])) }) }
+        var (verdicts, left) = (ValueVerdicts(count: digits.count), RowBits(all: digits.count))
+        for side in test.sides where left.population > digits.count / 8 {
+            let found = values(in: side.digits)
+            verdicts.note(side.verdict, of: found)
+            left.subtract(found)
+        }
+        for value in left.rows.lazy.map({ Int($0) }) { verdicts.note(test.exact(digits[value], self[value].scale), of: value) }
+        return verdicts
+    }
+
+    /// - Parameter ranges: of digits, by scale.
+    private func values(in ranges: [Range<Int64>]) -> RowBits {
+        @inline(__always)
+        func holds(_ range: Range<Int64>, _ digits: Int64) -> Bool {
+            UInt64(bitPattern: digits &- range.lowerBound) < UInt64(bitPattern: range.upperBound &- range.lowerBound)
+        }
+        var found = RowBits(none: digits.count)
+        let (digits, scales) = (digits.buffer, scales.buffer)
+        let first = scales.first ?? 0
+        if scales.reduce(0, { $0 | ($1 ^ first) }) == 0 {
+            found.insert { [range = ranges[Int(first)]] in holds(range, digits[$0]) }
+        } else {
+            found.insert { holds(ranges[Int(scales[$0])], digits[$0]) }
+        }
+        return found
     }
 
     /// Nil: there are others among them.

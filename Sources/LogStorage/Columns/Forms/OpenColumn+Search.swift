@@ -63,4 +63,11 @@ extension OpenColumn {
             return isNumber || words.contains { $0.elementsEqual(value) }
         }
     }
+
+    /// False: no value ends in this byte, which is none that numbers are written with.
+    func mayEnd(in byte: UInt8) -> Bool {
+        guard tail.isEmpty, let last = pieces.last else { return tail.last == byte }
+        let texts = last.cursor.texts
+        return (0..<texts.count).contains { texts[$0].buffer.last.map { $0 == byte } ?? (plain == nil) }
+    }
 }

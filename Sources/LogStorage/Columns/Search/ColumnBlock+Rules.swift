@@ -13,6 +13,8 @@ extension ColumnBlock {
                 if !classes.isDisjoint(with: others) || mayBeEmpty && !orEmpty { return false }
             case .unescaped(let orEmpty):
                 if !classes.isDisjoint(with: [.backslash, .control]) || mayBeEmpty && !orEmpty { return false }
+            case .closed:
+                if classes.contains(.backslash), try column(template.columns[slot]).mayEnd(in: UInt8(ascii: "\\")) { return false }
             case .scalar(let orNull):
                 if classes.isSubset(of: [.digit, .dash, .dot]) { continue }
                 // A word: every one of them is looked at, as long as they are few.

@@ -70,7 +70,9 @@ struct NeedlePlaces: Sendable {
                 // It begins in the slot and goes on in the text behind it.
                 let next = texts[slot + 1]
                 if let first = next.first, bytes[Int(first)], needle.count > 1 {
-                    for at in 1..<needle.count { pass(slot + 1, at: at, [Piece(slot: slot, range: 0..<at, isWhole: false)]) }
+                    for at in 1..<needle.count where equal(first, needle[at]) {
+                        pass(slot + 1, at: at, [Piece(slot: slot, range: 0..<at, isWhole: false)])
+                    }
                 }
             }
         }
@@ -84,7 +86,10 @@ struct NeedlePlaces: Sendable {
         mutating func enter(_ slot: Int, at: Int, _ pieces: [Piece]) {
             guard slot < texts.count - 1, found.count < NeedlePlaces.alignmentsMost else { return }
             found.append(pieces + [Piece(slot: slot, range: at..<needle.count, isWhole: false)])
-            for end in at..<needle.count { pass(slot + 1, at: end, pieces + [Piece(slot: slot, range: at..<end, isWhole: true)]) }
+            guard let first = texts[slot + 1].first else { return }
+            for end in at..<needle.count where equal(first, needle[end]) {
+                pass(slot + 1, at: end, pieces + [Piece(slot: slot, range: at..<end, isWhole: true)])
+            }
         }
 
         /// Needle byte `at` is the first of the text.

@@ -22,16 +22,18 @@ struct RepeatedLines {
             found.join(Self.spread(values, to: ofColumn, of: block, isRead))
             if found.count > most { return nil }
         }
-        codes = found.codes
-        rows = Array(repeating: .max, count: found.count)
-        for row in wanted.rows {
-            if projected[Int(block.codes[Int(row)])] == nil {
-                // Such a line is written as it is.
-                codes[Int(row)] = UInt32(rows.count)
-                rows.append(row)
-            } else if rows[Int(codes[Int(row)])] == .max {
-                rows[Int(codes[Int(row)])] = row
-            }
+        (codes, rows) = (found.codes, Array(repeating: .max, count: found.count))
+        // Some lines are written as they are.
+        var (whole, shortened) = (block.rows(ofTemplates: projected.map { $0 == nil }), wanted)
+        whole.formIntersection(wanted)
+        shortened.subtract(whole)
+        let listed = shortened.rows
+        rows.withUnsafeMutableBufferPointer { [codes] rows in
+            for at in listed.indices.reversed() { rows[Int(codes[Int(listed[at])])] = listed[at] }
+        }
+        for row in whole.rows {
+            codes[Int(row)] = UInt32(rows.count)
+            rows.append(row)
         }
     }
 
@@ -48,8 +50,9 @@ struct RepeatedLines {
         return users
     }
 
-    /// From the values of a column to all rows; 0: the line has none of it.
+    /// From the values of a column to all rows, of which those share a number whose line has none of it.
     private static func spread(_ values: RowCodes, to rows: [UInt32], of block: ColumnBlock, _ isRead: [Bool]) -> RowCodes {
+        if !isRead.contains(false) { return values }
         var codes = [UInt32](repeating: 0, count: block.count)
         for (at, row) in rows.enumerated() where isRead[Int(block.codes[Int(row)])] { codes[Int(row)] = values.codes[at] + 1 }
         return RowCodes(codes, count: values.count + 1)

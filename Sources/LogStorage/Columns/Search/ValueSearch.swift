@@ -68,8 +68,8 @@ struct ValueSearch {
     private func verdicts(_ filter: any ValueFilter, _ use: TemplateUse, _ column: OpenColumn, held: RowBits, wanted: RowBits)
         throws(FormatError) -> ValueVerdicts
     {
-        if let test = use.ofNumber, let numbers = ColumnNumbers(column, block.frames.memory) {
-            return numbers.verdicts(test) { held.places(of: wanted) }
+        if let test = use.numberTest, let numbers = ColumnNumbers(column, block.frames.memory) {
+            return numbers.verdicts(test)
         }
         var text: [UInt8] = []
         func verdict(_ value: Stored<UInt8>) -> ValueVerdict {
@@ -86,6 +86,8 @@ struct ValueSearch {
         }
         let rows = held.rows
         let texts = try column.written { block.times[Int(rows[$0])] }
-        return ValueVerdicts(count: column.count, held.places(of: wanted)) { verdict(texts[$0]) }
+        var verdicts = ValueVerdicts(count: column.count)
+        for value in held.places(of: wanted) { verdicts.note(verdict(texts[value]), of: value) }
+        return verdicts
     }
 }

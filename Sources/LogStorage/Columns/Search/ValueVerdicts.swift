@@ -8,15 +8,16 @@ struct ValueVerdicts {
         (failing, open) = (RowBits(codes, among: verdicts.map { $0 == .fails }), RowBits(codes, among: verdicts.map { $0 == .open }))
     }
 
-    @inline(__always)
-    init(count: Int, _ values: [Int], _ verdict: (_ value: Int) -> ValueVerdict) {
-        (failing, open) = (RowBits(none: count), RowBits(none: count))
-        for value in values {
-            switch verdict(value) {
-            case .passes: break
-            case .fails: failing.insert(value)
-            case .open: open.insert(value)
-            }
-        }
+    /// All pass, until something else is noted.
+    init(count: Int) { (failing, open) = (RowBits(none: count), RowBits(none: count)) }
+
+    mutating func note(_ verdict: ValueVerdict, of value: Int) {
+        if verdict == .fails { failing.insert(value) }
+        if verdict == .open { open.insert(value) }
+    }
+
+    mutating func note(_ verdict: ValueVerdict, of values: RowBits) {
+        if verdict == .fails { failing.formUnion(values) }
+        if verdict == .open { open.formUnion(values) }
     }
 }

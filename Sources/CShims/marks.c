@@ -12,6 +12,7 @@ typedef bool bits32 __attribute__((ext_vector_type(32)));
 
 __attribute__((always_inline)) static inline void mark(const uint8_t *text, size_t count, uint8_t *marks, size_t stride) {
     for (size_t at = 0; at < count; at += 32) {
+        __builtin_prefetch(text + at + 1024);
         bytes32 b;
         if (count - at >= 32) {
             memcpy(&b, text + at, 32);

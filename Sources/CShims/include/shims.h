@@ -178,6 +178,8 @@ void shim_mark_bytes(const void *text, size_t count, void *marks, size_t stride)
 // ---- memory.c
 // Gives back to the system what the allocator keeps.
 void shim_malloc_trim(void);
+// Asks for memory that is needed soon; any address will do.
+static inline void shim_prefetch(const void *address) { __builtin_prefetch(address); }
 
 // ---- SQLite: macros that Swift cannot see
 static inline int shim_sqlite_bind_text(sqlite3_stmt * s, int i, const char * t, int n) {

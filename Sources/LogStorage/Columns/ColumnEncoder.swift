@@ -13,6 +13,7 @@ struct ColumnEncoder {
 
     mutating func encode(_ values: SlotValues, depth: Int = 0) -> Column {
         if let column = ConstantForm.column(values, &self) { return column }
+        if let column = IntegersForm.manyBytes(values, &self) { return column }
         let most = max(1, values.count / 3)
         let bytes = SlotValues.count(values.ranges[0])
         let mayBeIDs = bytes > DictionaryForm.numberBytesMax

@@ -45,7 +45,7 @@ struct DistinctValues {
         var values: [UInt64] = []
         codes = [Int64](unsafeUninitializedCapacity: slots.count) { codes, filled in
             values = [UInt64](unsafeUninitializedCapacity: most) { values, distinct in
-                guard let found = slots.ranges.withUnsafeBufferPointer({ Self.fill($0, lines, most, values, codes) }) else { return }
+                guard let found = Self.fill(slots, lines, most, values, codes) else { return }
                 (distinct, filled) = (found, slots.count)
             }
         }
@@ -54,11 +54,11 @@ struct DistinctValues {
     }
 
     private static func fill(
-        _ ranges: UnsafeBufferPointer<UInt64>, _ lines: UnsafePointer<UInt8>, _ most: Int, _ values: UnsafeMutableBufferPointer<UInt64>,
+        _ slots: SlotValues, _ lines: UnsafePointer<UInt8>, _ most: Int, _ values: UnsafeMutableBufferPointer<UInt64>,
         _ codes: UnsafeMutableBufferPointer<Int64>
     ) -> Int? {
-        // Room for twice as many as may be, or more.
-        let mask = 1 << (Int.bitWidth - (2 * most + 1).leadingZeroBitCount) - 1
+        // Room for twice as many as may be, and more for few: a place that is taken costs a wrong guess.
+        let mask = 1 << (Int.bitWidth - max(2 * most + 1, min(16 * most, 4095)).leadingZeroBitCount) - 1
         let table = UnsafeMutablePointer<UInt32>.allocate(capacity: mask + 1)
         let keys = UnsafeMutablePointer<Key>.allocate(capacity: most + 1)
         defer {
@@ -66,28 +66,29 @@ struct DistinctValues {
             keys.deallocate()
         }
         table.initialize(repeating: 0, count: mask + 1)
-        let end = SlotValues.end(ranges.last ?? 0)
+        let ranges = slots.ranges
+        let end = lines + SlotValues.end(ranges.last ?? 0)
         var distinct = 0
-        for index in ranges.indices {
-            let (start, count) = (SlotValues.start(ranges[index]), SlotValues.count(ranges[index]))
-            let key = Key(lines + start, count, room: max(count, end &- start))
-            var at = key.hash(lines + start) & mask
+        let isComplete = slots.allSatisfy(in: lines) { index, value, count in
+            let key = Key(value, count, room: max(count, end - value))
+            var at = key.hash(value) & mask
             while table[at] != 0 {
                 let known = Int(table[at]) &- 1
-                if keys[known] == key && (count <= 16 || memcmp(lines + SlotValues.start(values[known]), lines + start, count) == 0) {
+                if keys[known] == key && (count <= 16 || memcmp(lines + SlotValues.start(values[known]), value, count) == 0) {
                     break
                 }
                 at = (at &+ 1) & mask
             }
             if table[at] == 0 {
                 // Ids show early that they do not repeat.
-                if distinct == most || most < ranges.count && index < 256 && index >= 64 && distinct * 10 > index * 9 { return nil }
+                if distinct == most || most < ranges.count && index < 256 && index >= 64 && distinct * 10 > index * 9 { return false }
                 (keys[distinct], values[distinct]) = (key, ranges[index])
                 distinct += 1
                 table[at] = UInt32(distinct)
             }
             codes[index] = Int64(table[at]) &- 1
+            return true
         }
-        return distinct
+        return isComplete ? distinct : nil
     }
 }

@@ -15,7 +15,7 @@ struct LineBuffer {
     @inline(__always)
     mutating func append(_ bytes: UnsafePointer<UInt8>, _ more: Int) -> Bool {
         if more > capacity &- count { return false }
-        ShortCopy.copy(bytes, to: base + count, more)
+        ShortBytes.copy(bytes, to: base + count, more)
         count &+= more
         return true
     }
@@ -23,10 +23,10 @@ struct LineBuffer {
     @inline(__always)
     mutating func append(_ text: Stored<UInt8>) -> Bool {
         let (bytes, step) = (text.buffer.baseAddress.unsafelyUnwrapped, Stored<UInt8>.slack)
-        if text.count > capacity &- count { return false }
         if text.count <= step && step <= capacity &- count {
             memcpy(base + count, bytes, step)
         } else {
+            if text.count > capacity &- count { return false }
             memcpy(base + count, bytes, text.count)
         }
         count &+= text.count
@@ -68,7 +68,7 @@ struct LineBuffer {
     @inline(__always)
     mutating func append(digits number: Int64, width: Int) -> Bool {
         let number = UInt64(bitPattern: number)
-        if number >= 100_000_000 || width > 8 { return append(manyDigits: number, width: width) }
+        if number >= 100_000_000 || width > 8 { return aside { $0.append(manyDigits: number, width: width) } }
         let digits = DigitText.eight(number)
         let count = max(width, 8 &- ((digits ^ DigitText.zeros) | 1 << 56).trailingZeroBitCount >> 3)
         return append(word: digits &>> UInt64(truncatingIfNeeded: 64 &- 8 &* count), count)
@@ -77,6 +77,23 @@ struct LineBuffer {
     @inline(never)
     private mutating func append(manyDigits number: UInt64, width: Int) -> Bool {
         append(digits: Int64(number / 100_000_000), width: width - 8) && append(word: DigitText.eight(number % 100_000_000))
+    }
+
+    /// With a point before the last one to six of them.
+    @inline(__always)
+    mutating func append(sevenDigits number: UInt64, scale: Int) -> Bool {
+        let (digits, point) = (DigitText.eight(number), UInt64(truncatingIfNeeded: 56 &- 8 &* scale))
+        let text = (digits >> 8) & ~(UInt64.max &<< point) | 0x2E &<< point | digits & (~0xFF &<< point)
+        let zeros = ((text ^ DigitText.zeros) | 1 &<< (point &- 8)).trailingZeroBitCount >> 3
+        return append(word: text &>> UInt64(truncatingIfNeeded: 8 &* zeros), 8 &- zeros)
+    }
+
+    /// For what is not inlined: it gets a copy, so that this one can stay in registers.
+    @inline(__always)
+    mutating func aside(_ write: (inout LineBuffer) -> Bool) -> Bool {
+        var copy = self
+        defer { (count, date) = (copy.count, copy.date) }
+        return write(&copy)
     }
 
     /// - Parameter bytes: two digits each; an odd last one is a high one.

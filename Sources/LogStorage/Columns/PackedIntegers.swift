@@ -68,6 +68,15 @@ struct PackedIntegers: Equatable, Sendable {
         }
     }
 
+    /// The same of values that are known to lie in 0..<limit.
+    static func encode(_ codes: [Int64], below limit: Int, into frames: inout FrameBuilder) -> PackedIntegers {
+        guard (2...256).contains(limit) else { return encode(codes, into: &frames) }
+        let place = frames.add(codes.count) { out in
+            codes.withUnsafeBufferPointer { codes in for at in codes.indices { out[at] = UInt8(truncatingIfNeeded: codes[at]) } }
+        }
+        return PackedIntegers(count: codes.count, base: 0, isDelta: false, width: 1, place: place)
+    }
+
     func encode(_ out: inout [UInt8]) {
         out.append(UInt8(width) | (isDelta ? 0x80 : 0))
         out.append(varint: Varint.zigzag(base))

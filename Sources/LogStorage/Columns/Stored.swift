@@ -43,5 +43,9 @@ struct StoredTexts {
     var count: Int { ends.count }
 
     @inline(__always)
-    subscript(index: Int) -> Stored<UInt8> { bytes[(index == 0 ? 0 : Int(ends[index &- 1]))..<Int(ends[index])] }
+    subscript(index: Int) -> Stored<UInt8> {
+        // No branch: nobody can guess when the first text of a dictionary comes.
+        let (end, back) = (Int(ends[index]), (0 &- index) >> 63)
+        return bytes[(Int(ends.buffer[index &+ back]) & back)..<end]
+    }
 }

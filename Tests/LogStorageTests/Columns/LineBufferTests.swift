@@ -16,4 +16,16 @@ import Testing
             #expect(bytes[(expected.count + spare)...].allSatisfy { $0 == 0xFF })
         }
     }
+
+    @Test(
+        arguments: [
+            (0, 1, "0.0"), (0, 6, "0.000000"), (40, 3, "0.040"), (1000, 3, "1.000"), (9_999_999, 1, "999999.9"), (1_234_567, 6, "1.234567"),
+        ] as [(UInt64, Int, String)])
+    func `a point stands among seven digits`(number: UInt64, scale: Int, text: String) {
+        let written = String(unsafeUninitializedCapacity: 16) { bytes in
+            var out = LineBuffer(bytes.baseAddress!, capacity: text.utf8.count)
+            return out.append(sevenDigits: number, scale: scale) ? out.count : 0
+        }
+        #expect(written == text)
+    }
 }

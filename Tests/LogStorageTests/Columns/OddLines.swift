@@ -108,7 +108,7 @@ struct OddLines {
         let count = bytes.withUnsafeMutableBufferPointer { buffer in
             var out = LineBuffer(buffer.baseAddress!, capacity: 40)
             let shape = TimeShape(fraction: fraction, isZulu: isZulu, hasLetter: hasLetter)
-            _ = TimeText.write(TimeText.floor(time, TimeText.unit(fraction: fraction)), shape, to: &out)
+            _ = TimeText.write(TimeText.units(of: time, fraction: fraction), shape, to: &out)
             return out.count
         }
         return Array(bytes[..<count])

@@ -13,17 +13,14 @@ struct ClockForm: ColumnForm {
         guard let fraction = TimeText.clockFraction(lines + SlotValues.start(first), SlotValues.count(first)) else { return nil }
         let width = TimeText.clockBytes(fraction: fraction)
         let day = TimeText.unitsPerDay(fraction: fraction)
-        var numbers: [Int64] = []
-        numbers.reserveCapacity(values.count)
-        for (index, range) in values.ranges.enumerated() {
-            guard SlotValues.count(range) == width, let clock = TimeText.parseClock(lines + SlotValues.start(range), fraction) else {
-                return nil
-            }
-            let own = TimeText.clock(of: encoder.times[Int(values.rows[index])], fraction: fraction)
+        let (rows, times) = (values.rows(), encoder.times)
+        let numbers = values.numbers(in: lines) { index, text, count in
+            guard count == width, let clock = TimeText.parseClock(text, fraction) else { return nil }
             // Nearest to zero, so that a few that lie before do not widen all.
-            let difference = TimeText.modulo(clock - own, day)
-            numbers.append(difference > day / 2 ? difference - day : difference)
+            let difference = TimeText.modulo(clock - TimeText.clock(of: times[Int(rows[index])], fraction: fraction), day)
+            return difference > day / 2 ? difference - day : difference
         }
+        guard let numbers else { return nil }
         return Column(
             count: values.count,
             stamp: ColumnStamp(

@@ -12,7 +12,7 @@ struct ColumnCursor {
     var numbers = Stored<Int64>.none
     /// Hexadecimal digits.
     var packed = Stored<UInt8>.none
-    /// Digits of a number, a time's unit.
+    /// Digits of a number.
     var width = 0
     var isUpper = false
     var shape = TimeShape(fraction: 0, isZulu: false, hasLetter: false)
@@ -54,30 +54,35 @@ struct ColumnCursor {
         case .integers: return append(cursor.pointee.numbers[index], to: &out)
         case .digits:
             let number = cursor.pointee.numbers[index]
-            return number >= 0 && out.append(digits: number, width: cursor.pointee.width)
-        case .decimals: return append(cursor.pointee.numbers[index], scale: Int(cursor.pointee.codes[index]), to: &out)
+            if number < 0 { return false }
+            return out.append(digits: number, width: cursor.pointee.width)
+        case .decimals:
+            let (number, scale) = (cursor.pointee.numbers[index], Int(cursor.pointee.codes[index]))
+            if (0..<10_000_000).contains(number) && (1...6).contains(scale) {
+                return out.append(sevenDigits: number.magnitude, scale: scale)
+            }
+            return out.aside { append(number, scale: scale, to: &$0) }
         case .hex:
             let width = cursor.pointee.width
             let bytes = (width &+ 1) >> 1
             return out.append(
                 hex: cursor.pointee.packed[index &* bytes..<(index &+ 1) &* bytes], width: width, isUpper: cursor.pointee.isUpper)
         case .times:
-            let own = TimeText.floor(time, Int64(cursor.pointee.width))
-            return TimeText.write(cursor.pointee.numbers[index] &+ own, cursor.pointee.shape, to: &out)
+            let own = TimeText.units(of: time, fraction: cursor.pointee.shape.fraction)
+            return out.aside { TimeText.write(cursor.pointee.numbers[index] &+ own, cursor.pointee.shape, to: &$0) }
         case .clock:
             let fraction = cursor.pointee.shape.fraction
             let clock = cursor.pointee.numbers[index] &+ TimeText.clock(of: time, fraction: fraction)
-            return TimeText.writeClock(TimeText.modulo(clock, TimeText.unitsPerDay(fraction: fraction)), fraction, to: &out)
+            return out.aside { TimeText.writeClock(TimeText.modulo(clock, TimeText.unitsPerDay(fraction: fraction)), fraction, to: &$0) }
         }
     }
 
     @inline(__always)
     private static func append(_ number: Int64, to out: inout LineBuffer) -> Bool {
         if number >= 0 { return out.append(digits: number, width: 1) }
-        return number > .min && out.append(UInt8(ascii: "-")) && out.append(digits: -number, width: 1)
+        return out.aside { number > .min && $0.append(UInt8(ascii: "-")) && $0.append(digits: -number, width: 1) }
     }
 
-    @inline(__always)
     static func append(_ number: Int64, scale: Int, to out: inout LineBuffer) -> Bool {
         if scale == 0 { return append(number, to: &out) }
         guard number > .min else { return false }

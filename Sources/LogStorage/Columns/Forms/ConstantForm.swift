@@ -15,8 +15,8 @@ struct ConstantForm: ColumnForm {
         let (lines, first) = (encoder.lines, values.ranges[0])
         let (start, count) = (lines + SlotValues.start(first), SlotValues.count(first))
         if count > bytesMax { return nil }
-        for range in values.ranges {
-            if SlotValues.count(range) != count || memcmp(lines + SlotValues.start(range), start, count) != 0 { return nil }
+        guard values.allSatisfy(in: lines, { _, value, own in own == count && ShortBytes.areEqual(value, start, count) }) else {
+            return nil
         }
         encoder.grams.add(start, count)
         return ConstantForm(bytes: Array(UnsafeBufferPointer(start: start, count: count))).column(count: values.count)

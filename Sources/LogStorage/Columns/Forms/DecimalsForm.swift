@@ -11,31 +11,31 @@ struct DecimalsForm: ColumnForm {
 
     static func column(_ values: SlotValues, _ encoder: inout ColumnEncoder) -> Column? {
         let lines = encoder.lines
-        var numbers: [Int64] = []
         var scales: [Int64] = []
-        numbers.reserveCapacity(values.count)
         scales.reserveCapacity(values.count)
         var hasSign = false
-        for range in values.ranges {
-            let value = lines + SlotValues.start(range)
-            let count = SlotValues.count(range)
+        let numbers = values.numbers(in: lines) { _, value, count in
             let isNegative = count > 1 && value[0] == UInt8(ascii: "-")
             let from = isNegative ? 1 : 0
             guard count > from, count - from <= 18, value[from] &- 48 < 10 else { return nil }
-            var dot = from
-            while dot < count && value[dot] != UInt8(ascii: ".") { dot += 1 }
+            // From behind, where it mostly stands at the same place.
+            var dot = count - 1
+            while dot > from && value[dot] != UInt8(ascii: ".") { dot -= 1 }
+            if dot == from { dot = count }
             // `01.5` and `1.` have no such form.
             if value[from] == UInt8(ascii: "0") && dot > from + 1 || dot == count - 1 { return nil }
-            guard let whole = DigitText.number(value, from..<dot), let part = dot < count ? DigitText.number(value, dot + 1..<count) : 0
+            guard let whole = DigitText.number(value, from..<dot, behind: lines),
+                let part = dot < count ? DigitText.number(value, dot + 1..<count) : 0
             else { return nil }
             let scale = max(0, count - dot - 1)
             let number = whole &* DigitText.power(scale) &+ part
             // The sign of -0.0 would be lost.
             if isNegative && number == 0 { return nil }
-            hasSign = hasSign || isNegative
-            numbers.append(isNegative ? -number : number)
+            if isNegative { hasSign = true }
             scales.append(Int64(scale))
+            return isNegative ? -number : number
         }
+        guard let numbers else { return nil }
         let (shortest, longest) = values.lengths
         return Column(
             count: values.count,

@@ -25,7 +25,7 @@ struct DictionaryForm: ColumnForm {
     private static func column(_ values: Column, _ codes: [Int64], _ encoder: inout ColumnEncoder) -> Column {
         Column(
             count: codes.count, stamp: values.stamp,
-            form: DictionaryForm(values: values, codes: PackedIntegers.encode(codes, into: &encoder.frames)))
+            form: DictionaryForm(values: values, codes: PackedIntegers.encode(codes, below: values.count, into: &encoder.frames)))
     }
 
     func joined(_ values: MovedValues, _ encoder: inout ColumnEncoder) throws(FormatError) -> Column? { try Self.joined(values, &encoder) }
@@ -35,28 +35,31 @@ struct DictionaryForm: ColumnForm {
         guard values.sources.allSatisfy({ $0.column.form is DictionaryForm || $0.column.form is ConstantForm }) else { return nil }
         // One byte in front, so that there is an address even of nothing.
         var (bytes, used): ([UInt8], SlotValues) = ([0], SlotValues())
+        // By source and text: whether it is used, then its place among those that are.
         var places = values.sources.map { [Int64](repeating: -1, count: $0.cursor.texts.count) }
-        var codes: [Int64] = []
-        codes.reserveCapacity(values.count)
         for slice in values.slices {
             let cursor = values.sources[slice.source].cursor
             places[slice.source].withUnsafeMutableBufferPointer { places in
-                for value in slice.values {
-                    let code = cursor.text(of: value)
-                    if places[code] < 0 {
-                        places[code] = Int64(used.count)
-                        used.ranges.append(SlotValues.range(bytes.count, bytes.count + cursor.texts[code].count))
-                        bytes += cursor.texts[code].buffer
-                    }
-                    codes.append(places[code])
+                guard cursor.kind == .dictionary else {
+                    places[0] = 0
+                    return
                 }
+                for code in cursor.codes[slice.values].buffer { places[Int(code)] = 0 }
+            }
+        }
+        for source in places.indices {
+            let texts = values.sources[source].cursor.texts
+            for code in 0..<texts.count where places[source][code] == 0 {
+                places[source][code] = Int64(used.count)
+                used.ranges.append(SlotValues.range(bytes.count, bytes.count + texts[code].count))
+                bytes += texts[code].buffer
             }
         }
         return bytes.withUnsafeBufferPointer { bytes in
             encoder.lines = bytes.baseAddress!
             if let one = ConstantForm.column(used, &encoder) { return Column(count: values.count, stamp: one.stamp, form: one.form) }
             let distinct = DistinctValues(used, encoder.lines, most: used.count)!
-            let codes = codes.map { distinct.codes[Int($0)] }
+            let codes = values.translated(places.map { $0.map { distinct.codes[max(0, Int($0))] } })
             if distinct.count > fewMax {
                 if let ids = sharedIDs(distinct.values, codes, &encoder) { return ids }
                 if values.stamp.classes.isSubset(of: [.digit, .dash, .dot]) { return nil }

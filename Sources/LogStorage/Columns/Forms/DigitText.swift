@@ -31,6 +31,32 @@ enum DigitText {
         return low &* (exponent & 16 == 0 ? middle : 10_000_000_000_000_000)
     }
 
+    /// The number of eight digits as ``eight(_:)`` writes them; nil: there is something else.
+    @inline(__always)
+    private static func number(eight: UInt64) -> Int64? {
+        let ones = eight ^ zeros
+        guard (ones | (ones &+ 0x0606_0606_0606_0606)) & 0xF0F0_F0F0_F0F0_F0F0 == 0 else { return nil }
+        let twos = (ones &* 10 &+ ones >> 8) & 0x00FF_00FF_00FF_00FF
+        let fours = (twos &* 100 &+ twos >> 16) & 0x0000_FFFF_0000_FFFF
+        return Int64((fours &* 10_000 &+ fours >> 32) & 0xFFFF_FFFF)
+    }
+
+    /// The same as ``number(_:_:)``, mostly without a loop, whose end nobody can guess: the eight bytes that end with the digits are read at once.
+    ///
+    /// - Parameter start: of the memory that the text lies in.
+    @inline(__always)
+    static func number(_ text: UnsafePointer<UInt8>, _ range: Range<Int>, behind start: UnsafePointer<UInt8>) -> Int64? {
+        let (count, end) = (range.upperBound &- range.lowerBound, text + range.upperBound)
+        if count == 0 || end - start < 8 { return number(text, range) }
+        let last = UInt64(littleEndian: UnsafeRawPointer(end - 8).loadUnaligned(as: UInt64.self))
+        if count <= 8 {
+            let own = UInt64.max &<< UInt64(truncatingIfNeeded: 64 &- 8 &* count)
+            return number(eight: last & own | zeros & ~own)
+        }
+        guard let high = number(text, range.lowerBound..<range.upperBound &- 8), let low = number(eight: last) else { return nil }
+        return high &* 100_000_000 &+ low
+    }
+
     /// Nil: there is something else.
     ///
     /// - Precondition: they are at most 18.

@@ -11,14 +11,10 @@ struct DigitsForm: ColumnForm {
     static func column(_ values: SlotValues, _ encoder: inout ColumnEncoder) -> Column? {
         let (lines, width) = (encoder.lines, SlotValues.count(values.ranges[0]))
         guard widths.contains(width) else { return nil }
-        var numbers: [Int64] = []
-        numbers.reserveCapacity(values.count)
-        for range in values.ranges {
-            guard SlotValues.count(range) == width, let number = DigitText.number(lines + SlotValues.start(range), 0..<width) else {
-                return nil
-            }
-            numbers.append(number)
+        let numbers = values.numbers(in: lines) { _, value, count in
+            count == width ? DigitText.number(value, 0..<width, behind: lines) : nil
         }
+        guard let numbers else { return nil }
         return Column(
             count: values.count, stamp: ColumnStamp(classes: .digit, shortest: width, longest: width, longestWord: width),
             form: DigitsForm(width: width, numbers: PackedIntegers.encode(numbers, into: &encoder.frames)))

@@ -16,8 +16,8 @@ struct HexForm: DictionaryTexts {
         let (lines, width) = (encoder.lines, SlotValues.count(values.ranges[0]))
         guard (4...1024).contains(width) else { return nil }
         var (upper, lower): (UInt64, UInt64) = (0, 0)
-        for range in values.ranges {
-            if SlotValues.count(range) != width || !HexText.isHex(lines + SlotValues.start(range), width, &upper, &lower) { return nil }
+        guard values.allSatisfy(in: lines, { _, value, count in count == width && HexText.isHex(value, width, &upper, &lower) }) else {
+            return nil
         }
         let hasUpper = upper != 0
         if hasUpper && lower != 0 { return nil }
@@ -25,12 +25,11 @@ struct HexForm: DictionaryTexts {
         // Short ones may be times, and digits alone leave some room.
         let isRandom = width > shortWidth && (upper | lower) != 0
         let place = encoder.frames.add(values.count * bytes, isRandom: isRandom) { out in
-            var at = out
-            for range in values.ranges {
-                HexText.pack(lines + SlotValues.start(range), width, into: at)
-                encoder.keys.add(at, bytes, width: width)
-                at += bytes
+            _ = values.allSatisfy(in: lines) { index, value, _ in
+                HexText.pack(value, width, into: out + index &* bytes)
+                return true
             }
+            for index in 0..<values.count { encoder.keys.add(out + index &* bytes, bytes, width: width) }
         }
         return Column(
             count: values.count,

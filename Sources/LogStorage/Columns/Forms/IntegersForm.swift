@@ -8,24 +8,33 @@ struct IntegersForm: ColumnForm {
 
     static func column(_ values: SlotValues, _ encoder: inout ColumnEncoder) -> Column? {
         let lines = encoder.lines
-        var numbers: [Int64] = []
-        numbers.reserveCapacity(values.count)
         var hasSign = false
-        for range in values.ranges {
-            let value = lines + SlotValues.start(range)
-            let count = SlotValues.count(range)
+        let numbers = values.numbers(in: lines) { _, value, count in
             let isNegative = count > 1 && value[0] == UInt8(ascii: "-")
             let from = isNegative ? 1 : 0
             guard count > from, count - from <= 18, value[from] != UInt8(ascii: "0") || count == 1 else { return nil }
-            guard let number = DigitText.number(value, from..<count) else { return nil }
-            hasSign = hasSign || isNegative
-            numbers.append(isNegative ? -number : number)
+            if isNegative { hasSign = true }
+            return DigitText.number(value, from..<count, behind: lines).map { isNegative ? -$0 : $0 }
         }
+        guard let numbers else { return nil }
         let (shortest, longest) = values.lengths
         return Column(
             count: values.count,
             stamp: ColumnStamp(classes: hasSign ? [.digit, .dash] : .digit, shortest: shortest, longest: longest, longestWord: longest),
             form: IntegersForm(numbers: PackedIntegers.encode(numbers, into: &encoder.frames)))
+    }
+
+    /// Parts of addresses and the like: where numbers are no larger than codes and many of them differ, a dictionary only costs. The first ones tell.
+    static func manyBytes(_ values: SlotValues, _ encoder: inout ColumnEncoder) -> Column? {
+        var seen = SIMD4<UInt64>.zero
+        for range in values.ranges.prefix(128) {
+            let count = SlotValues.count(range)
+            guard count <= 3, let number = DigitText.number(encoder.lines + SlotValues.start(range), 0..<count), number < 256 else {
+                return nil
+            }
+            seen[Int(number >> 6)] |= 1 << UInt64(number & 63)
+        }
+        return seen.nonzeroBitCount.wrappedSum() > 40 ? column(values, &encoder) : nil
     }
 
     func joined(_ values: MovedValues, _ encoder: inout ColumnEncoder) throws(FormatError) -> Column? {

@@ -43,30 +43,16 @@ final class OpenColumn {
 
     private func makeTexts(_ times: (Int) -> Timestamp) throws(FormatError) -> StoredTexts {
         if let cursor = plain, cursor.kind == .texts { return cursor.texts }
+        let memory = frames.memory
+        let (cursors, around) = (memory.copy(pieces.map { $0.cursor }), memory.copy(pieces.map { $0.text } + [memory.copy(tail)]))
         var capacity = 64 * count + 4096
         while capacity < 1 << 30 {
-            var ends: [UInt32] = []
-            ends.reserveCapacity(count)
-            let bytes = frames.memory.make(UInt8.self, capacity) { memory in
-                var out = LineBuffer(memory, capacity: capacity)
-                write(times, &ends, to: &out)
-            }
-            if ends.count == count { return StoredTexts(bytes: bytes, ends: frames.memory.copy(ends)) }
+            var writer = ValueWriter(count: count, capacity: capacity, memory)
+            writer.write(0..<count, of: cursors, around: around, time: times)
+            if let texts = writer.texts { return texts }
             capacity *= 4
         }
         throw FormatError(.invalid("a value that cannot be written"), at: 0)
     }
 
-    private func write(_ times: (Int) -> Timestamp, _ ends: inout [UInt32], to out: inout LineBuffer) {
-        let (tail, cursors, texts) = (frames.memory.copy(tail), frames.memory.copy(pieces.map { $0.cursor }).buffer, pieces.map { $0.text })
-        let readsTimes = pieces.contains { $0.cursor.kind == .times || $0.cursor.kind == .clock }
-        for index in 0..<count {
-            let time = readsTimes ? times(index) : 0
-            for at in cursors.indices {
-                guard out.append(texts[at]), ColumnCursor.append(cursors.baseAddress! + at, index, time: time, to: &out) else { return }
-            }
-            guard out.append(tail) else { return }
-            ends.append(UInt32(out.count))
-        }
-    }
 }

@@ -3,10 +3,28 @@ import Glibc
 /// Finds what all values of a slot have in common: separators at the same places, or the same start and end.
 enum ShapeFinder {
     private static let partsMax = 12
-    private static let wordBytes = (0...255).map { isWord($0) }
 
     private static func isWord(_ byte: UInt8) -> Bool {
         byte &- 48 < 10 || (byte | 0x20) &- 97 < 26 || byte >= 0x80
+    }
+
+    /// Eight bytes at a time, as far as they are `readable`.
+    @inline(__always)
+    private static func wordEnd(_ lines: UnsafePointer<UInt8>, _ start: Int, _ end: Int, readable: Int) -> Int {
+        let ones: UInt64 = 0x0101_0101_0101_0101
+        var at = start
+        while at < end && at &+ 8 <= readable {
+            let eight = UInt64(littleEndian: UnsafeRawPointer(lines + at).loadUnaligned(as: UInt64.self))
+            let (low, small) = (eight & (0x7F &* ones), eight & (0x7F &* ones) | 0x20 &* ones)
+            // Below 0x80 a sum has its highest bit from a certain byte on.
+            let isDigit = (low &+ 0x50 &* ones) & ~(low &+ 0x46 &* ones)
+            let isLetter = (small &+ 0x1F &* ones) & ~(small &+ 0x05 &* ones)
+            let others = ~(eight | isDigit | isLetter) & (0x80 &* ones)
+            if others != 0 { return min(end, at &+ others.trailingZeroBitCount >> 3) }
+            at &+= 8
+        }
+        while at < end && isWord(lines[at]) { at &+= 1 }
+        return min(end, at)
     }
 
     /// `10.0.0.1:80` → parts between ".", ".", ".", ":". Nil: the values differ in their separators, or there are none.
@@ -16,25 +34,25 @@ enum ShapeFinder {
         let (bytes, lengths) = (Array(separators.joined()), separators.map(\.count))
         // Part after part.
         let all = [UInt64](unsafeUninitializedCapacity: count * words) { out, filled in
-            let isWord = wordBytes
-            for (index, range) in values.ranges.enumerated() {
-                var (at, next) = (SlotValues.start(range), 0)
-                let end = SlotValues.end(range)
+            let readable = SlotValues.end(values.ranges[count - 1])
+            let isComplete = values.allSatisfy(in: lines) { [out] index, value, own in
+                var (at, next) = (value - lines, 0)
+                let end = at &+ own
                 for part in 0...words {
-                    if end &- at < lengths[part] { return }
+                    if end &- at < lengths[part] { return false }
                     for _ in 0..<lengths[part] {
-                        if lines[at] != bytes[next] { return }
+                        if lines[at] != bytes[next] { return false }
                         (at, next) = (at &+ 1, next &+ 1)
                     }
                     if part == words { break }
                     let start = at
-                    while at < end && isWord[Int(lines[at])] { at &+= 1 }
-                    if at == start { return }
+                    at = wordEnd(lines, at, end, readable: readable)
+                    if at == start { return false }
                     out[part &* count &+ index] = SlotValues.range(start, at)
                 }
-                if at != end { return }
+                return at == end
             }
-            filled = count * words
+            filled = isComplete ? count * words : 0
         }
         if all.isEmpty { return nil }
         let parts = (0..<words).map { SlotValues(ranges: Array(all[$0 * count..<($0 + 1) * count]), rows: values.rows) }

@@ -14,28 +14,41 @@ struct TimeShape: Equatable, Sendable {
 
 /// Times as lines write them, to numbers and back.
 enum TimeText {
-    /// Nanoseconds of the last digit.
-    static func unit(fraction: Int) -> Int64 { DigitText.power(9 - fraction) }
-
-    static func floor(_ value: Int64, _ unit: Int64) -> Int64 {
-        let quotient = value / unit
-        return value % unit < 0 ? quotient - 1 : quotient
+    /// In units of the last digit.
+    @inline(__always)
+    static func units(of time: Timestamp, fraction: Int) -> Int64 {
+        let (units, rest) = split(time, digits: 9 &- fraction)
+        return rest < 0 ? units &- 1 : units
     }
 
+    /// Without its last digits, and these. Dividing by what the compiler knows is many times quicker.
+    @inline(__always)
+    private static func split(_ value: Int64, digits: Int) -> (Int64, Int64) {
+        switch digits {
+        case 0: (value, 0)
+        case 3: value.quotientAndRemainder(dividingBy: 1000)
+        case 6: value.quotientAndRemainder(dividingBy: 1_000_000)
+        case 9: value.quotientAndRemainder(dividingBy: 1_000_000_000)
+        default: value.quotientAndRemainder(dividingBy: DigitText.power(digits))
+        }
+    }
+
+    @inline(__always)
     static func modulo(_ value: Int64, _ divisor: Int64) -> Int64 {
-        let rest = value % divisor
+        let rest = value.magnitude < divisor ? value : value % divisor
         return rest < 0 ? rest + divisor : rest
     }
 
     static func unitsPerDay(fraction: Int) -> Int64 { 86_400 * DigitText.power(fraction) }
 
     static func clock(of time: Timestamp, fraction: Int) -> Int64 {
-        modulo(floor(time, unit(fraction: fraction)), unitsPerDay(fraction: fraction))
+        units(of: modulo(time, 86_400_000_000_000), fraction: fraction)
     }
 
     static func clockBytes(fraction: Int) -> Int { fraction > 0 ? 9 + fraction : 8 }
 
     /// Whether it looks like `2026-01-15T10:00:00.057Z`.
+    @inline(__always)
     static func shape(_ text: UnsafePointer<UInt8>, _ count: Int) -> TimeShape? {
         guard count >= 19, text[4] == UInt8(ascii: "-"), text[7] == UInt8(ascii: "-"), text[13] == UInt8(ascii: ":"),
             text[16] == UInt8(ascii: ":"),
@@ -75,13 +88,13 @@ enum TimeText {
         else { return nil }
         let seconds = (hour * 60 + minute) * 60 + second
         if fraction == 0 { return seconds }
-        guard text[8] == UInt8(ascii: "."), let part = digits(text, 9, fraction) else { return nil }
+        guard text[8] == UInt8(ascii: "."), let part = DigitText.number(text, 9..<9 + fraction, behind: text) else { return nil }
         return seconds * DigitText.power(fraction) + part
     }
 
     /// Writes a time of `shape`; false: it lies outside of the years that are written so.
     static func write(_ time: Int64, _ shape: TimeShape, to out: inout LineBuffer) -> Bool {
-        let (seconds, part) = time.quotientAndRemainder(dividingBy: DigitText.power(shape.fraction))
+        let (seconds, part) = split(time, digits: shape.fraction)
         let day = seconds / 86_400
         // 1970 … 2261
         guard time >= 0 && day < 106_751 else { return false }
@@ -98,7 +111,7 @@ enum TimeText {
     }
 
     static func writeClock(_ clock: Int64, _ fraction: Int, to out: inout LineBuffer) -> Bool {
-        let (seconds, part) = clock.quotientAndRemainder(dividingBy: DigitText.power(fraction))
+        let (seconds, part) = split(clock, digits: fraction)
         return writeClock(seconds, part, fraction, to: &out)
     }
 

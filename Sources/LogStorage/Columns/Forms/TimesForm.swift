@@ -11,19 +11,16 @@ struct TimesForm: ColumnForm {
     static func column(_ values: SlotValues, _ encoder: inout ColumnEncoder) -> Column? {
         let (lines, first) = (encoder.lines, values.ranges[0])
         guard let shape = TimeText.shape(lines + SlotValues.start(first), SlotValues.count(first)) else { return nil }
-        let unit = TimeText.unit(fraction: shape.fraction)
-        var numbers: [Int64] = []
-        numbers.reserveCapacity(values.count)
-        let perDay = TimeText.unitsPerDay(fraction: shape.fraction)
+        let (rows, times, perDay) = (values.rows(), encoder.times, TimeText.unitsPerDay(fraction: shape.fraction))
         var date = lines + SlotValues.start(first)
         var day = TimeText.day(date)
-        for (index, range) in values.ranges.enumerated() {
-            let text = lines + SlotValues.start(range)
-            guard TimeText.shape(text, SlotValues.count(range)) == shape else { return nil }
+        let numbers = values.numbers(in: lines) { index, text, count in
+            guard TimeText.shape(text, count) == shape else { return nil }
             if memcmp(text, date, 10) != 0 { (date, day) = (text, TimeText.day(text)) }
             guard let day, let clock = TimeText.parseClock(text + 11, shape.fraction) else { return nil }
-            numbers.append((day * perDay + clock) &- TimeText.floor(encoder.times[Int(values.rows[index])], unit))
+            return (day * perDay + clock) &- TimeText.units(of: times[Int(rows[index])], fraction: shape.fraction)
         }
+        guard let numbers else { return nil }
         var classes: ByteClasses = [.digit, .dash, .colon]
         if shape.fraction > 0 { classes.insert(.dot) }
         if shape.isZulu || shape.hasLetter { classes.insert(.upper) }
@@ -54,7 +51,7 @@ struct TimesForm: ColumnForm {
     func open(_ values: ValueChoice, into column: OpenColumn) throws(FormatError) {
         var cursor = ColumnCursor(.times)
         cursor.numbers = try numbers.values(values.frames, only: values.picks)
-        (cursor.shape, cursor.width) = (shape, Int(TimeText.unit(fraction: shape.fraction)))
+        cursor.shape = shape
         column.add(cursor)
     }
 }

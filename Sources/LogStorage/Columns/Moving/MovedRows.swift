@@ -80,12 +80,7 @@ struct MovedRows {
         guard all.map(\.count) == layout.valueCounts(codes) else { throw Self.unlike }
         for column in all.indices {
             all[column].bytesMax = lineBytes
-            all[column].findRows = { [templates = layout.templates] in
-                let uses = templates.map { $0.columns.contains(column) }
-                var rows = RowBits(none: codes.count)
-                rows.insert { uses[Int(codes[$0])] }
-                return rows.rows
-            }
+            all[column].findRows = { layout.rows(of: column, codes: codes) }
         }
         return all
     }

@@ -16,8 +16,8 @@ extension MovedValues {
         let (memory, rows) = (ColumnMemory(), rows)
         defer { withExtendedLifetime(memory) {} }
         let (ours, theirs) = (try written(to: memory) { times[Int(rows[$0])] }, try read.written(to: memory) { times[Int(rows[$0])] })
-        let all = 0..<Int(ours.ends[count - 1])
-        return ByteOrder.areEqual(ours.ends.raw, theirs.ends.raw) && ByteOrder.areEqual(ours.bytes[all].raw, theirs.bytes[all].raw)
+
+        return ByteOrder.areEqual(ours.ends.raw, theirs.ends.raw) && ByteOrder.areEqual(ours.bytes.raw, theirs.bytes.raw)
     }
 
     /// Whether that shows without writing them out.
@@ -31,6 +31,9 @@ extension MovedValues {
             if old.texts.count > 0 && new.texts.count > 0 {
                 let shift = start - values.lowerBound
                 return equals[source].withUnsafeMutableBufferPointer { equals in
+                    if old.kind == .constant && new.kind == .constant {
+                        return ByteOrder.areEqual(old.texts.bytes.raw, new.texts.bytes.raw)
+                    }
                     for value in values where equals[old.text(of: value)] != new.text(of: value + shift) {
                         let (ours, theirs) = (old.text(of: value), new.text(of: value + shift))
                         guard ByteOrder.areEqual(old.texts[ours].raw, new.texts[theirs].raw) else { return false }

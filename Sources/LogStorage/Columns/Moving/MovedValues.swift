@@ -13,7 +13,7 @@ struct MovedValues {
         var parts: [Source] {
             var rest = cursors
             return ((column.form as? ShapeForm)?.parts ?? []).map { part in
-                let count = Self.texts(around: part).count - 1
+                let count = part.form is ShapeForm ? Self.texts(around: part).count - 1 : 1
                 defer { rest = rest.dropFirst(count) }
                 return Source(column: part, cursors: rest.prefix(count))
             }
@@ -69,33 +69,31 @@ struct MovedValues {
         return all
     }
 
+    /// Of dictionaries and constants: for each value the number that its source and text have here.
+    func translated(_ numbers: [[Int64]]) -> [Int64] {
+        [Int64](unsafeUninitializedCapacity: count) { out, filled in
+            for (source, values) in slices {
+                let (cursor, numbers, own) = (sources[source].cursor, numbers[source], out.baseAddress! + filled)
+                if cursor.kind == .constant {
+                    own.initialize(repeating: numbers[0], count: values.count)
+                } else {
+                    for (at, code) in cursor.codes[values].buffer.enumerated() { own[at] = numbers[Int(code)] }
+                }
+                filled += values.count
+            }
+        }
+    }
+
     func numbers(into frames: inout FrameBuilder) -> PackedIntegers { PackedIntegers.encode(gathered { $0.numbers[$1] }, into: &frames) }
 
     /// - Parameter time: of the row of a value.
     func written(to memory: ColumnMemory, time: (Int) -> Timestamp) throws(FormatError) -> StoredTexts {
-        let capacity = min(bytesMax, count * min(bytesMax, stamp.longest))
-        let texts = sources.map { Source.texts(around: $0.column).map { memory.copy($0) } }
-        var ends: [UInt32] = []
-        ends.reserveCapacity(count)
-        let bytes = memory.make(UInt8.self, capacity) { room in
-            var out = LineBuffer(room, capacity: capacity)
-            for slice in slices {
-                let texts = texts[slice.source]
-                sources[slice.source].cursors.withUnsafeBufferPointer { cursors in
-                    for value in slice.values {
-                        let time = time(ends.count)
-                        for at in cursors.indices {
-                            guard out.append(texts[at]), ColumnCursor.append(cursors.baseAddress! + at, value, time: time, to: &out) else {
-                                return
-                            }
-                        }
-                        if out.append(texts[cursors.count]) { ends.append(UInt32(out.count)) }
-                    }
-                }
-            }
-        }
-        guard ends.count == count else { throw FormatError(.invalid("a value that cannot be written"), at: 0) }
-        return StoredTexts(bytes: bytes, ends: memory.copy(ends))
+        let around = sources.map { memory.copy(Source.texts(around: $0.column).map { memory.copy($0) }) }
+        let cursors = sources.map { memory.copy(Array($0.cursors)) }
+        var writer = ValueWriter(count: count, capacity: min(bytesMax, count * min(bytesMax, stamp.longest)), memory)
+        for (source, values) in slices { writer.write(values, of: cursors[source], around: around[source], time: time) }
+        guard let texts = writer.texts else { throw FormatError(.invalid("a value that cannot be written"), at: 0) }
+        return texts
     }
 }
 

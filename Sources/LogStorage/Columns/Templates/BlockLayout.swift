@@ -42,6 +42,15 @@ struct BlockLayout {
         return counts
     }
 
+    /// Of each value of a column its row.
+    func rows(of column: Int, codes: [Int64]) -> [UInt32] {
+        let uses = templates.map { $0.columns.contains(column) }
+        if !uses.contains(false) { return RowLists.all(codes.indices) }
+        var rows = RowBits(none: codes.count)
+        rows.insert { uses[Int(codes[$0])] }
+        return rows.rows
+    }
+
     private mutating func number(of text: TemplateText) -> Int? {
         if let number = numbers[text] { return number }
         // Room for the template that takes whole lines is kept.

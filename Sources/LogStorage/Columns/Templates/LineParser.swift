@@ -59,7 +59,7 @@ struct LineParser: ~Copyable {
     @inline(__always)
     private mutating func appendText(_ line: UnsafePointer<UInt8>, _ end: Int) {
         let bytes = end - textStart
-        ShortCopy.copy(line + textStart, to: template + templateBytes, bytes)
+        ShortBytes.copy(line + textStart, to: template + templateBytes, bytes)
         templateBytes += bytes
     }
 

@@ -1,3 +1,4 @@
+import CShims
 import Glibc
 
 /// Numbers the templates of a block's lines and keeps their slots, before it is known which of them get columns.
@@ -17,9 +18,8 @@ struct TemplateMiner {
     /// Start and end in the line by turns, row after row.
     private var slotBounds: [UInt32] = []
 
-    /// The same column after column, and the row of each.
+    /// The same column after column.
     private var ranges: [UInt64] = []
-    private var rowOfRange: [UInt32] = []
 
     /// Templates with fewer rows are not worth columns: their lines go into one column as they are.
     private static let rowsMin = 8
@@ -103,37 +103,34 @@ struct TemplateMiner {
     mutating func forEachColumn(_ layout: BlockLayout, codes: [Int64], ends: [UInt32], _ body: (SlotValues) -> Void) {
         let counts = layout.valueCounts(codes)
         var next = counts.reduce(into: [0]) { $0.append($0[$0.count - 1] + $1) }
-        if let total = next.last, total > ranges.count {
-            (ranges, rowOfRange) = (Array(repeating: 0, count: total), Array(repeating: 0, count: total))
-        }
+        if let total = next.last, total > ranges.count { ranges = Array(repeating: 0, count: total) }
         let whole = layout.templates.firstIndex { layout.known[$0.number] == .whole }
         let columns = layout.templates.flatMap(\.columns)
         let firsts = layout.templates.reduce(into: [0]) { $0.append($0[$0.count - 1] + $1.columns.count) }
         let (bounds, templateOfRow, slots) = (slotBounds, templateOfRow, slots)
         next.withUnsafeMutableBufferPointer { next in
             ranges.withUnsafeMutableBufferPointer { ranges in
-                rowOfRange.withUnsafeMutableBufferPointer { rows in
-                    var (bound, start) = (0, 0)
-                    for row in codes.indices {
-                        let (place, end) = (Int(codes[row]), Int(ends[row]))
-                        var own = bound
-                        for slot in firsts[place]..<firsts[place + 1] {
-                            let at = next[columns[slot]]
-                            next[columns[slot]] = at &+ 1
-                            ranges[at] =
-                                place == whole
-                                ? SlotValues.range(start, end) : SlotValues.range(start &+ Int(bounds[own]), start &+ Int(bounds[own &+ 1]))
-                            rows[at] = UInt32(truncatingIfNeeded: row)
-                            own &+= 2
-                        }
-                        if templateOfRow[row] >= 0 { bound += 2 * slots[Int(templateOfRow[row])] }
-                        start = end
+                var (bound, start) = (0, 0)
+                for row in codes.indices {
+                    let (place, end) = (Int(codes[row]), Int(ends[row]))
+                    var own = bound
+                    for slot in firsts[place]..<firsts[place + 1] {
+                        let column = columns[slot]
+                        let at = next[column]
+                        next[column] = at &+ 1
+                        shim_prefetch(ranges.baseAddress! + at + 16)
+                        ranges[at] =
+                            place == whole
+                            ? SlotValues.range(start, end) : SlotValues.range(start &+ Int(bounds[own]), start &+ Int(bounds[own &+ 1]))
+                        own &+= 2
                     }
+                    if templateOfRow[row] >= 0 { bound += 2 * slots[Int(templateOfRow[row])] }
+                    start = end
                 }
             }
         }
-        for (count, end) in zip(counts, next) {
-            body(SlotValues(ranges: Array(ranges[(end - count)..<end]), rows: Array(rowOfRange[(end - count)..<end])))
+        for (column, count) in counts.enumerated() {
+            body(SlotValues(ranges: Array(ranges[(next[column] - count)..<next[column]])) { layout.rows(of: column, codes: codes) })
         }
     }
 }

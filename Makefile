@@ -28,7 +28,7 @@ SAMPLES ?= ../shared/samples
 FAULTS  ?= ../shared/faults
 
 .DEFAULT_GOAL := help
-.PHONY: cluster-conformance cluster-crash help build server run test test-long build-tests conformance crash bench soak dashboards fuzz man install clean samples logship lambda bench-ship bench-rules streams tenants latency faults lint web-test package package-test
+.PHONY: cluster-conformance cluster-crash help build server run test test-long build-tests conformance crash bench soak dashboards fuzz man install clean samples logship lambda bench-ship bench-rules streams tenants latency steady faults lint web-test package package-test
 
 help:             ## this list
 	@grep -hE '^[a-z-]+: .*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+): .*## /  make \1\t/' | expand -t 22
@@ -155,6 +155,9 @@ tenants: build    ## a flush of thousands of small tenants: seconds, objects, an
 
 latency: build    ## what a light query waits beside heavy ones, in milliseconds
 	@$(TIMED) latency scripts/python scripts/latency.py --binaries $(BINARIES)
+
+steady: build     ## what a push waits at 80 MB/s, with the corpus of make bench [BYTES=3G RUNS=3]
+	@$(TIMED) steady scripts/python scripts/steady.py --binaries $(BINARIES) $(if $(BYTES),--bytes $(BYTES)) $(if $(RUNS),--runs $(RUNS))
 
 clean:            ## removes what was built and measured; ./data and .venv stay
 	rm -rf .build .build-fuzz .work

@@ -128,10 +128,11 @@ import Testing
         let first = try RunningAgent(config("*.log*"))
         #expect(server.wait { $0.count == 2 })
         first.stop()
-        unlink(log)
         let bytes = try #require(PackedText.bytes[packing])
         File.write(bytes, "\(log).1.\(ending)")
         File.write(bytes, "\(folder.path)/other.log")
+        // Only now: a file with its inode and its text would be taken for it.
+        unlink(log)
         let second = try RunningAgent(config("*.log*"))
         #expect(server.wait { $0.count == 4 })
         usleep(300_000)

@@ -45,8 +45,9 @@ struct RangeEvaluator {
         let scan = try scan(readingLines: function.countsBytes)
         let evaluator = self
         let counted = try counted(scan)
+        let exact = function.remainder == .near ? ExactSamples(context) : nil
         var workers = try await context.forEachUnit(
-            scan, make: { () throws(QueryError) in try evaluator.worker() },
+            scan, make: { () throws(QueryError) in try evaluator.worker(exact) },
             body: { (worker, unit, batch) throws(QueryError) in
                 if let counted {
                     var rest = batch
@@ -68,6 +69,13 @@ struct RangeEvaluator {
         var gathered = Gathered(
             series: RangeSink.merged(workers.map(\.sink), grid),
             reserved: workers.reduce(0) { $0 + $1.sink.reserved } + (counted?.reserved ?? 0))
+        // All or none, whichever the workers have put together on their way.
+        if let exact, let panes, statistics.linesAfterFilters > exact.countMax {
+            for index in gathered.series.indices {
+                try context.check()
+                panes.condense(&gathered.series[index])
+            }
+        }
         let cutUnits = workers.flatMap(\.cutUnits)
         if !cutUnits.isEmpty && !function.isAbsence {
             let excess = try leftOut(of: cutUnits)
@@ -79,6 +87,8 @@ struct RangeEvaluator {
     var split: InstantSplit? { isInPieces ? InstantSplit(piecesOf: grid) : InstantSplit(grid, range: aggregation.range) }
 
     var function: RangeFunction { aggregation.operation.function }
+
+    var panes: SamplePanes? { SamplePanes(grid: grid, range: aggregation.range, aggregation.operation) }
 
     private func scan(readingLines: Bool) throws(QueryError) -> any LogScan {
         let stages = aggregation.log.stages
@@ -143,7 +153,7 @@ struct RangeEvaluator {
         return true
     }
 
-    private func worker() throws(QueryError) -> Worker {
+    private func worker(_ exact: ExactSamples? = nil) throws(QueryError) -> Worker {
         var pipeline = try RowPipeline(aggregation.log.stages, plain: context.plain, context: context)
         let measure: RangeSink.Measure
         if let unwrap = aggregation.unwrap {
@@ -158,7 +168,7 @@ struct RangeEvaluator {
         let sink = RangeSink(
             measure, grid: grid, range: aggregation.range, offset: aggregation.offset, split: split, grouping: grouping,
             refusesErrors: refusesErrors, showsUnwrapped: showsUnwrapped,
-            panes: SamplePanes(grid: grid, range: aggregation.range, aggregation.operation),
+            panes: panes, exact: exact,
             names: &pipeline.names, context: context)
         return Worker(pipeline: pipeline, sink: sink)
     }

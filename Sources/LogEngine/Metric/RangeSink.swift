@@ -23,6 +23,13 @@ struct RangeSink: RowSink {
         var weights: [Int] = []
         /// End of the pane that the last sample stands for.
         var lastPane = Timestamp.min
+
+        @inline(__always)
+        mutating func append(_ value: Double, at time: Timestamp) {
+            times.append(time)
+            values.append(value)
+            if !weights.isEmpty { weights.append(1) }
+        }
     }
 
     /// A sample in its arrays, and what sorting them takes.
@@ -60,6 +67,9 @@ struct RangeSink: RowSink {
     private var sinceCheck = 0
     /// How samples may be put together where there are too many; nil: each counts.
     private let panes: SamplePanes?
+    /// Those of a pane are put together as they come.
+    private let joinsSamples: Bool
+    private let exact: ExactSamples?
     private var samples = 0
     /// So many more have their memory.
     private var samplesReserved = 0
@@ -73,10 +83,10 @@ struct RangeSink: RowSink {
     init(
         _ measure: Measure, grid: StepGrid, range: Int64, offset: Int64, split: InstantSplit?, grouping: SeriesGrouping,
         refusesErrors: Bool, showsUnwrapped: Bool,
-        panes: SamplePanes? = nil, names: inout RowNames, context: QueryContext
+        panes: SamplePanes?, exact: ExactSamples?, names: inout RowNames, context: QueryContext
     ) {
-        self.panes = panes
-        samplesMax = panes?.samplesMax ?? .max
+        (self.panes, self.exact, joinsSamples) = (panes, exact, panes?.isExact == true && !context.plain)
+        samplesMax = exact?.share ?? SamplePanes.samplesMax
         self.measure = measure
         self.refusesErrors = refusesErrors
         switch measure {
@@ -236,30 +246,37 @@ struct RangeSink: RowSink {
         }
     }
 
+    @inline(__always)
     private mutating func add(_ value: Double, at time: Timestamp, to number: Int) throws(QueryError) {
         passed += 1
         let time = time &+ offset
-        if let panes, panes.isExact, !context.plain {
-            if time < pane.from || time > pane.to {
-                let same = grid.windows(holding: time, range: range)
-                pane = (same.sameFrom, same.sameTo)
-            }
-            if series[number].lastPane == pane.to, let last = series[number].values.indices.last {
-                series[number].values[last] = panes.joined(series[number].values[last], value)
-                return
-            }
+        if joinsSamples && join(value, at: time, in: number) { return }
+        if samplesReserved == 0 { try makeRoom() }
+        series[number].append(value, at: time)
+        (samples, samplesReserved) = (samples + 1, samplesReserved - 1)
+    }
+
+    /// False: it is the first of its pane.
+    private mutating func join(_ value: Double, at time: Timestamp, in number: Int) -> Bool {
+        if time < pane.from || time > pane.to {
+            let same = grid.windows(holding: time, range: range)
+            pane = (same.sameFrom, same.sameTo)
+        }
+        guard let panes, series[number].lastPane == pane.to, let last = series[number].values.indices.last else {
             series[number].lastPane = pane.to
+            return false
         }
-        if samplesReserved == 0 {
-            try reserve(Self.samplesPerReserve * Self.sampleBytes)
-            samplesReserved = Self.samplesPerReserve
-        }
-        samplesReserved -= 1
-        series[number].times.append(time)
-        series[number].values.append(value)
-        if !series[number].weights.isEmpty { series[number].weights.append(1) }
-        samples += 1
-        if samples > samplesMax, let panes { try condense(panes) }
+        series[number].values[last] = panes.joined(series[number].values[last], value)
+        return true
+    }
+
+    /// For the next samples, when those that had room are taken.
+    @inline(never)
+    private mutating func makeRoom() throws(QueryError) {
+        let mayCondense = exact?.areTooMany(with: min(samples, Self.samplesPerReserve)) ?? true
+        if mayCondense && samples > samplesMax, let panes { try condense(panes) }
+        try reserve(Self.samplesPerReserve * Self.sampleBytes)
+        samplesReserved = Self.samplesPerReserve
     }
 
     /// Puts samples together in every series. Where that gains little the next time comes later, and the memory of the query is the bound.
@@ -274,7 +291,7 @@ struct RangeSink: RowSink {
         context.release((samples - left) * Self.sampleBytes)
         reserved -= (samples - left) * Self.sampleBytes
         samples = left
-        samplesMax = max(panes.samplesMax, 2 * left)
+        samplesMax = max(samplesMax, 2 * left)
     }
 
     private mutating func reserve(_ bytes: Int) throws(QueryError) {

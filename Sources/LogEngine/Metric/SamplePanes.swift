@@ -11,10 +11,8 @@ struct SamplePanes: Sendable {
     /// What is left of several samples.
     enum Remainder: Sendable { case sum, least, greatest, near }
 
-    /// Samples up to which a worker keeps each as it is: quantiles are then exact.
-    static let samplesMax = 1 << 20
-    /// Nothing is lost by putting sums and extremes together.
-    private static let samplesMaxExact = 1 << 16
+    /// Of sums and extremes a worker keeps so many samples; of quantiles, ``ExactSamples``.
+    static let samplesMax = 1 << 16
     /// Greatest distance of a value from the one that stands for it, as a share of it.
     static let error = 0.01
     private static let gamma = (1 + error) / (1 - error)
@@ -47,8 +45,6 @@ struct SamplePanes: Sendable {
         }
     }
 
-    var samplesMax: Int { remainder == .near ? Self.samplesMax : Self.samplesMaxExact }
-
     func condense(_ series: inout RangeSink.Series) {
         if remainder == .near { return condenseNear(&series) }
         var panes: [Timestamp: Moments] = [:]
@@ -65,29 +61,28 @@ struct SamplePanes: Sendable {
 
     /// Samples of one pane and bucket become one that counts as often.
     private func condenseNear(_ series: inout RangeSink.Series) {
-        var places: [Place: Int] = [:]
+        var places = HashIndex()
+        var pane: (from: Timestamp, end: Timestamp) = (.max, .min)
         var made = RangeSink.Series(labels: series.labels)
         for (index, time) in series.times.enumerated() {
-            // What is in no window is of no use.
-            guard let end = paneEnd(time) else { continue }
+            if time < pane.from || time > pane.end {
+                // What is in no window is of no use.
+                guard let end = paneEnd(time) else { continue }
+                pane = (time, end)
+            }
             let value = Self.condensed(series.values[index])
             let weight = series.weights.isEmpty ? 1 : series.weights[index]
-            let place = Place(time: end, value: value.bitPattern)
-            if let known = places[place] {
+            let hash = withUnsafeBytes(of: (pane.end, value)) { KeyedHash.of($0) }
+            if let known = places.number(hash, where: { made.times[$0] == pane.end && made.values[$0].bitPattern == value.bitPattern }) {
                 made.weights[known] += weight
             } else {
-                places[place] = made.times.count
-                made.times.append(end)
+                places.add(hash)
+                made.times.append(pane.end)
                 made.values.append(value)
                 made.weights.append(weight)
             }
         }
         series = made
-    }
-
-    private struct Place: Hashable {
-        var time: Timestamp
-        var value: UInt64
     }
 
     /// The value that stands for all of its bucket.

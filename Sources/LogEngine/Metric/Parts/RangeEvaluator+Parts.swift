@@ -86,7 +86,7 @@ extension RangeEvaluator {
     /// Whether what windows hold is added up of pieces, without an error that depends on how.
     private var isAddedUp: Bool {
         if aggregation.unwrap == nil { return function.ofRows != nil || function.isAbsence }
-        return SamplePanes(grid: grid, range: aggregation.range, aggregation.operation)?.isExact == true
+        return panes?.isExact == true
     }
 
     private func question(_ tenant: String, _ pieces: PartGrid) -> KeptParts.Question {
@@ -100,7 +100,7 @@ extension RangeEvaluator {
 
     /// What was gathered for a grid whose windows are pieces.
     private func pieces(of gathered: Gathered) -> [PartSeries] {
-        let panes = SamplePanes(grid: grid, range: aggregation.range, aggregation.operation)
+        let panes = panes
         return gathered.series.map { one in
             var made = PartSeries(labels: one.labels)
             if aggregation.unwrap != nil {

@@ -70,14 +70,14 @@ struct CountedMinutesTests {
             let start = Int64.random(in: 0...200, using: &random) * unit
             let isInstant = random.oneIn(3)
             let step = Int64.random(in: 1...9, using: &random) * unit
-            var answers: [String] = []
+            var answers: [MetricOutcome] = []
             for plain in [false, true] {
                 if isInstant {
                     let request = InstantQueryRequest(query: query, time: start, plain: plain)
                     guard case .vector(let samples) = try await EngineHarness.engine().runInstant(request, over: snapshot).0 else {
                         continue
                     }
-                    answers.append(samples.map { "\($0.labels) \(EngineHarness.number($0.value))" }.joined(separator: "\n"))
+                    answers.append(MetricOutcome(texts: samples.map { "\($0.labels)" }, values: samples.map(\.value)))
                 } else {
                     let request = MetricQueryRequest(query: query, start: start, end: start + 40 * step, step: step, plain: plain)
                     answers.append(await EngineHarness.answer(request, over: snapshot))

@@ -60,7 +60,7 @@ struct MixedVersionsTests {
             let query = StoredColumnsTests.metric(&random, isJSON: isJSON)
             let stages = [StoredColumnsTests.parser(&random, isJSON: isJSON), .labelFilter(StoredColumnsTests.filter(&random))]
             let lines = LogQuery(matchers: Self.selector, stages: stages)
-            var (numbers, streams): ([String], [[ResultStream]]) = ([], [])
+            var (numbers, streams): ([MetricOutcome], [[ResultStream]]) = ([], [])
             for (snapshot, plain) in [(mixed, true), (mixed, false), (merged, false)] {
                 let request = MetricQueryRequest(
                     query: query, start: Self.start, end: Self.start + 900_000_000, step: 50_000_000, plain: plain)

@@ -51,7 +51,7 @@ struct PlainAgainstQuickTests {
             let step = Int64.random(in: 1...80, using: &random) * 1_000_000
             let start = Int64.random(in: -50...300, using: &random) * 1_000_000
             let end = start + Int64.random(in: 0...400, using: &random) * 1_000_000
-            var answers: [String] = []
+            var answers: [MetricOutcome] = []
             for plain in [false, true] {
                 let request = MetricQueryRequest(query: query, start: start, end: end, step: step, plain: plain)
                 answers.append(await EngineHarness.answer(request, over: snapshot))

@@ -191,7 +191,7 @@ struct StoredColumnsTests {
         let snapshot = store.snapshot(tenant: "t")
         for _ in 0..<60 {
             let query = Self.metric(&random, isJSON: isJSON)
-            var answers: [String] = []
+            var answers: [MetricOutcome] = []
             for plain in [false, true] {
                 let request = MetricQueryRequest(query: query, start: 10_000_000, end: 400_000_000, step: 60_000_000, plain: plain)
                 answers.append(await EngineHarness.answer(request, over: snapshot))
@@ -230,7 +230,7 @@ struct StoredColumnsTests {
             let inner = RangeAggregation(
                 operation: .countOverTime, log: LogQuery(matchers: [Matcher("app", .equal, "a")], stages: stages), range: 50_000_000)
             let query = MetricQuery.vector(VectorAggregation(operation: .sum, grouping: grouping, inner: .range(inner)))
-            var answers: [String] = []
+            var answers: [MetricOutcome] = []
             for plain in [false, true] {
                 let request = MetricQueryRequest(query: query, start: 0, end: 400_000_000, step: 60_000_000, plain: plain)
                 answers.append(await EngineHarness.answer(request, over: store.snapshot(tenant: "t")))

@@ -117,12 +117,12 @@ struct StoredMetadataTests {
 
             let metric = Self.metric(&random)
             let step = Int64.random(in: 1...100, using: &random) * 1_000_000
-            var texts: [String] = []
+            var numbers: [MetricOutcome] = []
             for plain in [false, true] {
                 let request = MetricQueryRequest(query: metric, start: 0, end: 1_200_000_000, step: step, plain: plain)
-                texts.append(await EngineHarness.answer(request, over: snapshot))
+                numbers.append(await EngineHarness.answer(request, over: snapshot))
             }
-            #expect(texts[0] == texts[1], "\(Query.metric(metric))")
+            #expect(numbers[0] == numbers[1], "\(Query.metric(metric))")
         }
         try store.close()
     }

@@ -6,14 +6,15 @@ import Testing
 
 /// Runs query texts and writes down the answers as text. Every query runs twice, plainly and with all short-cuts, which must agree.
 enum EngineHarness {
-    /// The series of a range query as text, or the beginning of the error: which of several failing rows is named is chance.
-    static func answer(_ request: MetricQueryRequest, over snapshot: any LogSnapshot) async -> String {
+    /// Of a range query, one way only.
+    static func answer(_ request: MetricQueryRequest, over snapshot: any LogSnapshot) async -> MetricOutcome {
         do {
-            guard case .matrix(let series) = try await engine().runRange(request, over: snapshot).0 else { return "no matrix" }
-            return series.map { series in
-                "\(series.labels)" + zip(series.times, series.values).map { " \($0)=\(number($1))" }.joined()
-            }.joined(separator: "\n")
-        } catch { return String(error.message.prefix { $0 != "'" }) }
+            guard case .matrix(let series) = try await engine().runRange(request, over: snapshot).0 else {
+                return MetricOutcome(texts: ["no matrix"])
+            }
+            return MetricOutcome(
+                texts: series.map { "\($0.labels)" + $0.times.map { " \($0)" }.joined() }, values: series.flatMap(\.values))
+        } catch { return MetricOutcome(texts: [String(error.message.prefix { $0 != "'" })]) }
     }
 
     static let pool = WorkerPool(threads: 2)

@@ -1,3 +1,4 @@
+import CShims
 import LogCatalog
 import LogModel
 import ObjectStores
@@ -42,7 +43,7 @@ public final class LogStore: Sendable {
         directory: String, objects: (any ObjectStore)? = nil, catalog opened: (() throws(CatalogError) -> any Catalog)? = nil,
         neighbours: Neighbours? = nil, options: StorageOptions, clock: WallClock, report: @escaping @Sendable (StorageEvent) -> Void
     ) throws(StorageError) -> LogStore {
-        let disk = SystemDisk()
+        let disk = SystemDisk(removed: .paced())
         let lock = try DirectoryLock(directory, disk: disk)
         do {
             // Before there is a catalog, which a restore would take for somebody's.
@@ -116,8 +117,8 @@ public final class LogStore: Sendable {
             }
         }
         if options.background {
-            runLoop { $0.flushPass() }
-            runLoop { $0.mergePass() }
+            runLoop(givesWay: true) { $0.flushPass() }
+            runLoop(givesWay: true) { $0.mergePass() }
             runLoop { $0.orphanPass() }
             if others != nil { runLoop { $0.tailPass() } }
         }
@@ -259,9 +260,12 @@ public final class LogStore: Sendable {
     // MARK: background
 
     /// Calls `pass` on a thread of its own until it answers false.
-    private func runLoop(_ pass: @escaping @Sendable (LogStore) -> Bool) {
+    ///
+    /// - Parameter givesWay: it computes for long, and lets pushes and queries that wake have the core first (decision 0030).
+    private func runLoop(givesWay: Bool = false, _ pass: @escaping @Sendable (LogStore) -> Bool) {
         threads.change { $0 += 1 }
         OwnThread.start { [self] in
+            if givesWay { shim_set_time_slice(20_000_000) }
             while pass(self) {}
             threads.change { $0 -= 1 }
         }

@@ -24,6 +24,8 @@ public protocol DiskFile: AnyObject, Sendable {
     func append(_ bytes: UnsafeRawBufferPointer) throws(DiskError)
     /// fdatasync: returns when everything appended is on stable storage.
     func sync() throws(DiskError)
+    /// Sends what was appended on its way, so that ``sync()`` has less to do. Promises nothing.
+    func beginSync()
     func truncate(to size: Int) throws(DiskError)
     /// Reads up to `buffer.count` bytes; fewer only at the end of the file. Returns how many.
     func read(at offset: Int, into buffer: UnsafeMutableRawBufferPointer) throws(DiskError) -> Int

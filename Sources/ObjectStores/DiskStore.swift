@@ -48,6 +48,9 @@ private final class DiskObjectWriter: ObjectWriter {
     private let path: String
     private let folder: String
     private let file: any DiskFile
+    private var unsentBytes = 0
+    /// A sync of the log waits for all that is on its way to the disk: so an object goes there as it grows, not at its end.
+    private static let unsentBytesMax = 256 << 10
 
     init(disk: any Disk, path: String, folder: String, file: any DiskFile) {
         self.disk = disk
@@ -58,6 +61,11 @@ private final class DiskObjectWriter: ObjectWriter {
 
     func append(_ bytes: [UInt8]) throws(ObjectStoreError) {
         do throws(DiskError) { try file.append(bytes) } catch { throw ObjectStoreError(error) }
+        unsentBytes += bytes.count
+        if unsentBytes >= Self.unsentBytesMax {
+            file.beginSync()
+            unsentBytes = 0
+        }
     }
 
     func finish() throws(ObjectStoreError) {

@@ -1,3 +1,5 @@
+import CShims
+
 #if canImport(Glibc)
     import Glibc
 #else
@@ -7,9 +9,15 @@
 /// The disk of this machine, by POSIX calls.
 public struct SystemDisk: Disk {
     private let isPrivate: Bool
+    private let removed: RemovedFiles?
 
-    /// - Parameter isPrivate: files and folders are made for their owner alone.
-    public init(isPrivate: Bool = false) { self.isPrivate = isPrivate }
+    /// - Parameters:
+    ///   - isPrivate: files and folders are made for their owner alone.
+    ///   - removed: gives the space of large files back by and by; nil: it is free at once.
+    public init(isPrivate: Bool = false, removed: RemovedFiles? = nil) {
+        self.isPrivate = isPrivate
+        self.removed = removed
+    }
 
     public func create(_ path: String) throws(DiskError) -> any DiskFile {
         let descriptor = Glibc.open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, isPrivate ? 0o600 : 0o644)
@@ -24,7 +32,9 @@ public struct SystemDisk: Disk {
     }
 
     public func remove(_ path: String) throws(DiskError) {
+        let held = removed == nil ? nil : RemovedFiles.Held(path)
         guard unlink(path) == 0 else { throw DiskError("remove", path, errno) }
+        if let held { removed?.take(held) }
     }
 
     public func rename(_ from: String, to: String) throws(DiskError) {
@@ -114,6 +124,8 @@ private final class SystemFile: DiskFile {
         // fdatasync is enough: it also flushes the metadata needed to read the bytes back (man 2 fdatasync).
         guard fdatasync(descriptor) == 0 else { throw DiskError("fdatasync", path, errno) }
     }
+
+    func beginSync() { shim_begin_sync(descriptor) }
 
     func truncate(to size: Int) throws(DiskError) {
         guard ftruncate(descriptor, size) == 0, lseek(descriptor, size, SEEK_SET) == size else { throw DiskError("truncate", path, errno) }

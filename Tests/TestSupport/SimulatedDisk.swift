@@ -189,6 +189,8 @@ public final class SimulatedDisk: Disk {
             }
         }
 
+        func beginSync() {}
+
         func truncate(to size: Int) throws(DiskError) {
             try disk.state.withLock { (state) throws(DiskError) in
                 guard state.life == life else { throw DiskError("truncate", path, 5) }

@@ -175,6 +175,18 @@ bool shim_equal(const void *a, const void *b, size_t count);
 // Four sets of a bit for each byte, `stride` bytes apart, written four bytes at a time: the kinds of ByteMarks, in their order.
 void shim_mark_bytes(const void *text, size_t count, void *marks, size_t stride);
 
+// ---- files.c
+// Sends what was written on its way to the medium, and does not wait for it.
+void shim_begin_sync(int descriptor);
+// Whether the file system there is one whose counts of names and readers can be trusted: not one of a network, or one that lies over another.
+bool shim_knows_holders(const char *path);
+// Whether the file has no name and is open nowhere else; false in doubt.
+bool shim_is_last_holder(int descriptor);
+
+// ---- threads.c
+// Of the calling thread, whose share of the CPU stays: threads with shorter slices come first when they wake. Linux before 6.12 ignores it.
+void shim_set_time_slice(uint64_t nanoseconds);
+
 // ---- memory.c
 // Gives back to the system what the allocator keeps.
 void shim_malloc_trim(void);

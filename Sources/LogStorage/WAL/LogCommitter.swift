@@ -40,9 +40,6 @@ final class LogCommitter: Sendable {
         }
     }
 
-    /// Nanoseconds.
-    private static let paceMax = 500e6
-
     private let queue = Monitor(Queue())
     private let state: Monitor<StoreState>
     private let options: StorageOptions
@@ -201,8 +198,14 @@ final class LogCommitter: Sendable {
         func isBehind(_ state: inout StoreState) -> Bool {
             state.sealed.count >= max(2, options.sealedHeadsMax) && state.flushFailure == nil
         }
-        let share = state.withLock { isBehind(&$0) ? min(1, Double($0.active.bytes) / Double(options.headBytesMax)) : 0 }
-        if share > 0 && options.background { _ = state.wait(nanoseconds: Int64(share * Self.paceMax)) { isBehind(&$0) ? nil : true } }
+        let pause = state.withLock { isBehind(&$0) ? Self.pause(headBytes: $0.active.bytes, of: options.headBytesMax) : 0 }
+        if pause > 0 && options.background { _ = state.wait(nanoseconds: pause) { isBehind(&$0) ? nil : true } }
+    }
+
+    /// Nanoseconds, up to half a second. The first quarter of the head is free: a flush that is a little late holds nobody up.
+    static func pause(headBytes: Int, of headBytesMax: Int) -> Int64 {
+        let share = min(1, Double(headBytes) / Double(headBytesMax))
+        return Int64(max(0, share - 0.25) / 0.75 * 500e6)
     }
 
     /// Heads that cannot be flushed must not fill the memory: waits while a flush is under way, refuses when flushes fail.

@@ -19,10 +19,13 @@ final class SegmentBatch {
     private var open: SharedObject?
     private let zstd = Zstd()
 
-    private struct SharedObject {
-        var writer: any ObjectWriter
+    /// A class: as a value its records would be copied for each one that is added.
+    private final class SharedObject {
+        let writer: any ObjectWriter
         var records: [SegmentRecord] = []
         var bytes = 0
+
+        init(writer: any ObjectWriter) { self.writer = writer }
     }
 
     /// - Parameter ids: free numbers, as many as there will be segments.
@@ -58,14 +61,13 @@ final class SegmentBatch {
     }
 
     private func append(_ bytes: [UInt8], _ record: SegmentRecord) throws {
-        var object = try open ?? SharedObject(writer: store.write(record.objectName))
+        let object = try open ?? SharedObject(writer: store.write(record.objectName))
         open = object
         try object.writer.append(bytes)
         var record = record
         record.place = SegmentRecord.Place(object: object.records.first?.id ?? record.id, offset: object.bytes, objectBytes: 0)
         object.records.append(record)
         object.bytes += bytes.count
-        open = object
         if object.bytes > Self.objectBytesMax { try close() }
     }
 

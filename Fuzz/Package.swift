@@ -25,9 +25,9 @@ let package = Package(
             path: "FuzzTargets", swiftSettings: house),
         library(
             "LogEngine", ["CShims", "LogModel", "LogQL", "LogStorage"], exclude: ["Parse/README.md", "Template/README.md"]),
-        library("LokiAPI", ["CShims", "LogModel"]),
+        library("LokiAPI", ["CShims", "HTTPTransport", "LogModel"]),
         library("LogQL", ["CShims", "LogModel"]),
-        library("LogStorage", ["CShims", "LogCatalog", "LogModel", "ObjectStores"]),
+        library("LogStorage", ["CShims", "LogCatalog", "LogModel", "ObjectStores"], exclude: ["Columns/README.md"]),
         library("LogCatalog", ["CShims", "LogModel"]),
         library("ObjectStores", ["AWS", "CShims", "HTTPTransport", "LogModel"]),
         library("AWS", ["CShims", "HTTPTransport", "LogModel"]),
@@ -37,7 +37,9 @@ let package = Package(
         .target(
             name: "CShims", path: "Libraries/CShims", exclude: ["README.md"],
             cSettings: [.define("_GNU_SOURCE")],
-            linkerSettings: ["zstd", "lz4", "snappy", "z", "re2", "sqlite3", "curl", "crypt", "crypto"].map { .linkedLibrary($0) }),
+            linkerSettings: ["zstd", "lz4", "snappy", "z", "bz2", "lzma", "re2", "sqlite3", "curl", "crypt", "crypto", "ssl"].map {
+                .linkedLibrary($0)
+            }),
     ],
     cxxLanguageStandard: .cxx17
 )

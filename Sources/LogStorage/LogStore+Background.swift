@@ -100,8 +100,8 @@ extension LogStore {
     private func dropWhatExpired() throws(StorageError) {
         let now = clock.now()
         let expired = state.withLock { state in
-            Retention.expired(state.allSegments.map(\.record), bytesMax: options.retentionBytesMax) { tenant in
-                RetentionHorizon(state.rules(of: tenant, options), now: now)
+            Retention.expired(state.allSegments.map(\.record), bytesMax: state.retention.bytesMax) { tenant in
+                RetentionHorizon(state.retention.rules(of: tenant), now: now)
             }.filter { state.work.isOurs($0.tenant) }
         }
         if expired.isEmpty { return }

@@ -190,12 +190,11 @@ public final class LogStore: Sendable {
         }
     }
 
-    /// Sets how long entries of these tenants are kept, and those of all others: by default `StorageOptions.retentionAge`. Snapshots taken from now on do
-    /// not show what has expired; its bytes go with the next pass of maintenance.
-    public func setRetention(_ rules: [String: RetentionRules], others: RetentionRules? = nil) {
+    /// Replaces the retention policy; nothing expires before the first call. Later snapshots hide expired entries, and the next maintenance
+    /// pass deletes them.
+    public func setRetention(_ policy: RetentionPolicy) {
         state.change { state in
-            state.retention = rules
-            state.retentionOfOthers = others
+            state.retention = policy
             state.retentionSeen = [:]
         }
     }

@@ -47,10 +47,6 @@ public struct StorageOptions: Sendable {
     public var mergeBytesMax = 2 << 30
     /// How often merging, retention and head age are looked at.
     public var maintenanceInterval: Int64 = 5 * Timestamp.nanosecondsPerSecond
-    /// Segments whose newest entry is older are dropped; 0 keeps all.
-    public var retentionAge: Int64 = 0
-    /// When segments take more than this, the oldest are dropped; 0 keeps all.
-    public var retentionBytesMax = 0
     /// Pushes are refused (503) when the disk has less than this left.
     public var diskReserveBytes = 256 << 20
     /// Directories of open segments kept in memory.

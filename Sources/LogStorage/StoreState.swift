@@ -42,9 +42,7 @@ struct StoreState {
     /// Who reads along, by tenant.
     var followers: [String: [BatchFeed]] = [:]
     var stopping = false
-    /// Of tenants with rules of their own.
-    var retention: [String: RetentionRules] = [:]
-    var retentionOfOthers: RetentionRules?
+    var retention = RetentionPolicy()
     /// By segment: how many periods of its tenant had passed when it was last looked through for streams that have expired.
     var retentionSeen: [UInt64: Int] = [:]
 
@@ -102,9 +100,5 @@ struct StoreState {
             holed.remove(object)
         }
         return []
-    }
-
-    func rules(of tenant: String, _ options: StorageOptions) -> RetentionRules {
-        retention[tenant] ?? retentionOfOthers ?? RetentionRules(period: options.retentionAge)
     }
 }

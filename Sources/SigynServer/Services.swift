@@ -44,9 +44,7 @@ final class Services: Sendable {
             StorageLog.write(event, to: log)
         }
         tenants = context.tenants
-        tenants.follow { [store] overrides in
-            store.setRetention(overrides.tenants.mapValues(\.retention), others: overrides.others.retention)
-        }
+        tenants.follow { [store] in store.setRetention($0.retention) }
         deletes = try DeleteRequests(config.deletes, store: store, clock: clock, log: log)
         deleteWorker = DeleteWorker(deletes, store: store, log: log) { [cluster, store] in cluster?.flushOthers(store) ?? [] }
         store.followDeletes { [deletes] in deletes.follow($0) }

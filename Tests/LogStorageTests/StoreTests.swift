@@ -112,12 +112,13 @@ import Testing
         let folder = TemporaryFolder()
         var options = Self.options()
         options.background = false
-        options.retentionAge = 3_600 * Timestamp.nanosecondsPerSecond
+        let period = 3_600 * Timestamp.nanosecondsPerSecond
         let store = try Self.open(folder, options)
+        store.setRetention(RetentionPolicy(others: RetentionRules(period: period)))
         let now = WallClock.system.now()
         for (age, line) in [(2, "old"), (0, "new")] {
             var entries = EntryColumns()
-            entries.append(time: now - Int64(age) * options.retentionAge, line: line)
+            entries.append(time: now - Int64(age) * period, line: line)
             try await store.append([StreamBatch(labels: Self.labels(age), entries: entries)], tenant: "t")
             await withCheckedContinuation { done in store.committer.seal { done.resume() } }
             _ = try store.flusher.flushOldest()

@@ -56,7 +56,7 @@ struct Merger: Sendable {
         let now = clock.now()
         let due = state.withLock { state -> [(segment: LiveSegment, horizon: RetentionHorizon, passed: Int)] in
             state.segments.flatMap { tenant, segments -> [(segment: LiveSegment, horizon: RetentionHorizon, passed: Int)] in
-                let horizon = RetentionHorizon(state.rules(of: tenant, options), now: now)
+                let horizon = RetentionHorizon(state.retention.rules(of: tenant), now: now)
                 if horizon.isOff || !state.work.isOurs(tenant) { return [] }
                 return segments.compactMap { segment in
                     let passed = horizon.periodsPassed(since: segment.record.lastTime)
@@ -119,7 +119,7 @@ struct Merger: Sendable {
         do {
             for (group, bytes) in sorted {
                 let tenant = group.sources[0].record.tenant
-                let horizon = state.withLock { RetentionHorizon($0.rules(of: tenant, options), now: now) }
+                let horizon = state.withLock { RetentionHorizon($0.retention.rules(of: tenant), now: now) }
                 let cursors = try group.sources.map { try SegmentCursor(cache.reader($0)) }
                 let parts = zip(group.sources, cursors).map { ($0.record.id, $0.record.order, $1.reader.directory.origin) }
                 let origin = SegmentOrigin(replacing: parts, level: group.level, log: log)

@@ -22,7 +22,7 @@ struct StoreSnapshot: LogSnapshot {
         (segments, heads, horizon, history) = store.state.withLock { state in
             if let follower { state.followers[tenant, default: []].append(follower) }
             let heads = state.heads(of: tenant)
-            let horizon = RetentionHorizon(state.rules(of: tenant, store.options), now: now)
+            let horizon = RetentionHorizon(state.retention.rules(of: tenant), now: now)
             let arrivals = state.watchArrivals(of: tenant)
             return (
                 state.segments[tenant] ?? [], heads, horizon,

@@ -22,8 +22,6 @@ extension Config {
         options.directoryCacheBytes = storage.directoryCache
         options.blockCacheBytes = storage.blockCache
         options.diskReserveBytes = storage.diskReserve
-        options.retentionAge = retention.period
-        options.retentionBytesMax = retention.sizeMax
         options.logObjectInterval = wal.objectInterval
         options.logObjectBytesMax = wal.objectMax
         options.othersBytesMax = cluster.headsMax

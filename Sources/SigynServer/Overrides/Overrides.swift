@@ -1,3 +1,5 @@
+import LogStorage
+
 /// The limits of all tenants at one moment.
 struct Overrides: Sendable {
     /// Of tenants that the file does not name.
@@ -5,4 +7,13 @@ struct Overrides: Sendable {
     var tenants: [String: TenantLimits] = [:]
 
     func limits(of tenant: String) -> TenantLimits { tenants[tenant] ?? others }
+
+    var retention: RetentionPolicy {
+        RetentionPolicy(tenants: tenants.mapValues(\.retention), others: others.retention, bytesMax: others.config.retention.sizeMax)
+    }
+
+    /// Returns whether any tenant or stream has a retention period other than the global one.
+    func changesRetention(of config: Config) -> Bool {
+        ([others] + tenants.values).contains { $0.retention.period != config.retention.period || !$0.retentionStreams.isEmpty }
+    }
 }

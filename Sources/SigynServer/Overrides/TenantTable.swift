@@ -47,12 +47,13 @@ final class TenantTable: Sendable {
     }
 
     /// Calls `listener` with what holds now, and again whenever that changes.
+    ///
+    /// It runs under the table's lock, so that an older value never arrives after a newer one. It must not call the table.
     func follow(_ listener: @escaping @Sendable (Overrides) -> Void) {
-        listener(
-            state.withLock { state in
-                state.listener = listener
-                return state.overrides
-            })
+        state.withLock { state in
+            state.listener = listener
+            listener(state.overrides)
+        }
     }
 
     /// Reads the file for the first time; from now on it is watched.
@@ -90,15 +91,19 @@ final class TenantTable: Sendable {
     }
 
     private func read(_ mark: Mark?) throws(ConfigError) {
-        let overrides = try OverridesFile.parse(TextFile.read(path), name: path, over: config)
-        let listener = state.withLock { state in
+        let text = try TextFile.read(path)
+        // `generator > overrides.yaml` empties the file first, and leaves it empty if the generator fails.
+        if text.allSatisfy(\.isWhitespace), state.withLock({ $0.overrides }).changesRetention(of: config) {
+            throw ConfigError(path, "the file is empty, which would remove all retention overrides; to remove them, write `overrides: {}`")
+        }
+        let overrides = try OverridesFile.parse(text, name: path, over: config)
+        state.withLock { state in
             state.overrides = overrides
             state.seen = mark
             state.isCurrent = true
             state.reloads += 1
-            return state.listener
+            state.listener?(overrides)
         }
-        listener?(overrides)
     }
 
     private func mark() -> Mark? {

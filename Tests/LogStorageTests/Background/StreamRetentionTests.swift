@@ -79,7 +79,7 @@ import Testing
         clock.now = Self.start + Self.day
         try await push(store, ["dev", "prod"], flush: isFlushed)
         #expect(try counts(store) == ["dev": 24, "prod": 24])
-        store.setRetention(["t": RetentionRules(period: 0, rules: [try Self.rule("dev", 12 * Self.hour)])])
+        store.setRetention(RetentionPolicy(tenants: ["t": RetentionRules(period: 0, rules: [try Self.rule("dev", 12 * Self.hour)])]))
         for (turned, left) in [(0, 12), (6, 6), (11, 1), (12, 0), (100, 0)] as [(Int64, Int)] {
             clock.now = Self.start + Self.day + turned * Self.hour
             let snapshot = store.snapshot(tenant: "t")
@@ -101,7 +101,7 @@ import Testing
         clock.now = Self.start + Self.day
         try await push(store, ["dev"])
         let before = store.snapshot(tenant: "t")
-        store.setRetention(["t": RetentionRules(period: Self.hour)])
+        store.setRetention(RetentionPolicy(tenants: ["t": RetentionRules(period: Self.hour)]))
         clock.now += 10 * Self.day
         _ = store.mergePassOnce()
         #expect(try before.rows().count == 24)
@@ -113,9 +113,10 @@ import Testing
         let store = try open()
         clock.now = Self.start + Self.day
         try await push(store, ["dev", "test", "prod"])
-        store.setRetention([
-            "t": RetentionRules(period: 0, rules: [try Self.rule("dev", Self.day), try Self.rule("test", 2 * Self.day)])
-        ])
+        store.setRetention(
+            RetentionPolicy(tenants: [
+                "t": RetentionRules(period: 0, rules: [try Self.rule("dev", Self.day), try Self.rule("test", 2 * Self.day)])
+            ]))
         // The newest entry is an hour old: no period has passed since.
         #expect(try !store.merger.rewriteOne())
         clock.now = Self.start + 2 * Self.day
@@ -140,11 +141,13 @@ import Testing
         clock.now = Self.start + Self.day
         try await push(store, ["dev"])
         try await push(store, ["dev", "prod"])
-        store.setRetention(["t": RetentionRules(period: 0, rules: [try Self.rule("dev", 6 * Self.hour)])])
+        store.setRetention(RetentionPolicy(tenants: ["t": RetentionRules(period: 0, rules: [try Self.rule("dev", 6 * Self.hour)])]))
         clock.now = Self.start + Self.day
         #expect(try store.merger.mergeSome())
         #expect(store.metrics.segmentRows == 24 + 6)
-        store.setRetention(["t": RetentionRules(period: 100 * Self.day, rules: [try Self.rule("dev|prod", Self.hour, .matches)])])
+        store.setRetention(
+            RetentionPolicy(tenants: ["t": RetentionRules(period: 100 * Self.day, rules: [try Self.rule("dev|prod", Self.hour, .matches)])])
+        )
         clock.now += Self.day
         #expect(try store.merger.rewriteOne())
         #expect(store.metrics.segments == 0)
@@ -153,10 +156,13 @@ import Testing
     }
 
     @Test func `each tenant has its own periods, and others the server's`() async throws {
-        let store = try open { $0.retentionAge = 10 * Self.day }
+        let store = try open()
         clock.now = Self.start + Self.day
         for tenant in ["a", "b", "c"] { try await push(store, ["prod"], tenant: tenant) }
-        store.setRetention(["a": RetentionRules(period: Self.day), "b": RetentionRules(period: 0)])
+        store.setRetention(
+            RetentionPolicy(
+                tenants: ["a": RetentionRules(period: Self.day), "b": RetentionRules(period: 0)],
+                others: RetentionRules(period: 10 * Self.day)))
         clock.now = Self.start + 3 * Self.day
         store.dropExpired()
         #expect(try ["a", "b", "c"].map { try counts(store, tenant: $0)["prod"] ?? 0 } == [0, 24, 24])
@@ -186,9 +192,9 @@ import Testing
                         priority: Int.random(in: 0...2, using: &random))
                 })
             // Rows that an earlier rule hid may still lie there, and count again under a longer period.
-            store.setRetention([:])
+            store.setRetention(RetentionPolicy(tenants: [:]))
             let all = try store.snapshot(tenant: "t").rows()
-            store.setRetention(["t": rules])
+            store.setRetention(RetentionPolicy(tenants: ["t": rules]))
             clock.now += Int64.random(in: 0...5, using: &random) * Self.hour
             let left = all.filter { row in
                 let period = rules.period(of: row.labels)

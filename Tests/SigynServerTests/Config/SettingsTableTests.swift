@@ -116,11 +116,9 @@ import Testing
 
     @Test func `the store gets what is configured`() throws {
         let yaml =
-            "wal: {sync: interval, sync_interval: 20ms}\nretention: {period: 2d, size_max: 1GB}\nstorage: {head_max: 1MB, disk_reserve: 0}\n"
+            "wal: {sync: interval, sync_interval: 20ms}\nstorage: {head_max: 1MB, disk_reserve: 0}\n"
         let options = try LoadedConfig(file: (yaml, "a.yaml")).config.storageOptions
         #expect(options.walSync == .interval(20_000_000))
-        #expect(options.retentionAge == 2 * 86_400_000_000_000)
-        #expect(options.retentionBytesMax == 1 << 30)
         #expect(options.headBytesMax == 1 << 20)
         #expect(options.diskReserveBytes == 0)
         #expect(Config().storageOptions.walSync == .always)

@@ -33,15 +33,32 @@ extension ObjectTests {
             #expect(entry?.metadata == ["event_id": "1", "log_stream": "s/1"] && entry?.time == 1_782_900_000_123_000_000)
         }
 
-        @Test(arguments: ["subscription", "kinesis"])
-        func `a function takes subscriptions, also through Kinesis`(way: String) throws {
-            let server = PushReceiver()
+        private static func worker(_ server: PushReceiver) throws -> LambdaWorker {
             let config = try Configuration.read("targets: [{url: '\(server.url)'}]\nbatch: {age: 50ms}")
             let delivery = try Delivery(config.targets, world: Listener().world, metrics: Metrics())
             delivery.start()
             var place = AWSPlace()
             (place.region, place.s3Endpoint) = ("us-east-1", "http://127.0.0.1:1")
-            let worker = try LambdaWorker(config, delivery: delivery, place: place)
+            return try LambdaWorker(config, delivery: delivery, place: place)
+        }
+
+        @Test(arguments: ["1782900000123", "1e400", "-1e30"])
+        func `events whose time is out of range get the time of reading`(arrival: String) throws {
+            let server = PushReceiver()
+            let (worker, start) = (try Self.worker(server), WallClock.system.now())
+            for text in [Self.delivery.replacing("1782900000", with: "1782900000000"), "plain"] {
+                let record = #"{"sequenceNumber":"1","approximateArrivalTimestamp":\#(arrival),"data":"\#(try Self.packed(text))"}"#
+                let event = #"{"Records":[{"eventSource":"aws:kinesis","kinesis":\#(record)}]}"#
+                #expect(worker.handle(Array(event.utf8), deadlineMilliseconds: .max / 2_000_000) == .done(#"{"batchItemFailures":[]}"#))
+            }
+            #expect(server.stored.map(\.text) == ["START", "START", "two\nlines", "plain"])
+            #expect(server.stored.allSatisfy { (start...WallClock.system.now()).contains($0.time) })
+        }
+
+        @Test(arguments: ["subscription", "kinesis"])
+        func `a function takes subscriptions, also through Kinesis`(way: String) throws {
+            let server = PushReceiver()
+            let worker = try Self.worker(server)
             for text in [Self.control, Self.delivery] {
                 let data = try Self.packed(text)
                 let event =
@@ -67,18 +84,19 @@ extension ObjectTests {
             let port = try #require(run.listener.said.compactMap { UInt16($0.split(separator: " ").last ?? "") }.first)
             let body =
                 #"{"requestId":"r-1","timestamp":1782900000000,"records":[{"data":"\#(try Self.packed(Self.delivery))"},{"data":"b25lCnR3bwo="}]}"#
-            func deliver(_ key: String) throws -> HTTPConnection.Answer {
+            func deliver(_ key: String, _ body: String) throws -> HTTPConnection.Answer {
                 try HTTPConnection(port: port, timeoutSeconds: 600).send(
                     "POST", "/", headers: ["X-Amz-Firehose-Request-Id": "r-1", "X-Amz-Firehose-Access-Key": key], body: Array(body.utf8))
             }
-            let refused = try deliver("wrong")
+            #expect(try deliver("secret", body.replacing("1782900000000", with: "1782900000000000")).status == 400)
+            let refused = try deliver("wrong", body)
             #expect(refused.status == 401 && refused.text.contains(#""requestId":"r-1""#) && refused.text.contains("errorMessage"))
             OwnThread.start {
                 // The target comes back while Firehose waits.
                 usleep(300_000)
                 opened.add()
             }
-            let answer = try deliver("secret")
+            let answer = try deliver("secret", body)
             #expect(answer.status == 200 && answer.text.hasPrefix(#"{"requestId":"r-1","timestamp":"#), "\(answer.text)")
             #expect(server.stored.count == 5 && Set(server.stored.map(\.text)) == ["START", "two\nlines", "one", "two"])
             run.stop()

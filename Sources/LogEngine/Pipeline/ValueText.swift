@@ -80,7 +80,8 @@ enum ValueText {
 
     /// `3.932ms`, as nearly all durations in logs are: one number, one unit. It computes as ``DurationText/parseGo(_:)`` does.
     private static func plainDuration(_ bytes: UnsafeRawBufferPointer) -> Int64? {
-        guard bytes.count <= 20 else { return nil }
+        // Nineteen digits always fit a UInt64.
+        guard bytes.count <= 19 else { return nil }
         var (at, digits, scale) = (0, 0, 1.0)
         var (whole, fraction): (UInt64, UInt64) = (0, 0)
         while at < bytes.count, Sanitizer.isDigit(bytes[at]) {
@@ -136,6 +137,9 @@ enum ValueText {
         while !rest.isEmpty {
             let number = rest.prefix { ($0 >= 48 && $0 <= 57) || $0 == UInt8(ascii: ".") }
             if !number.contains(where: { $0 >= 48 && $0 <= 57 }) { break }
+            // Go reports an overflow before it looks at the unit.
+            let whole = number.prefix(while: Sanitizer.isDigit)
+            if !whole.isEmpty && UInt64(Substring(whole)) ?? .max > 1 << 63 { break }
             rest = rest.dropFirst(number.count)
             let unit = rest.prefix { !(($0 >= 48 && $0 <= 57) || $0 == UInt8(ascii: ".")) }
             if unit.isEmpty { return "time: missing unit in duration \(GoQuote.quoted(text))" }

@@ -70,7 +70,7 @@ enum GoUnits {
                 part = part &+ UInt64(value * factor)
             }
             let (sum, carry) = total.addingReportingOverflow(part)
-            guard !overflow, !carry, sum <= 1 << 63 else { throw invalid }
+            guard !overflow, !carry, product <= 1 << 63, sum <= 1 << 63 else { throw invalid }
             total = sum
         }
         guard isNegative || total < 1 << 63 else { throw invalid }

@@ -139,7 +139,9 @@ struct ServiceRecords: Sendable {
             let text = member.text ?? []
             if member.key == time {
                 // WAF counts milliseconds.
-                own = text.withUnsafeBytes { TimeText.iso($0) } ?? Int64(String(decoding: text, as: UTF8.self)).map { $0 * 1_000_000 }
+                own =
+                    text.withUnsafeBytes { TimeText.iso($0) }
+                    ?? Int64(String(decoding: text, as: UTF8.self)).flatMap { Timestamp(unixMilliseconds: $0) }
             }
             if let name = names[member.key] { add(&record, name, text) }
             if member.key == "awsRegion" { label(&record, "region", text) }

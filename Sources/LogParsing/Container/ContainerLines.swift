@@ -15,7 +15,7 @@ public struct ContainerLines: Sendable {
 
         func goesOn(at time: Timestamp?) -> Bool {
             guard let time, let lastTime else { return true }
-            return time - lastTime <= patience
+            return time.saturatingSubtract(lastTime) <= patience
         }
     }
 

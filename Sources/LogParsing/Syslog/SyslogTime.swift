@@ -57,8 +57,9 @@ struct SyslogTime {
         // No year: the one in which it is not more than a day ahead; in the east the new one begins earlier.
         let current = TimeText.year(of: now)
         for candidate in year.map({ [$0] }) ?? [current + 1, current, current - 1] {
-            guard let seconds = TimeText.seconds(candidate, month + 1, day, hour, minute, second), abs(candidate) < 2262 else { continue }
-            let time = (seconds - Int64(zone)) * Timestamp.nanosecondsPerSecond + nanoseconds
+            guard let seconds = TimeText.seconds(candidate, month + 1, day, hour, minute, second),
+                let time = TimeText.nanosecondsSince1970(seconds - Int64(zone), Int(nanoseconds))
+            else { continue }
             if year != nil || time <= now + UTCDay.nanoseconds { return SyslogTime(time: time, end: behind(text, at)) }
         }
         return nil

@@ -94,7 +94,7 @@ public enum TimeText {
         return sign == UInt8(ascii: "-") ? -seconds : seconds
     }
 
-    private static func nanosecondsSince1970(_ seconds: Int64, _ nanoseconds: Int) -> Timestamp? {
+    static func nanosecondsSince1970(_ seconds: Int64, _ nanoseconds: Int) -> Timestamp? {
         let (whole, overflow) = seconds.multipliedReportingOverflow(by: Timestamp.nanosecondsPerSecond)
         let (sum, more) = whole.addingReportingOverflow(Int64(nanoseconds))
         return overflow || more ? nil : sum

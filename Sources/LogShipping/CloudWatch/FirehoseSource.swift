@@ -83,7 +83,9 @@ final class FirehoseSource: Source {
         guard request.method == "POST", let document = try? JSONValue(parsing: body), let records = document["records"]?.array else {
             return Self.answer(400, request, "this is no delivery of Firehose: an object with requestId, timestamp and records")
         }
-        let time = (document["timestamp"]?.integer ?? 0) * 1_000_000
+        guard let time = Timestamp(unixMilliseconds: document["timestamp"]?.integer ?? 0) else {
+            return Self.answer(400, request, "invalid timestamp: expected Unix milliseconds")
+        }
         let common =
             request.headers["x-amz-firehose-common-attributes"].flatMap { try? JSONValue(parsing: $0) }?["commonAttributes"]?.object ?? []
         reader.lines.common = common.compactMap { name, value in value.string.map { (LabelName.sanitized(name), $0) } }
@@ -93,7 +95,7 @@ final class FirehoseSource: Source {
                 return Self.answer(400, request, "record \(index) is no base64")
             }
             // Lines of one delivery that have no time keep their order.
-            do throws(Unpacker.Damage) { try reader.record(data, time: time + Int64(index) * 1000) } catch {
+            do throws(Unpacker.Damage) { try reader.record(data, time: time.saturatingAdd(Int64(index) * 1000)) } catch {
                 return Self.answer(400, request, "record \(index): \(error)")
             }
         }

@@ -89,7 +89,7 @@ final class JournalSource: Source {
         var microseconds: UInt64 = 0
         _ = library.time(journal, &microseconds)
         count += 1
-        flow.begin(&record, labels: flow.baseLabels, time: Int64(clamping: microseconds) * 1000)
+        flow.begin(&record, labels: flow.baseLabels, time: Int64(clamping: microseconds).saturatingMultiply(by: 1000))
         record.start = count
         record.end = count
         var fields: [(name: String, value: JSONValue)] = []
@@ -104,7 +104,7 @@ final class JournalSource: Source {
         if options.isJSON { record.line = Array(JSONValue.members(fields).text.utf8) }
         if record.labels.isEmpty { record.labels.set("job", "journal") }
         // Two entries of one microsecond are two.
-        if record.time <= lastTime && lastTime - record.time < 1000 { record.time = lastTime + 1 }
+        if record.time <= lastTime && lastTime - record.time < 1000 { record.time = lastTime.saturatingAdd(1) }
         lastTime = record.time
         record.givenTime = record.time
         flow.take(.record, &record, as: .raw)

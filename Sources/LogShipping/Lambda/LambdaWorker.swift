@@ -110,7 +110,7 @@ public final class LambdaWorker {
                 failed.append(number)
                 continue
             }
-            let arrival = record["kinesis"]?["approximateArrivalTimestamp"].flatMap { Self.seconds($0) } ?? 0
+            let arrival = record["kinesis"]?["approximateArrivalTimestamp"].flatMap { Self.seconds($0) } ?? world.clock.now()
             do throws(Unpacker.Damage) { try fetcher.reader.record(data, time: arrival) } catch {
                 world.say("record \(number): \(error)")
                 failed.append(number)
@@ -127,7 +127,8 @@ public final class LambdaWorker {
 
     private static func seconds(_ value: JSONValue) -> Timestamp? {
         switch value {
-        case .number(let text): Double(text).map { Int64($0 * 1000) * 1_000_000 }
+        case .number(let text):
+            Double(text).flatMap { Int64(exactly: ($0 * 1000).rounded(.towardZero)) }.flatMap { Timestamp(unixMilliseconds: $0) }
         default: nil
         }
     }

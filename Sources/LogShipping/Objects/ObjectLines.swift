@@ -89,7 +89,7 @@ struct ObjectLines {
     mutating func take(_ event: LogEvents.Event, of stream: String) {
         counts.lines += 1
         begin(at: Int64(counts.lines))
-        record.time = event.milliseconds * 1_000_000
+        record.time = Timestamp(unixMilliseconds: event.milliseconds) ?? flow.world.clock.now()
         record.givenTime = record.time
         var message = Array(event.message.utf8)
         if message.last == 0x0A { message.removeLast() }
@@ -112,7 +112,7 @@ struct ObjectLines {
 
     private mutating func begin(at start: Int64) {
         // Lines without a time of their own keep their order, and equal ones stay two.
-        flow.begin(&record, labels: labels, time: fallback + Int64(counts.lines), origin: origin)
+        flow.begin(&record, labels: labels, time: fallback.saturatingAdd(Int64(counts.lines)), origin: origin)
         record.slot = slot
         record.start = start
         record.end = start

@@ -47,14 +47,14 @@ struct LinePlaces {
             return time
         }
         let last = current[index]
-        if time == last.time { return time + (start - last.start) }
+        if time == last.time { return time.saturatingAdd(start - last.start) }
         if time > last.time {
             current.insert(Place(start: start, time: time), at: index + 1)
             return time
         }
         // Below the digits that its writer gave; a prime, so that lines of one length differ.
-        if time % 1_000_000 == 0 { return time + 1 + start % 999_983 }
-        return time % 1000 == 0 ? time + 1 + start % 997 : time
+        if time % 1_000_000 == 0 { return time.saturatingAdd(1 + start % 999_983) }
+        return time % 1000 == 0 ? time.saturatingAdd(1 + start % 997) : time
     }
 
     /// The place that lines behind `position` need.

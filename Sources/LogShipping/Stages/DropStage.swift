@@ -40,7 +40,7 @@ struct DropStage: Stage {
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
         if let longerThanBytes, record.line.count <= longerThanBytes { return .keep }
-        if let olderThanNanoseconds, context.now - record.time <= olderThanNanoseconds { return .keep }
+        if let olderThanNanoseconds, context.now.saturatingSubtract(record.time) <= olderThanNanoseconds { return .keep }
         if !sources.isEmpty || regex != nil {
             var text: [UInt8] = []
             if sources.isEmpty {

@@ -59,8 +59,8 @@ struct TimestampStage: Stage {
             return .keep
         }
         if failure == .fudge, let before = last[record.slot] {
-            record.time = before + 1
-            last[record.slot] = before + 1
+            record.time = before.saturatingAdd(1)
+            last[record.slot] = record.time
         }
         return .keep
     }

@@ -115,9 +115,4 @@ extension Int64 {
         let (quotient, rest) = quotientAndRemainder(dividingBy: divisor)
         return rest > 0 ? quotient + 1 : quotient
     }
-
-    fileprivate func saturatingMultiply(by factor: Int64) -> Int64 {
-        let (product, overflow) = multipliedReportingOverflow(by: factor)
-        return overflow ? (self < 0 ? .min : .max) : product
-    }
 }

@@ -23,8 +23,8 @@ struct EntryCheck {
 
     init(_ limits: PushLimits, now: Timestamp) {
         self.limits = limits
-        oldest = limits.rejectOldSamples ? now.subtractingSaturated(limits.rejectOldSamplesMaxAge) : .min
-        newest = now.addingSaturated(limits.creationGracePeriod)
+        oldest = limits.rejectOldSamples ? now.saturatingSubtract(limits.rejectOldSamplesMaxAge) : .min
+        newest = now.saturatingAdd(limits.creationGracePeriod)
         cutAt = limits.maxLineSizeTruncate && limits.maxLineSize > 0 ? limits.maxLineSize : .max
         lineMax = limits.maxLineSize > 0 && !limits.maxLineSizeTruncate ? limits.maxLineSize : .max
     }
@@ -122,17 +122,5 @@ struct EntryCheck {
 
     private func shown(_ time: Timestamp) -> String {
         time == PushJSON.noTimestamp ? "0001-01-01T00:00:00Z" : TimeText.seconds(time)
-    }
-}
-
-extension Int64 {
-    func addingSaturated(_ other: Int64) -> Int64 {
-        let (sum, overflow) = addingReportingOverflow(other)
-        return overflow ? (other < 0 ? .min : .max) : sum
-    }
-
-    func subtractingSaturated(_ other: Int64) -> Int64 {
-        let (difference, overflow) = subtractingReportingOverflow(other)
-        return overflow ? (other < 0 ? .max : .min) : difference
     }
 }

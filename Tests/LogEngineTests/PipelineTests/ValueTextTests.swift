@@ -53,5 +53,20 @@ struct ValueTextTests {
         }
     }
 
+    @Test(arguments: ["99999999999999999999", "18446744073709551616", "9223372036854775809", "99999999999999999999s", "18446744073.9s"])
+    func `a duration that overflows is invalid in filters and in templates`(text: String) {
+        let fault = #expect(throws: ValueFault.self) { try Array(text.utf8).withUnsafeBytes(ValueText.duration).get() }
+        #expect(fault?.details == "time: invalid duration \"\(text)\"")
+        #expect(throws: TemplateFunction.Failure.self) { try GoUnits.seconds(Array(text.utf8)) }
+    }
+
+    @Test(arguments: ["", ".", "0.", "-"], ["", ".", "ns", "µs", "s", "h"])
+    func `the fast path agrees with the general parser at every length`(prefix: String, suffix: String) {
+        for length in 1...40 {
+            let text = prefix + String(repeating: "9", count: length) + suffix
+            #expect(Array(text.utf8).withUnsafeBytes { try? ValueText.duration($0).get() } == DurationText.parseGo(text), "\(text)")
+        }
+    }
+
     private static func number(_ text: String) -> Result<Double, ValueFault> { Array(text.utf8).withUnsafeBytes(ValueText.number) }
 }

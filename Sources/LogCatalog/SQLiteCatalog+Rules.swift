@@ -60,20 +60,3 @@ extension SQLiteCatalog: RuleCatalog {
         }
     }
 }
-
-extension SQLiteCatalog {
-    /// Puts all that one catalog knows of rules into another that nobody uses.
-    public static func copyRules(from source: String, to target: String) throws(CatalogError) {
-        let known = try readRules(path: source)
-        if known == RuleState() { return }
-        var change = RuleChange()
-        (change.putting, change.remembering) = (known.groups, known.memories)
-        let catalog = try SQLiteCatalog(path: target)
-        let outcome = catalog.commit(change)
-        catalog.close()
-        switch outcome {
-        case .done: return
-        case .refused(let error), .unknown(let error): throw error
-        }
-    }
-}

@@ -49,7 +49,9 @@ public final class SQLiteCatalog: Catalog {
     private let database: Mutex<Database>
 
     /// Opens the file, or makes it.
-    public init(path: String) throws(CatalogError) {
+    ///
+    /// - Parameter newID: becomes the catalog's identity unless it has one.
+    public init(path: String, newID: Int64 = .random(in: 1 ... .max)) throws(CatalogError) {
         let connection = try Connection(path: path)
         database = Mutex(Database(connection: connection))
         try connection.execute("PRAGMA journal_mode=WAL")
@@ -68,7 +70,7 @@ public final class SQLiteCatalog: Catalog {
                 """
                 BEGIN IMMEDIATE;
                 \(Self.tables)
-                INSERT INTO positions VALUES ('flushed_log', 0), ('next_segment', 1);
+                INSERT INTO positions VALUES ('flushed_log', 0), ('next_segment', 1), ('id', \(newID));
                 PRAGMA user_version=\(Self.schemaVersion);
                 COMMIT;
                 """)
@@ -88,6 +90,7 @@ public final class SQLiteCatalog: Catalog {
                 "BEGIN IMMEDIATE; \(Self.rulesTables) \(Self.placesTable) PRAGMA user_version=\(Self.schemaVersion); COMMIT;")
         default: break
         }
+        try Self.assignMissingIdentity(newID, connection)
     }
 
     public func load() throws(CatalogError) -> CatalogState {

@@ -1,5 +1,4 @@
 import ArgumentParser
-import LogCatalog
 import LogModel
 import LogStorage
 import SigynServer
@@ -10,7 +9,8 @@ struct BackupCommand: ParsableCommand {
         commandName: "backup", abstract: "Back up the data directory, whether a server uses it or not.",
         discussion: """
             Everything that was acknowledged when it begins is in it. Into the same folder again, only new segments are added; on one file system \
-            they are links and take no space. With segments in a bucket, what lies beside it is backed up: the catalog and the write-ahead log.
+            they are links and take no space. With segments in a bucket, what lies beside it is backed up: the catalog and the write-ahead log. \
+            A directory that holds backups of a different store is rejected.
             """)
 
     @OptionGroup var store: StoreOptions
@@ -34,16 +34,19 @@ struct BackupCommand: ParsableCommand {
         let name = BackupName.text(WallClock.system.now())
         do throws(StorageError) {
             let outcome = try backup.run(name: name, keeping: keep)
-            do throws(CatalogError) {
-                // The store knows no rules, so that its backup has none.
-                try SQLiteCatalog.copyRules(
-                    from: config.storage.directory + "/catalog.sqlite", to: folder + "/states/" + name + "/catalog.sqlite")
-            } catch { throw StorageError(.unavailable, "backup \(name) has every line, but no rules: \(error.message)") }
             let segments =
                 config.storage.store.isEmpty
                 ? "\(outcome.segments) segments (\(outcome.added) new, \(outcome.copied) of them copied)"
                 : "the names of \(outcome.segments) segments, which stay in \(config.storage.store)"
             print("backup \(name): \(segments) and \(outcome.logFiles) log files are in \(folder)")
+            for older in outcome.retained {
+                StandardError.print(
+                    "warning: backup \(older) is kept despite --keep, because it may hold data that this store lacks; "
+                        + "remove \(folder)/states/\(older) when you no longer need it")
+            }
+            for object in outcome.corruptInSource.sorted() {
+                StandardError.print("warning: \(config.storage.directory)/\(object) is corrupt; \(folder)/\(object) is an intact copy")
+            }
         } catch { throw CommandFailure(sentence: error.message) }
     }
 }

@@ -13,6 +13,10 @@ public struct Backup {
         public var added = 0
         public var copied = 0
         public var logFiles = 0
+        /// Backups beyond the number to keep that were not deleted, because the new one is not known to supersede them.
+        public var retained: [String] = []
+        /// Objects that are corrupt in the data directory; the backup has the intact copy of an earlier one.
+        public var corruptInSource: Set<String> = []
     }
 
     /// So often the server may change what it has while it is copied; each time less is left to do.
@@ -43,33 +47,57 @@ public struct Backup {
             if let last = try folder.names().last, last >= name {
                 throw StorageError(.unavailable, "there is one with a later name, \(last): is the clock right?")
             }
+            let lineage = try BackupLineage(directory: source)
+            let earlier = try folder.backups()
+            if let newest = earlier.last { try checkSource(lineage, against: newest) }
             for left in try disk.list(folder.states) where left.hasSuffix(BackupFolder.unfinished) {
                 BackupFolder.remove(folder.state(left), disk)
             }
-            let state = try copyState(to: part, &outcome)
+            let state = try copyState(to: part, earlier, &outcome)
             var change = CatalogChange(adding: state.segments, flushedLog: state.flushedLog)
             change.reservingSegments = state.nextSegment
             change.puttingDeletes = state.deletes
             change.seeking = Array(state.sought)
-            try SQLiteCatalog.make(part + "/catalog.sqlite", change)
+            let known = try SQLiteCatalog.readRules(path: source + "/catalog.sqlite")
+            var rules = RuleChange()
+            (rules.putting, rules.remembering) = (known.groups, known.memories)
+            try SQLiteCatalog.make(part + "/catalog.sqlite") { [$0.commit(change), $0.commit(rules), $0.setIdentity(lineage.identity)] }
             for path in [part, folder.segments] { try disk.syncDirectory(path) }
             try disk.rename(part, to: folder.state(name))
             try disk.syncDirectory(folder.states)
             outcome.segments = state.segments.count
-            try prune(keeping: max(1, keeping))
+            outcome.retained = try folder.prune(keeping: max(1, keeping))
             return outcome
         } catch {
-            throw StorageError(.unavailable, "the backup did not come to an end, older ones are as they were: \(error)")
+            throw StorageError(.unavailable, "cannot complete the backup: \(error)")
+        }
+    }
+
+    /// Rejects a data directory that does not belong to the existing backups, before anything is written.
+    private func checkSource(_ lineage: BackupLineage, against newest: BackupFolder.Stored) throws {
+        let remedy =
+            "check --data and --config; to recover the backed-up data, run `sigyn restore`; to back up this store, use a new directory"
+        let backup = "backup \(newest.name) in \(folder.path)"
+        switch lineage.relation(to: newest.lineage) {
+        case .successor, .unproven: break
+        case .otherStore: throw StorageError(.cannotOpen, "\(backup) belongs to a different store than \(source): \(remedy)")
+        case .rolledBack: throw StorageError(.cannotOpen, "\(source) is older than \(backup), or has diverged from it: \(remedy)")
+        }
+        if !hasSegments, try !disk.list(folder.segments).isEmpty {
+            throw StorageError(
+                .cannotOpen,
+                "\(backup) includes segments, but with storage.store set the new one would not: check --store and --config, or use a new directory"
+            )
         }
     }
 
     /// Segments first, since they may take long, then the log; and again when the server has flushed meanwhile, so that log files went.
-    private func copyState(to part: String, _ outcome: inout Outcome) throws -> CatalogState {
+    private func copyState(to part: String, _ earlier: [BackupFolder.Stored], _ outcome: inout Outcome) throws -> CatalogState {
         for _ in 0..<Self.attemptsMax {
             let state = try SQLiteCatalog.read(path: source + "/catalog.sqlite")
             BackupFolder.remove(part, disk)
             try disk.makeDirectory(part + "/wal")
-            guard try !hasSegments || copySegments(state, &outcome) else { continue }
+            guard try !hasSegments || copySegments(state, earlier, &outcome) else { continue }
             guard let files = try copyLog(behind: state.flushedLog, to: part + "/wal") else { continue }
             if try SQLiteCatalog.read(path: source + "/catalog.sqlite").flushedLog == state.flushedLog {
                 outcome.logFiles = files
@@ -80,12 +108,16 @@ public struct Backup {
     }
 
     /// Answers false when one is gone: merged, or expired.
-    private func copySegments(_ state: CatalogState, _ outcome: inout Outcome) throws -> Bool {
+    private func copySegments(_ state: CatalogState, _ earlier: [BackupFolder.Stored], _ outcome: inout Outcome) throws -> Bool {
         let there = Set(try disk.list(folder.segments))
         for record in state.objects {
             let (from, to) = (source + "/" + record.objectName, folder.path + "/" + record.objectName)
             if there.contains(String(record.objectName.dropFirst("segments/".count))) {
                 if try isSame(from, to, record) { continue }
+                guard try mayReplace(record.objectName, state, earlier) else {
+                    outcome.corruptInSource.insert(record.objectName)
+                    continue
+                }
                 try disk.remove(to)
             }
             do throws(DiskError) {
@@ -100,6 +132,23 @@ public struct Backup {
             }
         }
         return true
+    }
+
+    /// Decides by checksums between two different objects of one name. A copy that a backup needs is replaced only if it is corrupt and the
+    /// source is intact.
+    private func mayReplace(_ object: String, _ state: CatalogState, _ earlier: [BackupFolder.Stored]) throws(StorageError) -> Bool {
+        let needed = Set(earlier.flatMap { $0.lineage.state.segments.filter { $0.objectName == object } })
+        if needed.isEmpty { return true }
+        let current = state.segments.filter { $0.objectName == object }
+        if current.allSatisfy({ needed.contains(where: $0.describesSameEntries) }) {
+            switch (try DeepCheck(folder: source).isIntact(current), try DeepCheck(folder: folder.path).isIntact(current)) {
+            case (true, false): return true
+            case (false, true): return false
+            case (false, false): throw StorageError(.corrupt, "\(object) is corrupt in both \(source) and \(folder.path)")
+            case (true, true): break
+            }
+        }
+        throw StorageError(.cannotOpen, "an earlier backup needs a different \(object): back up this store to a new directory")
     }
 
     /// The footer has the checksum of the directory, and that has those of all blocks. A segment that the server has merged away meanwhile is
@@ -128,22 +177,6 @@ public struct Backup {
         try disk.syncDirectory(target)
         return numbers.count
     }
-
-    /// Older backups go, and then the segments that none of the others names.
-    private func prune(keeping: Int) throws {
-        for name in try folder.names().dropLast(keeping) {
-            // In one step it is no backup any more.
-            try disk.rename(folder.state(name), to: folder.state(name + BackupFolder.unfinished))
-            BackupFolder.remove(folder.state(name + BackupFolder.unfinished), disk)
-        }
-        var needed = Set<String>()
-        for name in try folder.names() {
-            needed.formUnion(try SQLiteCatalog.read(path: folder.state(name) + "/catalog.sqlite").segments.map(\.objectName))
-        }
-        for name in try disk.list(folder.segments) where !needed.contains("segments/" + name) {
-            try disk.remove(folder.segments + "/" + name)
-        }
-    }
 }
 
 extension DiskFile {
@@ -161,13 +194,17 @@ extension DiskFile {
 
 extension SQLiteCatalog {
     /// Makes a change of the catalog in a file that nobody uses, or of a new one, and leaves it in that one file.
-    static func make(_ path: String, _ change: CatalogChange) throws {
+    static func make(_ path: String, _ change: CatalogChange) throws { try make(path) { [$0.commit(change)] } }
+
+    fileprivate static func make(_ path: String, commits: (SQLiteCatalog) -> [CommitOutcome]) throws {
         let catalog = try SQLiteCatalog(path: path)
-        let outcome = catalog.commit(change)
+        let outcomes = commits(catalog)
         catalog.close()
-        switch outcome {
-        case .done: break
-        case .refused(let error), .unknown(let error): throw error
+        for outcome in outcomes {
+            switch outcome {
+            case .done: break
+            case .refused(let error), .unknown(let error): throw error
+            }
         }
         // SQLite says nothing when the disk has no room for folding its log into the file.
         do throws(DiskError) { _ = try SystemDisk().open(path + "-wal") } catch { return }

@@ -1,3 +1,4 @@
+import LogCatalog
 import LogModel
 import ObjectStores
 
@@ -21,6 +22,41 @@ struct BackupFolder {
 
     /// Names of the backups, oldest first.
     func names() throws(DiskError) -> [String] { try disk.list(states).filter { !$0.hasSuffix(Self.unfinished) }.sorted() }
+
+    struct Stored {
+        var name: String
+        var lineage: BackupLineage
+    }
+
+    /// Reads the catalogs of all complete backups, oldest first.
+    func backups() throws -> [Stored] {
+        try names().map { name in
+            do throws(CatalogError) { return Stored(name: name, lineage: try BackupLineage(directory: state(name))) } catch {
+                throw StorageError(
+                    .corrupt, "cannot read backup \(name), so it is not replaced: use a new directory, or remove \(state(name)) (\(error))")
+            }
+        }
+    }
+
+    /// Deletes the old backups that the newest one supersedes, then the segments that no remaining backup needs.
+    ///
+    /// - Returns: the backups beyond `keeping` that stay.
+    func prune(keeping: Int) throws -> [String] {
+        let all = try backups()
+        // The newest backup supersedes an unbroken chain of predecessors.
+        let chainStart = all.indices.dropFirst().last { all[$0].lineage.relation(to: all[$0 - 1].lineage) != .successor } ?? 0
+        let old = all.dropLast(keeping).map(\.name)
+        let superseded = old.dropFirst(chainStart)
+        for name in superseded {
+            // In one step it is no backup any more.
+            try disk.rename(state(name), to: state(name + Self.unfinished))
+            Self.remove(state(name + Self.unfinished), disk)
+        }
+        try disk.syncDirectory(states)
+        let needed = Set(all.filter { !superseded.contains($0.name) }.flatMap { $0.lineage.state.segments.map(\.objectName) })
+        for name in try disk.list(segments) where !needed.contains("segments/" + name) { try disk.remove(segments + "/" + name) }
+        return Array(old.prefix(chainStart))
+    }
 
     /// Makes the folder, or finds that it is one.
     func prepare() throws(StorageError) {

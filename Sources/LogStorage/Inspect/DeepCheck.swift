@@ -45,6 +45,17 @@ public struct DeepCheck {
         return outcome
     }
 
+    /// Returns whether all of these segments pass the check; the catalog is not read.
+    func isIntact(_ records: [SegmentRecord]) throws(StorageError) -> Bool {
+        var outcome = Outcome()
+        let scratch = Scratch()
+        do throws(StorageError) { for record in records { try check(record, scratch, &outcome) } } catch {
+            if error.kind == .unavailable { throw error }
+            return false
+        }
+        return true
+    }
+
     private func segments() throws(StorageError) -> [SegmentRecord] {
         do throws(CatalogError) {
             return try SQLiteCatalog.read(path: catalogPath).segments

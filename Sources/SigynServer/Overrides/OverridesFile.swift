@@ -31,6 +31,11 @@ struct OverridesFile {
         try OverridesFile(name: name).read(yaml, over: config)
     }
 
+    /// Returns whether the file has no values: only comments, or top-level keys with nothing below them.
+    static func isBlank(_ yaml: String, name: String) throws(ConfigError) -> Bool {
+        try ConfigFile.mapping(yaml, name, example: "overrides: {}")?.values.allSatisfy(ConfigFile.isEmpty) ?? true
+    }
+
     private func read(_ yaml: String, over config: Config) throws(ConfigError) -> Overrides {
         var others = Draft(config: config)
         var tenantsNode: Node?

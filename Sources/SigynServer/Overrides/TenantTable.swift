@@ -93,7 +93,7 @@ final class TenantTable: Sendable {
     private func read(_ mark: Mark?) throws(ConfigError) {
         let text = try TextFile.read(path)
         // `generator > overrides.yaml` empties the file first, and leaves it empty if the generator fails.
-        if text.allSatisfy(\.isWhitespace), state.withLock({ $0.overrides }).changesRetention(of: config) {
+        if state.withLock({ $0.overrides }).changesRetention(of: config), try OverridesFile.isBlank(text, name: path) {
             throw ConfigError(path, "the file is empty, which would remove all retention overrides; to remove them, write `overrides: {}`")
         }
         let overrides = try OverridesFile.parse(text, name: path, over: config)

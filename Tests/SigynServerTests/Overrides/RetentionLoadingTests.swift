@@ -60,7 +60,8 @@ import Testing
         try store.close()
     }
 
-    @Test(arguments: ["", "\n"]) func `an emptied overrides file does not shorten retention`(text: String) async throws {
+    @Test(arguments: ["", "\n", "# generated\n", "---\n", "overrides:\n"])
+    func `an emptied overrides file does not shorten retention`(text: String) async throws {
         let (store, table) = try await open("{period: 7d}", overrides: Self.auditOverride)
         table.follow { store.setRetention($0.retention) }
         folder.write("o.yaml", text)

@@ -85,6 +85,7 @@ public final class LogStore: Sendable {
         cache = SegmentCache(bytesMax: options.directoryCacheBytes, blockBytesMax: options.blockCacheBytes)
         var opened = try StoreOpening(
             disk: disk, directory: directory, catalog: catalog, options: options, clock: clock, report: report)
+        opened.recordRun(logs)
         let keepsLog = neighbours?.keepsLog != false
         self.keepsLog = keepsLog
         var tail: LogPlace

@@ -61,7 +61,9 @@ public struct Backup {
             let known = try SQLiteCatalog.readRules(path: source + "/catalog.sqlite")
             var rules = RuleChange()
             (rules.putting, rules.remembering) = (known.groups, known.memories)
-            try SQLiteCatalog.make(part + "/catalog.sqlite") { [$0.commit(change), $0.commit(rules), $0.setIdentity(lineage.identity)] }
+            try SQLiteCatalog.make(part + "/catalog.sqlite") {
+                [$0.commit(change), $0.commit(rules), $0.setIdentity(lineage.identity), $0.copyRuns(lineage.runs)]
+            }
             for path in [part, folder.segments] { try disk.syncDirectory(path) }
             try disk.rename(part, to: folder.state(name))
             try disk.syncDirectory(folder.states)

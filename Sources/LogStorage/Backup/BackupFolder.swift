@@ -31,7 +31,7 @@ struct BackupFolder {
     /// Reads the catalogs of all complete backups, oldest first.
     func backups() throws -> [Stored] {
         try names().map { name in
-            do throws(CatalogError) { return Stored(name: name, lineage: try BackupLineage(directory: state(name))) } catch {
+            do { return Stored(name: name, lineage: try BackupLineage(directory: state(name))) } catch {
                 throw StorageError(
                     .corrupt, "cannot read backup \(name), so it is not replaced: use a new directory, or remove \(state(name)) (\(error))")
             }

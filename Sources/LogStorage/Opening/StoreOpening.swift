@@ -48,6 +48,19 @@ struct StoreOpening {
         return path.hasPrefix("/") ? "/" + above : above.isEmpty ? "." : above
     }
 
+    /// Records where the WAL ends before anything changes, so that a backup can detect a rollback. A failure, such as a full disk, does not
+    /// prevent the start.
+    func recordRun(_ logs: LogFolder) {
+        guard let catalog = catalog as? SQLiteCatalog else { return }
+        do {
+            let end = try logs.end(flushed: known.flushedLog)
+            try catalog.beginRun(walFile: end.number, walBytes: end.length)
+        } catch {
+            report(
+                StorageEvent(.warning, "cannot record this start in the catalog, backups may not detect a rollback", ["error": "\(error)"]))
+        }
+    }
+
     /// For a log that does not lie here: what a server before had in it, others find.
     func beginElsewhere(_ logs: LogFolder) throws(StorageError) -> LogPlace {
         let left: [UInt64]

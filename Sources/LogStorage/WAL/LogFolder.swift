@@ -16,6 +16,14 @@ struct LogFolder: Sendable {
 
     func read(_ number: UInt64) throws(DiskError) -> [UInt8] { try disk.open(path(number)).readAll() }
 
+    /// Returns the end of the last file, or of the last flushed one if there is none after it.
+    func end(flushed: UInt64) throws(DiskError) -> LogPlace {
+        do throws(DiskError) {
+            if let last = try numbers().last, last > flushed { return LogPlace(number: last, length: try disk.open(path(last)).size()) }
+        } catch { if !error.isNotFound { throw error } }
+        return LogPlace(number: flushed, length: .max)
+    }
+
     /// Removes files up to this number: the catalog says that segments hold their entries. A file that stays is removed by the next
     /// call, or skipped by the next start.
     func remove(through last: UInt64) {

@@ -93,6 +93,37 @@ import Testing
         #expect(try restored() == ["one", "two"])
     }
 
+    @Test func `an older copy that has caught up does not replace the backup`() async throws {
+        try await write(["one"])
+        try copy(data, to: folder.path + "/snapshot")
+        try await write(["two"])
+        try backup("1")
+        TemporaryFolder.remove(data)
+        try disk.rename(folder.path + "/snapshot", to: data)
+        try await write(["three", "four"], merging: true)
+        #expect(try backup("2").retained == ["1"])
+        #expect(try restored("1") == ["one", "two"])
+    }
+
+    @Test(arguments: ["intact", "lost", "truncated"], [false, true])
+    func `a backup is replaced only if the store kept all of its WAL`(wal: String, isRestarted: Bool) async throws {
+        let store = try StoreTests.open(folder)
+        var entries = EntryColumns()
+        entries.append(time: 1, line: "unflushed")
+        try await store.append([StreamBatch(labels: StoreTests.labels(1), entries: entries)], tenant: "fake")
+        try backup("1")
+        try store.close()
+        // The directory as a kill would have left it.
+        TemporaryFolder.remove(data)
+        _ = try Restoring(from: target, to: data, hasSegments: true).run()
+        let file = data + "/wal/" + WALFormat.fileName(1)
+        if wal == "lost" { try disk.remove(file) }
+        if wal == "truncated" { try truncate(file) }
+        if isRestarted { try await write(["one", "two"]) }
+        #expect(try backup("2").retained == (wal == "intact" ? [] : ["1"]))
+        #expect(try restored(wal == "intact" ? "2" : "1").contains("unflushed"))
+    }
+
     @Test func `a backup without segments does not replace one that has them`() async throws {
         try await write(["one"])
         try backup("1")

@@ -85,6 +85,12 @@ public struct CatalogChange: Sendable {
 }
 
 extension CatalogChange {
+    /// Creates the change that turns an empty catalog into a copy of `state`, without its cluster nodes.
+    public init(copying state: CatalogState) {
+        self.init(adding: state.segments, flushedLog: state.flushedLog)
+        (reservingSegments, puttingDeletes, seeking) = (state.nextSegment, state.deletes, state.sought.sorted())
+    }
+
     /// Whether the change is in this state, told by what it adds, else by what it takes away: for whoever made it, has not heard what became
     /// of it, and has let nobody change the catalog since.
     public func isIn(_ state: CatalogState) -> Bool {

@@ -9,14 +9,23 @@ public struct WallClock: Sendable {
     /// Nanoseconds since 1970.
     public var now: @Sendable () -> Timestamp
 
-    public init(now: @escaping @Sendable () -> Timestamp) {
+    /// Nanoseconds since an arbitrary point, unaffected when the clock is set. For measuring durations within one process.
+    public var monotonic: @Sendable () -> Int64
+
+    /// Creates a clock that is never set: all of its movement is elapsed time.
+    public init(now: @escaping @Sendable () -> Timestamp) { self.init(now: now, monotonic: now) }
+
+    public init(now: @escaping @Sendable () -> Timestamp, monotonic: @escaping @Sendable () -> Int64) {
         self.now = now
+        self.monotonic = monotonic
     }
 
     /// The system's clock.
-    public static let system = WallClock {
+    public static let system = WallClock(now: { read(CLOCK_REALTIME) }, monotonic: { read(CLOCK_MONOTONIC) })
+
+    private static func read(_ clock: clockid_t) -> Int64 {
         var time = timespec()
-        clock_gettime(CLOCK_REALTIME, &time)
+        clock_gettime(clock, &time)
         return Int64(time.tv_sec) * Timestamp.nanosecondsPerSecond + Int64(time.tv_nsec)
     }
 }

@@ -54,10 +54,7 @@ public struct Backup {
                 BackupFolder.remove(folder.state(left), disk)
             }
             let state = try copyState(to: part, earlier, &outcome)
-            var change = CatalogChange(adding: state.segments, flushedLog: state.flushedLog)
-            change.reservingSegments = state.nextSegment
-            change.puttingDeletes = state.deletes
-            change.seeking = Array(state.sought)
+            let change = CatalogChange(copying: state)
             let known = try SQLiteCatalog.readRules(path: source + "/catalog.sqlite")
             var rules = RuleChange()
             (rules.putting, rules.remembering) = (known.groups, known.memories)

@@ -163,6 +163,8 @@ retention:
   # period: 0s
   # When all segments together take more, the oldest are deleted; 0 keeps all. [size, e.g. 256KiB]
   # size_max: 0B
+  # Delay before a shorter retention or a clock jump deletes anything; 0 disables it. See docs/recovery.md. [duration, e.g. 1h]
+  # grace_period: 1d
 
 deletes:
   # Entries can be deleted over `/loki/api/v1/delete`; off, it answers 400 `Retention is not enabled`. [true or false]

@@ -1,3 +1,5 @@
+import LogModel
+
 /// Why the catalog could not be read or changed.
 public struct CatalogError: Error, Equatable, Sendable, CustomStringConvertible {
     public enum Kind: Equatable, Sendable {
@@ -5,6 +7,8 @@ public struct CatalogError: Error, Equatable, Sendable, CustomStringConvertible 
         case unavailable
         /// The file is no catalog of ours, or is damaged.
         case corrupt
+        /// The catalog or store cannot be used by this program or configuration: a newer format, another owner, a missing feature.
+        case incompatible
     }
 
     public var kind: Kind
@@ -16,6 +20,11 @@ public struct CatalogError: Error, Equatable, Sendable, CustomStringConvertible 
     }
 
     public var description: String { message }
+
+    /// Returns the error for a corrupt or outdated catalog, with the remedy.
+    public static func needsRebuild(_ problem: String) -> CatalogError {
+        CatalogError(.corrupt, "\(problem); stop all nodes and run `sigyn catalog rebuild` (docs/recovery.md)")
+    }
 }
 
 /// All that the catalog holds.
@@ -30,11 +39,16 @@ public struct CatalogState: Equatable, Sendable {
     public var nextSegment: UInt64 = 1
     /// Segments that were missing, or could not be read, when the catalog was completed from the others: needed should they be found.
     public var sought: Set<UInt64> = []
-    /// Of a catalog that several servers change: how many changes have led here.
+    /// Grows with every change by another process: the journal position, or the number of external changes to a SQLite catalog.
     public var number: UInt64 = 0
     /// Which of them this one is; 0: it is alone, or over for the others.
     public var node: UInt64 = 0
     public var others: [OtherServer] = []
+    /// The number of the next node to join; 0 if the catalog is not shared.
+    public var nextNode: UInt64 = 0
+    /// The newest storage format that all nodes read.
+    public var format = FormatLevel.current
+    public var lifecycle = Lifecycle()
 
     public init() {}
 }
@@ -57,6 +71,11 @@ public struct CatalogChange: Sendable {
     public var takenLog: TakenLog?
     /// Which server makes the change, where there are several: it is refused once that one is over.
     public var node: UInt64?
+    public var lifecycle = LifecycleChange()
+    /// The change is rejected unless ``CatalogState/number`` still has this value.
+    public var basedOn: UInt64?
+    /// Made by a command-line tool, so a running server has to reload the catalog.
+    public var isExternal = false
 
     public struct TakenLog: Sendable {
         public var of: UInt64
@@ -89,11 +108,29 @@ extension CatalogChange {
     public init(copying state: CatalogState) {
         self.init(adding: state.segments, flushedLog: state.flushedLog)
         (reservingSegments, puttingDeletes, seeking) = (state.nextSegment, state.deletes, state.sought.sorted())
+        lifecycle = LifecycleChange(copying: state.lifecycle)
+    }
+
+    /// Whether it changes nothing but the reserved ids.
+    public var isEmpty: Bool {
+        adding.isEmpty && removing.isEmpty && flushedLog == nil && seeking.isEmpty && puttingDeletes.isEmpty && removingDeletes.isEmpty
+            && takenLog == nil && lifecycle.isEmpty
+    }
+
+    /// Removes segments together with the evidence that allows their deletion.
+    public mutating func retire(_ records: [SegmentRecord], _ reason: Retirement.Reason, at time: Timestamp) {
+        removing += records.map(\.id)
+        lifecycle.retiring += records.map { Retirement($0, reason, at: time) }
     }
 
     /// Whether the change is in this state, told by what it adds, else by what it takes away: for whoever made it, has not heard what became
     /// of it, and has let nobody change the catalog since.
     public func isIn(_ state: CatalogState) -> Bool {
+        if adding.isEmpty && removing.isEmpty {
+            var applied = state.lifecycle
+            applied.apply(lifecycle)
+            if applied != state.lifecycle { return false }
+        }
         let segments = Set(state.segments.map(\.id))
         let deletes = Set(state.deletes)
         return adding.allSatisfy { segments.contains($0.id) } && removing.allSatisfy { !segments.contains($0) }
@@ -110,10 +147,18 @@ public enum CommitOutcome: Equatable, Sendable {
     case refused(CatalogError)
     /// It may be there, or show later. ``Catalog/load()`` decides; nothing that belongs to the change may go before.
     case unknown(CatalogError)
+
+    /// Throws unless the change is known to be committed.
+    public func get() throws(CatalogError) {
+        switch self {
+        case .done: break
+        case .refused(let error), .unknown(let error): throw error
+        }
+    }
 }
 
-/// Which segments exist, and what is to be deleted from them: the one place that decides. A segment that the catalog does not name does
-/// not exist. All calls block.
+/// Which segments exist, and what is to be deleted from them: the one place that decides. Queries read only the segments
+/// that it names. All calls block.
 public protocol Catalog: Sendable {
     /// What is there, durably. A commit of unknown outcome is decided by it: from now on the change is there, or never will be.
     func load() throws(CatalogError) -> CatalogState
@@ -125,5 +170,8 @@ public protocol Catalog: Sendable {
 }
 
 extension Catalog {
-    public func load(after number: UInt64) throws(CatalogError) -> CatalogState? { try load() }
+    public func load(after number: UInt64) throws(CatalogError) -> CatalogState? {
+        let state = try load()
+        return state.number == number ? nil : state
+    }
 }

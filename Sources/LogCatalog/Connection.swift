@@ -1,4 +1,5 @@
 import CShims
+import LogModel
 
 /// One SQLite connection: text in, typed rows out, errors with the file and SQLite's words.
 final class Connection: @unchecked Sendable {
@@ -20,7 +21,7 @@ final class Connection: @unchecked Sendable {
     }
 
     private let handle: OpaquePointer
-    private let path: String
+    let path: String
 
     init(path: String, isReadOnly: Bool = false) throws(CatalogError) {
         var opened: OpaquePointer?
@@ -32,6 +33,16 @@ final class Connection: @unchecked Sendable {
         }
         handle = opened
         self.path = path
+        let rowChecksum: @convention(c) (OpaquePointer?, Int32, UnsafeMutablePointer<OpaquePointer?>?) -> Void = { context, count, values in
+            var checksum: UInt32 = 0
+            for value in UnsafeBufferPointer(start: values, count: Int(count)) {
+                guard let text = sqlite3_value_text(value) else { continue }
+                // The terminating zero separates the columns.
+                checksum = CRC32C.checksum(UnsafeRawBufferPointer(start: text, count: Int(sqlite3_value_bytes(value)) + 1), seed: checksum)
+            }
+            sqlite3_result_int64(context, Int64(checksum))
+        }
+        try check(sqlite3_create_function(handle, "row_checksum", -1, SQLITE_UTF8 | SQLITE_DETERMINISTIC, nil, rowChecksum, nil, nil))
     }
 
     deinit { sqlite3_close(handle) }
@@ -78,8 +89,8 @@ final class Connection: @unchecked Sendable {
     private func check(_ code: Int32) throws(CatalogError) {
         if code == SQLITE_OK { return }
         let message = "catalog \(path): \(String(cString: sqlite3_errmsg(handle)))"
-        guard [SQLITE_CORRUPT, SQLITE_NOTADB].contains(code & 0xFF) else { throw CatalogError(.unavailable, message) }
-        throw CatalogError(
-            .corrupt, message + "; move it away, with its -wal and -shm, and the next start makes a new one from the segments")
+        // The statements are constant, so SQLITE_ERROR means that the schema is damaged.
+        let isCorrupt = [SQLITE_CORRUPT, SQLITE_NOTADB, SQLITE_ERROR].contains(code & 0xFF)
+        throw isCorrupt ? .needsRebuild(message) : CatalogError(.unavailable, message)
     }
 }

@@ -69,7 +69,10 @@ extension MemoryCatalog.Contents {
 extension CatalogState {
     /// - Throws: ``CatalogError`` when the change does not fit.
     func applying(_ change: CatalogChange) throws(CatalogError) -> CatalogState {
+        if let base = change.basedOn, base != number { throw .changedConcurrently }
         var state = self
+        if change.isExternal { state.number += 1 }
+        state.lifecycle.apply(change.lifecycle)
         for id in change.removing {
             guard let index = state.segments.firstIndex(where: { $0.id == id }) else { throw .notThere(id) }
             state.segments.remove(at: index)
@@ -94,6 +97,8 @@ extension CatalogState {
 }
 
 extension CatalogError {
+    public static let changedConcurrently = CatalogError(.unavailable, "the catalog was changed concurrently: try again")
+
     static func notThere(_ id: UInt64) -> CatalogError {
         CatalogError(.unavailable, "the catalog has no segment \(id) that could be replaced")
     }

@@ -10,8 +10,11 @@ public struct OtherServer: Equatable, Sendable {
     public var flushedLog: UInt64
     /// Its log lies on its own disk, where nobody else reads it.
     public var keepsLog: Bool
+    /// It predates a rebuild of the catalog and cannot commit any more.
+    public var isFenced: Bool
 
-    public init(node: UInt64, address: String, flushedLog: UInt64, keepsLog: Bool) {
+    public init(node: UInt64, address: String, flushedLog: UInt64, keepsLog: Bool, isFenced: Bool = false) {
+        self.isFenced = isFenced
         self.node = node
         self.address = address
         self.flushedLog = flushedLog

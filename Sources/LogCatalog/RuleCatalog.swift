@@ -39,6 +39,8 @@ public struct RuleChange: Sendable, Equatable {
 
     public init() {}
 
+    public init(copying state: RuleState) { (putting, remembering) = (state.groups, state.memories) }
+
     public var isEmpty: Bool { putting.isEmpty && removing.isEmpty && remembering.isEmpty }
 }
 

@@ -1,4 +1,5 @@
 import CShims
+import Glibc
 import LogModel
 import Synchronization
 
@@ -7,7 +8,7 @@ import Synchronization
 /// docs/format/catalog.md lists the tables.
 public final class SQLiteCatalog: Catalog {
     /// Raised when a table changes; a file of a newer version is refused.
-    static let schemaVersion = 4
+    static let schemaVersion = 5
     /// Files of this version can be read as they are.
     private static let readableVersion = 3
 
@@ -22,6 +23,7 @@ public final class SQLiteCatalog: Catalog {
         \(deletesTable)
         \(rulesTables)
         \(placesTable)
+        \(lifecycleTables)
         """
 
     /// What version 4 added for segments that share an object.
@@ -47,11 +49,14 @@ public final class SQLiteCatalog: Catalog {
     }
 
     private let database: Mutex<Database>
+    private let reserve: SpaceReserve?
 
     /// Opens the file, or makes it.
     ///
     /// - Parameter newID: becomes the catalog's identity unless it has one.
-    public init(path: String, newID: Int64 = .random(in: 1 ... .max)) throws(CatalogError) {
+    public init(path: String, newID: Int64 = .random(in: 1 ... .max), reserve: SpaceReserve? = nil) throws(CatalogError) {
+        self.reserve = reserve
+        reserve?.adjust()
         let connection = try Connection(path: path)
         database = Mutex(Database(connection: connection))
         try connection.execute("PRAGMA journal_mode=WAL")
@@ -62,43 +67,44 @@ public final class SQLiteCatalog: Catalog {
         let version = try connection.number("PRAGMA user_version")
         guard version <= Self.schemaVersion else {
             throw CatalogError(
-                .corrupt, "catalog \(path) has version \(version), this program knows \(Self.schemaVersion): use a newer sigyn")
+                .incompatible, "catalog \(path) has version \(version), this program knows \(Self.schemaVersion): use a newer sigyn")
         }
-        switch version {
-        case 0:
+        if version < Self.schemaVersion {
+            let migrations = [
+                Self.deletesTable, "INSERT INTO positions SELECT 'next_segment', coalesce(max(id), 0) + 1 FROM segments;",
+                Self.rulesTables + Self.placesTable, Self.lifecycleTables,
+            ]
+            let creation = "\(Self.tables) INSERT INTO positions VALUES ('flushed_log', 0), ('next_segment', 1), ('id', \(newID));"
+            let steps = version <= 0 ? creation : migrations.dropFirst(version - 1).joined()
             try connection.execute(
-                """
-                BEGIN IMMEDIATE;
-                \(Self.tables)
-                INSERT INTO positions VALUES ('flushed_log', 0), ('next_segment', 1), ('id', \(newID));
-                PRAGMA user_version=\(Self.schemaVersion);
-                COMMIT;
-                """)
-        case 1, 2:
-            try connection.execute(
-                """
-                BEGIN IMMEDIATE;
-                \(version == 1 ? Self.deletesTable : "")
-                INSERT INTO positions SELECT 'next_segment', coalesce(max(id), 0) + 1 FROM segments;
-                \(Self.rulesTables)
-                \(Self.placesTable)
-                PRAGMA user_version=\(Self.schemaVersion);
-                COMMIT;
-                """)
-        case 3:
-            try connection.execute(
-                "BEGIN IMMEDIATE; \(Self.rulesTables) \(Self.placesTable) PRAGMA user_version=\(Self.schemaVersion); COMMIT;")
-        default: break
+                "BEGIN IMMEDIATE; \(steps) \(SQLiteChecksum.initialize) PRAGMA user_version=\(Self.schemaVersion); COMMIT")
         }
+        try SQLiteChecksum.maintain(connection)
         try Self.assignMissingIdentity(newID, connection)
+    }
+
+    /// Opens the catalog of a data directory, with the space reserve for a full disk.
+    public convenience init(directory: String) throws(CatalogError) {
+        try self.init(
+            path: directory + "/catalog.sqlite", reserve: Safeguard.spaceReserve.isEnabled ? SpaceReserve(directory: directory) : nil)
     }
 
     public func load() throws(CatalogError) -> CatalogState {
         try reading { (connection) throws(CatalogError) in try Self.state(connection) }
     }
 
+    public func load(after number: UInt64) throws(CatalogError) -> CatalogState? {
+        try reading { (connection) throws(CatalogError) in try Self.externalChanges(connection) == number ? nil : Self.state(connection) }
+    }
+
+    private static func externalChanges(_ connection: Connection) throws(CatalogError) -> UInt64 {
+        UInt64(clamping: try connection.number("SELECT value FROM positions WHERE name='external_changes'"))
+    }
+
     /// What a catalog holds that a server may be using: nothing of it is changed, and a file that is not there is not made.
-    public static func read(path: String) throws(CatalogError) -> CatalogState {
+    ///
+    /// - Parameter verifies: false skips the checksum, to tell an operator what a corrupt catalog may have held.
+    public static func read(path: String, verifies: Bool = true) throws(CatalogError) -> CatalogState {
         let connection = try Connection(path: path, isReadOnly: true)
         try connection.execute("PRAGMA busy_timeout=2000")
         let version = try connection.number("PRAGMA user_version")
@@ -107,14 +113,28 @@ public final class SQLiteCatalog: Catalog {
                 .corrupt,
                 "catalog \(path) has version \(version), this program reads \(schemaVersion): `sigyn serve` brings an older one there")
         }
-        return try state(connection)
+        return try state(connection, verifies: verifies)
     }
 
-    private static func state(_ connection: Connection) throws(CatalogError) -> CatalogState {
+    /// Returns nil for a missing or empty file, in which a server creates a new catalog.
+    public static func readIfPresent(path: String) throws(CatalogError) -> CatalogState? {
+        guard access(path, F_OK) == 0 else { return nil }
+        let connection = try Connection(path: path, isReadOnly: true)
+        try connection.execute("PRAGMA busy_timeout=2000")
+        return try connection.number("SELECT count(*) FROM sqlite_schema") == 0 ? nil : read(path: path)
+    }
+
+    private static func state(_ connection: Connection, verifies: Bool = true) throws(CatalogError) -> CatalogState {
         // One read transaction: a commit of another process may come between two statements.
         try connection.execute("BEGIN")
         defer { try? connection.execute("COMMIT") }
         var state = CatalogState()
+        if try connection.number("PRAGMA user_version") >= 5 {
+            if verifies && Safeguard.checksums.isEnabled { try SQLiteChecksum.verify(connection) }
+            (state.lifecycle, state.number) = (try lifecycle(connection), try externalChanges(connection))
+        } else {
+            state.format = .initial
+        }
         var places: [UInt64: SegmentRecord.Place] = [:]
         if try connection.number("PRAGMA user_version") >= 4 {
             try connection.query("SELECT id, object, start, object_bytes FROM places") { row in
@@ -156,12 +176,22 @@ public final class SQLiteCatalog: Catalog {
     }
 
     func reading<T>(_ body: (Connection) throws(CatalogError) -> T) throws(CatalogError) -> T {
-        try database.withLock { (database) throws(CatalogError) in try body(database.decided()) }
+        try database.withLock { (database) throws(CatalogError) in
+            if database.isUndecided { makeRoom(database) }
+            return try body(database.decided())
+        }
+    }
+
+    /// On a nearly full disk, releases reserved space and lets SQLite reuse its WAL file. A failure shows in the write that follows.
+    private func makeRoom(_ database: Database) {
+        guard let connection = database.connection, reserve?.adjust() == true else { return }
+        try? connection.execute("PRAGMA wal_checkpoint(RESTART)")
     }
 
     /// Makes all that `body` changes durable, or nothing of it.
     func writing(_ body: (Connection) throws(CatalogError) -> Void) -> CommitOutcome {
         database.withLock { database in
+            makeRoom(database)
             let connection: Connection
             // As long as a former commit is undecided, so is this one: it may be the same again.
             do throws(CatalogError) { connection = try database.decided() } catch {
@@ -184,6 +214,11 @@ public final class SQLiteCatalog: Catalog {
     }
 
     private static func apply(_ change: CatalogChange, to connection: Connection) throws(CatalogError) {
+        if let base = change.basedOn, base != (try externalChanges(connection)) { throw .changedConcurrently }
+        if change.isExternal {
+            try connection.execute("INSERT INTO positions VALUES ('external_changes', 1) ON CONFLICT DO UPDATE SET value=value+1")
+        }
+        try apply(change.lifecycle, to: connection)
         for id in change.removing {
             try connection.run("DELETE FROM segments WHERE id=?", [.integer(Int64(bitPattern: id))])
             guard try connection.number("SELECT changes()") == 1 else { throw .notThere(id) }
@@ -232,6 +267,7 @@ public final class SQLiteCatalog: Catalog {
     public func close() {
         // The last connection to close folds SQLite's own log into the file.
         database.withLock { $0.connection = nil }
+        reserve?.reclaim()
     }
 }
 

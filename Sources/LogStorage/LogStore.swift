@@ -18,19 +18,19 @@ public final class LogStore: Sendable {
     let cache: SegmentCache
     /// For records of the log.
     private let framing = ScratchPool()
-    let orphans: OrphanCollector
-    let logs: LogFolder
+    let catalog: CatalogWriter
+    let objects: SegmentStore
+    let collector: GarbageCollector
+    let repair: CatalogRepair
     let options: StorageOptions
     let clock: WallClock
     let report: @Sendable (StorageEvent) -> Void
     private let lock: DirectoryLock?
     private let threads = Monitor(0)
-    /// Nil: it is alone over its catalog.
-    let others: OthersParts?
-    /// The log lies on this disk.
-    let keepsLog: Bool
-    /// Files of a log elsewhere before this one are gone.
-    let removedLog: Atomic<UInt64>
+    let following: Following
+    let failover: Failover
+    let peerReader: CatchUp
+    let copies: LogCopies
 
     /// Opens the store in a folder, replaying the log; blocks until that is done.
     ///
@@ -40,8 +40,9 @@ public final class LogStore: Sendable {
     ///   - neighbours: for a catalog that other servers change, too.
     /// - Throws: ``StorageError`` `.cannotOpen` when the folder cannot be used or another process has it.
     public static func open(
-        directory: String, objects: (any ObjectStore)? = nil, catalog opened: (() throws(CatalogError) -> any Catalog)? = nil,
-        neighbours: Neighbours? = nil, options: StorageOptions, clock: WallClock, report: @escaping @Sendable (StorageEvent) -> Void
+        directory: String, objects: (any DeletableStore)? = nil, catalog opened: (() throws(CatalogError) -> any Catalog)? = nil,
+        neighbours: Neighbours = .singleNode, checkOwner: @escaping OwnerCheck = {}, options: StorageOptions, clock: WallClock,
+        report: @escaping @Sendable (StorageEvent) -> Void
     ) throws(StorageError) -> LogStore {
         let disk = SystemDisk(removed: .paced())
         let lock = try DirectoryLock(directory, disk: disk)
@@ -56,7 +57,7 @@ public final class LogStore: Sendable {
         }
         let catalog: any Catalog
         do throws(CatalogError) {
-            if let opened { catalog = try opened() } else { catalog = try SQLiteCatalog(path: directory + "/catalog.sqlite") }
+            if let opened { catalog = try opened() } else { catalog = try SQLiteCatalog(directory: directory) }
         } catch {
             lock.unlock()
             throw StorageError(.cannotOpen, error.message)
@@ -64,7 +65,7 @@ public final class LogStore: Sendable {
         do throws(StorageError) {
             return try LogStore(
                 disk: disk, directory: directory, objects: objects ?? DiskStore(disk: disk, root: directory), catalog: catalog,
-                neighbours: neighbours, options: options, clock: clock, lock: lock, report: report)
+                neighbours: neighbours, checkOwner: checkOwner, options: options, clock: clock, lock: lock, report: report)
         } catch {
             catalog.close()
             lock.unlock()
@@ -74,55 +75,73 @@ public final class LogStore: Sendable {
 
     /// Opens the store on the given disk, objects and catalog: what tests break.
     init(
-        disk: any Disk, directory: String, objects: any ObjectStore, catalog: any Catalog, neighbours: Neighbours? = nil,
+        disk: any Disk, directory: String, objects stored: any DeletableStore, catalog source: any Catalog,
+        neighbours: Neighbours = .singleNode, checkOwner: @escaping OwnerCheck = {},
         options: StorageOptions, clock: WallClock, lock: DirectoryLock? = nil, report: @escaping @Sendable (StorageEvent) -> Void
     ) throws(StorageError) {
         self.options = options
         self.clock = clock
         self.report = report
         self.lock = lock
-        logs = LogFolder(disk: disk, folder: directory + "/wal", report: report)
+        let logs = LogFolder(disk: disk, folder: directory + "/wal", report: report)
         cache = SegmentCache(bytesMax: options.directoryCacheBytes, blockBytesMax: options.blockCacheBytes)
-        var opened = try StoreOpening(
-            disk: disk, directory: directory, catalog: catalog, options: options, clock: clock, report: report)
+        objects = SegmentStore(stored, local: options.orphanGrace == 0 ? (disk, directory) : nil)
+        var opened = try StoreOpening(disk: disk, directory: directory, catalog: source, options: options, clock: clock, report: report)
         opened.recordRun(logs)
-        let keepsLog = neighbours?.keepsLog != false
-        self.keepsLog = keepsLog
-        var tail: LogPlace
-        if keepsLog { tail = try opened.replay(logs, headBytesMax: options.headBytesMax) } else { tail = try opened.beginElsewhere(logs) }
-        let objects = try opened.takeSegments(from: objects, &tail)
-        removedLog = Atomic(opened.known.flushedLog + 1)
-        orphans = objects
+        let (known, keepsLog) = (opened.known, neighbours.keepsLog)
+        let tail = if keepsLog { try opened.replay(logs, headBytesMax: options.headBytesMax) } else { try opened.beginElsewhere(logs) }
+        opened.state.retention.grace = options.retentionGrace
+        opened.state.retention.isNewStore = known.segments.isEmpty && opened.firstLog == nil && !known.others.contains(where: \.isFenced)
+        _ = opened.state.follow(known, peerWALs: [:], objects: objects, clock: clock)
         state = Monitor(opened.state)
-        let catalog = CatalogWriter(catalog: catalog, objects: objects, beforeFirst: opened.comparingLater(with: objects, state))
-        if let neighbours {
-            let following = Following(
-                state: state, catalog: catalog, objects: objects, cache: cache, bytesMax: options.othersBytesMax, clock: clock,
-                onTakenOver: neighbours.onTakenOver)
-            let copies = LogCopies(flushedLog: opened.known.flushedLog, pieces: opened.pieces, clock: clock)
-            others = OthersParts(logs: neighbours.logs, copies: copies, following: following, catchUp: CatchUp(following, neighbours))
-        } else {
-            others = nil
-        }
+        catalog = CatalogWriter(catalog: source, state: state, objects: objects, cache: cache, clock: clock, checkOwner: checkOwner)
+        following = Following(catalog: catalog, bytesMax: options.othersBytesMax, onTakenOver: neighbours.onTakenOver)
+        repair = CatalogRepair(catalog: catalog, following: following, report: report)
+        collector = GarbageCollector(
+            segments: stored, walObjects: neighbours.logs, walFiles: keepsLog ? logs : nil, catalog: catalog, following: following,
+            grace: options.orphanGrace, report: report)
+        flusher = Flusher(state: state, catalog: catalog, repair: repair, options: options)
+        merger = Merger(state: state, catalog: catalog, repair: repair, cache: cache, options: options, clock: clock, report: report)
+        failover = Failover(walObjects: SegmentStore(neighbours.logs), flusher: flusher, following: following, report: report)
+        peerReader = CatchUp(following, failover, ask: neighbours.ask)
+        copies = LogCopies(flushedLog: known.flushedLog, pieces: opened.pieces, clock: clock, isEnabled: known.node > 0)
         committer = LogCommitter(
-            state: state, options: options, clock: clock, others: others, report: report, onTakenOver: neighbours?.onTakenOver)
-        flusher = Flusher(state: state, catalog: catalog, objects: objects, options: options)
-        merger = Merger(state: state, catalog: catalog, objects: objects, cache: cache, options: options, clock: clock)
-        let end = tail
-        if let neighbours, !keepsLog {
-            let log = BucketLog(objects: neighbours.logs, node: opened.known.node)
-            committer.start { BucketLogWriter(log, end: end, options: options, clock: clock) }
-        } else {
-            committer.start { [logs, state] in
+            state: state, options: options, clock: clock, copies: copies, report: report, onTakenOver: neighbours.onTakenOver)
+
+        try reconcileAtStartup(opened)
+        let end = max(tail, LogPlace(number: state.withLock { $0.wal.flushedLog }, length: 0))
+        if keepsLog {
+            committer.start { [state] in
                 DiskLogWriter(disk: disk, folder: logs.folder, end: end, options: options, clock: clock, state: state, report: report)
             }
+        } else {
+            let log = BucketLog(objects: failover.walObjects, node: known.node)
+            committer.start { BucketLogWriter(log, end: end, options: options, clock: clock) }
         }
         if options.background {
             runLoop(givesWay: true) { $0.flushPass() }
             runLoop(givesWay: true) { $0.mergePass() }
-            runLoop { $0.orphanPass() }
-            if others != nil { runLoop { $0.tailPass() } }
+            runLoop { $0.catalogPass() }
+            runLoop { $0.collectionPass() }
+            if known.node > 0 { runLoop { $0.tailPass() } }
         }
+    }
+
+    private func reconcileAtStartup(_ opened: StoreOpening) throws(StorageError) {
+        collector.collectUnfinishedFiles()
+        do throws(StorageError) { try repair.run(walLimit: opened.firstLog.map { $0 - 1 } ?? .max) } catch {
+            guard error.kind == .unavailable else { throw error }
+            report(
+                StorageEvent(
+                    .warning, "cannot compare the store with the catalog, no segment is written until that succeeds",
+                    ["error": error.message]))
+        }
+        let flushed = state.withLock { $0.wal.flushedLog }
+        var change = CatalogChange()
+        change.lifecycle.damagedWAL = opened.damaged.filter { $0.key > flushed }.map(\.value)
+        for lost in change.lifecycle.damagedWAL { report(StorageEvent(.error, "acknowledged entries are lost", ["error": lost.message])) }
+        if !change.isEmpty { try catalog.commit(change) }
+        if objects.isLocal { collector.collect() }
     }
 
     /// Makes one push durable and queryable, wholly or not at all.
@@ -161,11 +180,11 @@ public final class LogStore: Sendable {
     private func flush(_ done: @escaping @Sendable (StorageError?) -> Void) {
         enum Answer { case done, waits, stopping }
         let answer = state.withLock { state -> Answer in
-            let wanted = state.active.isEmpty ? state.active.generation - 1 : state.active.generation
-            if state.flushedGeneration >= wanted { return .done }
+            let wanted = state.wal.active.isEmpty ? state.wal.active.generation - 1 : state.wal.active.generation
+            if state.wal.flushedGeneration >= wanted { return .done }
             // Nobody would answer.
             if state.stopping { return .stopping }
-            state.flushWaiters.append((wanted, done))
+            state.wal.flushWaiters.append((wanted, done))
             return .waits
         }
         switch answer {
@@ -185,31 +204,22 @@ public final class LogStore: Sendable {
     /// Tenants with data, sorted.
     public func tenants() -> [String] {
         state.withLock { state in
-            var names = Set(state.segments.keys)
-            for head in state.sealed + [state.active] + state.others.values.map(\.head) { names.formUnion(head.tenants.keys) }
+            var names = Set(state.segments.byTenant.keys)
+            for head in state.wal.heads + state.cluster.heads { names.formUnion(head.tenants.keys) }
             return names.sorted()
-        }
-    }
-
-    /// Replaces the retention policy; nothing expires before the first call. Later snapshots hide expired entries, and the next maintenance
-    /// pass deletes them.
-    public func setRetention(_ policy: RetentionPolicy) {
-        state.change { state in
-            state.retention = policy
-            state.retentionSeen = [:]
         }
     }
 
     /// Streams of the tenant that are in memory: what `max_global_streams_per_user` counts.
     public func activeStreams(tenant: String) -> Int {
         state.withLock { state in
-            (state.sealed + [state.active]).reduce(0) { max($0, $1.tenants[tenant]?.streams.count ?? 0) }
+            state.wal.heads.reduce(0) { max($0, $1.tenants[tenant]?.streams.count ?? 0) }
         }
     }
 
     public func hasActiveStream(_ labels: Labels, tenant: String) -> Bool {
         state.withLock { state in
-            state.active.tenants[tenant]?.has(labels) == true || state.sealed.contains { $0.tenants[tenant]?.has(labels) == true }
+            state.wal.active.tenants[tenant]?.has(labels) == true || state.wal.sealed.contains { $0.tenants[tenant]?.has(labels) == true }
         }
     }
 
@@ -217,13 +227,17 @@ public final class LogStore: Sendable {
         let queued = committer.queuedBytes
         return state.withLock { state in
             var metrics = state.metrics
-            let heads = state.sealed + [state.active]
+            let heads = state.wal.heads
             metrics.headBytes = heads.reduce(0) { $0 + $1.bytes }
             metrics.headEntries = heads.reduce(0) { $0 + $1.rows }
             metrics.headStreams = heads.reduce(0) { $0 + $1.tenants.values.reduce(0) { $0 + $1.streams.count } }
-            metrics.sealedHeads = state.sealed.count
+            metrics.sealedHeads = state.wal.sealed.count
             metrics.queuedBytes = queued
-            let segments = state.allSegments
+            let segments = state.segments.all
+            metrics.retiredSegments = state.segments.lifecycle.retired.count
+            metrics.damagedObjects =
+                state.segments.unreadable.values.count(where: \.isCorrupt) + (state.segments.unidentified?.count ?? 0)
+                + state.segments.lifecycle.damagedWAL.count
             metrics.segments = segments.count
             metrics.segmentBytes = segments.reduce(0) { $0 + $1.record.storedBytes }
             metrics.segmentRawBytes = segments.reduce(0) { $0 + $1.record.rawBytes }
@@ -240,21 +254,18 @@ public final class LogStore: Sendable {
         state.change { $0.stopping = true }
         _ = threads.wait { $0 == 0 ? true : nil }
         defer {
-            flusher.catalog.close()
+            catalog.close()
             lock?.unlock()
             let waiters = state.withLock { state in
-                defer { state.flushWaiters = [] }
-                return state.flushWaiters
+                defer { state.wal.flushWaiters = [] }
+                return state.wal.flushWaiters
             }
             for waiter in waiters { waiter.done(StorageError(.unavailable, "the server is stopping")) }
         }
-        state.withLock { state in
-            if !state.active.isEmpty {
-                state.sealed.append(state.active)
-                state.active = Head(generation: state.active.generation + 1, lastLog: state.active.lastLog)
-            }
-        }
-        while let flushed = try flusher.flushOldest() { removeLog(through: flushed.lastLog) }
+        if let fault { throw fault }
+        state.withLock { if !$0.wal.active.isEmpty { $0.wal.seal(lastLog: $0.wal.active.lastLog) } }
+        while let flushed = try flusher.flushOldest() { releaseWAL(of: flushed) }
+        if objects.isLocal || !objects.abandonedObjects.isEmpty { collector.collect() }
     }
 
     // MARK: background

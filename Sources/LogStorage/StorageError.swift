@@ -1,3 +1,5 @@
+import LogCatalog
+
 /// What storage could not do. A kind exists only where the caller acts differently on it.
 public struct StorageError: Error, Equatable, Sendable, CustomStringConvertible {
     public enum Kind: Equatable, Sendable {
@@ -21,4 +23,31 @@ public struct StorageError: Error, Equatable, Sendable, CustomStringConvertible 
     }
 
     public var description: String { message }
+}
+
+extension StorageError {
+    /// Wraps an error of a lower layer, preserving whether a retry can help.
+    public init(wrapping error: any Error) {
+        switch error {
+        case let error as StorageError: self = error
+        case let error as CatalogError: self.init(error.kind == .unavailable ? .unavailable : .cannotOpen, error.message)
+        default: self.init(.unavailable, "\(error)")
+        }
+    }
+
+    /// - Parameter name: the object, or `ID in OBJECT`.
+    static func corruptSegment(_ name: String, _ detail: String) -> StorageError {
+        let object = name.split(separator: " ").last ?? ""
+        return StorageError(.corrupt, "segment \(name)\(detail); restore it, or give it up with `sigyn catalog drop \(object)`")
+    }
+
+    /// Repeats `body` when its commit was based on a catalog state that another process has changed.
+    public static func retryingConflicts(_ body: () throws(StorageError) -> Void) throws(StorageError) {
+        for _ in 0..<10 {
+            do throws(StorageError) { return try body() } catch {
+                if error.message != CatalogError.changedConcurrently.message { throw error }
+            }
+        }
+        try body()
+    }
 }

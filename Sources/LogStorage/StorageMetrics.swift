@@ -21,7 +21,7 @@ public struct StorageMetrics: Sendable, Equatable {
     public var refusedAppends = 0
     /// Of servers that did not answer any more.
     public var logsTakenOver = 0
-    /// Objects that nothing named and that are gone.
+    /// Retired objects that were deleted.
     public var orphansDeleted = 0
     // Gauges
     public var headBytes = 0
@@ -33,6 +33,9 @@ public struct StorageMetrics: Sendable, Equatable {
     public var segmentBytes = 0
     public var segmentRawBytes = 0
     public var segmentRows = 0
+    public var retiredSegments = 0
+    public var damagedObjects = 0
+    public var retentionHeldBytes = 0
 
     public init() {}
 }

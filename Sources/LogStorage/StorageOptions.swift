@@ -55,11 +55,11 @@ public struct StorageOptions: Sendable {
     public var blockCacheBytes = 128 << 20
     /// Pushes wait so long for a full head's flush before they are refused.
     public var roomWaitMax: Int64 = 5 * Timestamp.nanosecondsPerSecond
-    /// Objects that nothing names are deleted so long after they were noticed, by a thread of the background: for stores far away, which
-    /// others may read too. Longer than the longest query. 0: at once.
+    /// The delay between retiring an object in a bucket and deleting it; longer than the longest query. 0 means that segments are on the local
+    /// disk, where they are deleted as soon as no query reads them.
     public var orphanGrace: Int64 = 0
-    /// On a disk: what a start finds that nobody needs is deleted so long after.
-    public var leftoverGrace: Int64 = 3600 * Timestamp.nanosecondsPerSecond
+    /// How long a shorter retention policy or a clock jump has to last before it deletes anything; 0 disables the delay.
+    public var retentionGrace: Int64 = 24 * 3600 * Timestamp.nanosecondsPerSecond
     /// Background flush, merge and retention; tests that turn the clock call them by hand.
     public var background = true
 

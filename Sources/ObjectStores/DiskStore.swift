@@ -1,5 +1,5 @@
 /// Objects as files below one folder. An object is written under a name that ends in `.part`, made durable, and renamed.
-public struct DiskStore: ObjectStore {
+public struct DiskStore: DeletableStore {
     let disk: any Disk
     let root: String
 
@@ -28,6 +28,10 @@ public struct DiskStore: ObjectStore {
         do throws(DiskError) { try disk.remove(root + "/" + name) } catch {
             if !error.isNotFound { throw ObjectStoreError(error) }
         }
+    }
+
+    public func syncDeletions(in prefix: String) throws(ObjectStoreError) {
+        do throws(DiskError) { try disk.syncDirectory(folder(of: root + "/" + prefix)) } catch { throw ObjectStoreError(error) }
     }
 
     public func list(_ prefix: String, after name: String) throws(ObjectStoreError) -> [String] {

@@ -1,12 +1,17 @@
 import Synchronization
 
 /// Objects in memory, for tests and for the shape of every other store.
-public final class MemoryStore: ObjectStore {
+public final class MemoryStore: DeletableStore {
     private let objects = Mutex<[String: [UInt8]]>([:])
 
     public init() {}
 
     public func write(_ name: String) throws(ObjectStoreError) -> any ObjectWriter { Writer(store: self, name: name) }
+
+    public func overwrite(_ name: String) throws(ObjectStoreError) -> any ObjectWriter {
+        try delete(name)
+        return try write(name)
+    }
 
     public func open(_ name: String) throws(ObjectStoreError) -> any ObjectReader {
         guard let bytes = objects.withLock({ $0[name] }) else { throw ObjectStoreError(.notFound, "open \(name): no such object") }

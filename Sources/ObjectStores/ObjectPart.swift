@@ -7,6 +7,8 @@ public final class ObjectPart: ObjectReader {
 
     public func size() throws(ObjectStoreError) -> Int { range.count }
 
+    public func invalidate() { whole.invalidate() }
+
     public func read(at offset: Int, into buffer: UnsafeMutableRawBufferPointer) throws(ObjectStoreError) {
         guard offset >= 0 && offset <= range.count - buffer.count else {
             throw ObjectStoreError(.notFound, "the part ends at byte \(range.count), before byte \(offset + buffer.count)")

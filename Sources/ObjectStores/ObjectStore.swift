@@ -8,6 +8,8 @@ public struct ObjectStoreError: Error, Equatable, Sendable, CustomStringConverti
 
     public var kind: Kind
     public var message: String
+    /// A write failed because a different object has the name.
+    public var isConflict = false
 
     public init(_ kind: Kind, _ message: String) {
         self.kind = kind
@@ -30,18 +32,38 @@ public protocol ObjectStore: Sendable {
     func open(_ name: String) throws(ObjectStoreError) -> any ObjectReader
     /// The same of an object whose size the caller knows, so that a store far away need not be asked for it.
     func open(_ name: String, size: Int) throws(ObjectStoreError) -> any ObjectReader
-    /// Deletes; one that does not exist is fine.
-    func delete(_ name: String) throws(ObjectStoreError)
     /// Names that stand below `prefix` (a folder such as `segments/`), unfinished ones included, in no order. All of them, or an error.
     ///
     /// - Parameter name: only those behind it, in the order of their bytes; empty: all.
     func list(_ prefix: String, after name: String) throws(ObjectStoreError) -> [String]
 }
 
+/// An object store with the capability to delete. Of a live store only the garbage collector holds it (decision 0031).
+public protocol DeletableStore: ObjectStore {
+    /// Deletes an object; a missing one is not an error. The deletion is durable after ``syncDeletions(in:)``.
+    func delete(_ name: String) throws(ObjectStoreError)
+    func syncDeletions(in prefix: String) throws(ObjectStoreError)
+    /// Starts an object that replaces an existing one of its name when it is finished.
+    func overwrite(_ name: String) throws(ObjectStoreError) -> any ObjectWriter
+}
+
+extension DeletableStore {
+    public func syncDeletions(in prefix: String) throws(ObjectStoreError) {}
+    public func overwrite(_ name: String) throws(ObjectStoreError) -> any ObjectWriter { try write(name) }
+}
+
 extension ObjectStore {
     public func list(_ prefix: String) throws(ObjectStoreError) -> [String] { try list(prefix, after: "") }
 
     public func open(_ name: String, size: Int) throws(ObjectStoreError) -> any ObjectReader { try open(name) }
+
+    public func contains(_ name: String) throws(ObjectStoreError) -> Bool {
+        do throws(ObjectStoreError) { _ = try open(name).size() } catch {
+            if error.kind == .notFound { return false }
+            throw error
+        }
+        return true
+    }
 }
 
 public protocol ObjectWriter: AnyObject {
@@ -56,9 +78,15 @@ public protocol ObjectReader: AnyObject, Sendable {
     func size() throws(ObjectStoreError) -> Int
     /// Exactly `buffer.count` bytes from `offset`, or an error.
     func read(at offset: Int, into buffer: UnsafeMutableRawBufferPointer) throws(ObjectStoreError)
+    /// Discards cached bytes after they have failed a checksum, so that a repaired object is read from the store.
+    func invalidate()
 }
 
 extension ObjectReader {
+    public func invalidate() {}
+
+    public func readAll() throws(ObjectStoreError) -> [UInt8] { try read(0..<size()) }
+
     public func read(_ range: Range<Int>) throws(ObjectStoreError) -> [UInt8] {
         var bytes = [UInt8](repeating: 0, count: range.count)
         var failure: ObjectStoreError?

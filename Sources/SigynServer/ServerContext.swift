@@ -1,5 +1,6 @@
 import Glibc
 import LogModel
+import LogStorage
 import Logging
 import Synchronization
 
@@ -72,7 +73,7 @@ final class ServerContext: Sendable {
     var notReadyReason: String? {
         switch phase {
         case .starting: "Sigyn is starting: the write-ahead log is being replayed"
-        case .ready: nil
+        case .ready(let services): services.store.fault?.message
         case .stopping: "Sigyn is stopping"
         }
     }

@@ -2,6 +2,7 @@ import LogCatalog
 import LogEngine
 import LogModel
 import LogStorage
+import Logging
 import LokiAPI
 import ObjectStores
 
@@ -12,8 +13,6 @@ final class Services: Sendable {
     let store: LogStore
     let intake: PushIntake
     let tails: TailService
-    /// Nil: the catalog lies in the data directory.
-    private let sharedCatalog: CatalogElsewhere?
     /// Nil: the server is alone.
     let cluster: Cluster?
     private let queryService: QueryService
@@ -28,23 +27,11 @@ final class Services: Sendable {
     init(_ context: ServerContext) throws(StorageError) {
         config = context.loaded.config
         let log = context.log
-        let objects: (any ObjectStore)?
-        do throws(ObjectStoreError) { objects = try config.segmentStore() } catch { throw StorageError(.cannotOpen, error.message) }
-        let shared = CatalogElsewhere(config, address: context.clusterAddress, clock: clock, log: log)
-        sharedCatalog = shared
-        var neighbours: Neighbours?
-        do {
-            if let shared { cluster = try Cluster(config, shared, clock: clock, log: log) } else { cluster = nil }
-            neighbours = try cluster?.neighbours(logs: config.logStore(), keepsLog: config.keepsLog)
-        } catch { throw StorageError(.cannotOpen, "\(error)") }
-        store = try LogStore.open(
-            directory: config.storage.directory, objects: objects, catalog: shared?.opening, neighbours: neighbours,
-            options: config.storageOptions, clock: clock
-        ) { event in
-            StorageLog.write(event, to: log)
-        }
+        (store, cluster) = try Self.openStore(config, address: context.clusterAddress, clock: clock, log: log)
         tenants = context.tenants
         tenants.follow { [store] in store.setRetention($0.retention) }
+        // Peers delete nothing until they know this node's policy.
+        store.publishRetention()
         deletes = try DeleteRequests(config.deletes, store: store, clock: clock, log: log)
         deleteWorker = DeleteWorker(deletes, store: store, log: log) { [cluster, store] in cluster?.flushOthers(store) ?? [] }
         store.followDeletes { [deletes] in deletes.follow($0) }
@@ -56,9 +43,31 @@ final class Services: Sendable {
             config, pool: queryPool, threads: threads, clock: clock, metrics: context.metrics, bounds: context.bounds)
         let rules = RuleQueries(queryService, tenants: tenants, store: store, deletes: deletes)
         ruler = try Ruler(
-            context, catalog: shared?.catalog, work: { [store] in store.work }, clock: clock, query: rules.answer,
+            context, catalog: cluster?.session.catalog, work: { [store] in store.work }, clock: clock, query: rules.answer,
             newestLine: rules.newestLine)
         try ruler.load()
+    }
+
+    private static func openStore(_ config: Config, address: String, clock: WallClock, log: Logger) throws(StorageError) -> (
+        LogStore, Cluster?
+    ) {
+        func open(
+            catalog: @escaping () throws(CatalogError) -> any Catalog, checkOwner: @escaping OwnerCheck, neighbours: Neighbours
+        ) throws -> LogStore {
+            try LogStore.open(
+                directory: config.storage.directory, objects: config.segmentStore(), catalog: catalog, neighbours: neighbours,
+                checkOwner: checkOwner, options: config.storageOptions, clock: clock
+            ) { StorageLog.write($0, to: log) }
+        }
+        do {
+            if config.catalog.store.isEmpty {
+                let ownership = try SingleNodeOwnership(config, log: log)
+                return (try open(catalog: ownership.openCatalog, checkOwner: ownership.check, neighbours: .singleNode), nil)
+            }
+            let cluster = try Cluster(config, address: address, clock: clock, log: log)
+            let neighbours = cluster.neighbours(logs: try config.logStore(), keepsLog: config.keepsLog)
+            return (try open(catalog: cluster.session.join, checkOwner: cluster.session.checkOwner, neighbours: neighbours), cluster)
+        } catch { throw error as? StorageError ?? StorageError(.cannotOpen, "\(error)") }
     }
 
     /// Runs queries within the limits of these tenants.
@@ -92,6 +101,7 @@ final class Services: Sendable {
     }
 
     static func catchUp(_ store: LogStore) async throws(APIError) {
+        if let fault = store.fault { throw refusal(fault) }
         if store.node == 0 { return }
         if case .failure(let error) = await Blocking.run({ () throws(StorageError) in try store.catchUp() }) { throw refusal(error) }
     }
@@ -115,10 +125,10 @@ final class Services: Sendable {
         await ruler.stop()
         await deleteWorker.stop()
         await cluster?.stop()
-        let result = await Blocking.run { [store, sharedCatalog] () throws(StorageError) in
+        let result = await Blocking.run { [store, cluster] () throws(StorageError) in
             try store.close()
             // Nothing is left on this disk: any other may go on.
-            sharedCatalog?.end()
+            cluster?.session.end()
         }
         if case .failure(let error) = result { throw error }
     }

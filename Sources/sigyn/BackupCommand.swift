@@ -1,92 +1,109 @@
 import ArgumentParser
-import LogModel
 import LogStorage
 import SigynServer
 
-/// `sigyn backup`: a consistent copy of a data folder, also of one that a server uses.
-struct BackupCommand: ParsableCommand {
-    static let configuration = CommandConfiguration(
-        commandName: "backup", abstract: "Back up the data directory, whether a server uses it or not.",
-        discussion: """
-            Everything that was acknowledged when it begins is in it. Into the same folder again, only new segments are added; on one file system \
-            they are links and take no space. With segments in a bucket, what lies beside it is backed up: the catalog and the write-ahead log. \
-            A directory that holds backups of a different store is rejected.
-            """)
+/// The location of a backup repository.
+struct BackupLocation: ParsableArguments {
+    @Argument(help: ArgumentHelp("A directory or s3://bucket/prefix that holds the backups of this store alone.", valueName: "location"))
+    var location: String
 
-    @OptionGroup var store: StoreOptions
+    @Option(help: ArgumentHelp("Region of the backup bucket [s3.region].", valueName: "region"))
+    var backupRegion: String?
 
-    @Option(help: ArgumentHelp("So many backups stay in the folder, the new one included [1].", valueName: "number"))
-    var keep = 1
+    @Option(help: ArgumentHelp("Endpoint of the backup bucket [s3.endpoint].", valueName: "url"))
+    var backupEndpoint: String?
 
-    @Argument(help: "A folder for backups of this server alone; made if it is not there.")
-    var folder: String
-
-    func run() throws {
-        guard keep > 0 else { throw CommandFailure(sentence: "--keep wants a number above 0", isUsage: true) }
-        let config = try store.load().config
-        if !config.catalog.store.isEmpty {
-            throw CommandFailure(
-                sentence:
-                    "the catalog lies in \(config.catalog.store), which outlives this disk: protect the bucket by versions, and a table by point-in-time recovery"
-            )
-        }
-        let backup = Backup(of: config.storage.directory, into: folder, hasSegments: config.storage.store.isEmpty)
-        let name = BackupName.text(WallClock.system.now())
-        do throws(StorageError) {
-            let outcome = try backup.run(name: name, keeping: keep)
-            let segments =
-                config.storage.store.isEmpty
-                ? "\(outcome.segments) segments (\(outcome.added) new, \(outcome.copied) of them copied)"
-                : "the names of \(outcome.segments) segments, which stay in \(config.storage.store)"
-            print("backup \(name): \(segments) and \(outcome.logFiles) log files are in \(folder)")
-            for older in outcome.retained {
-                StandardError.print(
-                    "warning: backup \(older) is kept despite --keep, because it may hold data that this store lacks; "
-                        + "remove \(folder)/states/\(older) when you no longer need it")
-            }
-            for object in outcome.corruptInSource.sorted() {
-                StandardError.print("warning: \(config.storage.directory)/\(object) is corrupt; \(folder)/\(object) is an intact copy")
-            }
-        } catch { throw CommandFailure(sentence: error.message) }
+    func open(_ config: Config) throws -> StoreBackups {
+        try StoreBackups(config, location: location, region: backupRegion, endpoint: backupEndpoint)
     }
 }
 
-/// `sigyn restore`: a data folder from a backup.
-struct RestoreCommand: ParsableCommand {
+/// `sigyn backup`: a consistent, verified copy of a store.
+struct BackupCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "restore", abstract: "Make a data directory of a backup.",
-        discussion: "The directory must be empty, and no server may use it. Then start the server as always.")
+        commandName: "backup", abstract: "Back up a single node or a cluster, while it runs or not.",
+        discussion: """
+            The backup holds everything that was acknowledged when it began, and is verified by checksum. Only new segments are added; on the \
+            same file system they are hard links. A location that holds backups of a different store is rejected. See docs/backup.md.
+            """)
 
     @OptionGroup var store: StoreOptions
+    @OptionGroup var target: BackupLocation
+
+    @Option(help: ArgumentHelp("Number of backups to keep, including the new one [1].", valueName: "number"))
+    var keep = 1
+
+    @Flag(help: "Copy the segments of a single node from its bucket into a directory, too.")
+    var segments = false
+
+    @Flag(help: "Check only the size of segments that an earlier backup has verified.")
+    var quick = false
+
+    func run() throws {
+        guard keep > 0 else { throw CommandFailure(sentence: "--keep wants a number above 0", isUsage: true) }
+        let (config, location) = (try store.load().config, target.location)
+        let (name, outcome) = try CommandFailure.wrapping {
+            try target.open(config).backUp(keeping: keep, includesSegments: segments, isQuick: quick)
+        }
+        let content =
+            outcome.includesSegments
+            ? "\(outcome.segments) segments (\(outcome.added) new, \(outcome.copied) of them copied)"
+            : "the names of \(outcome.segments) segments, which stay in \(config.storage.store)"
+        print("backup \(name): \(content) and \(outcome.logFiles) log files are in \(location)")
+        for older in outcome.retained {
+            StandardError.print(
+                "warning: backup \(older) is kept despite --keep, because it may hold data that this store lacks; "
+                    + "remove \(location)/states/\(older) when you no longer need it")
+        }
+        for object in outcome.repaired.sorted() { StandardError.print("warning: \(location)/\(object) was corrupt and has been replaced") }
+        for object in outcome.corruptInSource.sorted() {
+            StandardError.print(
+                "warning: \(object) is corrupt or missing in the store; `sigyn restore --repair` puts the backup's copy back")
+        }
+        for problem in outcome.problems { StandardError.print("not in the backup: \(problem)") }
+        if !outcome.problems.isEmpty {
+            throw CommandFailure(sentence: "backup \(name) is incomplete, so all earlier ones are kept: see docs/recovery.md")
+        }
+    }
+}
+
+/// `sigyn restore`: a store, or its damaged segments, from a backup.
+struct RestoreCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "restore", abstract: "Restore a single node or a cluster from a backup, or repair its damaged segments.",
+        discussion: "A single node needs an empty data directory, a cluster an empty prefix and catalog. See docs/backup.md.")
+
+    @OptionGroup var store: StoreOptions
+    @OptionGroup var source: BackupLocation
 
     @Option(help: ArgumentHelp("Which backup, e.g. 20261218T052000Z [the newest].", valueName: "name"))
     var at: String?
 
-    @Argument(help: "The folder that `sigyn backup` was given.")
-    var folder: String
+    @Flag(help: "Restore what is intact of a damaged backup.")
+    var skipDamaged = false
+
+    @Flag(help: "Only replace the corrupt or missing segments of an existing store. Servers may keep running.")
+    var repair = false
 
     func run() throws {
-        let config = try store.load().config
-        let restoring = Restoring(from: folder, to: config.storage.directory, hasSegments: config.storage.store.isEmpty)
-        do throws(StorageError) {
-            let outcome = try restoring.run(name: at)
-            print(
-                "backup \(outcome.name) is in \(config.storage.directory): \(outcome.segments) segments and \(outcome.logFiles) log files")
-        } catch { throw CommandFailure(sentence: error.message) }
-    }
-}
-
-enum BackupName {
-    /// UTC, so that names sort by time: `20261218T052000Z`.
-    static func text(_ time: Timestamp) -> String {
-        let day = UTCDay.number(time)
-        let second = (time - UTCDay.start(day)) / .nanosecondsPerSecond
-        let date = CivilDate(dayNumber: day)
-        func digits(_ number: Int64, _ width: Int) -> String {
-            let text = String(number)
-            return String(repeating: "0", count: max(0, width - text.count)) + text
+        if repair && (at != nil || skipDamaged) {
+            throw CommandFailure(sentence: "--repair uses all backups, and takes neither --at nor --skip-damaged", isUsage: true)
         }
-        return digits(date.year, 4) + digits(date.month, 2) + digits(date.day, 2) + "T" + digits(second / 3600, 2)
-            + digits(second / 60 % 60, 2) + digits(second % 60, 2) + "Z"
+        let config = try store.load().config
+        if repair { return try repairSegments(config) }
+        let (backup, skipped) = try CommandFailure.wrapping { try source.open(config).restore(name: at, skipsDamaged: skipDamaged) }
+        for line in skipped { StandardError.print("warning: \(line)") }
+        let place = config.catalog.store.isEmpty ? config.storage.directory : config.storage.store
+        print("backup \(backup.name) is in \(place): \(backup.segmentCount) segments and \(backup.walFiles.count) log files")
+    }
+
+    private func repairSegments(_ config: Config) throws(CommandFailure) {
+        let (repaired, unrepaired) = try CommandFailure.wrapping { try source.open(config).repair() }
+        for name in repaired { print("repaired: \(name)") }
+        for name in unrepaired { print("no intact copy: \(name)") }
+        if repaired.isEmpty && unrepaired.isEmpty { print("no segment is damaged") }
+        if !unrepaired.isEmpty {
+            throw CommandFailure(sentence: "\(unrepaired.count) objects are still damaged: `sigyn catalog drop --damaged` gives them up")
+        }
     }
 }

@@ -2,12 +2,46 @@ import ArgumentParser
 import LogStorage
 import SigynServer
 
-/// `sigyn catalog`: a catalog outside the data directory.
+/// `sigyn catalog`: recovering a catalog, and moving it between a data directory and a cluster.
 struct CatalogCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "catalog", abstract: "Keep the catalog in the bucket or in DynamoDB, where it outlives the server's disk.",
-        discussion: "Settings say where: `storage.store` and `catalog.store`. See docs/operating.md.",
-        subcommands: [Show.self, Move.self, Export.self, Forget.self])
+        commandName: "catalog", abstract: "Show, move or recover the catalog.",
+        discussion: "`storage.store` and `catalog.store` say where it is. See docs/cluster.md and docs/recovery.md.",
+        subcommands: [Show.self, Move.self, Export.self, Forget.self, Rebuild.self, Drop.self])
+
+    struct Rebuild: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Recover a missing, old or corrupt catalog from the segments and the WAL. All nodes must be stopped.")
+        @OptionGroup var store: StoreOptions
+        @Flag(help: "Take the prefix from another data directory or catalog, which must be stopped.") var takeOver = false
+        @Flag(help: "Also add objects that may hold lines of processed delete requests.") var includeErased = false
+
+        func run() throws {
+            var rebuild = CatalogRebuild(try store.load().config)
+            (rebuild.takesOver, rebuild.includesErased) = (takeOver, includeErased)
+            try saying { try rebuild.run().joined(separator: "\n") }
+        }
+    }
+
+    struct Drop: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Give up corrupt or missing segments or WAL objects, and print what is lost. Servers may keep running.")
+        @OptionGroup var store: StoreOptions
+        @Argument(help: "Names as errors and `sigyn check --deep` print them, e.g. segments/0000000000000042.seg.") var objects: [String] =
+            []
+        @Flag(help: "Check the whole store, and give up every damaged object.") var damaged = false
+
+        func run() throws {
+            guard damaged == objects.isEmpty else {
+                throw CommandFailure(sentence: "expected either object names or --damaged", isUsage: true)
+            }
+            try saying {
+                let admin = try StoreAdmin(store.load().config)
+                let names = try damaged ? Array(admin.check { _ in }.damagedObjects) : objects
+                return try names.isEmpty ? "nothing to drop" : admin.drop(names).joined(separator: "\n")
+            }
+        }
+    }
 
     struct Show: ParsableCommand {
         static let configuration = CommandConfiguration(abstract: "Print what the shared catalog has, and which server uses it.")
@@ -52,6 +86,6 @@ struct CatalogCommand: ParsableCommand {
 extension ParsableCommand {
     /// Prints what was done, or fails with what was wrong.
     fileprivate func saying(_ body: () throws -> String) throws {
-        do { print(try body()) } catch let error as StorageError { throw CommandFailure(sentence: error.message) }
+        print(try CommandFailure.wrapping(body))
     }
 }

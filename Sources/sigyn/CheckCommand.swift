@@ -15,7 +15,7 @@ struct CheckCommand: ParsableCommand {
     @Flag(help: "Print the table of all settings as Markdown instead (docs/configuration.md).")
     var markdown = false
 
-    @Flag(help: "Read every byte of every segment instead, and say what does not check out; exits 1 then.")
+    @Flag(help: "Read every segment and WAL object of the store instead; exits 1 if one is corrupt or missing.")
     var deep = false
 
     func run() throws {
@@ -28,12 +28,9 @@ struct CheckCommand: ParsableCommand {
     }
 
     private func checkSegments(_ config: Config) throws(CommandFailure) {
-        let outcome: DeepCheck.Outcome
-        do {
-            outcome = try DeepCheck(folder: config.storage.directory, objects: config.segmentStore(isCached: false)).run { print($0) }
-        } catch { throw CommandFailure(sentence: "\(error)") }
+        let outcome = try CommandFailure.wrapping { try StoreAdmin(config).check { print($0) } }
         print(
             "\(outcome.segments) segments check out: \(outcome.blocks) blocks, \(outcome.rows) entries, \(outcome.storedBytes) bytes")
-        if outcome.damaged > 0 { throw CommandFailure(sentence: "\(outcome.damaged) segments do not check out") }
+        if outcome.damaged > 0 { throw CommandFailure(sentence: "\(outcome.damaged) segments do not check out: see docs/recovery.md") }
     }
 }

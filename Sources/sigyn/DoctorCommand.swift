@@ -5,7 +5,7 @@ import SigynServer
 struct DoctorCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "doctor", abstract: "Look at configuration, certificates, data, bucket and the machine, and say what is wrong.",
-        discussion: "Changes nothing; a server may run. Exit status: 0 when a server can run, 1 when something is wrong.")
+        discussion: "Changes no data; a server may run. Exit status: 0 when a server can run, 1 when something is wrong.")
 
     @OptionGroup var options: ConfigOptions
 

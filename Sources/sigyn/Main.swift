@@ -10,7 +10,8 @@ struct Sigyn: AsyncParsableCommand {
         version: "sigyn \(SigynVersion.number)",
         subcommands: [
             ServeCommand.self, CheckCommand.self, InspectCommand.self, HashPasswordCommand.self,
-            BackupCommand.self, RestoreCommand.self, CatalogCommand.self, ImportCommand.self, DoctorCommand.self, DemoCommand.self,
+            BackupCommand.self, RestoreCommand.self, CatalogCommand.self, RetentionCommand.self, ImportCommand.self, DoctorCommand.self,
+            DemoCommand.self,
         ])
 }
 

@@ -103,7 +103,9 @@ final class AWSCaller: Sendable {
                     chain.clock.set(theirs, surroundings.clock)
                     continue
                 }
-                if !refusal.isTransient { throw failure }
+                // After a conflict S3 does not complete the same multipart upload: the caller has to start a new one.
+                if !refusal.isTransient || (refusal.status == 409 && call.method == .post) { throw failure }
+                if refusal.status >= 500 { hasBroken = true }
             case .failure(let broken):
                 failure = AWSError(broken.kind == .stopped ? .stopped : .unreachable, "\(call.what): \(broken)")
                 if !broken.isTransient { throw failure }

@@ -47,7 +47,8 @@ struct ServiceError: Equatable {
     }
 
     var isTransient: Bool {
-        isThrottling || status >= 500 || ["RequestTimeout", "RequestTimeoutException", "InternalError", "InternalFailure"].contains(code)
+        isThrottling || (status >= 500 && status != 501)
+            || ["RequestTimeout", "RequestTimeoutException", "InternalError", "InternalFailure"].contains(code)
             || (status == 409 && code == "ConditionalRequestConflict")
     }
 

@@ -2,94 +2,117 @@ import LogCatalog
 import LogModel
 import ObjectStores
 
-/// The one way to the catalog for whoever changes which segments there are: one change at a time, and the segments that a change brings
-/// are deleted only when the catalog has said that it does not name them.
+/// The only path from an open store to its catalog. It commits one change at a time and applies it to the in-memory state.
 final class CatalogWriter: Sendable {
-    /// A commit of which nobody knows yet what became of it.
-    private struct Undecided {
+    private struct Commit {
         var change: CatalogChange
-        var apply: @Sendable () -> Void
+        var isWrittenHere: Bool
+        var apply: @Sendable (inout StoreState) -> Void
     }
 
+    let state: Monitor<StoreState>
+    let objects: SegmentStore
+    let cache: SegmentCache
+    let clock: WallClock
     private let catalog: any Catalog
-    private let objects: any ObjectStore
-    /// At most one: nothing else is committed before it is decided.
-    private let undecided = Monitor<Undecided?>(nil)
-    private let beforeFirst: Monitor<(@Sendable () throws(StorageError) -> Void)?>
+    private let checkOwner: OwnerCheck
+    /// A commit with an unknown outcome. Nothing else is committed until it is known.
+    private let undecided = Monitor<Commit?>(nil)
 
-    /// - Parameter beforeFirst: has to be done before anything changes; tried until it succeeds.
-    init(catalog: any Catalog, objects: any ObjectStore, beforeFirst: (@Sendable () throws(StorageError) -> Void)? = nil) {
-        self.catalog = catalog
-        self.objects = objects
-        self.beforeFirst = Monitor(beforeFirst)
+    init(
+        catalog: any Catalog, state: Monitor<StoreState>, objects: SegmentStore, cache: SegmentCache, clock: WallClock,
+        checkOwner: @escaping OwnerCheck
+    ) {
+        (self.catalog, self.state, self.objects, self.cache, self.clock, self.checkOwner) = (
+            catalog, state, objects, cache, clock, checkOwner
+        )
     }
 
-    /// Durable when it returns.
+    /// The time for evidence, which ignores clock jumps.
+    var now: Timestamp { state.withLock { $0.retention.times(clock).trusted } }
+
+    /// Checks that the store and the catalog are still this node's, and stops or resumes its work accordingly.
+    func verifyOwnership() throws(StorageError) {
+        do throws(CatalogError) {
+            try checkOwner()
+            state.withLock { $0.fault = nil }
+        } catch {
+            if error.kind != .unavailable { state.change { $0.fault = StorageError(.unavailable, error.message) } }
+            throw StorageError(wrapping: error)
+        }
+    }
+
+    /// Commits durably.
     ///
-    /// - Parameter apply: runs once the change is there, and before any other is made. After an error, too, if a later call finds that the
-    ///   catalog has the change: ``settle()`` first, then look what there is.
-    func commit(_ change: CatalogChange, apply: @escaping @Sendable () -> Void = {}) throws(StorageError) {
+    /// - Parameters:
+    ///   - isWrittenHere: the added segments were written for this change, and are abandoned if it is rejected.
+    ///   - apply: runs atomically with the change of the state. It also runs after an error, if ``settle()`` later finds the change committed.
+    func commit(_ change: CatalogChange, isWrittenHere: Bool = false, apply: @escaping @Sendable (inout StoreState) -> Void = { _ in })
+        throws(StorageError)
+    {
+        let commit = Commit(change: change, isWrittenHere: isWrittenHere, apply: apply)
         try undecided.withLock { (undecided) throws(StorageError) in
             do throws(StorageError) { _ = try settle(&undecided) } catch {
-                // This one was never tried.
-                discard(change)
+                finish(commit, isCommitted: false)
                 throw error
             }
             switch catalog.commit(change) {
-            case .done: apply()
+            case .done: finish(commit, isCommitted: true)
             case .refused(let error):
-                discard(change)
+                finish(commit, isCommitted: false)
                 throw StorageError(.unavailable, error.message)
             case .unknown(let error):
-                undecided = Undecided(change: change, apply: apply)
-                // The fault may be over: then it is known at once.
+                undecided = commit
                 guard try settle(&undecided) else { throw StorageError(.unavailable, error.message) }
             }
         }
     }
 
-    /// Finds out what became of a commit of unknown outcome, if there is one.
-    ///
-    /// - Throws: ``StorageError`` `.unavailable` as long as the catalog does not say.
+    /// Determines the outcome of an undecided commit, if there is one.
     func settle() throws(StorageError) {
         _ = try undecided.withLock { (undecided) throws(StorageError) in try settle(&undecided) }
     }
 
-    /// Answers whether the change is there.
-    private func settle(_ undecided: inout Undecided?) throws(StorageError) -> Bool {
-        try beforeFirst.withLock { (beforeFirst) throws(StorageError) in
-            try beforeFirst?()
-            beforeFirst = nil
+    private func settle(_ undecided: inout Commit?) throws(StorageError) -> Bool {
+        if let fault = state.withLock({ $0.fault }) { throw fault }
+        guard let commit = undecided else { return true }
+        let isCommitted: Bool
+        do throws(CatalogError) { isCommitted = commit.change.isIn(try catalog.load()) } catch {
+            throw StorageError(.unavailable, "\(error.message); the outcome of the last change is unknown until the catalog can be read")
         }
-        guard let waiting = undecided else { return true }
-        let state: CatalogState
-        do throws(CatalogError) { state = try catalog.load() } catch {
-            throw StorageError(.unavailable, "\(error.message); what became of the last change shows when the catalog can be read again")
-        }
-        let isThere = waiting.change.isIn(state)
-        if isThere { waiting.apply() } else { discard(waiting.change) }
+        finish(commit, isCommitted: isCommitted)
         undecided = nil
-        return isThere
+        return isCommitted
     }
 
-    /// Nothing names these segments, and nothing will.
-    private func discard(_ change: CatalogChange) {
-        for name in Set(change.adding.map(\.objectName)) { try? objects.delete(name) }
+    private func finish(_ commit: Commit, isCommitted: Bool) {
+        let change = commit.change
+        guard isCommitted else { return objects.abandon(commit.isWrittenHere ? change.adding.map(\.objectID) : []) }
+        let added = LiveSegment.make(change.adding, store: objects)
+        state.change { state in
+            state.apply(change, added: added, clock: clock)
+            commit.apply(&state)
+        }
+        for id in change.removing { cache.forget(id) }
     }
 
-    /// Reads what other servers have changed since the state with this number. No change of ours is made meanwhile.
-    func follow(after number: UInt64, _ apply: (CatalogState) -> Void) throws(StorageError) {
+    /// Passes the catalog to `apply` if another process has changed it since `number`, or always if that is nil. Nothing is committed meanwhile.
+    func follow(after number: UInt64?, _ apply: (CatalogState) -> Void) throws(StorageError) {
         try undecided.withLock { (undecided) throws(StorageError) in
             _ = try settle(&undecided)
-            do throws(CatalogError) { if let known = try catalog.load(after: number) { apply(known) } } catch {
-                throw StorageError(.unavailable, error.message)
-            }
+            do throws(CatalogError) {
+                guard let number else { return apply(try catalog.load()) }
+                if let known = try catalog.load(after: number) { apply(known) }
+            } catch { throw StorageError(.unavailable, error.message) }
         }
     }
 
-    func deletes() throws(StorageError) -> [DeleteRecord] {
-        do throws(CatalogError) { return try catalog.load().deletes } catch { throw StorageError(.unavailable, error.message) }
+    func load() throws(StorageError) -> CatalogState {
+        do throws(CatalogError) { return try catalog.load() } catch { throw StorageError(wrapping: error) }
     }
 
     func close() { catalog.close() }
 }
+
+/// Throws unless the store still belongs to this process and its catalog. An error of kind `unavailable` means that this is not known.
+public typealias OwnerCheck = @Sendable () throws(CatalogError) -> Void

@@ -10,44 +10,33 @@ struct Flusher: Sendable {
 
     let state: Monitor<StoreState>
     let catalog: CatalogWriter
-    let objects: any ObjectStore
+    let repair: CatalogRepair
     let options: StorageOptions
 
     /// Flushes the oldest sealed head and answers it: log files up to its last one may go. Nil: there was none.
     func flushOldest() throws(StorageError) -> Head? {
-        guard let head = state.withLock({ $0.sealed.first }) else { return nil }
+        guard let head = state.withLock({ $0.wal.sealed.first }) else { return nil }
         do throws(StorageError) {
             try catalog.settle()
             // The commit of the attempt before may have come through after all.
-            if state.withLock({ $0.flushedGeneration }) >= head.generation { return head }
+            if state.withLock({ $0.wal.flushedGeneration }) >= head.generation { return head }
             var change = CatalogChange(adding: try write(head), flushedLog: head.lastLog)
-            let written = change.adding
-            change.node = state.withLock { $0.node }
-            try catalog.commit(change) { replace(head, by: written) }
+            let storedBytes = change.adding.reduce(0) { $0 + $1.storedBytes }
+            change.node = state.withLock { $0.cluster.node }
+            try catalog.commit(change, isWrittenHere: true) { [rawBytes = head.bytes] state in
+                state.wal.completeFlush()
+                state.metrics.flushes += 1
+                state.metrics.flushedRawBytes += rawBytes
+                state.metrics.flushedStoredBytes += storedBytes
+            }
         } catch {
             state.change { state in
                 state.metrics.flushFailures += 1
-                state.flushFailure = error.message
+                state.wal.flushFailure = error.message
             }
             throw StorageError(.unavailable, "flush failed: \(error.message)")
         }
         return head
-    }
-
-    /// One step for whoever takes a snapshot: the entries are in the head, or in segments.
-    private func replace(_ head: Head, by written: [SegmentRecord]) {
-        let live = LiveSegment.make(written, store: objects)
-        state.change { state in
-            state.sealed.removeFirst()
-            state.add(live)
-            state.flushFailure = nil
-            state.flushRest = 0
-            state.flushedGeneration = head.generation
-            state.metrics.flushes += 1
-            state.metrics.flushedRawBytes += head.bytes
-            state.flushedLog = head.lastLog
-            state.metrics.flushedStoredBytes += written.reduce(0) { $0 + $1.storedBytes }
-        }
     }
 
     /// What becomes a segment: a tenant's entries of some days.
@@ -60,6 +49,7 @@ struct Flusher: Sendable {
 
     /// Entries of a head as segments that no catalog names yet.
     func write(_ head: Head) throws(StorageError) -> [SegmentRecord] {
+        try repair.ensureStarted()
         var parts = head.tenants.keys.sorted().flatMap { tenant in
             let entries = head.tenants[tenant]!
             let bytes = entries.streams.reduce(0) { $0 + $1.bytes }
@@ -68,7 +58,7 @@ struct Flusher: Sendable {
         // Small ones share objects, and stand together for it.
         let large = parts.partition { $0.bytes >= SegmentBatch.smallBytes }
         parts = parts[..<large].sorted { $0.tenant < $1.tenant } + parts[large...].sorted { $0.tenant < $1.tenant }
-        let batch = SegmentBatch(objects, ids: state.withLock { $0.takeSegments(parts.count) })
+        let batch = SegmentBatch(catalog.objects, ids: state.withLock { $0.segments.takeIDs(parts.count) })
         do {
             for part in parts {
                 let origin = { (id: UInt64) in SegmentOrigin.flushed(id, log: head.lastLog, logBytes: head.lastLogBytes) }

@@ -8,16 +8,23 @@ enum MergePlan {
 
     /// Groups that are due, no more than one of each tenant. Tenants come in order, so that none is forgotten while others push; those that have none
     /// are not looked at again before something changes.
-    static func due(_ state: inout StoreState, options: StorageOptions) -> [[LiveSegment]] {
+    ///
+    /// - Parameter room: the maximum stored bytes of all groups.
+    static func due(_ state: inout StoreState, options: StorageOptions, room: Int) -> [[LiveSegment]] {
         var groups: [[LiveSegment]] = []
-        var bytes = 0
-        for tenant in state.unmerged.sorted() {
-            let segments = state.segments[tenant] ?? []
-            let work = state.work
-            guard let run = next(segments.map(\.record), options: options, isOurs: { work.isOurs("\(tenant)/\($0)") }) else {
-                state.unmerged.remove(tenant)
+        var (bytes, room) = (0, room)
+        let (work, unreadable) = (state.cluster.work, Set(state.segments.unreadable.keys))
+        for tenant in state.segments.unmerged.sorted() {
+            let segments = state.segments[tenant]
+            guard
+                let run = next(segments.map(\.record), options: options, unreadable: unreadable, isOurs: { work.isOurs("\(tenant)/\($0)") })
+            else {
+                state.segments.unmerged.remove(tenant)
                 continue
             }
+            let stored = run.reduce(0) { $0 + $1.storedBytes }
+            if stored > room { continue }
+            room -= stored
             let ids = Set(run.map(\.id))
             groups.append(segments.filter { ids.contains($0.record.id) })
             bytes += run.reduce(0) { $0 + $1.rawBytes }
@@ -32,14 +39,18 @@ enum MergePlan {
     /// - Parameters:
     ///   - segments: all of a tenant.
     ///   - isOurs: whether this server merges those of a day.
-    static func next(_ segments: [SegmentRecord], options: StorageOptions, isOurs: (Int64) -> Bool = { _ in true }) -> [SegmentRecord]? {
+    static func next(
+        _ segments: [SegmentRecord], options: StorageOptions, unreadable: Set<UInt64> = [], isOurs: (Int64) -> Bool = { _ in true }
+    ) -> [SegmentRecord]? {
         for (_, sameDay) in Dictionary(grouping: segments, by: { UTCDay.number($0.firstTime) }).sorted(by: { $0.key < $1.key }) {
-            if let run = dueRun(sameDay, options), isSafe(run, among: segments), isOurs(UTCDay.number(run[0].firstTime)) { return run }
+            for readable in sameDay.split(whereSeparator: { unreadable.contains($0.id) }) {
+                if let run = dueRun(readable, options), isSafe(run, among: segments), isOurs(UTCDay.number(run[0].firstTime)) { return run }
+            }
         }
         return nil
     }
 
-    private static func dueRun(_ segments: [SegmentRecord], _ options: StorageOptions) -> [SegmentRecord]? {
+    private static func dueRun(_ segments: ArraySlice<SegmentRecord>, _ options: StorageOptions) -> [SegmentRecord]? {
         var run: [SegmentRecord] = []
         var bytes = 0
         for segment in segments {

@@ -6,15 +6,17 @@ import ObjectStores
 struct Merger: Sendable {
     let state: Monitor<StoreState>
     let catalog: CatalogWriter
-    let objects: any ObjectStore
+    let repair: CatalogRepair
     let cache: SegmentCache
     let options: StorageOptions
     let clock: WallClock
+    let report: @Sendable (StorageEvent) -> Void
     private let maintenance = Monitor(())
 
     /// For whoever puts segments in the place of others, or drops them: what there is stays as it is from the choice to the commit.
     func maintain<T: Sendable>(_ body: () throws(StorageError) -> T) throws(StorageError) -> T {
         try maintenance.withLock { (_) throws(StorageError) in
+            try repair.ensureStarted()
             try catalog.settle()
             return try body()
         }
@@ -24,20 +26,40 @@ struct Merger: Sendable {
     func mergeSome() throws(StorageError) -> Bool { try maintain(mergeNext) }
 
     private func mergeNext() throws(StorageError) -> Bool {
-        let groups = state.withLock { MergePlan.due(&$0, options: options) }
+        let room = try room(keeping: options.diskReserveBytes)
+        let groups = state.withLock { state in
+            state.segments.retryUnreadable(now: clock.monotonic())
+            return MergePlan.due(&state, options: options, room: room)
+        }
         if groups.isEmpty { return false }
         try replace(groups.map { Group(sources: $0, level: $0.map(\.record.level).max()! + 1) })
         return true
     }
 
-    /// Moves the segments of one object that has lost others, so that it can go. Answers whether there was one.
-    func moveSome() throws(StorageError) -> Bool { try maintain(moveNext) }
+    /// Returns how many stored bytes may be rewritten; the result may be somewhat larger than its sources. Rewrites that remove entries
+    /// keep no reserve, because they free space.
+    func room(keeping reserve: Int = 0) throws(StorageError) -> Int { max(0, try catalog.objects.freeBytes() - reserve) / 5 * 4 }
 
-    private func moveNext() throws(StorageError) -> Bool {
-        let left = state.withLock { $0.nextHoled() }
-        if left.isEmpty { return false }
-        try replace(left.map { Group(sources: [$0], level: $0.record.level) })
-        return true
+    /// Moves the remaining segments out of one partly dead object, so that it can be deleted. Returns whether there was one.
+    ///
+    /// - Parameter urgent: considers only these objects, whichever node is responsible for them.
+    func moveSome(of urgent: Set<UInt64>? = nil) throws(StorageError) -> Bool {
+        try maintain { () throws(StorageError) in
+            let (set, cluster) = state.withLock { ($0.segments, $0.cluster) }
+            guard cluster.format >= .lifecycle else { return false }
+            let (room, now, retired) = (try room(), catalog.now, Dictionary(grouping: set.lifecycle.retired.values, by: \.object))
+            // After a merge the other segments of the object usually follow soon.
+            let isDue = { (old: Retirement) in old.reason != .replaced || now.saturatingSubtract(old.time) >= 3600 * .nanosecondsPerSecond }
+            let candidates = set.partlyDeadObjects().filter { object, segments in
+                let isWanted =
+                    urgent?.contains(object) ?? (cluster.work.isOurs("\(object)") && retired[object]?.contains(where: isDue) != false)
+                return isWanted && segments.allSatisfy { set.unreadable[$0.record.id] == nil }
+                    && segments.reduce(0) { $0 + $1.record.storedBytes } <= room
+            }
+            guard let segments = candidates.min(by: { $0.key < $1.key })?.value else { return false }
+            try replace(segments.map { Group(sources: [$0], level: $0.record.level) })
+            return true
+        }
     }
 
     /// Segments whose place another takes.
@@ -53,73 +75,88 @@ struct Merger: Sendable {
     func rewriteOne() throws(StorageError) -> Bool { try maintain(rewriteNext) }
 
     private func rewriteNext() throws(StorageError) -> Bool {
-        let now = clock.now()
-        let due = state.withLock { state -> [(segment: LiveSegment, horizon: RetentionHorizon, passed: Int)] in
-            state.segments.flatMap { tenant, segments -> [(segment: LiveSegment, horizon: RetentionHorizon, passed: Int)] in
-                let horizon = RetentionHorizon(state.retention.rules(of: tenant), now: now)
-                if horizon.isOff || !state.work.isOurs(tenant) { return [] }
-                return segments.compactMap { segment in
-                    let passed = horizon.periodsPassed(since: segment.record.lastTime)
-                    return passed > state.retentionSeen[segment.record.id] ?? 0 ? (segment, horizon, passed) : nil
+        let (set, retention, cluster) = state.withLock { ($0.segments, $0.retention, $0.cluster) }
+        let (view, room) = (retention.deletable(cluster, clock: clock), try room())
+        for (tenant, segments) in set.byTenant {
+            let horizon = view.horizon(of: tenant)
+            if horizon.isOff || !cluster.work.isOurs(tenant) { continue }
+            for segment in segments where set.unreadable[segment.record.id] == nil && segment.record.storedBytes <= room {
+                let last = segment.record.lastTime
+                let passed = horizon.periodsPassed(since: last)
+                guard passed > retention.searched[segment.record.id] ?? 0 else { continue }
+                let streams: StreamTable
+                do throws(StorageError) { streams = try cache.reader(segment).directory.streams } catch {
+                    try skip(segment, after: error)
+                    continue
                 }
+                if (0..<streams.count).contains(where: { horizon.hasExpired(streams.labels($0), last: last) }) {
+                    try replace([Group(sources: [segment], level: segment.record.level)], .expired)
+                    return true
+                }
+                state.withLock { $0.retention.searched[segment.record.id] = passed }
             }
-        }
-        for (segment, horizon, passed) in due {
-            let last = segment.record.lastTime
-            let streams = try cache.reader(segment).directory.streams
-            let hasExpired = (0..<streams.count).contains { horizon.hasExpired(streams.labels($0), last: last) }
-            if hasExpired {
-                try replace([Group(sources: [segment], level: segment.record.level)])
-                return true
-            }
-            state.withLock { $0.retentionSeen[segment.record.id] = passed }
         }
         return false
     }
 
-    private func replace(_ groups: [Group]) throws(StorageError) {
+    /// Returns without a change if a source is corrupt; the next plan leaves that one out.
+    private func replace(_ groups: [Group], _ reason: Retirement.Reason = .replaced) throws(StorageError) {
+        let sources = groups.flatMap(\.sources)
+        var isWritten = false
         do {
             let merged = try merge(groups)
-            try commit(merged, replacing: groups.flatMap(\.sources), merges: groups.count { $0.sources.count > 1 })
+            isWritten = true
+            try commit(merged, replacing: sources, reason, merges: groups.count { $0.sources.count > 1 })
         } catch {
             state.withLock { $0.metrics.mergeFailures += 1 }
-            if let error = error as? StorageError { throw error }
-            throw StorageError(.unavailable, "merge failed: \(error)")
+            if !isWritten {
+                // A failed write is an ObjectStoreError, and says nothing about the sources.
+                for source in sources where !(error is ObjectStoreError) {
+                    do throws(StorageError) { try DeepCheck(objects: catalog.objects).check(source.record) } catch {
+                        return try skip(source, after: error)
+                    }
+                }
+            }
+            throw error as? StorageError ?? StorageError(.unavailable, "merge failed: \(error)")
         }
+    }
+
+    /// Excludes a segment from maintenance for a while. Rethrows an error that may affect all segments.
+    private func skip(_ segment: LiveSegment, after error: StorageError) throws(StorageError) {
+        guard Safeguard.damageIsolation.isEnabled else { throw error }
+        state.withLock { $0.segments.markUnreadable(segment.record.id, isCorrupt: error.kind == .corrupt, now: clock.monotonic()) }
+        guard error.kind == .corrupt else { throw error }
+        cache.forget(segment.record.id)
+        report(
+            StorageEvent(
+                .error, "a segment is corrupt or missing, merges skip it", ["error": error.message, "tenant": segment.record.tenant]))
     }
 
     /// - Parameters:
     ///   - merged: none when nothing is left of the sources.
     ///   - merges: how many groups of several segments there were; the others were written anew.
-    func commit(_ merged: [SegmentRecord], replacing sources: [LiveSegment], merges: Int = 0) throws(StorageError) {
-        let old = sources.map(\.record.id)
-        try catalog.commit(CatalogChange(adding: merged, removing: old)) { [state, objects, cache] in
-            let live = LiveSegment.make(merged, store: objects)
-            state.withLock { state in
-                state.remove(old, isMerged: merges > 0)
-                state.add(live)
-                if merges == 0 {
-                    state.metrics.rewrittenSegments += old.count
-                } else {
-                    state.metrics.merges += merges
-                    state.metrics.mergedSegments += old.count
-                }
-            }
-            for id in old { cache.forget(id) }
+    func commit(_ merged: [SegmentRecord], replacing sources: [LiveSegment], _ reason: Retirement.Reason, merges: Int = 0)
+        throws(StorageError)
+    {
+        var change = CatalogChange(adding: merged)
+        change.retire(sources.map(\.record), reason, at: catalog.now)
+        try catalog.commit(change, isWrittenHere: true) { [count = sources.count] state in
+            state.metrics.merges += merges
+            if merges == 0 { state.metrics.rewrittenSegments += count } else { state.metrics.mergedSegments += count }
         }
     }
 
     /// Segments of which nothing is kept have none in their place.
     private func merge(_ groups: [Group]) throws -> [SegmentRecord] {
-        let now = clock.now()
+        let retention = state.withLock { $0.retention.deletable($0.cluster, clock: clock) }
         // Small ones share objects, and stand together for it.
         let sorted = groups.map { ($0, $0.sources.reduce(0) { $0 + $1.record.rawBytes }) }.sorted { $0.1 < $1.1 }
-        let (ids, log) = state.withLock { ($0.takeSegments(groups.count), $0.flushedLog) }
-        let batch = SegmentBatch(objects, ids: ids)
+        let (ids, log) = state.withLock { ($0.segments.takeIDs(groups.count), $0.wal.flushedLog) }
+        let batch = SegmentBatch(catalog.objects, ids: ids)
         do {
             for (group, bytes) in sorted {
                 let tenant = group.sources[0].record.tenant
-                let horizon = state.withLock { RetentionHorizon($0.retention.rules(of: tenant), now: now) }
+                let horizon = retention.horizon(of: tenant)
                 let cursors = try group.sources.map { try SegmentCursor(cache.reader($0)) }
                 let parts = zip(group.sources, cursors).map { ($0.record.id, $0.record.order, $1.reader.directory.origin) }
                 let origin = SegmentOrigin(replacing: parts, level: group.level, log: log)

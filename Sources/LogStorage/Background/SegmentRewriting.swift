@@ -10,7 +10,7 @@ import ObjectStores
 ///     let outcome = try rewriting.commit()
 ///
 /// Nothing is written before the first row is dropped, and nothing has happened before the commit: an object that is cut off by a crash
-/// is an orphan, which the next start removes.
+/// is found by the reconciler.
 public final class SegmentRewriting {
     public enum Outcome: Equatable, Sendable {
         /// No row was dropped.
@@ -99,13 +99,14 @@ public final class SegmentRewriting {
     }
 
     private func begin() throws(StorageError) {
-        let (id, log) = store.state.withLock { state in
-            defer { state.nextSegment += 1 }
-            return (state.nextSegment, state.flushedLog)
+        try store.repair.ensureStarted()
+        guard live.record.storedBytes <= (try store.merger.room()) else {
+            throw StorageError(.unavailable, "cannot rewrite \(live.record.objectName): not enough free disk space")
         }
+        let (id, log) = store.state.withLock { ($0.segments.takeIDs(1).lowerBound, $0.wal.flushedLog) }
         do throws(ObjectStoreError) {
             let writer = try SegmentWriter(
-                store.merger.objects, name: SegmentRecord.objectName(id), tenant: live.record.tenant,
+                store.objects, name: SegmentRecord.objectName(id), tenant: live.record.tenant,
                 options: store.options)
             output = Output(id: id, log: log, writer: writer)
         } catch { throw failure(error) }
@@ -150,16 +151,23 @@ public final class SegmentRewriting {
                 throw failure(error)
             }
         }
-        return try store.merger.maintain { () throws(StorageError) in try replace(old, with: record) }
+        var isHandedOver = false
+        defer { if !isHandedOver, let record { store.objects.abandon([record.objectID]) } }
+        return try store.merger.maintain { () throws(StorageError) in
+            isHandedOver = true
+            return try replace(old, with: record)
+        }
     }
 
     private func replace(_ old: SegmentRecord, with new: SegmentRecord?) throws(StorageError) -> Outcome {
-        let isThere = store.state.withLock { state in state.segments[old.tenant]?.contains { $0 === live } == true }
+        let isThere = store.state.withLock { state in state.segments[old.tenant].contains { $0 === live } }
         guard isThere else {
-            if let new { try? store.merger.objects.delete(new.objectName) }
+            if let new { store.objects.abandon([new.objectID]) }
             return .superseded
         }
-        do throws(StorageError) { try store.merger.commit(new.map { [$0] } ?? [], replacing: [live]) } catch { throw failure(error) }
+        do throws(StorageError) { try store.merger.commit(new.map { [$0] } ?? [], replacing: [live], .erased) } catch {
+            throw failure(error)
+        }
         return .rewritten(new?.id)
     }
 
@@ -173,32 +181,32 @@ extension LogStore {
     /// comes first.
     public func segments(tenant: String, in time: TimeRange) -> [UInt64] {
         state.withLock { state in
-            (state.segments[tenant] ?? []).map(\.record).filter { time.overlaps(first: $0.firstTime, last: $0.lastTime) }.map(\.id)
+            state.segments[tenant].map(\.record).filter { time.overlaps(first: $0.firstTime, last: $0.lastTime) }.map(\.id)
         }
     }
 
     /// Nil: there is no such segment any more.
     public func rewriting(segment id: UInt64, tenant: String) throws(StorageError) -> SegmentRewriting? {
-        let live = state.withLock { state in state.segments[tenant]?.first { $0.record.id == id } }
+        let live = state.withLock { state in state.segments[tenant].first { $0.record.id == id } }
         guard let live else { return nil }
         return try SegmentRewriting(self, live)
     }
 
     /// Requests to delete entries, in the order they came: kept for whoever carries them out.
     public func deletes() throws(StorageError) -> [DeleteRecord] {
-        try flusher.catalog.deletes()
+        try catalog.load().deletes
     }
 
     /// Durable when it returns.
     public func put(_ delete: DeleteRecord) throws(StorageError) {
         var change = CatalogChange()
         change.puttingDeletes = [delete]
-        try flusher.catalog.commit(change)
+        try catalog.commit(change)
     }
 
     public func removeDelete(_ id: String) throws(StorageError) {
         var change = CatalogChange()
         change.removingDeletes = [id]
-        try flusher.catalog.commit(change)
+        try catalog.commit(change)
     }
 }

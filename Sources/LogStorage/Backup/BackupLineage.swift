@@ -1,47 +1,45 @@
 import LogCatalog
-import ObjectStores
+import LogModel
 
-/// The catalog of a data directory or of one backup, read to decide whether it may replace an earlier backup.
-struct BackupLineage {
+/// Decides whether a state of a store may replace an earlier backup.
+extension CatalogSnapshot {
     enum Relation: Equatable {
         /// A later state of the same catalog: the only evidence on which a backup is deleted.
         case successor
         /// Possibly the same store, but the backup may hold the only copy of something, such as the WAL and rules of a lost disk.
         case unproven
         case otherStore
-        /// An old copy of the data directory, or one that has diverged.
+        /// An old copy of the store, or one that has diverged.
         case rolledBack
     }
 
-    let identity: CatalogIdentity?
-    let state: CatalogState
-    let runs: [ServerRun]
-    private let walEnd: LogPlace
-
-    init(directory: String) throws {
-        state = try SQLiteCatalog.read(path: directory + "/catalog.sqlite")
-        identity = try SQLiteCatalog.readIdentity(path: directory + "/catalog.sqlite")
-        runs = try SQLiteCatalog.readRuns(path: directory + "/catalog.sqlite")
-        walEnd = try LogFolder(disk: SystemDisk(), folder: directory + "/wal", report: { _ in }).end(flushed: state.flushedLog)
-    }
-
-    func relation(to backup: BackupLineage) -> Relation {
+    func relation(to backup: CatalogSnapshot) -> Relation {
+        guard Safeguard.backupLineage.isEnabled else { return .successor }
+        let isSameStore = state.lifecycle.storeID.flatMap { id in backup.state.lifecycle.storeID.map { $0 == id } }
+        if isSameStore == false { return .otherStore }
         let earlier = Dictionary(backup.state.segments.map { ($0.id, $0) }) { $1 }
         let matches = state.segments.compactMap { earlier[$0.id]?.describesSameEntries(as: $0) }
         let (isShared, conflicts) = (matches.contains(true), matches.contains(false))
-        let hasDiverged = conflicts || state.nextSegment < backup.state.nextSegment
-        if let identity, identity == backup.identity { return hasDiverged ? .rolledBack : continues(backup) ? .successor : .unproven }
-        // The backup predates identities and so does this catalog: only the segments can tell.
-        if backup.identity == nil && identity?.isAssignedLater != false {
-            return hasDiverged ? .otherStore : isShared && continues(backup) ? .successor : .unproven
+        if let cluster, let old = backup.cluster, cluster.epoch == old.epoch, isSameStore == true || isShared {
+            return conflicts || cluster.entry < old.entry ? .rolledBack : .successor
         }
-        // Another catalog, which may have been rebuilt from the same segments.
-        return isShared && !conflicts ? .unproven : .otherStore
+        if cluster == nil && backup.cluster == nil {
+            let hasDiverged = conflicts || state.nextSegment < backup.state.nextSegment
+            if let identity, identity == backup.identity { return hasDiverged ? .rolledBack : continues(backup) ? .successor : .unproven }
+            // The backup predates identities and so does this catalog: only the segments can tell.
+            if backup.identity == nil && identity?.isAssignedLater != false {
+                return hasDiverged ? .otherStore : isShared && continues(backup) ? .successor : .unproven
+            }
+        }
+        // Another catalog, which may have been rebuilt, moved or restored.
+        if conflicts { return .otherStore }
+        guard isSameStore == true else { return isShared ? .unproven : .otherStore }
+        return state.segments.isEmpty && !earlier.isEmpty ? .rolledBack : .unproven
     }
 
     /// Returns whether this history includes the backup's last run, up to the end of the backup's WAL. Counters alone cannot tell: those of
     /// a store that was rolled back catch up.
-    private func continues(_ backup: BackupLineage) -> Bool {
+    private func continues(_ backup: CatalogSnapshot) -> Bool {
         var later = runs[...]
         if let last = backup.runs.last {
             guard let index = runs.firstIndex(of: last) else { return false }

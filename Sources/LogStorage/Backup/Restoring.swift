@@ -2,102 +2,165 @@ import LogCatalog
 import LogModel
 import ObjectStores
 
-/// Makes a data folder of a backup. Blocks.
+/// Copies one backup out of a repository, verifying every file. All calls block.
 public struct Restoring {
-    public struct Outcome: Equatable, Sendable {
-        public var name: String
-        public var segments: Int
-        public var logFiles: Int
-    }
+    private static let part = "restore.part"
+    /// What an empty data directory may hold; `lost+found` is on every new file system.
+    private static let ignoredEntries: Set = ["lock", part, "cache", "reserve", "lost+found"]
 
-    private let folder: BackupFolder
-    private let target: String
-    private let hasSegments: Bool
+    public let backup: StoredBackup
+    /// Restores what is intact instead of failing. The catalog still names the rest, so that queries do not omit it silently.
+    public var skipsDamaged = false
+
+    private let repository: BackupRepository
     private let disk = SystemDisk()
 
-    /// - Parameter hasSegments: false when segments lie in a bucket.
-    public init(from backup: String, to target: String, hasSegments: Bool) {
-        folder = BackupFolder(path: backup)
-        self.target = target
-        self.hasSegments = hasSegments
-    }
-
-    /// - Parameter name: which backup; nil: the newest.
-    public func run(name: String? = nil) throws(StorageError) -> Outcome {
-        let chosen = try choose(name)
-        let lock = try DirectoryLock(target, disk: disk)
-        defer { lock.unlock() }
-        do {
-            if try Self.isCutOff(disk, target) { for entry in ["segments", "wal"] { BackupFolder.remove(target + "/" + entry, disk) } }
-            let taken = try disk.list(target).filter { !["lock", Self.part, "cache"].contains($0) }
-            guard taken.isEmpty else {
-                throw StorageError(
-                    .cannotOpen, "\(target) has something in it (\(taken.sorted()[0])): restore into an empty folder, or move it away first"
-                )
-            }
-            return try fill(from: chosen)
-        } catch {
-            if let error = error as? StorageError { throw error }
-            throw StorageError(.unavailable, "\(folder.path) could not be restored: \(error)")
+    /// - Parameter name: nil selects the newest backup.
+    public init(from repository: BackupRepository, name: String? = nil) throws {
+        self.repository = repository
+        guard try repository.isInitialized else {
+            throw StorageError(.cannotOpen, "there is no backup in \(repository.location): it lacks the file \(BackupRepository.marker)")
         }
-    }
-
-    private func choose(_ name: String?) throws(StorageError) -> String {
-        let names: [String]
-        do throws(DiskError) {
-            _ = try disk.open(folder.path + "/" + BackupFolder.marker)
-            names = try folder.names()
-        } catch { throw StorageError(.cannotOpen, "\(folder.path) is no backup that `sigyn backup` has made: \(error)") }
+        let names = try repository.names().complete
+        let available = names.isEmpty ? "there is no complete one" : "available with --at: " + names.joined(separator: ", ")
         guard let chosen = name ?? names.last, names.contains(chosen) else {
             throw StorageError(
-                .cannotOpen,
-                names.isEmpty
-                    ? "there is no whole backup in \(folder.path)"
-                    : "there is no backup \(name ?? "") in \(folder.path), but \(names.joined(separator: ", "))")
+                .cannotOpen, "cannot find \(name.map { "backup " + $0 } ?? "a backup") in \(repository.location): \(available)")
         }
-        return chosen
+        do { backup = try repository.load(chosen) } catch {
+            throw StorageError(.corrupt, "cannot read backup \(chosen): \(error); \(available)")
+        }
     }
 
-    private static let part = "restore.part"
-
-    /// Whether the folder has the beginning of a restore: the catalog is the last to take its place.
+    /// Returns whether the directory has an interrupted restore: the catalog is the last file to take its place.
     static func isCutOff(_ disk: any Disk, _ folder: String) throws(DiskError) -> Bool {
-        do throws(DiskError) { return try disk.list(folder + "/" + part).contains("catalog.sqlite") } catch {
+        do throws(DiskError) { return try disk.list(folder + "/" + part).contains(BackupRepository.catalogFile) } catch {
             if error.isNotFound { return false }
             throw error
         }
     }
 
-    /// All of it is made beside its place, and then takes it: the catalog last, since without one the next start looks for itself what there is.
-    private func fill(from name: String) throws -> Outcome {
-        let part = target + "/" + Self.part
-        BackupFolder.remove(part, disk)
-        try disk.makeDirectory(part + "/segments")
-        try disk.makeDirectory(part + "/wal")
-        let state = try SQLiteCatalog.read(path: folder.state(name) + "/catalog.sqlite")
-        if hasSegments {
-            for record in state.objects {
-                let from = folder.path + "/" + record.objectName
-                guard try disk.open(from).size() == record.objectBytes else {
-                    throw StorageError(.corrupt, "\(from) is not as long as the catalog says: the backup is damaged")
-                }
-                _ = try disk.linkOrCopy(from, to: part + "/" + record.objectName)
-            }
+    /// Restores a single node into an empty data directory.
+    ///
+    /// - Parameter bucket: receives the segments that it lacks; nil if segments belong in the directory.
+    /// - Returns: one line for each thing that is skipped.
+    public func restoreNode(to target: String, bucket: (any ObjectStore)? = nil, now: Timestamp) throws -> [String] {
+        let lock = try DirectoryLock(target, disk: disk)
+        defer { lock.unlock() }
+        if try Self.isCutOff(disk, target) { for entry in ["segments", "wal"] { disk.removeTree(target + "/" + entry) } }
+        if let taken = try disk.list(target).sorted().first(where: { !Self.ignoredEntries.contains($0) }) {
+            throw StorageError(.cannotOpen, "\(target) is not empty (\(taken)): restore into an empty folder, or move it away first")
         }
-        let logs = try disk.list(folder.state(name) + "/wal")
-        for file in logs { try disk.copy(folder.state(name) + "/wal/" + file, to: part + "/wal/" + file) }
-        try disk.copy(folder.state(name) + "/catalog.sqlite", to: part + "/catalog.sqlite")
-        // Numbers that newer backups know are not used again: their segments lie in one folder.
+        let hasSegments = try backup.manifest?.includesSegments ?? (bucket == nil || !repository.store.list("segments/").isEmpty)
+        if !hasSegments && bucket == nil && !backup.snapshot.state.segments.isEmpty {
+            throw StorageError(.cannotOpen, "backup \(backup.name) leaves its segments in a bucket: set storage.store")
+        }
+        // Everything is assembled next to its place and then renamed.
+        let part = target + "/" + Self.part
+        disk.removeTree(part)
+        for entry in ["segments", "wal"] { try disk.makeDirectory(part + "/" + entry) }
+        let local = DiskStore(disk: disk, root: part)
+        let skipped = try copy(segments: hasSegments ? bucket ?? local : nil, linkingInto: bucket == nil ? part : nil, wal: local)
         var change = CatalogChange()
-        change.reservingSegments = try folder.names().map { try SQLiteCatalog.read(path: folder.state($0) + "/catalog.sqlite").nextSegment }
-            .max()
-        try SQLiteCatalog.make(part + "/catalog.sqlite", change)
+        change.reservingSegments = try readableBackups().map(\.snapshot.state.nextSegment).max()
+        change.restartCancelPeriods(of: backup.snapshot.state, now: now)
+        try backup.snapshot.write(to: part + "/" + BackupRepository.catalogFile, then: change)
         for path in [part + "/segments", part + "/wal", part] { try disk.syncDirectory(path) }
-        for entry in ["segments", "wal", "catalog.sqlite"] {
+        for entry in ["segments", "wal", BackupRepository.catalogFile] {
             try disk.rename(part + "/" + entry, to: target + "/" + entry)
             try disk.syncDirectory(target)
         }
-        BackupFolder.remove(part, disk)
-        return Outcome(name: name, segments: state.segments.count, logFiles: logs.count)
+        disk.removeTree(part)
+        return skipped
+    }
+
+    /// Copies a cluster's segments and WAL objects into a bucket. The caller installs the catalog.
+    ///
+    /// - Parameter begin: runs after the backup is verified, before the first write.
+    /// - Returns: what is skipped, the flushed position of each restored WAL, and the highest node number of any backup.
+    public func restoreObjects(to bucket: any ObjectStore, begin: () throws -> Void) throws -> (
+        skipped: [String], wals: [UInt64: UInt64], highestNode: UInt64
+    ) {
+        let nodes = Set(backup.walFiles.compactMap { BucketLog.parse($0)?.node })
+        return (
+            try copy(segments: bucket, linkingInto: nil, wal: bucket, begin: begin),
+            backup.snapshot.cluster?.flushedWALs.filter { nodes.contains($0.key) } ?? [:],
+            try readableBackups().compactMap(\.snapshot.cluster?.nextNode).max() ?? 0
+        )
+    }
+
+    /// Replaces the corrupt or missing objects of a live store with intact copies. Servers may be running.
+    ///
+    /// - Returns: the objects that the repository has no intact copy of.
+    public func repair(_ damaged: Set<String>, of catalog: CatalogState, in store: any DeletableStore) throws -> Set<String> {
+        let backedUp = Dictionary(grouping: Set(try readableBackups().flatMap(\.snapshot.state.segments)), by: \.objectName)
+        let objects = Dictionary(grouping: catalog.segments, by: \.objectName)
+        return try damaged.filter { name in
+            guard let records = objects[name], let copies = backedUp[name],
+                records.allSatisfy({ copies.contains(where: $0.describesSameEntries) }),
+                try DeepCheck(objects: repository.store).isIntact(records)
+            else { return true }
+            try repository.store.open(name).copy(to: store.overwrite(name))
+            return try !DeepCheck(objects: store).isIntact(records)
+        }
+    }
+
+    /// Later backups share the repository's `segments/`, so their ids must not be used again. A corrupt one does not prevent a restore.
+    private func readableBackups() throws -> [StoredBackup] {
+        try repository.names().complete.compactMap { name in
+            do { return name == backup.name ? backup : try repository.load(name) } catch let error as ObjectStoreError
+                where error.kind == .unavailable
+            { throw error } catch { return nil }
+        }
+    }
+
+    /// Verifies everything before it writes anything.
+    private func copy(segments: (any ObjectStore)?, linkingInto directory: String?, wal: any ObjectStore, begin: () throws -> Void = {})
+        throws -> [String]
+    {
+        let (repository, checksums) = (repository, backup.manifest?.files)
+        let objects =
+            segments == nil ? [] : Dictionary(grouping: backup.snapshot.state.segments, by: \.objectName).sorted { $0.key < $1.key }
+        let isIntact = try OwnThread.map(objects, threads: 4) { name, records in
+            guard try repository.store.contains(name) else { return false }
+            guard let expected = checksums?[name] else { return try DeepCheck(objects: repository.store).isIntact(records) }
+            return try !Safeguard.backupVerification.isEnabled || repository.store.open(name).checksum() == expected
+        }
+        var damage = zip(objects, isIntact).filter { !$1 }.map {
+            "\($0.0.key) (\($0.0.value[0].extent)) is corrupt or missing in the backup"
+        }
+        let walFiles = try backup.walFiles.filter { name in
+            let path = repository.path(backup.name, name)
+            let isPresent = try repository.store.contains(path)
+            if try !isPresent || checksums.map({ try $0[name] != repository.store.open(path).checksum() }) == true {
+                damage.append("\(name) is corrupt or missing in the backup")
+            }
+            return isPresent
+        }
+        damage += backup.manifest?.problems.filter { !$0.hasPrefix("segments/") } ?? []
+        if let first = damage.first, !skipsDamaged {
+            let more = damage.count > 1 ? " (and \(damage.count - 1) more problems)" : ""
+            throw StorageError(
+                .corrupt,
+                "backup \(backup.name) is damaged: \(first)\(more); choose another with --at, or restore the rest with --skip-damaged")
+        }
+        try begin()
+        if let segments {
+            let present = Set(try segments.list("segments/"))
+            let names = zip(objects, isIntact).filter { $1 && !present.contains($0.key) }.map(\.0.key)
+            _ = try OwnThread.map(names, threads: 4) { name in
+                if let from = repository.directory, let directory,
+                    try SystemDisk().linkIfPossible(from + "/" + name, to: directory + "/" + name)
+                {
+                    return
+                }
+                try repository.store.open(name).copy(to: segments.write(name))
+            }
+        }
+        // A corrupt WAL file is restored too: the server recovers its intact records.
+        _ = try OwnThread.map(walFiles, threads: 4) { [path = repository.path(backup.name)] name in
+            try repository.store.open(path + name).copy(to: wal.write(name))
+        }
+        return damage
     }
 }

@@ -1,4 +1,5 @@
 import LogModel
+import ObjectStores
 
 /// Gathers the packed bytes of a block's columns: small ones share a frame, so that zstd has something to work with.
 struct FrameBuilder {
@@ -142,6 +143,8 @@ final class ColumnFrames {
             let bytes = try stored ?? read()
             stored = bytes
             return bytes.base + starts[frame]
+        } catch let error as ObjectStoreError where error.kind == .notFound {
+            throw FormatError(.invalid(error.message), at: 0)
         } catch { throw error as? FormatError ?? FormatError(.unread("\(error)"), at: 0) }
     }
 }

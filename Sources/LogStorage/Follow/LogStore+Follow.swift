@@ -14,8 +14,8 @@ extension LogStore {
     /// Forgets a feed; its reader gets nil.
     public func unfollow(_ feed: BatchFeed) {
         state.withLock { state in
-            state.followers[feed.tenant]?.removeAll { $0 === feed }
-            if state.followers[feed.tenant]?.isEmpty == true { state.followers[feed.tenant] = nil }
+            state.subscribers.followers[feed.tenant]?.removeAll { $0 === feed }
+            if state.subscribers.followers[feed.tenant]?.isEmpty == true { state.subscribers.followers[feed.tenant] = nil }
         }
         feed.close()
     }

@@ -45,7 +45,7 @@ struct HeadColumns: Sendable {
 
     func has(_ labels: Labels) -> Bool { number(of: labels, hash: labels.hashValue) != nil }
 
-    private func number(of labels: Labels, hash: Int) -> Int? { index.number(hash) { streams[$0].labels == labels } }
+    func number(of labels: Labels, hash: Int) -> Int? { index.number(hash) { streams[$0].labels == labels } }
 
     mutating func append(_ pushed: PushedEntries) {
         let (chunk, start) = place(pushed.columns)

@@ -2,10 +2,10 @@ import Glibc
 import ObjectStores
 
 /// One process at a time may use a data folder: flock on the file `lock`, which the kernel releases with the process.
-final class DirectoryLock: Sendable {
+public final class DirectoryLock: Sendable {
     private let descriptor: Int32
 
-    init(_ directory: String, disk: any Disk) throws(StorageError) {
+    public init(_ directory: String, disk: any Disk) throws(StorageError) {
         do throws(DiskError) { try disk.makeDirectory(directory) } catch {
             throw StorageError(.cannotOpen, "data directory \(directory) cannot be used: \(error)")
         }
@@ -23,7 +23,7 @@ final class DirectoryLock: Sendable {
     }
 
     /// Not by closing alone: a program that is being started at this moment may hold a copy of the descriptor.
-    func unlock() {
+    public func unlock() {
         flock(descriptor, LOCK_UN)
         close(descriptor)
     }

@@ -2,7 +2,7 @@ import LogCatalog
 import LogModel
 import ObjectStores
 
-/// Reads every range of every segment that the catalog of a data folder names, and compares checksums, counts and bounds. Blocks.
+/// Reads every range of every segment that a catalog names, and compares checksums, counts and bounds. Blocks.
 ///
 ///     let found = try DeepCheck(folder: "data", objects: nil).run { print($0) }
 public struct DeepCheck {
@@ -13,17 +13,29 @@ public struct DeepCheck {
         public var rows = 0
         public var storedBytes = 0
         public var damaged = 0
+        public var damagedObjects: Set<String> = []
 
         public init() {}
     }
 
-    private let catalogPath: String
+    private let catalog: () throws -> CatalogState
     private let objects: any ObjectStore
 
     /// - Parameter objects: where segments lie; nil: in the folder.
     public init(folder: String, objects: (any ObjectStore)? = nil) {
-        catalogPath = folder + "/catalog.sqlite"
-        self.objects = objects ?? DiskStore(disk: SystemDisk(), root: folder)
+        self.init(objects: objects ?? DiskStore(disk: SystemDisk(), root: folder)) {
+            try SQLiteCatalog.read(path: folder + "/catalog.sqlite")
+        }
+    }
+
+    /// - Parameter catalog: reads the current catalog; needed only by ``run(_:)``.
+    public init(objects: any ObjectStore, catalog: @escaping () throws -> CatalogState = { CatalogState() }) {
+        (self.objects, self.catalog) = (objects, catalog)
+    }
+
+    func check(_ record: SegmentRecord) throws(StorageError) {
+        var outcome = Outcome()
+        try check(record, Scratch(), &outcome)
     }
 
     /// - Parameter line: gets a sentence for each segment that does not check out.
@@ -39,10 +51,31 @@ public struct DeepCheck {
                 // A server that runs may have merged it away meanwhile.
                 guard try segments().contains(where: { $0.id == record.id }) else { continue }
                 outcome.damaged += 1
+                outcome.damagedObjects.insert(record.objectName)
                 line(error.message)
             }
         }
         return outcome
+    }
+
+    /// Checks the unflushed WAL objects of a cluster.
+    ///
+    /// - Returns: one line for each that is corrupt or missing.
+    public func checkWALObjects() throws -> [String] {
+        var found: [String] = []
+        for node in try catalog().others where !node.keepsLog {
+            let wal = BucketLog(objects: objects, node: node.node)
+            let contents = try wal.contents(after: node.flushedLog)
+            guard !contents.isIntact, let flushed = try catalog().others.first(where: { $0.node == node.node })?.flushedLog else {
+                continue
+            }
+            for number in Set(contents.missing + contents.corrupt.map(\.number)).sorted() where number > flushed {
+                found.append(
+                    "WAL object \(wal.name(number)) is corrupt or missing: if node \(node.node) is running, POST /flush saves its lines; "
+                        + "otherwise restore it, or start a node, which recovers the rest")
+            }
+        }
+        return found
     }
 
     /// Returns whether all of these segments pass the check; the catalog is not read.
@@ -57,20 +90,18 @@ public struct DeepCheck {
     }
 
     private func segments() throws(StorageError) -> [SegmentRecord] {
-        do throws(CatalogError) {
-            return try SQLiteCatalog.read(path: catalogPath).segments
-        } catch { throw StorageError(.cannotOpen, "\(error)") }
+        do { return try catalog().segments } catch { throw StorageError(.cannotOpen, "\(error)") }
     }
 
     private func check(_ record: SegmentRecord, _ scratch: Scratch, _ outcome: inout Outcome) throws(StorageError) {
         // Without the catalog's word on the tail: header and footer are read too.
-        let reader = try SegmentReader(record, scratch: scratch) { () throws(ObjectStoreError) in
-            try objects.open(record.objectName, size: record.objectBytes)
+        let reader = try SegmentReader(name: record.displayName, scratch: scratch) { () throws(ObjectStoreError) in
+            ReadAhead(record.part(of: try objects.open(record.objectName, size: record.objectBytes)))
         }
         let directory = reader.directory
         guard directory.tenant == record.tenant, directory.rows == record.rows, directory.streams.count == record.streams,
             directory.first == record.firstTime, directory.last == record.lastTime
-        else { throw StorageError(.corrupt, "segment \(reader.name) is not the one that the catalog describes") }
+        else { throw .corruptSegment(reader.name, " is not the one that the catalog describes") }
         _ = try reader.minuteCounts(scratch)
         var batch = LogBatch()
         var rows = 0
@@ -78,12 +109,12 @@ public struct DeepCheck {
             try reader.read(number, into: &batch, scratch: scratch)
             let isInBounds = batch.timestamps.allSatisfy { (block.first...max(block.first, block.last)).contains($0) }
             guard batch.timestamps.count == block.rows, isInBounds else {
-                throw StorageError(.corrupt, "segment \(reader.name), block \(number): its times are not those of the directory")
+                throw .corruptSegment(reader.name, ", block \(number): its times are not those of the directory")
             }
             rows += block.rows
         }
         guard rows == record.rows else {
-            throw StorageError(.corrupt, "segment \(reader.name): its blocks have \(rows) entries, the directory says \(record.rows)")
+            throw .corruptSegment(reader.name, ": its blocks have \(rows) entries, the directory says \(record.rows)")
         }
         outcome.segments += 1
         outcome.blocks += directory.blocks.count

@@ -93,28 +93,49 @@ public enum Inspector {
 
     /// The catalog of a data folder, or a catalog file: the log's position, one line a segment.
     public static func catalog(_ path: String, _ line: (String) -> Void) throws(StorageError) {
+        do { catalog(try SQLiteCatalog.read(path: path.hasSuffix(".sqlite") ? path : path + "/catalog.sqlite"), line) } catch {
+            throw StorageError(.cannotOpen, "\(error)")
+        }
+    }
+
+    public static func catalog(_ state: CatalogState, _ line: (String) -> Void) {
+        line("log files up to \(state.flushedLog) are in segments; \(state.segments.count) segments")
+        for segment in state.segments {
+            line(
+                "\(segment.objectName): tenant \(segment.tenant), level \(segment.level), arrival \(segment.order), \(segment.rows) entries of "
+                    + "\(segment.streams) streams, \(segment.rawBytes) raw bytes in \(segment.storedBytes), \(segment.firstTime) … \(segment.lastTime)"
+            )
+        }
+        for node in state.others { line("node \(node.node): WAL flushed up to \(node.flushedLog)") }
+        for retired in state.lifecycle.retired.values.sorted(by: { $0.segment < $1.segment }) {
+            line("pending deletion: segment \(retired.segment), \(retired.reason.rawValue) at \(JournalTime.text(retired.time))")
+        }
+    }
+
+    /// Prints the WAL objects in a bucket whose names start with a prefix.
+    public static func wal(_ prefix: String, in objects: any ObjectStore, _ line: (String) -> Void) throws(StorageError) {
         do {
-            let state = try SQLiteCatalog.read(path: path.hasSuffix(".sqlite") ? path : path + "/catalog.sqlite")
-            line("log files up to \(state.flushedLog) are in segments; \(state.segments.count) segments")
-            for segment in state.segments {
-                line(
-                    "\(segment.objectName): tenant \(segment.tenant), level \(segment.level), arrival \(segment.order), \(segment.rows) entries of "
-                        + "\(segment.streams) streams, \(segment.rawBytes) raw bytes in \(segment.storedBytes), \(segment.firstTime) … \(segment.lastTime)"
-                )
+            let names = try objects.list("wal/").filter { $0.hasPrefix(prefix) }.sorted()
+            if names.isEmpty { line("no WAL objects start with \(prefix)") }
+            for name in names {
+                guard let (node, number) = BucketLog.parse(name), try BucketLog(objects: objects, node: node).holdsRecords(number) else {
+                    line("\(name): no records")
+                    continue
+                }
+                let reader = try objects.open(name)
+                do { try logFile(reader.read(0..<reader.size()), name: name, limit: nil, isLast: false, line) } catch let error
+                    as FormatError
+                {
+                    line("\(name): invalid header, \(error)")
+                }
             }
         } catch { throw StorageError(.cannotOpen, "\(error)") }
     }
 
-    /// One tenant's segments, as the catalog of a data folder names them now; what is only in the log is not seen.
-    ///
-    /// - Parameter objects: where segments lie; nil: in the folder.
-    public static func snapshot(_ folder: String, objects: (any ObjectStore)?, tenant: String) throws(StorageError) -> any LogSnapshot {
-        do {
-            let objects = objects ?? DiskStore(disk: SystemDisk(), root: folder)
-            let named = try SQLiteCatalog.read(path: folder + "/catalog.sqlite").segments.filter { $0.tenant == tenant }
-            let segments = LiveSegment.make(named, store: objects)
-            return StoreSnapshot(segments: segments, cache: SegmentCache(bytesMax: StorageOptions().directoryCacheBytes, blockBytesMax: 0))
-        } catch { throw StorageError(.cannotOpen, "\(error)") }
+    /// One tenant's segments, as a catalog names them; what is only in the log is not seen.
+    public static func snapshot(_ catalog: CatalogState, objects: any ObjectStore, tenant: String) -> any LogSnapshot {
+        let segments = LiveSegment.make(catalog.segments.filter { $0.tenant == tenant }, store: objects)
+        return StoreSnapshot(segments: segments, cache: SegmentCache(bytesMax: StorageOptions().directoryCacheBytes, blockBytesMax: 0))
     }
 
     private static func lastPart(_ path: String) -> String { split(path).name }

@@ -2,18 +2,15 @@ import LogCatalog
 import LogModel
 import ObjectStores
 
-/// What happens once, at the start: the catalog is read, the log is replayed, and what lies in the store is held against the catalog.
+/// What happens once, at the start: the catalog is read and the WAL is replayed.
 struct StoreOpening {
     var state: StoreState
     /// What the catalog says.
     var known: CatalogState
-    /// Whole files of the log, and how much of them counts.
-    private(set) var logs: [UInt64: Int] = [:]
     /// Nil: there was none.
     private(set) var firstLog: UInt64?
-    /// The store did not answer.
-    var isLate = false
-    private var damaged = Set<UInt64>()
+    /// The WAL files that are corrupt, truncated or missing, by number.
+    private(set) var damaged: [UInt64: WALDamage] = [:]
     /// What was replayed, for other servers over the same catalog.
     private(set) var pieces: [LogPiece] = []
     let catalog: any Catalog
@@ -36,7 +33,7 @@ struct StoreOpening {
             // The folder itself may be new: its name must survive a power loss too.
             try disk.syncDirectory(Self.parent(of: directory))
             known = try catalog.load()
-            state = StoreState(active: Head(generation: 1, lastLog: known.flushedLog))
+            state = StoreState(wal: WALState(flushedLog: known.flushedLog))
         } catch {
             throw StorageError(.cannotOpen, "data directory \(directory) cannot be used: \(error)")
         }
@@ -77,7 +74,6 @@ struct StoreOpening {
     /// Puts back into heads what the log holds beyond the catalog's position.
     mutating func replay(_ logs: LogFolder, headBytesMax: Int) throws(StorageError) -> LogPlace {
         do {
-            logs.remove(through: known.flushedLog)
             let numbers = try logs.numbers().filter { $0 > known.flushedLog }
             var files: [(number: UInt64, bytes: [UInt8], header: WALReplay.Header?)] = []
             var tail = LogPlace(number: known.flushedLog, length: 0)
@@ -85,6 +81,10 @@ struct StoreOpening {
                 let bytes = try logs.read(number)
                 let isLast = index == numbers.count - 1
                 guard let header = try header(bytes, number: number, isLast: isLast, logs) else { continue }
+                if header.previous > known.flushedLog && header.previousLength > WALFormat.headerBytes && !numbers.contains(header.previous)
+                {
+                    noteDamage(header.previous)
+                }
                 files.append((number, bytes, header))
                 // The file before is read when its successor tells how much of it counts.
                 if files.count == 2 { tail = try replay(files.removeFirst(), next: files[0].header, logs, headBytesMax) }
@@ -97,6 +97,10 @@ struct StoreOpening {
         }
     }
 
+    private mutating func noteDamage(_ number: UInt64, _ extent: Extent? = nil) {
+        damaged[number] = WALDamage(name: "wal/" + WALFormat.fileName(number), extent: extent, at: clock.now())
+    }
+
     /// Nil for a last file whose creation was cut off: nothing was acknowledged from it, and its number is used again.
     private mutating func header(_ bytes: [UInt8], number: UInt64, isLast: Bool, _ logs: LogFolder) throws -> WALReplay.Header? {
         do throws(FormatError) { return try WALReplay.header(bytes) } catch {
@@ -105,7 +109,6 @@ struct StoreOpening {
             }
             if isLast && bytes.count <= WALFormat.headerBytes { return nil }
             state.metrics.walDamagedRanges += 1
-            damaged.insert(number)
             report(
                 StorageEvent(
                     .error, "log file header damaged, its records are read without it", ["file": logs.path(number), "error": "\(error)"]))
@@ -119,9 +122,7 @@ struct StoreOpening {
         let name = WALFormat.fileName(file.number)
         let limit = next.flatMap { $0.previous == file.number ? $0.previousLength : nil }
         let contents = WALReplay.read(file.bytes, file: name, limit: limit, isLast: next == nil)
-        if !damaged.contains(file.number), contents.damage.allSatisfy(\.isTornTail), contents.end >= limit ?? 0 {
-            self.logs[file.number] = contents.end
-        }
+        if contents.end < limit ?? 0 { noteDamage(file.number) }
         firstLog = firstLog ?? file.number
         for damage in contents.damage {
             if damage.isTornTail {
@@ -131,6 +132,7 @@ struct StoreOpening {
                         ["file": name, "offset": "\(damage.range.lowerBound)", "bytes": "\(damage.range.count)"]))
             } else {
                 state.metrics.walDamagedRanges += 1
+                noteDamage(file.number, WALReplay.estimatedExtent(of: file.bytes[damage.range]))
                 let kept = try logs.setAside(file.bytes[damage.range], of: name, at: damage.range.lowerBound)
                 report(
                     StorageEvent(
@@ -142,16 +144,13 @@ struct StoreOpening {
             }
         }
         let now = clock.now()
-        for record in contents.records { state.active.insert(record.entries, tenant: record.tenant, now: now) }
+        for record in contents.records { state.wal.active.insert(record.entries, tenant: record.tenant, now: now) }
         if known.node > 0 {
             let place = LogPlace(number: file.number, length: contents.end)
             pieces.append(LogPiece(end: place, records: contents.records.flatMap { $0.encoded() }))
         }
-        (state.active.lastLog, state.active.lastLogBytes) = (file.number, contents.end)
-        if state.active.bytes >= headBytesMax {
-            state.sealed.append(state.active)
-            state.active = Head(generation: state.active.generation + 1, lastLog: file.number)
-        }
+        (state.wal.active.lastLog, state.wal.active.lastLogBytes) = (file.number, contents.end)
+        if state.wal.active.bytes >= headBytesMax { state.wal.seal(lastLog: file.number) }
         return LogPlace(number: file.number, length: contents.end)
     }
 }

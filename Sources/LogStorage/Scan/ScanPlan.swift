@@ -26,6 +26,7 @@ final class ScanPlan: Sendable {
 
     /// - Parameter isPlain: nothing counts that earlier scans have found.
     init(_ snapshot: StoreSnapshot, matching: LabelMatching, time: TimeRange, isPlain: Bool) throws(StorageError) {
+        try snapshot.gaps.check(time)
         var readers: [SegmentReader] = []
         var segments: [UInt64] = []
         for segment in snapshot.segments where time.overlaps(first: segment.record.firstTime, last: segment.record.lastTime) {

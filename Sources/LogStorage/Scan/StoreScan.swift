@@ -44,7 +44,7 @@ struct StoreScan: LogScan {
         var leeway = leeway
         if let measured = leeway.measured, plan.streams.contains(where: { $0.has(measured) }) { leeway.measured = nil }
         (self.request, self.leeway, self.plan) = (request, leeway, plan)
-        if let lacking = snapshot.lacking { planning.warnings = [lacking] }
+        planning.warnings = snapshot.gaps.warnings(in: request.time)
         listUnits()
     }
 

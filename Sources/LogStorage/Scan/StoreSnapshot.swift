@@ -10,24 +10,21 @@ struct StoreSnapshot: LogSnapshot {
     /// What has expired is not there, wherever it still lies.
     let horizon: RetentionHorizon
     let history: SnapshotHistory?
-    /// What may be missing; nil: nothing.
-    let lacking: String?
+    let gaps: KnownGaps
     private let lastPlan = LastPlan()
 
     /// - Parameter follower: gets what is committed behind this snapshot.
     init(_ store: LogStore, tenant: String, lacking: String? = nil, follower: BatchFeed? = nil) {
-        self.lacking = lacking
         cache = store.cache
         let now = store.clock.now()
-        (segments, heads, horizon, history) = store.state.withLock { state in
-            if let follower { state.followers[tenant, default: []].append(follower) }
-            let heads = state.heads(of: tenant)
-            let horizon = RetentionHorizon(state.retention.rules(of: tenant), now: now)
-            let arrivals = state.watchArrivals(of: tenant)
-            return (
-                state.segments[tenant] ?? [], heads, horizon,
-                SnapshotHistory(tenant: tenant, arrivals: arrivals, keptSince: horizon.lastStart)
-            )
+        (segments, heads, horizon, history, gaps) = store.state.withLock { state in
+            if let follower { state.subscribers.followers[tenant, default: []].append(follower) }
+            let horizon = state.retention.visible(state.cluster, now: now).horizon(of: tenant)
+            let gaps = KnownGaps(state, tenant: tenant, lacking: lacking, clock: store.clock)
+            let history = SnapshotHistory(
+                tenant: tenant, arrivals: state.subscribers.watchArrivals(of: tenant), keptSince: horizon.lastStart)
+            // Cached results would bypass the gaps.
+            return (state.segments[tenant], state.heads(of: tenant), horizon, gaps.mayAffectAnyQuery ? nil : history, gaps)
         }
     }
 
@@ -38,10 +35,11 @@ struct StoreSnapshot: LogSnapshot {
         heads = []
         horizon = RetentionHorizon(RetentionRules(), now: 0)
         history = nil
-        lacking = nil
+        gaps = KnownGaps()
     }
 
     func streams(matching: LabelMatching?, in time: TimeRange) throws(StorageError) -> [Labels] {
+        try gaps.check(time)
         var found = Set<Labels>()
         for segment in segments where time.overlaps(first: segment.record.firstTime, last: segment.record.lastTime) {
             let streams = try cache.reader(segment).directory.streams

@@ -1,17 +1,14 @@
 import LogCatalog
 import LogModel
 import ObjectStores
-import Synchronization
 
 /// A segment that the catalog names, or that a snapshot still reads.
 final class LiveSegment: Sendable {
     let record: SegmentRecord
     private let object: SegmentObject
-    private let isDropped = Atomic(false)
 
     private init(_ record: SegmentRecord, _ object: SegmentObject) { (self.record, self.object) = (record, object) }
 
-    /// - Parameter records: of an object all segments that are named, or none.
     static func make(_ records: [SegmentRecord], store: any ObjectStore) -> [LiveSegment] {
         var shared: [UInt64: SegmentObject] = [:]
         return records.map { record in
@@ -21,11 +18,6 @@ final class LiveSegment: Sendable {
             return LiveSegment(record, object)
         }
     }
-
-    /// The catalog names it no longer.
-    func drop() { isDropped.store(true, ordering: .releasing) }
-
-    deinit { if !isDropped.load(ordering: .acquiring) { object.keep() } }
 
     func open(_ scratch: Scratch) throws(StorageError) -> SegmentReader {
         try SegmentReader(record, tail: record.tailOffset..<record.storedBytes, scratch: scratch, id: record.id) {

@@ -11,7 +11,7 @@ final class SegmentBatch {
     /// An object that is longer takes no more.
     static let objectBytesMax = 32 << 20
 
-    private let store: any ObjectStore
+    private let store: SegmentStore
     private var next: UInt64
     private let end: UInt64
     private var records: [SegmentRecord] = []
@@ -29,7 +29,7 @@ final class SegmentBatch {
     }
 
     /// - Parameter ids: free numbers, as many as there will be segments.
-    init(_ store: any ObjectStore, ids: Range<UInt64>) { (self.store, next, end) = (store, ids.lowerBound, ids.upperBound) }
+    init(_ store: SegmentStore, ids: Range<UInt64>) { (self.store, next, end) = (store, ids.lowerBound, ids.upperBound) }
 
     /// - Parameters:
     ///   - bytes: raw ones, about.
@@ -91,7 +91,7 @@ final class SegmentBatch {
     /// Nothing of it is needed.
     func abandon() {
         open?.writer.abandon()
-        for name in Set(records.map(\.objectName)) { try? store.delete(name) }
+        store.abandon(records.map(\.objectID))
     }
 }
 

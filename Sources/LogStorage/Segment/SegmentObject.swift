@@ -3,14 +3,13 @@ import LogModel
 import ObjectStores
 import Synchronization
 
-/// The object of a segment, or of several: it is deleted when the catalog has dropped all of them and nobody reads them any more.
+/// The object of a segment, or of several.
 final class SegmentObject: Sendable {
     private struct Opened { weak var reader: (any ObjectReader)? }
 
     private let name: String
     private let bytes: Int
     private let store: any ObjectStore
-    private let isKept = Atomic(false)
     /// Who reads one of its segments reads the others through the same handle.
     private let opened = Mutex(Opened())
 
@@ -18,25 +17,43 @@ final class SegmentObject: Sendable {
         (name, bytes, self.store) = (record.objectName, record.objectBytes, store)
     }
 
-    /// A segment of it is still named.
-    func keep() { isKept.store(true, ordering: .releasing) }
-
-    deinit {
-        // A failure leaves an orphan, which the next start removes; a store far away notes it and deletes later.
-        if !isKept.load(ordering: .acquiring) { try? store.delete(name) }
-    }
-
     func open() throws(ObjectStoreError) -> any ObjectReader {
         if let reader = opened.withLock({ $0.reader }) { return reader }
-        let reader = try store.open(name, size: bytes)
+        let reader = try ReopeningReader { [store, name, bytes] () throws(ObjectStoreError) in try store.open(name, size: bytes) }
         opened.withLock { $0.reader = reader }
         return reader
     }
 }
 
+/// Opens its object again after damage was found: a file handle or an entity tag would keep it on the version that an operator has replaced.
+private final class ReopeningReader: ObjectReader {
+    private let open: @Sendable () throws(ObjectStoreError) -> any ObjectReader
+    private let current: Mutex<(any ObjectReader)?>
+
+    init(open: @escaping @Sendable () throws(ObjectStoreError) -> any ObjectReader) throws(ObjectStoreError) {
+        self.open = open
+        current = Mutex(try open())
+    }
+
+    private func reader() throws(ObjectStoreError) -> any ObjectReader {
+        if let reader = current.withLock({ $0 }) { return reader }
+        let reader = try open()
+        current.withLock { $0 = reader }
+        return reader
+    }
+
+    func size() throws(ObjectStoreError) -> Int { try reader().size() }
+    func read(at offset: Int, into buffer: UnsafeMutableRawBufferPointer) throws(ObjectStoreError) {
+        try reader().read(at: offset, into: buffer)
+    }
+    func invalidate() { current.withLock { $0.take() }?.invalidate() }
+}
+
 extension SegmentRecord {
     /// Of the object that it lies in.
     var objectBytes: Int { place?.objectBytes ?? storedBytes }
+
+    var displayName: String { place == nil ? objectName : "\(id) in \(objectName)" }
 
     /// In its object.
     var range: Range<Int> { (place?.offset ?? 0)..<(place?.offset ?? 0) + storedBytes }

@@ -24,15 +24,17 @@ final class SegmentReader: Sendable {
         name: String, tail: Range<Int>? = nil, scratch: Scratch, id: UInt64? = nil, open: () throws(ObjectStoreError) -> any ObjectReader
     ) throws(StorageError) {
         (self.name, self.id) = (name, id)
+        var opened: (any ObjectReader)?
         do {
-            object = try open()
+            let object = try open()
+            opened = object
             (directory, self.tail) = try Self.readDirectory(object, tail, scratch)
-        } catch let error as FormatError {
-            throw StorageError(.corrupt, "segment \(name) \(error)")
+            self.object = object
         } catch let error as ObjectStoreError where error.kind == .unavailable {
             throw StorageError(.unavailable, "segment \(name): \(error)")
         } catch {
-            throw StorageError(.corrupt, "segment \(name): \(error)")
+            opened?.invalidate()
+            throw .corruptSegment(name, error is FormatError ? " \(error)" : ": \(error)")
         }
     }
 
@@ -46,8 +48,9 @@ final class SegmentReader: Sendable {
         _ record: SegmentRecord, tail: Range<Int>? = nil, scratch: Scratch, id: UInt64? = nil,
         object: () throws(ObjectStoreError) -> any ObjectReader
     ) throws(StorageError) {
-        let name = record.place == nil ? record.objectName : "\(record.id) in \(record.objectName)"
-        try self.init(name: name, tail: tail, scratch: scratch, id: id) { () throws(ObjectStoreError) in record.part(of: try object()) }
+        try self.init(name: record.displayName, tail: tail, scratch: scratch, id: id) { () throws(ObjectStoreError) in
+            record.part(of: try object())
+        }
     }
 
     private static func readDirectory(
@@ -244,10 +247,17 @@ final class SegmentReader: Sendable {
         return counts
     }
 
+    private func corrupt(_ detail: String) -> StorageError {
+        object.invalidate()
+        return .corruptSegment(name, detail)
+    }
+
     /// A part that is no block.
     private func reading<T>(_ part: String, _ body: () throws -> T) throws(StorageError) -> T {
         do { return try body() } catch let error as FormatError {
-            throw StorageError(.corrupt, "segment \(name), \(part): \(error); its lines cannot be read")
+            throw corrupt(", \(part): \(error)")
+        } catch let error as ObjectStoreError where error.kind == .notFound {
+            throw corrupt(", \(part): \(error)")
         } catch {
             throw StorageError(.unavailable, "segment \(name), \(part): \(error)")
         }
@@ -275,7 +285,9 @@ final class SegmentReader: Sendable {
             throw error
         } catch let error as FormatError {
             if case .unread(let reason) = error.problem { throw StorageError(.unavailable, "segment \(name), block \(number): \(reason)") }
-            throw StorageError(.corrupt, "segment \(name), block \(number): \(error); the block cannot be read")
+            throw corrupt(", block \(number): \(error)")
+        } catch let error as ObjectStoreError where error.kind == .notFound {
+            throw corrupt(", block \(number): \(error)")
         } catch {
             throw StorageError(.unavailable, "segment \(name), block \(number): \(error)")
         }

@@ -45,19 +45,18 @@ final class LogCommitter: Sendable {
     private let options: StorageOptions
     private let clock: WallClock
     private let report: @Sendable (StorageEvent) -> Void
-    /// For other servers; nil: there are none.
-    private let copies: LogCopies?
+    private let copies: LogCopies
     /// Told when another server has taken the log over.
-    private let onTakenOver: (@Sendable () -> Void)?
+    private let onTakenOver: @Sendable () -> Void
 
     init(
-        state: Monitor<StoreState>, options: StorageOptions, clock: WallClock, others: OthersParts?,
-        report: @escaping @Sendable (StorageEvent) -> Void, onTakenOver: (@Sendable () -> Void)?
+        state: Monitor<StoreState>, options: StorageOptions, clock: WallClock, copies: LogCopies,
+        report: @escaping @Sendable (StorageEvent) -> Void, onTakenOver: @escaping @Sendable () -> Void
     ) {
         self.state = state
         self.options = options
         self.clock = clock
-        copies = others?.copies
+        self.copies = copies
         self.report = report
         self.onTakenOver = onTakenOver
     }
@@ -167,26 +166,26 @@ final class LogCommitter: Sendable {
         state.withLock { $0.metrics.walFailures += 1 }
         report(StorageEvent(.error, "write-ahead log failed", ["error": failure.message]))
         for append in appends { append.done(StorageError(.unavailable, failure.message)) }
-        if failure.kind == .takenOver { onTakenOver?() }
+        if failure.kind == .takenOver { onTakenOver() }
     }
 
     /// Puts what the log has into the head, where queries find it.
     private func insert(_ appends: [Append], _ log: any LogWriter, done: (Append) -> Void) {
         let end = log.end
-        copies?.add(appends.map(\.record), end: end)
+        copies.add(appends.map(\.record), end: end)
         let now = clock.now()
         var readers: [CheckedContinuation<Void, Never>] = []
         let full = state.withLock { state in
             for append in appends {
-                state.active.insert(append.entries, tenant: append.tenant, now: now)
-                readers += state.tell(append.entries, tenant: append.tenant)
+                state.wal.active.insert(append.entries, tenant: append.tenant, now: now)
+                readers += state.subscribers.tell(append.entries, tenant: append.tenant)
                 state.metrics.appendedRecords += 1
                 state.metrics.walBytesWritten += append.record.count
                 state.metrics.appendedEntries += append.entries.count
                 state.metrics.appendedBytes += append.entries.byteCount
             }
-            (state.active.lastLog, state.active.lastLogBytes) = (end.number, end.length)
-            return state.active.bytes >= options.headBytesMax
+            (state.wal.active.lastLog, state.wal.active.lastLogBytes) = (end.number, end.length)
+            return state.wal.active.bytes >= options.headBytesMax
         }
         for append in appends { done(append) }
         for reader in readers { reader.resume() }
@@ -196,9 +195,9 @@ final class LogCommitter: Sendable {
     /// While flushes work but do not keep up, pushes wait the longer the fuller the last head is: filling it at once would only end in a long wait, with more memory.
     private func keepPace() {
         func isBehind(_ state: inout StoreState) -> Bool {
-            state.sealed.count >= max(2, options.sealedHeadsMax) && state.flushFailure == nil
+            state.wal.sealed.count >= max(2, options.sealedHeadsMax) && state.wal.flushFailure == nil
         }
-        let pause = state.withLock { isBehind(&$0) ? Self.pause(headBytes: $0.active.bytes, of: options.headBytesMax) : 0 }
+        let pause = state.withLock { isBehind(&$0) ? Self.pause(headBytes: $0.wal.active.bytes, of: options.headBytesMax) : 0 }
         if pause > 0 && options.background { _ = state.wait(nanoseconds: pause) { isBehind(&$0) ? nil : true } }
     }
 
@@ -211,9 +210,10 @@ final class LogCommitter: Sendable {
     /// Heads that cannot be flushed must not fill the memory: waits while a flush is under way, refuses when flushes fail.
     private func waitForRoom() -> StorageError? {
         state.wait(nanoseconds: options.roomWaitMax) { state -> StorageError?? in
-            let isFull = state.active.bytes >= options.headBytesMax && state.sealed.count >= options.sealedHeadsMax
+            if let fault = state.fault { return .some(fault) }
+            let isFull = state.wal.active.bytes >= options.headBytesMax && state.wal.sealed.count >= options.sealedHeadsMax
             if !isFull { return .some(nil) }
-            if let failure = state.flushFailure {
+            if let failure = state.wal.flushFailure {
                 return .some(
                     StorageError(
                         .unavailable,
@@ -229,9 +229,8 @@ final class LogCommitter: Sendable {
 
     private func sealHead(_ log: any LogWriter) {
         let sealed = state.change { state in
-            guard !state.active.isEmpty && state.sealed.count < options.sealedHeadsMax else { return false }
-            state.sealed.append(state.active)
-            state.active = Head(generation: state.active.generation + 1, lastLog: log.end.number)
+            guard !state.wal.active.isEmpty && state.wal.sealed.count < options.sealedHeadsMax else { return false }
+            state.wal.seal(lastLog: log.end.number)
             return true
         }
         // The next generation begins in a file of its own, so that this one can go once its head is in segments.

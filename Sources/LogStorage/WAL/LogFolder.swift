@@ -1,7 +1,19 @@
 import LogModel
 import ObjectStores
 
-/// The folder of log files: what is there, and what may go.
+extension LogStore {
+    /// Returns the number of the oldest WAL file of a data directory after a position, if there is one.
+    public static func firstWALFile(in directory: String, after position: UInt64 = 0) throws(StorageError) -> UInt64? {
+        do throws(DiskError) {
+            return try LogFolder(disk: SystemDisk(), folder: directory + "/wal", report: { _ in }).numbers().first { $0 > position }
+        } catch {
+            if error.isNotFound { return nil }
+            throw StorageError(.cannotOpen, "\(error)")
+        }
+    }
+}
+
+/// The folder of log files.
 struct LogFolder: Sendable {
     let disk: any Disk
     let folder: String
@@ -22,16 +34,6 @@ struct LogFolder: Sendable {
             if let last = try numbers().last, last > flushed { return LogPlace(number: last, length: try disk.open(path(last)).size()) }
         } catch { if !error.isNotFound { throw error } }
         return LogPlace(number: flushed, length: .max)
-    }
-
-    /// Removes files up to this number: the catalog says that segments hold their entries. A file that stays is removed by the next
-    /// call, or skipped by the next start.
-    func remove(through last: UInt64) {
-        do throws(DiskError) {
-            for number in try numbers() where number <= last { try disk.remove(path(number)) }
-        } catch {
-            report(StorageEvent(.warning, "log file not removed", ["error": "\(error)"]))
-        }
     }
 
     /// Keeps a damaged range beside the log, where nothing deletes it.

@@ -1,3 +1,4 @@
+import LogCatalog
 import LogModel
 import ObjectStores
 
@@ -32,12 +33,13 @@ struct WALReplay {
             guard buffer.starts(with: WALFormat.magic) else { throw FormatError(.badMagic, at: 0) }
             try reader.skip(WALFormat.magic.count)
             let version = try reader.uint32()
-            guard WALFormat.versions.contains(version) else { throw FormatError(.unknownVersion(Int(version)), at: 8) }
             let header = Header(
                 number: try reader.uint64(), previous: try reader.uint64(), previousLength: Int(clamping: try reader.uint64()))
             let computed = CRC32C.checksum(UnsafeRawBufferPointer(rebasing: buffer[0..<reader.offset]))
             let stored = try reader.uint32()
             guard stored == computed else { throw FormatError(.badChecksum(stored: stored, computed: computed), at: 36) }
+            // After the checksum, so that a flipped bit is not mistaken for a later version.
+            guard WALFormat.versions.contains(version) else { throw FormatError(.unknownVersion(Int(version)), at: 8) }
             return header
         }
     }
@@ -66,6 +68,14 @@ struct WALReplay {
             }
         }
         return contents
+    }
+
+    /// Decodes a damaged record without its checksum, to tell the operator what was probably in it.
+    static func estimatedExtent(of damaged: ArraySlice<UInt8>) -> Extent? {
+        let record: WALRecord
+        do { record = try WALRecord(payload: damaged.dropFirst(WALFormat.recordHeaderBytes)) } catch { return nil }
+        guard let first = record.entries.columns.timestamps.min(), let last = record.entries.columns.timestamps.max() else { return nil }
+        return Extent(tenant: record.tenant, first: first, last: last)
     }
 
     /// Records without a header before them, whole ones only.

@@ -25,6 +25,8 @@ final class CachedReader: ObjectReader {
         return learn(try behind().size())
     }
 
+    func invalidate() { cache.forget(object: name) }
+
     private func learn(_ size: Int) -> Int {
         knownSize.withLock { $0 = size }
         return size

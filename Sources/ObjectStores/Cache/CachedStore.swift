@@ -1,9 +1,9 @@
 /// A store whose objects are read through a ``PageCache``; everything else goes to the store behind it.
-public struct CachedStore: ObjectStore {
-    private let store: any ObjectStore
+public struct CachedStore: DeletableStore {
+    private let store: any DeletableStore
     private let cache: PageCache
 
-    public init(_ store: any ObjectStore, cache: PageCache) {
+    public init(_ store: any DeletableStore, cache: PageCache) {
         self.store = store
         self.cache = cache
     }
@@ -15,6 +15,11 @@ public struct CachedStore: ObjectStore {
 
     public func open(_ name: String, size: Int) throws(ObjectStoreError) -> any ObjectReader {
         CachedReader(store, name, cache, size: size)
+    }
+
+    public func overwrite(_ name: String) throws(ObjectStoreError) -> any ObjectWriter {
+        cache.forget(object: name)
+        return try store.overwrite(name)
     }
 
     public func delete(_ name: String) throws(ObjectStoreError) {

@@ -4,6 +4,7 @@ import AWS
 final class S3ObjectWriter: ObjectWriter {
     private let store: S3Store
     private let name: String
+    private let overwrites: Bool
     /// What is not uploaded yet.
     private var held: [UInt8] = []
     private var upload: S3Upload?
@@ -12,7 +13,8 @@ final class S3ObjectWriter: ObjectWriter {
 
     private static let smallBytes = 1 << 20
 
-    init(_ store: S3Store, _ name: String) {
+    init(_ store: S3Store, _ name: String, overwrites: Bool = false) {
+        self.overwrites = overwrites
         self.store = store
         self.name = name
     }
@@ -40,15 +42,21 @@ final class S3ObjectWriter: ObjectWriter {
     }
 
     func finish() throws(ObjectStoreError) {
+        let end = held
+        // Cloudflare R2 rejects an upload whose last part is larger than the others.
+        if upload != nil && held.count > store.partBytes {
+            try put(part: Array(held.prefix(store.partBytes)))
+            held.removeFirst(store.partBytes)
+        }
         do throws(AWSError) {
             if let upload {
                 parts.append(try store.client.uploadPart(upload, number: parts.count + 1, held))
-                try store.client.complete(upload, parts, .ifAbsent)
+                try committing { (condition) throws(AWSError) in try store.client.complete(upload, parts, condition) }
             } else {
-                try store.client.put(bucket, key, held, .ifAbsent)
+                try committing { (condition) throws(AWSError) in try store.client.put(bucket, key, held, condition) }
             }
         } catch {
-            guard try isOurs(after: error) else { throw failure(error) }
+            guard try isOurs(after: error, end: end) else { throw failure(error) }
         }
         upload = nil
         store.note { counts in
@@ -57,16 +65,20 @@ final class S3ObjectWriter: ObjectWriter {
         }
     }
 
+    private func committing(_ write: (S3Condition) throws(AWSError) -> Void) throws(AWSError) {
+        if overwrites { try write(.always) } else { try store.creating(write) }
+    }
+
     /// An answer was lost and the repeated call found the name taken, or the upload gone: by whom?
-    private func isOurs(after error: AWSError) throws(ObjectStoreError) -> Bool {
-        let isTaken = error.kind == .preconditionFailed && error.isAmbiguous
+    private func isOurs(after error: AWSError, end: [UInt8]) throws(ObjectStoreError) -> Bool {
+        let isTaken = error.kind == .preconditionFailed
         let isGone = upload != nil && error.kind == .notFound && error.code == "NoSuchUpload"
         guard isTaken || isGone else { return false }
         do throws(ObjectStoreError) {
             let there = try store.open(name)
             // Formats end in what checks all before: equal ends and equal sizes are equal objects.
             guard try there.size() == bytes else { return false }
-            return try there.read(bytes - held.count..<bytes) == held
+            return try there.read(bytes - end.count..<bytes) == end
         } catch {
             if error.kind == .notFound { return false }
             throw error
@@ -77,8 +89,10 @@ final class S3ObjectWriter: ObjectWriter {
         guard error.kind == .preconditionFailed else {
             return error.kind == .notFound ? ObjectStoreError(.unavailable, error.description) : ObjectStoreError(error)
         }
-        return ObjectStoreError(
+        var conflict = ObjectStoreError(
             .unavailable, "\(name) is in \(store.location) already: each server needs a bucket or a prefix of its own")
+        conflict.isConflict = true
+        return conflict
     }
 
     func abandon() {

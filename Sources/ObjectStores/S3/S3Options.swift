@@ -21,6 +21,8 @@ public struct S3Options: Sendable {
     public var hedgeAfterSeconds: Double? = 1
     /// Objects of more bytes are uploaded in parts of so many; S3 wants 5 MiB at least, and takes 10,000 parts.
     public var partBytes = 16 << 20
+    /// Whether a write fails on a server that does not implement `If-None-Match`. A cluster relies on it for fencing.
+    public var requiresConditions = true
 
     public init() {}
 

@@ -6,7 +6,7 @@ import Synchronization
 /// An object is put on condition that its name is free, so that two servers that were pointed at one prefix by mistake refuse each
 /// other instead of overwriting. It is visible once ``ObjectWriter/finish()`` has returned; S3 reads after writes since 2020
 /// (aws.amazon.com/s3/consistency), and other servers must do so too. A reader of an object that was deleted meanwhile gets `notFound`.
-public final class S3Store: ObjectStore {
+public final class S3Store: DeletableStore {
     /// What the store asked for since the start.
     public struct Counts: Equatable, Sendable {
         /// Ranges that were read.
@@ -25,6 +25,8 @@ public final class S3Store: ObjectStore {
     public let location: S3Location
     let client: S3Client
     let partBytes: Int
+    private let requiresConditions: Bool
+    private let lacksConditions = Atomic(false)
     private let hedging: HedgedReads
     private let state = Mutex(Counts())
     /// How often a read is repeated whose answer is not what was asked for.
@@ -40,6 +42,7 @@ public final class S3Store: ObjectStore {
         self.location = location
         client = try options.client(credentials, surroundings)
         partBytes = max(S3Client.partBytesMin, options.partBytes)
+        requiresConditions = options.requiresConditions
         hedging = HedgedReads(afterSeconds: options.hedgeAfterSeconds)
     }
 
@@ -50,6 +53,8 @@ public final class S3Store: ObjectStore {
     }
 
     public func write(_ name: String) throws(ObjectStoreError) -> any ObjectWriter { S3ObjectWriter(self, name) }
+
+    public func overwrite(_ name: String) throws(ObjectStoreError) -> any ObjectWriter { S3ObjectWriter(self, name, overwrites: true) }
 
     public func open(_ name: String) throws(ObjectStoreError) -> any ObjectReader {
         do throws(AWSError) {
@@ -78,11 +83,13 @@ public final class S3Store: ObjectStore {
         return names
     }
 
-    /// Asks for something small, so that a wrong bucket, key or address shows at the start and not at the first flush.
-    public func probe() throws(ObjectStoreError) {
-        do throws(AWSError) { _ = try client.list(location.bucket, prefix: location.key(""), keysMax: 1) } catch {
-            throw ObjectStoreError(error)
+    /// Runs a write with `If-None-Match`, or without it on a server that does not implement the header, unless the condition is required.
+    func creating(_ write: (S3Condition) throws(AWSError) -> Void) throws(AWSError) {
+        if !lacksConditions.load(ordering: .relaxed) {
+            do throws(AWSError) { return try write(.ifAbsent) } catch { if error.status != 501 || requiresConditions { throw error } }
         }
+        try write(.always)
+        lacksConditions.store(true, ordering: .relaxed)
     }
 
     /// A range of an object, whole.
@@ -115,6 +122,7 @@ public final class S3Store: ObjectStore {
     }
 
     private static func failure(_ error: AWSError, _ name: String) -> ObjectStoreError {
+        if error.status == 416 { return ObjectStoreError(.notFound, "\(name) is truncated") }
         guard error.kind == .preconditionFailed else { return ObjectStoreError(error) }
         return ObjectStoreError(.notFound, "\(name) was replaced while it was read: somebody else writes below this prefix")
     }

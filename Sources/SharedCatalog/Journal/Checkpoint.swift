@@ -18,13 +18,20 @@ enum Checkpoint {
 
     static func encode(_ state: JournalState) throws(CatalogError) -> [UInt8] {
         var head = JSONMembers()
-        head.set("v", JournalEntry.version)
+        head.set("v", state.format.rawValue)
         head.set("number", state.number)
         head.set("next_node", state.nextNode)
         head.set("log", state.log)
         head.set("segments", state.segments.count)
         head.set("sought", state.sought.sorted().map { .number("\($0)") })
         if state.isClosed { head.set("closed", .boolean(true)) }
+        if state.format >= .lifecycle {
+            head.set("epoch", state.epoch)
+            head.set("last_entry", state.lastEntry)
+            head.set("lifecycle", LifecycleChange(copying: state.lifecycle).json)
+            let ended = state.lifecycle.endedWALs.sorted { $0.key < $1.key }
+            head.set("ended_wals", ended.map { .array([.number("\($0.key)"), .number("\($0.value)")]) })
+        }
         var text = head.value.text + "\n"
         func line(_ kind: String, _ value: JSONValue) { text += JSONValue.members([(kind, value)]).text + "\n" }
         for (number, node) in state.nodes.sorted(by: { $0.key < $1.key }) {
@@ -57,16 +64,23 @@ enum Checkpoint {
         var count = 0
         let status = packed.withUnsafeBytes { shim_inflate($0.baseAddress, $0.count, 31, bytesMax, &out, &count) }
         defer { free(out) }
-        let damaged = CatalogError(.corrupt, "\(name) is damaged: with versions of the bucket switched on, bring back the former one")
+        let damaged = CatalogError.needsRebuild("\(name) is corrupt")
         guard status == 0 else { throw damaged }
         let lines = Array(UnsafeBufferPointer(start: out, count: count)).split(separator: 0x0A)
         guard let head = lines.first.flatMap({ try? JSONValue(parsing: Array($0)) }), let number = head["number"]?.unsigned,
             let next = head["next_node"]?.unsigned, let log = head["log"]?.unsigned, let sought = head.list("sought", \.unsigned)
         else { throw damaged }
-        guard head["v"]?.integer == Int64(JournalEntry.version) else {
-            throw CatalogError(.corrupt, "\(name) is of a later version: run the newest program that has written to it")
+        guard let format = head["v"]?.integer.flatMap({ FormatLevel(rawValue: Int($0)) }) else {
+            throw CatalogError(.incompatible, "\(name) is of a later version: run the newest program that has written to it")
         }
         var state = JournalState()
+        guard name == Self.name(number), let lifecycle = LifecycleChange(head["lifecycle"] ?? .null) else { throw damaged }
+        state.lifecycle.apply(lifecycle)
+        for pair in head["ended_wals"]?.array ?? [] {
+            guard let node = pair[0]?.unsigned, let last = pair[1]?.unsigned else { throw damaged }
+            state.lifecycle.endedWALs[node] = last
+        }
+        (state.format, state.epoch, state.lastEntry) = (format, head["epoch"]?.unsigned ?? 0, head["last_entry"]?.unsigned ?? 0)
         state.log = log
         (state.number, state.nextNode, state.sought, state.isClosed) = (number, next, Set(sought), head["closed"] == .boolean(true))
         for line in lines.dropFirst() {

@@ -19,6 +19,13 @@ public protocol Journal: Sendable {
     ///
     /// - Returns: whether it is the new one now.
     func move(from old: JournalPointer?, to new: JournalPointer) throws(CatalogError) -> Bool
+    /// Sets the pointer unconditionally, even over a corrupt one. Only for a rebuild.
+    func reset(to pointer: JournalPointer) throws(CatalogError)
+    /// Returns the numbers of all stored entries in ascending order, including those after a gap.
+    func numbers() throws(CatalogError) -> [UInt64]
+    /// Returns the store that a journal outside the bucket is marked with.
+    func storeID() throws(CatalogError) -> Int64?
+    func setStoreID(_ id: Int64) throws(CatalogError)
     /// Deletes the entries up to a number.
     func remove(through number: UInt64) throws(CatalogError)
 
@@ -30,6 +37,10 @@ public protocol Journal: Sendable {
 }
 
 extension Journal {
+    /// A journal in the bucket needs no mark: it belongs to the owner of its prefix.
+    public func storeID() throws(CatalogError) -> Int64? { nil }
+    public func setStoreID(_ id: Int64) throws(CatalogError) {}
+
     public func reading(behind number: UInt64) throws(CatalogError) -> (entries: [[UInt8]], pointer: JournalPointer?) {
         let entries = try entries(behind: number).map(\.text)
         return (entries, try pointer())

@@ -19,11 +19,9 @@ public final class JournalCatalog: Catalog, RuleCatalog {
         var pending: Pending?
     }
 
-    /// Longer entries lie in the bucket: a table takes 400 KB.
-    private static let entryMax = 100 << 10
-
     private let journal: any Journal
-    private let bytes: any NamedBytes
+    private let storage: JournalStorage
+    private let onCheckpointFailure = Mutex<@Sendable (CatalogError) -> Void>({ _ in })
     private let clock: WallClock
     private let held: Monitor<Held>
     private let checkpointsEvery: UInt64
@@ -32,7 +30,7 @@ public final class JournalCatalog: Catalog, RuleCatalog {
 
     private init(_ journal: any Journal, _ bytes: any NamedBytes, clock: WallClock, checkpointsEvery: UInt64) {
         self.journal = journal
-        self.bytes = bytes
+        storage = JournalStorage(journal: journal, bytes: bytes)
         self.clock = clock
         self.checkpointsEvery = checkpointsEvery
         held = Monitor(Held(state: JournalState()))
@@ -49,31 +47,21 @@ public final class JournalCatalog: Catalog, RuleCatalog {
         checkpointsEvery: UInt64 = 512
     ) throws(CatalogError) -> JournalCatalog {
         if try journal.pointer() == nil {
-            guard var first else { throw CatalogError(.unavailable, "there is no shared catalog at this place") }
-            // Segments without a catalog keep their names.
-            let last = try bytes.list("segments/").compactMap(SegmentRecord.id(ofObject:)).max()
-            if let last { first.nextNode = max(first.nextNode, OtherServer.node(ofSegment: last) + 1) }
-            // … and logs: `wal/00000012/…`.
-            let log = try bytes.list("wal/").compactMap { UInt64($0.dropFirst(4).prefix { $0 != "/" }) }.max()
-            if let log { first.nextNode = max(first.nextNode, log + 1) }
+            guard let first else { throw CatalogError(.unavailable, "there is no shared catalog at this place") }
             let name = Checkpoint.name(first.number)
             let parts = try bytes.list(Checkpoint.prefix)
             // A start may have been cut off before it had put the pointer: then there is what it began with, or an upload that broke, and nothing else.
             let begun = parts == [name] ? try bytes.get(name)?.bytes ?? [] : []
             let isBegun = parts.isEmpty || parts == [name] && (begun.isEmpty || (try? Checkpoint.decode(begun, name)) == first)
             let entries = try journal.entries(behind: first.number)
-            guard isBegun && entries.isEmpty else {
-                throw CatalogError(
-                    .corrupt,
-                    "the shared catalog has lost its pointer: was its table emptied, or does `catalog.store` name another one? The bucket has "
-                        + (parts.max() ?? "no checkpoint"))
+            if isBegun && entries.isEmpty {
+                _ = try bytes.put(name, try Checkpoint.encode(first), parts == [name] && begun.isEmpty ? .always : .ifAbsent)
+                // Whoever was first with it has made the same.
+                _ = try journal.move(from: nil, to: JournalPointer(checkpoint: first.number, removed: first.number))
             }
-            _ = try bytes.put(name, try Checkpoint.encode(first), begun.isEmpty ? .always : .ifAbsent)
-            // Whoever was first with it has made the same.
-            _ = try journal.move(from: nil, to: JournalPointer(checkpoint: first.number, removed: first.number))
         }
         let catalog = JournalCatalog(journal, bytes, clock: clock, checkpointsEvery: checkpointsEvery)
-        try catalog.held.withLock { (held) throws(CatalogError) in held.state = try catalog.stateAnew() }
+        try catalog.held.withLock { (held) throws(CatalogError) in held.state = try catalog.storage.load() }
         return catalog
     }
 
@@ -93,6 +81,7 @@ public final class JournalCatalog: Catalog, RuleCatalog {
         var first = first
         first.nextNode = max(first.nextNode, former.nextNode)
         first.number = former.number
+        if former.isClosed { first.lifecycle.endedWALs = former.lifecycle.endedWALs }
         if first == former { return }
         guard former.isClosed else {
             throw CatalogError(.unavailable, "there is a shared catalog already, with \(former.segments.count) segments")
@@ -118,6 +107,47 @@ public final class JournalCatalog: Catalog, RuleCatalog {
     /// What each server said last.
     public func beats() throws(CatalogError) -> [UInt64: String] { try journal.beats() }
 
+    /// A failed checkpoint does not fail the commit that triggered it, but the journal grows until one succeeds.
+    public func reportCheckpointFailures(to handler: @escaping @Sendable (CatalogError) -> Void) {
+        onCheckpointFailure.withLock { $0 = handler }
+    }
+
+    /// Throws if entries or checkpoints exist beyond the readable end of the journal.
+    public func verifyComplete() throws(CatalogError) {
+        let last = try storage.highestNumber()
+        let end = try load().number
+        if last > end {
+            throw .needsRebuild("the shared catalog ends at entry \(end), but entry \(last) was written: it is old or incomplete")
+        }
+    }
+
+    /// Throws if the journal no longer contains what this process has read, as after a restore.
+    public func verifyHistory() throws(CatalogError) {
+        let (number, id) = held.withLock { ($0.state.number, $0.state.lastEntry) }
+        try storage.verifyContains(entry: id, at: number)
+    }
+
+    /// Raises the format level once every node reads it.
+    ///
+    /// - Returns: whether this call raised it.
+    @discardableResult
+    public func upgradeIfPossible(storeID: Int64) throws(CatalogError) -> Bool {
+        var isDue: Bool { held.withLock { $0.state.format < .current && $0.state.allNodesRead(.current) } }
+        guard isDue else { return false }
+        do throws(CatalogError) {
+            try change { _ in
+                var entry = self.entry("upgrade to format \(FormatLevel.current.rawValue)")
+                (entry.format, entry.lifecycle.storeID) = (.current, storeID)
+                return entry
+            }
+        } catch {
+            // An older node may just have joined.
+            if isDue { throw error }
+            return false
+        }
+        return true
+    }
+
     // MARK: who writes
 
     /// Begins a run of the server.
@@ -126,26 +156,29 @@ public final class JournalCatalog: Catalog, RuleCatalog {
     ///   - address: where it answers the others.
     ///   - former: nodes that may have been on this disk before; the one that has not ended is gone on from. Nil: the log lies in the bucket, and
     ///     whoever finds it goes on from it.
+    ///   - walPosition: the flushed position of a local WAL whose node the catalog has lost.
     ///   - remember: writes down which numbers this disk may have from now on, durably; called before anything of it is in the journal.
     public func begin(
-        about: String, address: String = "", continuing former: [UInt64]? = nil,
+        about: String, address: String = "", continuing former: [UInt64]? = nil, walPosition: UInt64? = nil,
         remember: ([UInt64]) throws(CatalogError) -> Void = { _ in }
     ) throws(CatalogError) {
+        let about = about + JournalState.Node.formatMarker + "\(FormatLevel.current.rawValue)"
         let keepsLog = former != nil
         var number: UInt64 = 0
         var former = former ?? []
         try change { (state) throws(CatalogError) in
-            let ours = former.first { state.nodes[$0] != nil }
+            let ours = former.first { state.nodes[$0]?.keepsLog == true }
             number = state.nextNode
             try remember([ours, number].compactMap { $0 })
             // Should its answer be lost for very long, the next try goes on from it.
             if keepsLog { former.append(number) }
             var entry = self.entry("begin: \(about)")
-            entry.begin = JournalEntry.Begin(node: number, about: about, address: address, keepsLog: keepsLog, continues: ours)
+            entry.begin = JournalEntry.Begin(
+                node: number, about: about, address: address, keepsLog: keepsLog, continues: ours, log: walPosition)
             return entry
         }
-        try remember([number])
         ourNode.store(number, ordering: .relaxed)
+        try remember([number])
     }
 
     /// Ends the run: all it had is in segments.
@@ -195,15 +228,14 @@ public final class JournalCatalog: Catalog, RuleCatalog {
 
     public func commit(_ change: CatalogChange) -> CommitOutcome {
         // Ids of a node are nobody else's: they need not be taken in advance.
-        if change.adding.isEmpty && change.removing.isEmpty && change.flushedLog == nil && change.seeking.isEmpty
-            && change.puttingDeletes.isEmpty && change.removingDeletes.isEmpty && change.takenLog == nil
-        {
-            return .done
-        }
+        if change.isEmpty { return .done }
         let node = node
         if let maker = change.node, maker != node { return .refused(CatalogError(.unavailable, "node \(maker) is over")) }
-        return commit { state in
+        return commit { (state) throws(CatalogError) in
+            if let base = change.basedOn, base != state.number { throw .changedConcurrently }
             var entry = self.entry(JournalEntry.describe(change), of: node, in: state)
+            // Older nodes would lose it in their checkpoints. The reconciler finds the replaced segments after the upgrade.
+            if state.format >= .lifecycle { entry.lifecycle = change.lifecycle }
             (entry.adding, entry.removing, entry.seeking) = (change.adding, change.removing, change.seeking)
             (entry.puttingDeletes, entry.removingDeletes) = (change.puttingDeletes, change.removingDeletes)
             let position = state.nodes[node]?.log ?? 0
@@ -262,18 +294,21 @@ public final class JournalCatalog: Catalog, RuleCatalog {
             var isFresh = false
             while true {
                 do throws(CatalogError) {
-                    let entry = try decide(held.state)
+                    var entry = try decide(held.state)
+                    (entry.format, entry.previous) = (max(entry.format, held.state.format), held.state.lastEntry)
                     if let objection = held.state.objection(to: entry) {
                         if isFresh { return .refused(CatalogError(.unavailable, objection)) }
                         try refresh(&held)
                         isFresh = true
                         continue
                     }
-                    held.pending = Pending(entry: entry, text: try stored(entry), number: held.state.number + 1)
+                    held.pending = Pending(entry: entry, text: try storage.encode(entry), number: held.state.number + 1)
                 } catch { return .refused(error) }
                 do throws(CatalogError) {
                     if try settle(&held) == true {
-                        writeCheckpoint(held.state)
+                        do throws(CatalogError) { try storage.checkpointIfDue(held.state, every: checkpointsEvery) } catch {
+                            onCheckpointFailure.withLock { $0 }(error)
+                        }
                         return .done
                     }
                 } catch { return .unknown(error) }
@@ -281,31 +316,6 @@ public final class JournalCatalog: Catalog, RuleCatalog {
                 isFresh = true
             }
         }
-    }
-
-    /// The text that goes into the journal.
-    private func stored(_ entry: JournalEntry) throws(CatalogError) -> [UInt8] {
-        let text = entry.text
-        if text.count <= Self.entryMax { return text }
-        let name = Self.largePrefix + JournalEntry.hex(entry.id) + ".json"
-        _ = try bytes.put(name, text, .always)
-        return Array(JSONValue.members([("v", .number("\(JournalEntry.version)")), ("in", .text(name))]).text.utf8)
-    }
-
-    private static let largePrefix = "catalog/large/"
-
-    /// The entry of a text, which may lie elsewhere. Nil: none.
-    private func read(_ text: [UInt8]) throws(CatalogError) -> JournalEntry? {
-        guard let name = Self.place(of: text) else { return try JournalEntry(parsing: text) }
-        guard let (text, _) = try bytes.get(name) else {
-            throw CatalogError(.corrupt, "\(name) is missing, which the shared catalog needs")
-        }
-        return try JournalEntry(parsing: text)
-    }
-
-    private static func place(of text: [UInt8]) -> String? {
-        guard let json = try? JSONValue(parsing: text), let name = json["in"]?.string, name.hasPrefix(largePrefix) else { return nil }
-        return name
     }
 
     /// Finds out what became of the entry that was sent last: by sending it again, until something is known to stand under its number.
@@ -319,63 +329,18 @@ public final class JournalCatalog: Catalog, RuleCatalog {
             return false
         }
         // Had we slept for long, the number might have been used and removed before us: nobody would ever read it there.
-        guard let pointer = try journal.pointer() else { throw Self.isGone }
+        guard let pointer = try journal.pointer() else { throw JournalStorage.pointerIsMissing }
         if pointer.removed < pending.number {
-            held.state.apply(pending.entry)
+            try held.state.apply(pending.entry)
             held.pending = nil
             return true
         }
-        held.state = try stateAnew()
+        held.state = try storage.load()
         held.pending = nil
         // Only we make changes under this number.
         return held.state.nodes[pending.entry.node].map { $0.sequence >= pending.entry.sequence } ?? false
     }
 
-    private static let isGone = CatalogError(.corrupt, "the pointer of the shared catalog is gone: was its table emptied?")
-
     /// Takes what others have put meanwhile.
-    private func refresh(_ held: inout Held) throws(CatalogError) {
-        var state = held.state
-        guard case (let entries, let pointer?) = try journal.reading(behind: state.number) else { throw Self.isGone }
-        if pointer.removed > state.number { state = try stateAnew() } else { for text in entries { state.apply(try read(text)) } }
-        held.state = state
-    }
-
-    /// From the newest checkpoint on.
-    private func stateAnew() throws(CatalogError) -> JournalState {
-        while true {
-            guard let pointer = try journal.pointer() else { throw Self.isGone }
-            let name = Checkpoint.name(pointer.checkpoint)
-            guard let (packed, _) = try bytes.get(name) else {
-                // Two newer ones may have come since the pointer was read.
-                if try journal.pointer() != pointer { continue }
-                throw CatalogError(.corrupt, "\(name) is missing, which the shared catalog needs: is it the right bucket?")
-            }
-            var state = try Checkpoint.decode(packed, name)
-            let start = state.number
-            for (_, text) in try journal.entries(behind: start) { state.apply(try read(text)) }
-            guard let after = try journal.pointer() else { throw Self.isGone }
-            if after.removed <= start { return state }
-        }
-    }
-
-    /// Now and then the state is written down, and what only led there goes. What fails is made up for by the next time.
-    private func writeCheckpoint(_ state: JournalState) {
-        var every = checkpointsEvery
-        while every <= UInt64(state.segments.count / 16) { every *= 2 }
-        if state.number % every != 0 { return }
-        do throws(CatalogError) {
-            guard let old = try journal.pointer(), old.checkpoint < state.number else { return }
-            _ = try bytes.put(Checkpoint.name(state.number), try Checkpoint.encode(state), .always)
-            guard try journal.move(from: old, to: JournalPointer(checkpoint: state.number, removed: old.checkpoint)) else { return }
-            let large = try journal.entries(behind: old.removed).filter { $0.number <= old.checkpoint }.compactMap {
-                Self.place(of: $0.text)
-            }
-            try journal.remove(through: old.checkpoint)
-            for name in large { try bytes.delete(name) }
-            for name in try bytes.list(Checkpoint.prefix) {
-                if let number = Checkpoint.number(ofName: name), number < old.checkpoint { try bytes.delete(name) }
-            }
-        } catch {}
-    }
+    private func refresh(_ held: inout Held) throws(CatalogError) { held.state = try storage.advance(held.state) }
 }

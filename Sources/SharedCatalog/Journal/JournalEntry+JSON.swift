@@ -2,14 +2,12 @@ import LogCatalog
 import LogModel
 
 extension JournalEntry {
-    /// Entries of a later version are refused.
-    static let version = 1
-
     /// The text that lies in the table or the bucket.
     var text: [UInt8] {
         var json = JSONMembers()
-        json.set("v", Self.version)
+        json.set("v", format.rawValue)
         json.set("id", .text(Self.hex(id)))
+        if format >= .lifecycle { json.set("prev", .text(Self.hex(previous))) }
         json.set("at", .text(at))
         json.set("what", .text(what))
         if node > 0 {
@@ -23,6 +21,7 @@ extension JournalEntry {
             if !begin.address.isEmpty { members.set("address", .text(begin.address)) }
             if begin.keepsLog { members.set("keeps_log", .boolean(true)) }
             if let former = begin.continues { members.set("continues", former) }
+            if let log = begin.log { members.set("log", log) }
             json.set("begin", members.value)
         }
         if let end { json.set("end", end) }
@@ -42,18 +41,38 @@ extension JournalEntry {
         json.set("rules_gone", rules.removing.sorted(by: <).map(\.json))
         json.set("rules_state", rules.remembering.sorted { $0.key < $1.key }.map { $0.key.json(with: "body", $0.value) })
         if isClosing { json.set("close", .boolean(true)) }
-        return Array(json.value.text.utf8)
+        if !lifecycle.isEmpty { json.set("lifecycle", lifecycle.json) }
+        return ChecksummedJSON.encode(json.value)
     }
 
-    /// Nil: no entry, such as what an upload leaves that broke.
-    ///
-    /// - Throws: ``CatalogError`` for an entry of a later version.
-    init?(parsing text: [UInt8]) throws(CatalogError) {
-        guard let json = try? JSONValue(parsing: text), let id = json["id"]?.string.flatMap({ UInt64($0, radix: 16) }) else { return nil }
-        guard json["v"]?.integer == Int64(Self.version) else {
-            throw CatalogError(.corrupt, "the shared catalog has entries of a later version: run the newest program that has written to it")
+    /// - Throws: ``CatalogError`` for an entry that is corrupt or of a later format.
+    init(parsing text: [UInt8], number: UInt64) throws(CatalogError) {
+        let corrupt = CatalogError.needsRebuild("entry \(number) of the shared catalog is corrupt")
+        let json: JSONValue
+        do { json = try JSONValue(parsing: text) } catch { throw corrupt }
+        let hasNoChecksum = json["v"]?.integer == 1 && json.object?.allSatisfy { Self.initialMembers.contains($0.name) } == true
+        guard hasNoChecksum || ChecksummedJSON.isIntact(text), let version = json["v"]?.integer else { throw corrupt }
+        guard let format = FormatLevel(rawValue: Int(version)) else {
+            throw CatalogError(
+                .incompatible, "the shared catalog has entries of a later version: run the newest program that has written to it")
         }
+        guard let entry = JournalEntry(json) else { throw corrupt }
+        self = entry
+        self.format = format
+    }
+
+    /// The members of entries by releases without checksums; any other name in such an entry is damage.
+    private static let initialMembers: Set = [
+        "v", "id", "at", "what", "node", "seq", "begin", "end", "log", "add", "remove", "seek", "delete", "forget", "rules", "rules_gone",
+        "rules_state", "close",
+    ]
+
+    private init?(_ json: JSONValue) {
+        guard let id = json["id"]?.string.flatMap({ UInt64($0, radix: 16) }), let lifecycle = LifecycleChange(json["lifecycle"] ?? .null)
+        else { return nil }
         self.init(id: id, at: json["at"]?.string ?? "", what: json["what"]?.string ?? "")
+        self.lifecycle = lifecycle
+        previous = json["prev"]?.string.flatMap { UInt64($0, radix: 16) } ?? 0
         guard let adding = json.list("add", SegmentRecord.init), let removing = json.list("remove", \.unsigned),
             let seeking = json.list("seek", \.unsigned), let deletes = json.list("delete", DeleteRecord.init),
             let forget = json.list("forget", \.string), let rules = json.list("rules", RuleGroupRecord.init),
@@ -67,7 +86,7 @@ extension JournalEntry {
             guard let node = begin["node"]?.unsigned else { return nil }
             self.begin = Begin(
                 node: node, about: begin["about"]?.string ?? "", address: begin["address"]?.string ?? "",
-                keepsLog: begin["keeps_log"] == .boolean(true), continues: begin["continues"]?.unsigned)
+                keepsLog: begin["keeps_log"] == .boolean(true), continues: begin["continues"]?.unsigned, log: begin["log"]?.unsigned)
         }
         end = json["end"]?.unsigned
         if let log = json["log"] {
@@ -84,28 +103,5 @@ extension JournalEntry {
     static func hex(_ number: UInt64) -> String {
         let digits = String(number, radix: 16)
         return String(repeating: "0", count: 16 - digits.count) + digits
-    }
-}
-
-/// Members of a JSON object, one after the other.
-struct JSONMembers {
-    private var members: [(name: String, value: JSONValue)] = []
-
-    var value: JSONValue { .members(members) }
-
-    mutating func set(_ name: String, _ value: JSONValue) { members.append((name, value)) }
-    mutating func set(_ name: String, _ number: some BinaryInteger) { set(name, .number("\(number)")) }
-    /// An empty list is left out.
-    mutating func set(_ name: String, _ values: [JSONValue]) { if !values.isEmpty { set(name, .array(values)) } }
-}
-
-extension JSONValue {
-    var unsigned: UInt64? { if case .number(let text) = self { UInt64(text) } else { nil } }
-
-    /// The elements of a member; none where it is not there, nil where one is not what it should be.
-    func list<T>(_ name: String, _ element: (JSONValue) -> T?) -> [T]? {
-        let values = self[name]?.array ?? []
-        let read = values.compactMap(element)
-        return read.count == values.count ? read : nil
     }
 }

@@ -14,6 +14,8 @@ public struct JournalEntry: Equatable, Sendable {
         var keepsLog = false
         /// The node that was on this disk before: it is over, and its log is ours.
         var continues: UInt64?
+        /// The flushed position of a local WAL that a rebuilt catalog does not know.
+        var log: UInt64?
     }
 
     /// Files of a node's write-ahead log up to `to` are in segments now.
@@ -44,6 +46,11 @@ public struct JournalEntry: Equatable, Sendable {
     var rules = RuleChange()
     /// The catalog has moved elsewhere: nobody begins here any more.
     var isClosing = false
+    var lifecycle = LifecycleChange()
+    /// An entry of a higher level than the catalog's raises that level.
+    var format = FormatLevel.initial
+    /// The id of the preceding entry, which reveals a lost or replaced one.
+    var previous: UInt64 = 0
 
     init(id: UInt64, at: String, what: String) {
         self.id = id
@@ -62,19 +69,9 @@ public struct JournalEntry: Equatable, Sendable {
         }
         if !change.removing.isEmpty { return "drop: \(count(change.removing.count, "segment"))" }
         if !change.adding.isEmpty { return "take in: \(count(change.adding.count, "segment"))" }
-        return "requests to delete lines"
+        if change.lifecycle.retention != nil { return "retention history" }
+        return change.lifecycle.isEmpty ? "requests to delete lines" : "garbage collection"
     }
 
     var label: JournalLabel { JournalLabel(at: at, node: node, what: what) }
-}
-
-enum JournalTime {
-    /// `2026-07-01T10:05:03Z`
-    static func text(_ time: Timestamp) -> String {
-        let day = UTCDay.number(time)
-        let second = (time - UTCDay.start(day)) / .nanosecondsPerSecond
-        let date = CivilDate(dayNumber: day)
-        func two(_ number: Int64) -> String { number < 10 ? "0\(number)" : "\(number)" }
-        return "\(date.year)-\(two(date.month))-\(two(date.day))T\(two(second / 3600)):\(two(second / 60 % 60)):\(two(second % 60))Z"
-    }
 }

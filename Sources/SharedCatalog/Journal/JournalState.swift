@@ -14,12 +14,26 @@ public struct JournalState: Equatable, Sendable {
         public var about: String
         /// When it began.
         public var since: String
+
+        /// Precedes the level at the end of `about`, the only free text that older releases preserve in their checkpoints.
+        static let formatMarker = " format="
+
+        /// The newest format level that the node reads.
+        var readableFormat: Int {
+            guard let sign = about.lastIndex(of: "="), about[...sign].hasSuffix(Self.formatMarker) else { return 1 }
+            return Int(about[sign...].dropFirst()) ?? 1
+        }
     }
 
     public internal(set) var number: UInt64 = 0
-    var nextNode: UInt64 = 1
+    public internal(set) var nextNode: UInt64 = 1
+    public internal(set) var format = FormatLevel.current
+    public var lifecycle = Lifecycle()
+    /// The first node number after the last rebuild, or 0. Earlier nodes are fenced: they are listed only until their WAL is recovered.
+    public internal(set) var epoch: UInt64 = 0
+    /// The id of the last entry that was not empty.
+    var lastEntry: UInt64 = 0
     /// No segment that there was is of a later file of any node's log, but for flushes that were cut off: a new node's log begins behind it.
-    /// What lies in the bucket and has no name is judged by it.
     var log: UInt64 = 0
     public internal(set) var nodes: [UInt64: Node] = [:]
     var segments: [UInt64: SegmentRecord] = [:]
@@ -38,6 +52,7 @@ public struct JournalState: Equatable, Sendable {
         segments = Dictionary(catalog.segments.map { ($0.id, $0) }) { $1 }
         deletes = Dictionary(catalog.deletes.map { ($0.id, $0) }) { $1 }
         sought = catalog.sought
+        lifecycle = catalog.lifecycle
         log = catalog.flushedLog
         groups = Dictionary(rules.groups.map { ($0.key, $0) }) { $1 }
         memories = rules.memories
@@ -48,8 +63,12 @@ public struct JournalState: Equatable, Sendable {
     /// Why the change does not fit; nil: it does.
     func objection(to entry: JournalEntry) -> String? {
         if isClosed && entry.begin != nil { return "the shared catalog was exported: `sigyn catalog move` brings it back" }
+        if entry.format < format || (format >= .lifecycle && entry.previous != lastEntry) {
+            return "the preceding entry is a different one"
+        }
+        if entry.format > format && !allNodesRead(entry.format) { return "a node does not read format \(entry.format.rawValue)" }
         if entry.node > 0 {
-            guard let node = nodes[entry.node] else { return "node \(entry.node) was declared lost, or is over" }
+            guard let node = nodes[entry.node], entry.node >= epoch else { return "node \(entry.node) was declared lost, or is over" }
             if entry.sequence <= node.sequence { return "change \(entry.sequence) of node \(entry.node) is there already" }
         }
         if let begin = entry.begin {
@@ -63,25 +82,36 @@ public struct JournalState: Equatable, Sendable {
         return nil
     }
 
-    /// Takes the next entry; one that does not fit takes its number and changes nothing.
+    func allNodesRead(_ level: FormatLevel) -> Bool { nodes.values.allSatisfy { $0.readableFormat >= level.rawValue } }
+
+    /// Applies the next entry; nil is an empty one, which only takes its number.
     ///
-    /// - Returns: whether it had an effect.
-    @discardableResult
-    mutating func apply(_ entry: JournalEntry?) -> Bool {
+    /// - Throws: ``CatalogError`` if the entry does not fit. Its writer has checked that it does, so the journal is damaged.
+    mutating func apply(_ entry: JournalEntry?) throws(CatalogError) {
+        if let entry {
+            if let objection = objection(to: entry) {
+                throw .needsRebuild("entry \(number + 1) of the shared catalog is inconsistent with earlier ones (\(objection))")
+            }
+            applyUnchecked(entry)
+        }
         number += 1
-        guard let entry, objection(to: entry) == nil else { return false }
+    }
+
+    mutating func applyUnchecked(_ entry: JournalEntry) {
+        (format, lastEntry) = (max(format, entry.format), entry.id)
+        lifecycle.apply(entry.lifecycle)
         if entry.node > 0 { nodes[entry.node]?.sequence = entry.sequence }
         if let begin = entry.begin {
-            var node = Node(log: log, address: begin.address, keepsLog: begin.keepsLog, about: begin.about, since: entry.at)
-            if let former = begin.continues.flatMap({ nodes.removeValue(forKey: $0) }) { node.log = former.log }
+            var node = Node(log: begin.log ?? log, address: begin.address, keepsLog: begin.keepsLog, about: begin.about, since: entry.at)
+            if let former = begin.continues.flatMap({ nodes.removeValue(forKey: $0) }) { node.log = max(former.log, begin.log ?? 0) }
             nodes[begin.node] = node
-            nextNode = begin.node + 1
+            nextNode = max(nextNode, begin.node &+ 1)
         }
         if let flushed = entry.log {
             nodes[flushed.of]?.log = flushed.to
             log = max(log, flushed.to)
         }
-        if let end = entry.end { nodes[end] = nil }
+        if let end = entry.end, let node = nodes.removeValue(forKey: end), !node.keepsLog { lifecycle.endedWALs[end] = node.log }
         for id in entry.removing { segments[id] = nil }
         for record in entry.adding { segments[record.id] = record }
         sought.formUnion(entry.seeking)
@@ -92,7 +122,6 @@ public struct JournalState: Equatable, Sendable {
         for key in entry.rules.removing { (groups[key], memories[key]) = (nil, nil) }
         memories.merge(entry.rules.remembering) { $1 }
         if entry.isClosing { isClosed = true }
-        return true
     }
 
     /// What the store of a node needs to know.
@@ -106,9 +135,10 @@ public struct JournalState: Equatable, Sendable {
         let last = segments.keys.lazy.filter { $0 >= first && $0 < first + OtherServer.segmentsMax }.max()
         state.nextSegment = last.map { $0 + 1 } ?? first
         state.number = number
-        state.node = nodes[node] == nil ? 0 : node
+        state.node = nodes[node] == nil || node < epoch ? 0 : node
+        (state.nextNode, state.format, state.lifecycle) = (nextNode, format, lifecycle)
         state.others = nodes.lazy.filter { $0.key != node }.sorted { $0.key < $1.key }.map { number, other in
-            OtherServer(node: number, address: other.address, flushedLog: other.log, keepsLog: other.keepsLog)
+            OtherServer(node: number, address: other.address, flushedLog: other.log, keepsLog: other.keepsLog, isFenced: number < epoch)
         }
         return state
     }

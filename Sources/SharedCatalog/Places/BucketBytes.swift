@@ -33,9 +33,11 @@ public struct BucketBytes: NamedBytes {
             try client.put(location.bucket, location.key(name), bytes, wanted)
             return true
         } catch {
-            if error.kind == .preconditionFailed { return false }
-            throw Self.failure(error)
+            guard error.kind == .preconditionFailed else { throw Self.failure(error) }
         }
+        // Ceph and DigitalOcean Spaces compare `If-Match` with the entity tag without its quotes.
+        guard case .ifUnchanged(let tag) = condition, tag.contains("\"") else { return false }
+        return try put(name, bytes, .ifUnchanged(tag: tag.filter { $0 != "\"" }))
     }
 
     public func list(_ prefix: String) throws(CatalogError) -> [String] {
@@ -50,8 +52,13 @@ public struct BucketBytes: NamedBytes {
     }
 
     public func delete(_ name: String) throws(CatalogError) {
+        guard name.hasPrefix("catalog/") || name.hasPrefix(ConditionProbe.prefix) else {
+            throw CatalogError(.incompatible, "cannot delete \(name): not an object of the catalog")
+        }
         do throws(AWSError) { try client.delete(location.bucket, location.key(name)) } catch { throw Self.failure(error) }
     }
 
-    private static func failure(_ error: AWSError) -> CatalogError { CatalogError(.unavailable, "the shared catalog: \(error.message)") }
+    private static func failure(_ error: AWSError) -> CatalogError {
+        CatalogError(error.status == 501 ? .incompatible : .unavailable, error.message)
+    }
 }

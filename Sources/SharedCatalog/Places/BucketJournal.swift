@@ -42,7 +42,7 @@ public struct BucketJournal: Journal {
     private func found() throws(CatalogError) -> (pointer: JournalPointer, tag: String)? {
         guard let (text, tag) = try bytes.get(Self.pointerName) else { return nil }
         if text.isEmpty { return (try newest(), tag) }
-        guard let pointer = JournalPointer(parsing: text) else { throw CatalogError(.corrupt, "\(Self.pointerName) is damaged") }
+        guard let pointer = JournalPointer(parsing: text) else { throw .needsRebuild("\(Self.pointerName) is damaged") }
         return (pointer, tag)
     }
 
@@ -53,7 +53,7 @@ public struct BucketJournal: Journal {
                 return JournalPointer(checkpoint: number, removed: number)
             }
         }
-        throw CatalogError(.corrupt, "\(Self.pointerName) is empty, and there is no checkpoint")
+        throw .needsRebuild("\(Self.pointerName) is empty, and there is no checkpoint")
     }
 
     public func move(from old: JournalPointer?, to new: JournalPointer) throws(CatalogError) -> Bool {
@@ -64,10 +64,14 @@ public struct BucketJournal: Journal {
     }
 
     public func remove(through number: UInt64) throws(CatalogError) {
-        for name in try bytes.list(Self.prefix) {
-            if let found = UInt64(name.dropFirst(Self.prefix.count).dropLast(5)), found <= number { try bytes.delete(name) }
-        }
+        for found in try numbers() where found <= number { try bytes.delete(Self.name(found)) }
     }
+
+    public func numbers() throws(CatalogError) -> [UInt64] {
+        try bytes.list(Self.prefix).compactMap { UInt64($0.dropFirst(Self.prefix.count).dropLast(5)) }.sorted()
+    }
+
+    public func reset(to pointer: JournalPointer) throws(CatalogError) { _ = try bytes.put(Self.pointerName, pointer.text, .always) }
 }
 
 extension BucketJournal {
@@ -98,7 +102,7 @@ extension JournalPointer {
 
     init?(parsing text: [UInt8]) {
         guard let json = try? JSONValue(parsing: text), let checkpoint = json["checkpoint"]?.unsigned,
-            let removed = json["removed"]?.unsigned
+            let removed = json["removed"]?.unsigned, removed <= checkpoint
         else { return nil }
         self.init(checkpoint: checkpoint, removed: removed)
     }

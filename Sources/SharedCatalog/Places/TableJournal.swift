@@ -66,7 +66,7 @@ public struct TableJournal: Journal {
 
     private func pointer(in item: [String: String]) throws(CatalogError) -> JournalPointer {
         guard let pointer = JournalPointer(parsing: Array((item["change"] ?? "").utf8)) else {
-            throw CatalogError(.corrupt, "the pointer of \(cluster) in \(table.name) is damaged")
+            throw .needsRebuild("the pointer of \(cluster) in \(table.name) is damaged")
         }
         return pointer
     }
@@ -82,13 +82,35 @@ public struct TableJournal: Journal {
         return try pointer() == new
     }
 
+    public func reset(to pointer: JournalPointer) throws(CatalogError) {
+        let item = key(Self.pointerKey).merging(["change": String(decoding: pointer.text, as: UTF8.self)]) { $1 }
+        try calling { () throws(AWSError) in try table.put(item) }
+    }
+
+    public func numbers() throws(CatalogError) -> [UInt64] { try keys(through: 9_999_999_999_999_999).compactMap { UInt64($0) } }
+
     public func remove(through number: UInt64) throws(CatalogError) {
-        let items = try calling { () throws(AWSError) in
+        let keys = try keys(through: number).map(key)
+        try calling { () throws(AWSError) in try table.delete(keys) }
+    }
+
+    private func keys(through number: UInt64) throws(CatalogError) -> [String] {
+        try calling { () throws(AWSError) in
             try table.query(
                 partition: ("cluster", cluster), sort: "key", from: BucketJournal.digits(0), to: BucketJournal.digits(number),
                 attributes: ["key"])
-        }
-        try calling { () throws(AWSError) in try table.delete(items.compactMap { $0["key"].map(key) }) }
+        }.compactMap { $0["key"] }
+    }
+
+    /// Sorts after the pointer, so that reading the journal does not return it.
+    private static let storeKey = "store"
+
+    public func storeID() throws(CatalogError) -> Int64? {
+        try calling { () throws(AWSError) in try table.get(key(Self.storeKey)) }?["id"].flatMap { Int64($0) }
+    }
+
+    public func setStoreID(_ id: Int64) throws(CatalogError) {
+        try calling { () throws(AWSError) in try table.put(key(Self.storeKey).merging(["id": "\(id)"]) { $1 }) }
     }
 
     // MARK: who lives

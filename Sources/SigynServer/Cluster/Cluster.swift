@@ -7,49 +7,38 @@ import ObjectStores
 import SharedCatalog
 import Synchronization
 
-/// This server as one of several over a catalog: how it asks the others, whether they live, and who takes over when one does not.
+/// This server as one of several over a catalog: how it reaches its peers, and the loop that watches them.
 final class Cluster: Sendable {
-    /// What one has seen of another's beats, by a clock that nobody sets.
-    private struct Beat {
-        var text: String
-        var since: ContinuousClock.Instant
-    }
-
-    private static let pause = Duration.seconds(5)
-
-    let key: ClusterKey
-    let client: ClusterClient
-    private let catalog: CatalogElsewhere
+    let session: SharedCatalogSession
+    private let client: ClusterClient
     private let config: Config.Cluster
+    private let clock: WallClock
     private let log: Logger
-    private let beats = Mutex<[UInt64: Beat]>([:])
     private let isStopping = Atomic(false)
     private let worker = Mutex<Task<Void, Never>?>(nil)
 
-    init(_ config: Config, _ catalog: CatalogElsewhere, clock: WallClock, log: Logger) throws(CatalogError) {
-        guard let (_, bytes) = try config.journal() else { throw CatalogError(.unavailable, "catalog.store names no place") }
-        key = try ClusterKey(bytes)
-        client = ClusterClient(key, clock: clock, timeout: config.cluster.headTimeout)
-        self.catalog = catalog
-        self.config = config.cluster
-        self.log = log
+    init(_ config: Config, address: String, clock: WallClock, log: Logger) throws(CatalogError) {
+        let session = try SharedCatalogSession(config, address: address, clock: clock, log: log)
+        client = ClusterClient(key: { session.key }, clock: clock, timeout: config.cluster.headTimeout)
+        (self.session, self.config, self.clock, self.log) = (session, config.cluster, clock, log)
     }
 
     /// For the store.
-    func neighbours(logs: any ObjectStore, keepsLog: Bool) -> Neighbours {
+    func neighbours(logs: any DeletableStore, keepsLog: Bool) -> Neighbours {
         Neighbours(logs: logs, keepsLog: keepsLog, ask: client.log) { [log] in Restart.now(log) }
     }
 
     /// - Parameter follow: called now and then, for what else others may have changed.
     func start(_ store: LogStore, follow: @escaping @Sendable () async -> Void) {
+        guard let catalog = session.catalog else { return }
+        let detector = FailureDetector(
+            catalog: catalog, store: store, address: session.address, deadAfter: config.deadAfter, clock: clock
+        ) { [client] in client.isAlive($0) }
         let task = Task { [self] in
-            var count = 0
             while !isStopping.load(ordering: .relaxed) {
-                count += 1
-                let number = count
-                _ = await Blocking.run { [self] () throws(Never) in step(store, number) }
+                _ = await Blocking.run { [self] () throws(Never) in step(store, detector) }
                 await follow()
-                try? await Task.sleep(for: Self.pause)
+                try? await Task.sleep(for: .nanoseconds(config.heartbeatInterval))
             }
         }
         worker.withLock { $0 = task }
@@ -62,48 +51,17 @@ final class Cluster: Sendable {
         await task?.value
     }
 
-    /// Says that we live, and looks who else does.
-    private func step(_ store: LogStore, _ count: Int) {
+    private func step(_ store: LogStore, _ detector: FailureDetector) {
+        // Queries bring the lines of others, and should not have to wait for room.
+        if let other = store.fullestNeighbour { OwnThread.start { [client] in _ = client.flush(other) } }
         do {
-            try catalog.catalog?.beat("\(count)")
-            let told = try catalog.catalog?.beats() ?? [:]
-            // Queries bring the lines of others, and should not have to wait for room.
-            if let other = store.fullestNeighbour { OwnThread.start { [client] in _ = client.flush(other) } }
-            try store.readCatalog()
-            let others = store.neighbours
-            // They spoke before the catalog was read: who is not in it has ended.
-            for node in told.keys where node != store.node && !others.contains(where: { $0.node == node }) {
-                try catalog.catalog?.forgetBeat(of: node)
+            for (peer, error) in try detector.step() {
+                log.warning(
+                    "a server does not answer, and its log cannot be taken over yet",
+                    metadata: ["node": "\(peer.node)", "address": "\(peer.address)", "error": "\(error)"])
             }
-            let now = ContinuousClock.now
-            beats.withLock { beats in
-                for other in others where beats[other.node]?.text != told[other.node] ?? "" {
-                    beats[other.node] = Beat(text: told[other.node] ?? "", since: now)
-                }
-                beats = beats.filter { beat in others.contains { $0.node == beat.key } }
-            }
-            let known = beats.withLock { $0 }
-            var living = [store.node]
-            for other in others {
-                let silence = known[other.node].map { now - $0.since } ?? .zero
-                // At our own address nobody else can be.
-                let patience = other.address == catalog.address ? .seconds(10) : Duration.nanoseconds(config.deadAfter)
-                if silence < patience || client.isAlive(other) { living.append(other.node) } else { takeOver(other, store) }
-            }
-            store.share(among: living)
-        } catch {
-            // Without the catalog nobody can be told from dead: the silence of others may be our own deafness.
-            beats.withLock { $0 = [:] }
-            log.warning("the other servers cannot be looked after, it is tried again", metadata: ["error": "\(error)"])
-        }
-    }
-
-    private func takeOver(_ other: OtherServer, _ store: LogStore) {
-        do throws(StorageError) { try store.takeOver(other.node) } catch {
-            log.warning(
-                "a server does not answer, and its log cannot be taken over yet",
-                metadata: ["node": "\(other.node)", "address": "\(other.address)", "error": "\(error)"])
-        }
+            try session.upgradeFormat()
+        } catch { log.warning("cluster heartbeat or catalog refresh failed, retrying", metadata: ["error": "\(error)"]) }
     }
 
     /// Has the others put into segments what they have in memory; blocks.
@@ -124,7 +82,14 @@ final class Cluster: Sendable {
         page.sample("sigyn_head_requests_total", Double(asked.fromBucket), ["result": "from_bucket"])
         page.counter(
             "sigyn_logs_taken_over_total", "Logs of servers that did not answer any more.", store.metrics.logsTakenOver)
+        page.counter(
+            "sigyn_checkpoint_failures_total", "Failed checkpoints of the shared catalog.", cluster?.session.failedCheckpoints ?? 0)
     }
+}
+
+extension Config.Cluster {
+    /// Nanoseconds between heartbeats; several fit into `dead_after`.
+    var heartbeatInterval: Int64 { min(5 * .nanosecondsPerSecond, deadAfter / 4) }
 }
 
 /// Begins the program anew in its own process: for a server whose log somebody else has taken over.

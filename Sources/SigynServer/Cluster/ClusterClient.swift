@@ -10,13 +10,14 @@ final class ClusterClient: Sendable {
     private static let restAfterSilence: Int64 = 10 * .nanosecondsPerSecond
 
     private let http = HTTPClient(connectionsMax: 64)
-    private let key: ClusterKey
+    /// Returns nil until this node has joined.
+    private let key: @Sendable () -> ClusterKey?
     private let clock: WallClock
     private let timeoutSeconds: Double
     private let silent = Mutex<[UInt64: Timestamp]>([:])
     private let counts = Mutex<(answered: Int, fromBucket: Int)>((0, 0))
 
-    init(_ key: ClusterKey, clock: WallClock, timeout: Int64) {
+    init(key: @escaping @Sendable () -> ClusterKey?, clock: WallClock, timeout: Int64) {
         self.key = key
         self.clock = clock
         timeoutSeconds = Double(timeout) / 1e9
@@ -49,7 +50,7 @@ final class ClusterClient: Sendable {
     func flush(_ other: OtherServer) -> Bool { send(.post, "/cluster/v1/flush?node=\(other.node)", to: other, seconds: 60) != nil }
 
     private func send(_ method: HTTPRequest.Method, _ target: String, to other: OtherServer, seconds: Double) -> [UInt8]? {
-        if other.address.isEmpty { return nil }
+        guard let key = key(), !other.address.isEmpty else { return nil }
         let signature = key.authorization(method.rawValue, target, at: clock.now())
         var request = HTTPRequest(
             method, "http://\(other.address)\(target)", headers: [HTTPHeader("Authorization", signature)], timeoutSeconds: seconds)

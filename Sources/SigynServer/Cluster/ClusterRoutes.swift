@@ -10,9 +10,9 @@ struct ClusterRoutes: Sendable {
     init(_ context: ServerContext) { self.context = context }
 
     func answer(_ request: RouteRequest) async -> Reply {
-        guard let services = context.services, let cluster = services.cluster else { return Reply(APIError(503, "starting")) }
+        guard let services = context.services, let key = services.cluster?.session.key else { return Reply(APIError(503, "starting")) }
         let target = request.query.isEmpty ? request.path : request.path + "?" + request.query
-        let isSigned = cluster.key.accepts(
+        let isSigned = key.accepts(
             request.header("Authorization"), request.method.rawValue, target, at: services.clock.now())
         guard isSigned else {
             return Reply(APIError(401, "servers of this cluster only: its key lies in the bucket, and clocks may be five minutes apart"))

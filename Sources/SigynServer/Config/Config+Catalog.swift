@@ -66,7 +66,7 @@ extension Config {
     var keepsLog: Bool { catalog.store.isEmpty || wal.ack == "disk" }
 
     /// For logs in the bucket: pushes wait for each object, and get their 503 soon.
-    func logStore() throws(ObjectStoreError) -> any ObjectStore {
+    func logStore() throws(ObjectStoreError) -> any DeletableStore {
         var options = s3Options
         options.timeoutSeconds = min(options.timeoutSeconds, 5)
         options.retry.attemptsMax = 2
@@ -74,11 +74,16 @@ extension Config {
         return try S3Store(S3Location(parsing: storage.store), options)
     }
 
+    /// Returns the small objects below `storage.store`: the owner, and parts of a shared catalog.
+    func prefixBytes() throws(CatalogError) -> any NamedBytes {
+        try CatalogError.wrapping { BucketBytes(try s3Options.client(), try S3Location(parsing: storage.store)) }
+    }
+
     /// The journal that `catalog.store` names, and the bucket beside it; nil: the catalog lies in the data directory.
-    public func journal() throws(CatalogError) -> (journal: any Journal, bytes: any NamedBytes)? {
+    func journal() throws(CatalogError) -> (journal: any Journal, bytes: any NamedBytes)? {
         if catalog.store.isEmpty { return nil }
+        let bytes = try prefixBytes()
         do throws(ObjectStoreError) {
-            let bytes = BucketBytes(try s3Options.client(), try S3Location(parsing: storage.store))
             guard let (table, cluster) = catalogTable else { return (BucketJournal(bytes), bytes) }
             var options = s3Options
             options.endpoint = catalog.endpoint.isEmpty ? nil : catalog.endpoint

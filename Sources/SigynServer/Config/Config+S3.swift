@@ -9,7 +9,7 @@ extension Config {
     ///
     /// - Throws: ``ObjectStoreError`` when the place or how to get there is not usable; the bucket itself is not asked.
     /// - Parameter isCached: through the cache on disk, where one is configured.
-    public func segmentStore(isCached: Bool = true) throws(ObjectStoreError) -> (any ObjectStore)? {
+    func segmentStore(isCached: Bool = true) throws(ObjectStoreError) -> (any DeletableStore)? {
         if storage.store.isEmpty { return nil }
         let store = try S3Store(S3Location(parsing: storage.store), s3Options)
         if s3.cacheSize == 0 || !isCached { return store }
@@ -18,6 +18,14 @@ extension Config {
             return CachedStore(store, cache: try PageCache(disk: SystemDisk(), folder: folder, bytesMax: s3.cacheSize))
         } catch { throw ObjectStoreError(.unavailable, "the cache of objects cannot be used: \(error)") }
     }
+
+    /// Returns the bucket without its cache, or the data directory.
+    func uncachedSegmentStore() throws(ObjectStoreError) -> any DeletableStore {
+        try segmentStore(isCached: false) ?? DiskStore(disk: SystemDisk(), root: storage.directory)
+    }
+
+    /// Returns the bucket for commands that read single objects; nil if segments are in the data directory.
+    public func readableBucket() throws(ObjectStoreError) -> (any ObjectStore)? { try segmentStore(isCached: false) }
 
     /// How the bucket is talked to.
     var s3Options: S3Options {
@@ -32,6 +40,7 @@ extension Config {
         options.retry.attemptsMax = s3.attemptsMax
         options.hedgeAfterSeconds = s3.hedgeAfter == 0 ? nil : Double(s3.hedgeAfter) / 1e9
         options.partBytes = s3.partSize
+        options.requiresConditions = !catalog.store.isEmpty
         return options
     }
 }

@@ -26,6 +26,7 @@ extension Config {
         options.logObjectBytesMax = wal.objectMax
         options.othersBytesMax = cluster.headsMax
         options.orphanGrace = storage.store.isEmpty ? 0 : s3.orphanGrace
+        options.retentionGrace = retention.gracePeriod
         return options
     }
 }

@@ -125,6 +125,7 @@ public struct Config: Sendable, Equatable {
     public struct Retention: Sendable, Equatable {
         public var period: Int64 = 0
         public var sizeMax = 0
+        public var gracePeriod = Storage.options.retentionGrace
     }
 
     public struct Deletes: Sendable, Equatable {

@@ -39,6 +39,6 @@ extension SettingsTable {
             meaning: "Most bytes in that folder; 0: nothing is kept."),
         Setting(
             key: "s3.orphan_grace", kind: .duration(\.s3.orphanGrace, in: 1_000_000_000...Int64.max),
-            meaning: "Objects that the catalog does not name any more are deleted so long after; longer than `limits.query_timeout`."),
+            meaning: "Delay before a merged, expired or erased segment is deleted from the bucket; longer than `limits.query_timeout`."),
     ]
 }

@@ -185,6 +185,9 @@ enum SettingsTable {
         Setting(
             key: "retention.size_max", kind: .size(\.retention.sizeMax, in: anySize),
             meaning: "When all segments together take more, the oldest are deleted; 0 keeps all."),
+        Setting(
+            key: "retention.grace_period", kind: .duration(\.retention.gracePeriod, in: anyDuration),
+            meaning: "Delay before a shorter retention or a clock jump deletes anything; 0 disables it. See docs/recovery.md."),
     ]
 
     private static let deletes = [

@@ -4,9 +4,10 @@ import LogModel
 import LogStorage
 import Logging
 
-/// Takes the entries of due requests out of the segments, one segment after the other. All calls block.
+/// Erases the entries of due delete requests, one segment after the other. All calls block.
 ///
-/// What it has done stays done after a crash; what was under way begins anew with its segment.
+/// A request is processed once every object that held its entries is deleted. After a crash the pass examines the segments again, and the
+/// catalog still lists those objects.
 struct DeletePass: Sendable {
     let requests: DeleteRequests
     let store: LogStore
@@ -15,54 +16,76 @@ struct DeletePass: Sendable {
     let isStopping: @Sendable () -> Bool
     let log: Logger
 
-    /// Carries out what is due; a failure is tried again with the next pass.
+    /// Carries out what is due; a failure is tried again with the next pass, and does not delay other tenants.
     func run() {
-        do {
-            for tenant in requests.tenantsWithWork() where store.work.isOurs(tenant) { try process(tenant) }
-            try requests.forgetOld()
-        } catch {
-            log.error("deleting entries failed, it is tried again", metadata: ["error": "\(error)"])
+        guard store.canErase else { return }
+        for tenant in requests.tenantsWithWork() where store.work.isOurs(tenant) { logging(tenant) { try process(tenant) } }
+        logging(nil) { try requests.forgetOld() }
+    }
+
+    private func logging(_ tenant: String?, _ body: () throws -> Void) {
+        do { try body() } catch {
+            var metadata: Logger.Metadata = ["error": "\(error)"]
+            metadata["tenant"] = tenant.map { "\($0)" }
+            log.error("deleting entries failed, it is tried again", metadata: metadata)
         }
     }
 
     private func process(_ tenant: String) throws {
-        let ids = Set(requests.due(tenant).map(\.record.id))
-        // What is in memory is to be in segments, where it can be taken out.
+        let due = requests.due(tenant)
+        let ids = Set(due.map(\.record.id))
+        let unprepared = Set(due.filter { $0.phase == .waiting }.map(\.record.id))
+        if !unprepared.isEmpty {
+            try moveEntriesToSegments()
+            for id in unprepared { requests.advance(id, tenant, to: .erasing) }
+        }
+        try erase(ids, tenant)
+        for known in requests.due(tenant, among: ids) where !isStopping() {
+            guard case .purging(let objects) = known.phase, try !Safeguard.erasureBeforeProcessed.isEnabled || store.purge(objects) else {
+                continue
+            }
+            try requests.finish(known.record.id, tenant)
+            log.info("entries deleted", metadata: ["tenant": "\(tenant)", "request": "\(known.record.id)"])
+        }
+    }
+
+    private func moveEntriesToSegments() throws {
         try store.flushBlocking()
         if let other = flushOthers().first {
             throw StorageError(.unavailable, "\(other.address) does not answer, and may have lines that are to go")
         }
         try store.catchUp()
+        try store.prepareErasure()
+    }
+
+    /// Rewrites segments. One that fails, such as a corrupt one, delays only the requests that need it.
+    private func erase(_ ids: Set<String>, _ tenant: String) throws {
+        var failed = Set<UInt64>()
+        try store.readCatalog()
         while !isStopping() {
-            // Asked each time: a request may be cancelled on the way.
-            let due = requests.due(tenant, among: ids)
-            if due.isEmpty { return }
-            guard let segment = nextSegment(tenant, due) else {
-                for known in due {
-                    try requests.finish(known.record.id, tenant)
-                    log.info("entries deleted", metadata: ["tenant": "\(tenant)", "request": "\(known.record.id)"])
+            // Read each time: a request may be cancelled meanwhile.
+            let due = requests.due(tenant, among: ids).filter { $0.phase == .erasing }
+            let remaining = due.map { known in
+                known.tombstone.map { store.segments(tenant: tenant, in: $0.time).filter { !known.examined.contains($0) } } ?? []
+            }
+            guard let segment = remaining.joined().first(where: { !failed.contains($0) }) else {
+                for (known, left) in zip(due, remaining) where left.isEmpty {
+                    requests.advance(known.record.id, tenant, to: .purging(store.retiredObjects(overlapping: known.record.extent)))
                 }
                 return
             }
-            let outcome: SegmentRewriting.Outcome?
-            do { outcome = try erase(due.compactMap(\.tombstone), segment, tenant) } catch {
-                throw StorageError(.unavailable, "segment \(segment): \(error)")
+            failed.insert(segment)
+            logging(tenant) {
+                switch try erase(due.compactMap(\.tombstone), segment, tenant) {
+                case .unchanged: requests.examined(segment, new: nil, of: Set(due.map(\.record.id)), tenant)
+                case .rewritten(let new): requests.examined(segment, new: new, of: Set(due.map(\.record.id)), tenant)
+                case .superseded, nil: break
+                }
+                failed.remove(segment)
             }
-            switch outcome {
-            case .unchanged: requests.examined(segment, new: nil, of: Set(due.map(\.record.id)), tenant)
-            case .rewritten(let new): requests.examined(segment, new: new, of: Set(due.map(\.record.id)), tenant)
-            case .superseded, nil: break
-            }
+            // This throws if the catalog is unavailable, and shows a segment that another node has replaced.
+            if failed.contains(segment) { try store.readCatalog() }
         }
-    }
-
-    /// A segment that some due request has not been applied to.
-    private func nextSegment(_ tenant: String, _ due: [DeleteRequests.Known]) -> UInt64? {
-        for known in due {
-            guard let tombstone = known.tombstone else { continue }
-            for segment in store.segments(tenant: tenant, in: tombstone.time) where !known.examined.contains(segment) { return segment }
-        }
-        return nil
     }
 
     /// Nil: the segment is gone, or the server stops.

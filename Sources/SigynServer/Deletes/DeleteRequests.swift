@@ -17,6 +17,18 @@ final class DeleteRequests: Sendable {
         var tombstone: Tombstone?
         /// Numbers of segments without covered entries.
         var examined: Set<UInt64> = []
+        var phase = Phase.waiting
+        /// The monotonic time at which this process learned of it.
+        var seen: Int64
+    }
+
+    /// The progress of this process with a request.
+    enum Phase: Equatable, Sendable {
+        case waiting
+        /// All of its entries are in segments, which are being rewritten.
+        case erasing
+        /// Only these retired objects may still hold its entries.
+        case purging(Set<UInt64>)
     }
 
     /// Every query pays for each request that waits.
@@ -45,17 +57,17 @@ final class DeleteRequests: Sendable {
         self.newID = newID
         (arrivals, arrival) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         self.log = log
-        known = Mutex(Dictionary(grouping: try store.deletes().map { Self.read($0, log) }, by: \.record.tenant))
+        known = Mutex(Dictionary(grouping: try store.deletes().map { Self.read($0, log, clock) }, by: \.record.tenant))
     }
 
-    private static func read(_ record: DeleteRecord, _ log: Logger) -> Known {
+    private static func read(_ record: DeleteRecord, _ log: Logger, _ clock: WallClock) -> Known {
         var tombstone: Tombstone?
         if record.state == .received {
             do { tombstone = try Self.tombstone(record.query, record.start, record.end) } catch {
                 log.error("a request to delete cannot be read, it has no effect", metadata: ["id": "\(record.id)", "error": "\(error)"])
             }
         }
-        return Known(record: record, tombstone: tombstone)
+        return Known(record: record, tombstone: tombstone, seen: clock.monotonic())
     }
 
     /// Takes what other servers have changed.
@@ -63,7 +75,7 @@ final class DeleteRequests: Sendable {
         known.withLock { known in
             let old = Dictionary(known.values.joined().map { ($0.record, $0) }) { $1 }
             if old.count == records.count && records.allSatisfy({ old[$0] != nil }) { return }
-            known = Dictionary(grouping: records.map { old[$0] ?? Self.read($0, log) }, by: \.record.tenant)
+            known = Dictionary(grouping: records.map { old[$0] ?? Self.read($0, log, clock) }, by: \.record.tenant)
         }
     }
 
@@ -96,7 +108,7 @@ final class DeleteRequests: Sendable {
         known.withLock { known in
             // Another server may have brought it back to us already.
             if known[tenant]?.contains(where: { $0.record.id == record.id }) != true {
-                known[tenant, default: []].append(Known(record: record, tombstone: tombstone))
+                known[tenant, default: []].append(Known(record: record, tombstone: tombstone, seen: clock.monotonic()))
             }
         }
         arrival.yield()
@@ -113,6 +125,7 @@ final class DeleteRequests: Sendable {
 
     private func status(_ known: Known) -> String {
         if known.record.state == .processed { return "processed" }
+        if case .purging = known.phase { return "99% Complete" }
         guard let tombstone = known.tombstone, !known.examined.isEmpty else { return "received" }
         let segments = store.segments(tenant: known.record.tenant, in: tombstone.time)
         let done = segments.count { known.examined.contains($0) }
@@ -139,9 +152,9 @@ final class DeleteRequests: Sendable {
         known.withLock { $0[tenant]?.removeAll { $0.record.id == parameters.id } }
     }
 
+    /// A clock that jumps forward does not end the cancel period, and one that lags after downtime does not extend it.
     private func isDue(_ known: Known) -> Bool {
-        let (due, overflow) = known.record.created.addingReportingOverflow(cancelPeriod)
-        return !overflow && due <= clock.now()
+        max(store.trustedTime.saturatingSubtract(known.record.created), clock.monotonic().saturatingSubtract(known.seen)) >= cancelPeriod
     }
 
     private func blocking<T: Sendable>(_ body: @escaping @Sendable () throws(StorageError) -> T) async throws(APIError) -> T {
@@ -159,7 +172,7 @@ final class DeleteRequests: Sendable {
 
     /// Tenants with requests whose time to be cancelled is over.
     func tenantsWithWork() -> [String] {
-        known.withLock { $0.filter { $0.value.contains { $0.tombstone != nil && isDue($0) } }.keys.sorted() }
+        known.withLock { $0 }.filter { $0.value.contains { $0.tombstone != nil && isDue($0) } }.keys.sorted()
     }
 
     /// Requests of the tenant that are due; of those in `ids`, if given.
@@ -179,6 +192,12 @@ final class DeleteRequests: Sendable {
         }
     }
 
+    func advance(_ id: String, _ tenant: String, to phase: Phase) {
+        known.withLock { known in
+            if let index = known[tenant]?.firstIndex(where: { $0.record.id == id }) { known[tenant]?[index].phase = phase }
+        }
+    }
+
     /// The entries of a request are gone.
     func finish(_ id: String, _ tenant: String) throws(StorageError) {
         guard var record = known.withLock({ $0[tenant]?.first { $0.record.id == id }?.record }) else { return }
@@ -187,13 +206,13 @@ final class DeleteRequests: Sendable {
         let processed = record
         known.withLock { known in
             guard let index = known[tenant]?.firstIndex(where: { $0.record.id == id }) else { return }
-            known[tenant]![index] = Known(record: processed)
+            known[tenant]![index] = Known(record: processed, seen: clock.monotonic())
         }
     }
 
     /// Processed requests do not stay for ever.
     func forgetOld() throws(StorageError) {
-        let limit = clock.now() - Self.listedAge
+        let limit = store.trustedTime.saturatingSubtract(Self.listedAge)
         let old = known.withLock { known in
             known.values.flatMap { $0 }.map(\.record).filter { $0.state == .processed && $0.created < limit }
         }

@@ -1,11 +1,9 @@
 import Glibc
-import LogCatalog
 import LogModel
 import Logging
 import ObjectStores
-import SharedCatalog
 
-/// Looks at all that a server needs before it is started, or while it runs, and changes nothing.
+/// Looks at all that a server needs before it is started, or while it runs, and changes no data.
 public struct Doctor {
     public struct Finding: Equatable, Sendable {
         public enum Grade: String, Sendable {
@@ -37,7 +35,7 @@ public struct Doctor {
         certificate()
         doors()
         folder()
-        segments()
+        findings += StoreDiagnosis(loaded, clock: clock).findings
         descriptors()
         memory()
     }
@@ -113,52 +111,6 @@ public struct Doctor {
                 "\(path)/wal-damaged holds \(damaged.count) ranges of the log that did not check out: the disk lost bytes; look at its health"
             )
         }
-    }
-
-    /// The catalog, and whether the segments that it names are where they should be.
-    private mutating func segments() {
-        let place = config.storage.store.isEmpty ? config.storage.directory : config.storage.store
-        let names: Set<String>
-        do throws(ObjectStoreError) {
-            if let store = try config.segmentStore(isCached: false) {
-                names = Set(try store.list("segments/"))
-                add(.fine, "\(place) answers, and lists \(names.count) objects")
-            } else {
-                let found = try? SystemDisk().list(config.storage.directory + "/segments")
-                names = Set((found ?? []).map { "segments/" + $0 })
-            }
-        } catch { return add(.wrong, "\(place): \(error.message)") }
-        do throws(CatalogError) {
-            guard let known = try namedSegments() else { return }
-            var missing = Set(known.map(\.objectName)).subtracting(names)
-            // Written or merged away by a running server since the names were listed: only what stays missing is.
-            if !missing.isEmpty {
-                let listed = (try? config.segmentStore(isCached: false)?.list("segments/")).map(Set.init)
-                missing = missing.filter { !(listed?.contains($0) ?? (access(config.storage.directory + "/" + $0, F_OK) == 0)) }
-                missing.formIntersection((try namedSegments() ?? []).map(\.objectName))
-            }
-            if missing.isEmpty {
-                add(.fine, "all \(known.count) segments of the catalog are there")
-            } else {
-                add(
-                    .wrong,
-                    "\(missing.count) segments of the catalog are not in \(place), such as \(missing.min() ?? ""): is it the right place? Else restore a backup"
-                )
-            }
-            if let newest = known.map(\.lastTime).max(), newest > clock.now() + config.limits.creationGracePeriod {
-                add(.warning, "the newest line lies in the future: a clock is wrong, here or where lines come from")
-            }
-        } catch { add(.wrong, "the catalog: \(error.message)") }
-    }
-
-    /// Nil: there is no catalog yet.
-    private func namedSegments() throws(CatalogError) -> [SegmentRecord]? {
-        if let (journal, bytes) = try config.journal() {
-            if try journal.pointer() == nil { return nil }
-            return try JournalCatalog.open(journal, bytes, clock: clock, first: nil).state.catalog(of: 0).segments
-        }
-        let path = config.storage.directory + "/catalog.sqlite"
-        return access(path, F_OK) == 0 ? try SQLiteCatalog.read(path: path).segments : nil
     }
 
     private mutating func descriptors() {

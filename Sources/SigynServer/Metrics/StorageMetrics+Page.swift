@@ -20,7 +20,7 @@ extension StorageMetrics {
         page.counter("sigyn_merged_segments_total", "Segments that went into merges.", mergedSegments)
         page.counter("sigyn_expired_segments_total", "Segments deleted by retention.", expiredSegments)
         page.counter("sigyn_rewritten_segments_total", "Segments written anew without rows that were to go.", rewrittenSegments)
-        page.counter("sigyn_orphans_deleted_total", "Objects in the bucket that nothing named and that were deleted.", orphansDeleted)
+        page.counter("sigyn_orphans_deleted_total", "Obsolete segment objects deleted.", orphansDeleted)
         page.gauge("sigyn_head_bytes", "Bytes of lines and metadata in memory.", Double(headBytes))
         page.gauge("sigyn_head_entries", "Entries in memory.", Double(headEntries))
         page.gauge("sigyn_head_streams", "Streams in memory.", Double(headStreams))
@@ -30,5 +30,8 @@ extension StorageMetrics {
         page.gauge("sigyn_segment_bytes", "Stored bytes of all segments.", Double(segmentBytes))
         page.gauge("sigyn_segment_raw_bytes", "Raw bytes of all segments.", Double(segmentRawBytes))
         page.gauge("sigyn_segment_entries", "Entries in all segments.", Double(segmentRows))
+        page.gauge("sigyn_retired_segments", "Obsolete segments whose objects are not deleted yet.", Double(retiredSegments))
+        page.gauge("sigyn_damaged_objects", "Segments and WAL objects that are known to be corrupt or missing.", Double(damagedObjects))
+        page.gauge("sigyn_retention_held_bytes", "Stored bytes that only retention.grace_period keeps.", Double(retentionHeldBytes))
     }
 }

@@ -21,10 +21,10 @@ struct ExplainCommand: ParsableCommand {
         let parsed: Query
         do throws(SyntaxError) { parsed = try Query(parsing: query) } catch { throw CommandFailure(sentence: error.description) }
         let config = try options.load().config
-        let snapshot: any LogSnapshot
-        do {
-            snapshot = try Inspector.snapshot(config.storage.directory, objects: config.segmentStore(isCached: false), tenant: tenant)
-        } catch { throw CommandFailure(sentence: "\(error)") }
+        let snapshot = try CommandFailure.wrapping {
+            let admin = try StoreAdmin(config)
+            return Inspector.snapshot(try admin.catalog(), objects: admin.objects, tenant: tenant)
+        }
         let explanation = QueryExplanation(over: snapshot, time: TimeRange(start: from ?? .min, end: to ?? .max))
         do throws(QueryError) { try explanation.explain(parsed) { print($0) } } catch { throw CommandFailure(sentence: error.message) }
     }

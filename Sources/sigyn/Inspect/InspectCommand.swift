@@ -5,13 +5,25 @@ import SigynServer
 /// `sigyn inspect wal|segment|catalog FILE`, `sigyn inspect explain QUERY`: what is on disk, read only.
 struct InspectCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "inspect", abstract: "Show what a file of the data directory holds, without changing it.",
+        commandName: "inspect", abstract: "Show the WAL, a segment or the catalog of a single node or a cluster, without changing it.",
         subcommands: [WAL.self, Segment.self, Catalog.self, ExplainCommand.self])
 
     struct WAL: ParsableCommand {
         static let configuration = CommandConfiguration(commandName: "wal", abstract: "Records of the write-ahead log.")
-        @Argument(help: "The folder data/wal, or one file of it.") var path: String
-        func run() throws { try InspectCommand.inspect(path, Inspector.wal) }
+        @Argument(help: "A WAL directory or file; of a cluster, the start of object names, e.g. wal/00000012 [the store's whole WAL].")
+        var path: String?
+        @OptionGroup var options: StoreOptions
+
+        func run() throws {
+            // A path alone needs no valid configuration.
+            if let path, !path.hasPrefix("wal/") { return try InspectCommand.inspect(path, Inspector.wal) }
+            let config = try options.load().config
+            guard !config.catalog.store.isEmpty, let bucket = try CommandFailure.wrapping(config.readableBucket) else {
+                return try InspectCommand.inspect(path ?? config.storage.directory + "/wal", Inspector.wal)
+            }
+            try InspectCommand.inspect(path ?? "wal/") { (prefix, line) throws(StorageError) in try Inspector.wal(prefix, in: bucket, line)
+            }
+        }
     }
 
     struct Segment: ParsableCommand {
@@ -22,7 +34,7 @@ struct InspectCommand: ParsableCommand {
         @OptionGroup var options: StoreOptions
 
         func run() throws {
-            guard let objects = try options.load().config.segmentStore(isCached: false) else {
+            guard let objects = try options.load().config.readableBucket() else {
                 return try InspectCommand.inspect(path, Inspector.segment)
             }
             try InspectCommand.inspect(path) { (name, line) throws(StorageError) in try Inspector.segment(name, in: objects, line) }
@@ -31,8 +43,13 @@ struct InspectCommand: ParsableCommand {
 
     struct Catalog: ParsableCommand {
         static let configuration = CommandConfiguration(commandName: "catalog", abstract: "Segments that the catalog knows.")
-        @Argument(help: "The data directory, or its catalog.sqlite.") var path: String
-        func run() throws { try InspectCommand.inspect(path, Inspector.catalog) }
+        @Argument(help: "A data directory or catalog.sqlite [the catalog of the configured store].") var path: String?
+        @OptionGroup var options: StoreOptions
+
+        func run() throws {
+            if let path { return try InspectCommand.inspect(path, Inspector.catalog) }
+            Inspector.catalog(try CommandFailure.wrapping { try StoreAdmin(options.load().config).catalog() }) { print($0) }
+        }
     }
 
     private static func inspect(_ path: String, _ read: (String, (String) -> Void) throws(StorageError) -> Void) throws(CommandFailure) {

@@ -1,0 +1,115 @@
+import LogModel
+
+/// The evidence that a segment is no longer needed. It is committed with the change that causes it, and kept until the object is deleted.
+public struct Retirement: Hashable, Sendable {
+    public enum Reason: String, Sendable {
+        /// Other segments, or the WAL, hold its entries.
+        case replaced
+        case expired
+        /// A delete request rewrote or emptied it.
+        case erased
+        /// Its writer gave it up before it was committed.
+        case abandoned
+        /// An operator gave it up.
+        case dropped
+    }
+
+    public var segment: UInt64
+    public var object: UInt64
+    /// Nil if the contents are unknown.
+    public var extent: Extent?
+    public var reason: Reason
+    public var time: Timestamp
+
+    public init(_ record: SegmentRecord, _ reason: Reason, at time: Timestamp) {
+        self.init(object: record.objectID, reason, at: time)
+        (segment, extent) = (record.id, record.extent)
+    }
+
+    public init(object: UInt64, _ reason: Reason, at time: Timestamp) {
+        (segment, self.object, self.reason, self.time) = (object, object, reason, time)
+    }
+}
+
+/// A tenant and an inclusive range of entry times.
+public struct Extent: Hashable, Sendable, CustomStringConvertible {
+    public var tenant: String
+    public var first: Timestamp
+    public var last: Timestamp
+
+    public init(tenant: String, first: Timestamp, last: Timestamp) { (self.tenant, self.first, self.last) = (tenant, first, last) }
+
+    public func overlaps(_ other: Extent) -> Bool { tenant == other.tenant && first <= other.last && last >= other.first }
+
+    /// The range, rounded outward to whole seconds.
+    public var rangeText: String { "\(JournalTime.text(first)) to \(JournalTime.text(last.saturatingAdd(.nanosecondsPerSecond - 1)))" }
+    public var description: String { "tenant \(tenant), \(rangeText)" }
+}
+
+extension SegmentRecord {
+    public var objectID: UInt64 { place?.object ?? id }
+    public var extent: Extent { Extent(tenant: tenant, first: firstTime, last: lastTime) }
+}
+
+extension DeleteRecord {
+    public var extent: Extent { Extent(tenant: tenant, first: start, last: end) }
+}
+
+/// A WAL file or object with acknowledged entries that could not be recovered. It is reported until an operator drops it.
+public struct WALDamage: Hashable, Sendable {
+    public var name: String
+    /// Decoded without a valid checksum, so only an estimate; nil if nothing could be decoded.
+    public var extent: Extent?
+    /// When it was detected.
+    public var time: Timestamp
+
+    public init(name: String, extent: Extent?, at time: Timestamp) { (self.name, self.extent, self.time) = (name, extent, time) }
+}
+
+/// The part of every catalog that decides what may be deleted (docs/format/catalog.md).
+public struct Lifecycle: Equatable, Sendable {
+    public var storeID: Int64?
+    /// By segment id.
+    public var retired: [UInt64: Retirement] = [:]
+    /// For each node that has left and whose WAL objects are not deleted yet, the last flushed one.
+    public var endedWALs: [UInt64: UInt64] = [:]
+    public var damagedWAL: [String: WALDamage] = [:]
+    /// The encoded retention history; the catalog does not interpret it.
+    public var retention: String?
+
+    public init() {}
+
+    public mutating func apply(_ change: LifecycleChange) {
+        storeID = change.storeID ?? storeID
+        retention = change.retention ?? retention
+        for retirement in change.retiring { retired[retirement.segment] = retirement }
+        for segment in change.deletedSegments { retired[segment] = nil }
+        for node in change.deletedWALs { endedWALs[node] = nil }
+        for damage in change.damagedWAL { damagedWAL[damage.name] = damage }
+        for name in change.droppedWAL { damagedWAL[name] = nil }
+    }
+}
+
+/// An idempotent change of a ``Lifecycle``.
+public struct LifecycleChange: Equatable, Sendable {
+    public var storeID: Int64?
+    public var retiring: [Retirement] = []
+    /// Retired segments whose objects are deleted.
+    public var deletedSegments: [UInt64] = []
+    /// Ended nodes whose WAL objects are deleted.
+    public var deletedWALs: [UInt64] = []
+    public var damagedWAL: [WALDamage] = []
+    public var droppedWAL: [String] = []
+    public var retention: String?
+
+    public init() {}
+
+    /// Creates the change that yields `lifecycle`, except for the ended nodes.
+    public init(copying lifecycle: Lifecycle) {
+        (storeID, retention) = (lifecycle.storeID, lifecycle.retention)
+        retiring = lifecycle.retired.values.sorted { $0.segment < $1.segment }
+        damagedWAL = lifecycle.damagedWAL.values.sorted { $0.name < $1.name }
+    }
+
+    public var isEmpty: Bool { self == LifecycleChange() }
+}

@@ -1,0 +1,28 @@
+import LogCatalog
+import LogModel
+import ObjectStores
+
+/// What a store needs to know of the other servers over its catalog.
+public struct Neighbours: Sendable {
+    /// Where the logs of servers lie.
+    public var logs: any DeletableStore
+    /// This server's log lies on its own disk.
+    public var keepsLog: Bool
+    /// What another server has in its log behind a place; nil: it does not answer.
+    public var ask: @Sendable (OtherServer, LogPlace) -> LogExcerpt?
+    /// Another server has taken this one for dead: all that it had is in the catalog, and it has to begin anew.
+    public var onTakenOver: @Sendable () -> Void
+
+    /// A cluster of one: the WAL is local, and there are no WAL objects of peers.
+    public static var singleNode: Neighbours { Neighbours(logs: MemoryStore(), keepsLog: true) }
+
+    public init(
+        logs: any DeletableStore, keepsLog: Bool = false, ask: @escaping @Sendable (OtherServer, LogPlace) -> LogExcerpt? = { _, _ in nil },
+        onTakenOver: @escaping @Sendable () -> Void = {}
+    ) {
+        self.logs = logs
+        self.keepsLog = keepsLog
+        self.ask = ask
+        self.onTakenOver = onTakenOver
+    }
+}

@@ -1,0 +1,102 @@
+import LogCatalog
+import LogModel
+import ObjectStores
+
+/// Runs the ``Reconciler`` for an open store and commits its result: at startup, after a failover, before erasing, and hourly.
+final class CatalogRepair: Sendable {
+    private struct Progress {
+        /// The first segment id of this process; nil before the first run.
+        var firstID: UInt64?
+        var lastRun: Int64 = 0
+        var format = FormatLevel.initial
+    }
+
+    /// Ids that a single node reserves in a bucket, where uploads of a killed process may still arrive.
+    private static let idsReserved: UInt64 = 1 << 20
+    private static let interval: Int64 = 3600 * .nanosecondsPerSecond
+
+    private let catalog: CatalogWriter
+    private let following: Following
+    private let report: @Sendable (StorageEvent) -> Void
+    private let progress = Monitor(Progress())
+
+    init(catalog: CatalogWriter, following: Following, report: @escaping @Sendable (StorageEvent) -> Void) {
+        (self.catalog, self.following, self.report) = (catalog, following, report)
+    }
+
+    /// Completes the startup run if the bucket was unavailable then. No segment may be written before.
+    func ensureStarted() throws(StorageError) { if catalog.state.withLock({ $0.segments.unidentified == nil }) { try run() } }
+
+    func runIfDue() throws(StorageError) {
+        try ensureStarted()
+        let (cluster, last) = (catalog.state.withLock { $0.cluster }, progress.withLock { $0 })
+        if cluster.isCoordinator && (cluster.format > last.format || catalog.clock.monotonic() - last.lastRun >= Self.interval) {
+            try run()
+        }
+    }
+
+    /// - Parameters:
+    ///   - recovered: the entries of a dead node's WAL, already committed.
+    ///   - walLimit: the highest position that the flushed WAL position may be advanced to.
+    func run(recovered: [Head] = [], walLimit: UInt64 = 0) throws(StorageError) {
+        try progress.withLock { (progress) throws(StorageError) in
+            try catalog.verifyOwnership()
+            let reconciler = try Reconciler(catalog.objects, after: catalog.load())
+            try StorageError.retryingConflicts { () throws(StorageError) in
+                let known = try following.load()
+                let heads = recovered + (progress.firstID == nil ? catalog.state.withLock { $0.wal.heads } : [])
+                var result = try reconciler.reconcile(known, .settled(below: progress.firstID ?? .max), heads: heads, now: catalog.now)
+                var firstID = progress.firstID ?? known.nextSegment
+                if progress.firstID == nil && known.nextNode == 0 { firstID = try planStart(&result, known, walLimit: walLimit) }
+                if !result.change.isEmpty || result.change.reservingSegments != nil { try catalog.commit(result.change) }
+                catalog.state.withLock { state in
+                    state.segments.skipIDs(below: firstID)
+                    state.segments.unidentified = Set(result.unidentified.keys)
+                    state.wal.skip(to: result.change.flushedLog ?? 0)
+                    if !result.change.adding.isEmpty { state.retention.isNewStore = false }
+                }
+                progress = Progress(firstID: firstID, lastRun: catalog.clock.monotonic(), format: known.format)
+                log(result, isNewCatalog: known.segments.isEmpty && known.flushedLog == 0)
+            }
+        }
+    }
+
+    /// Adds what a single node needs at startup, so that it reuses no segment id or WAL number.
+    ///
+    /// - Returns: its first segment id.
+    private func planStart(_ result: inout Reconciliation, _ known: CatalogState, walLimit: UInt64) throws(StorageError) -> UInt64 {
+        let adopted = result.change.adding.count
+        if adopted > 0 && !known.segments.isEmpty && result.missing.count == known.segments.count {
+            let problem =
+                "none of the \(known.segments.count) segments that the catalog names is in the store, but \(adopted) others are: "
+                + "unless it is the store of another server, the catalog is old"
+            throw StorageError(wrapping: CatalogError.needsRebuild(problem))
+        }
+        let firstID = max(known.nextSegment, result.highestID + 1)
+        if !catalog.objects.isLocal {
+            result.change.reservingSegments = firstID + Self.idsReserved
+        } else if !result.change.isEmpty {
+            result.change.reservingSegments = firstID
+        }
+        if result.skipFlushedWAL(of: known, limit: walLimit) { result.change.restartCancelPeriods(of: known, now: catalog.now) }
+        return firstID
+    }
+
+    private func log(_ result: Reconciliation, isNewCatalog: Bool) {
+        func event(_ level: StorageEvent.Level, _ message: String, _ objects: some Collection<UInt64>) {
+            if objects.isEmpty { return }
+            let names = Set(objects).sorted().prefix(10).map(SegmentRecord.objectName).joined(separator: " ")
+            report(StorageEvent(level, message, ["segments": "\(objects.count)", "objects": names]))
+        }
+        let adoption =
+            isNewCatalog
+            ? "there was no catalog, it was rebuilt from the segments; rule groups set over HTTP and unprocessed delete requests are lost"
+            : "segments were added that the catalog lacked; if it was restored, repeat later rule changes and delete requests"
+        event(.warning, adoption, result.change.adding.map(\.objectID))
+        event(
+            .error, "segments are missing, queries that need them fail: restore them or run `sigyn catalog drop`",
+            result.missing.map(\.objectID))
+        event(.error, "unknown objects are corrupt: restore them or run `sigyn catalog drop`", result.unidentified.keys)
+        event(.warning, "unknown objects may hold erased lines and are left alone: see docs/recovery.md", result.undecided)
+    }
+}

@@ -1,0 +1,170 @@
+import LogCatalog
+import LogModel
+import ObjectStores
+
+/// The only component that deletes segments and WAL objects (decision 0031).
+///
+/// No method takes an object name. It acts on committed evidence alone: a ``Retirement``, or a WAL position that is flushed.
+final class GarbageCollector: Sendable {
+    private struct Progress {
+        /// By object, the monotonic time at which it was first seen to be wholly retired.
+        var seen: [UInt64: Int64] = [:]
+        /// Ended nodes whose WAL is deleted, for a catalog that cannot record it yet.
+        var sweptNodes = Set<UInt64>()
+    }
+
+    /// The maximum time that a query delays the deletion of a local object.
+    private static let readerWaitMax: Int64 = 3600 * .nanosecondsPerSecond
+
+    private let segments: any DeletableStore
+    private let walObjects: any DeletableStore
+    /// Nil if this node's WAL is in the bucket.
+    private let walFiles: LogFolder?
+    private let catalog: CatalogWriter
+    private let following: Following
+    private let grace: Int64
+    private let report: @Sendable (StorageEvent) -> Void
+    private let progress = Monitor(Progress())
+    /// This node's WAL is deleted up to this number.
+    private let deletedWAL = Monitor<UInt64>(0)
+
+    init(
+        segments: any DeletableStore, walObjects: any DeletableStore, walFiles: LogFolder?, catalog: CatalogWriter, following: Following,
+        grace: Int64, report: @escaping @Sendable (StorageEvent) -> Void
+    ) {
+        (self.segments, self.walObjects, self.walFiles) = (segments, walObjects, walFiles)
+        (self.catalog, self.following, self.grace, self.report) = (catalog, following, grace, report)
+    }
+
+    /// Deletes what is due. A failure is logged, and the next call tries again.
+    ///
+    /// - Returns: the number of segment objects deleted.
+    @discardableResult
+    func collect() -> Int {
+        collectOwnWAL()
+        return progress.withLock { progress in
+            var count = 0
+            if catalog.state.withLock({ $0.cluster.isCoordinator }) {
+                logging { try deleteEndedWALs(&progress) }
+            }
+            logging { try retireAbandoned() }
+            logging { try deleteRetired(&progress, count: &count) }
+            return count
+        }
+    }
+
+    func collectOwnWAL() { logging { try deleteOwnWAL() } }
+
+    /// Deletes the flushed WAL of every node, which holds complete copies of lines.
+    func deleteFlushedWALs() throws {
+        try deleteOwnWAL()
+        try progress.withLock { try deleteEndedWALs(&$0) }
+        for peer in catalog.state.withLock({ $0.cluster.peers }) where !peer.keepsLog {
+            try deleteWAL(of: peer.node, through: peer.flushedLog, isEnded: false)
+        }
+    }
+
+    /// Deletes the temporary files of interrupted writes. Only at startup, while nothing is being written.
+    func collectUnfinishedFiles() {
+        guard catalog.objects.isLocal else { return }
+        logging { for name in try segments.list("segments/") where name.hasSuffix(".seg.part") { try segments.delete(name) } }
+    }
+
+    private func logging(_ body: () throws -> Void) {
+        do { try body() } catch { report(StorageEvent(.warning, "cannot delete obsolete objects, retrying", ["error": "\(error)"])) }
+    }
+
+    // MARK: WAL
+
+    private func deleteOwnWAL() throws {
+        try deletedWAL.withLock { deleted in
+            let (node, flushed) = catalog.state.withLock { ($0.cluster.node, $0.wal.flushedLog) }
+            guard flushed > deleted else { return }
+            if let walFiles {
+                for number in try walFiles.numbers() where number <= flushed { try walFiles.disk.remove(walFiles.path(number)) }
+                try walFiles.disk.syncDirectory(walFiles.folder)
+            } else {
+                try deleteWAL(of: node, through: flushed, isEnded: false)
+            }
+            deleted = flushed
+        }
+    }
+
+    private func deleteEndedWALs(_ progress: inout Progress) throws {
+        let (all, format) = catalog.state.withLock { ($0.segments.lifecycle.endedWALs, $0.cluster.format) }
+        let ended = all.filter { format >= .lifecycle || !progress.sweptNodes.contains($0.key) }.sorted { $0.key < $1.key }
+        if ended.isEmpty { return }
+        try catalog.verifyOwnership()
+        for (node, last) in ended { try deleteWAL(of: node, through: last, isEnded: true) }
+        guard format >= .lifecycle else { return progress.sweptNodes.formUnion(ended.map(\.key)) }
+        var change = CatalogChange()
+        change.lifecycle.deletedWALs = ended.map(\.key)
+        try catalog.commit(change)
+    }
+
+    private func deleteWAL(of node: UInt64, through last: UInt64, isEnded: Bool) throws {
+        let wal = BucketLog(objects: walObjects, node: node)
+        _ = try OwnThread.map(wal.numbers(behind: 0).filter { $0 <= last }, threads: 8) { [walObjects] (number) throws(ObjectStoreError) in
+            // Seals and empty objects fence a node that was declared dead: it could acknowledge a write under a freed number.
+            if isEnded, try !wal.holdsRecords(number) { return }
+            try walObjects.delete(wal.name(number))
+        }
+    }
+
+    // MARK: segments
+
+    private func retireAbandoned() throws {
+        let abandoned = catalog.objects.abandonedObjects
+        if abandoned.isEmpty { return }
+        // A commit that seemed to fail may have succeeded.
+        try following.follow()
+        let (set, format) = catalog.state.withLock { ($0.segments, $0.cluster.format) }
+        guard format >= .lifecycle else { return }
+        let known = set.all.map(\.record.objectID) + set.lifecycle.retired.values.map(\.object)
+        var change = CatalogChange()
+        change.lifecycle.retiring = abandoned.subtracting(known).sorted().map { Retirement(object: $0, .abandoned, at: catalog.now) }
+        if !change.isEmpty { try catalog.commit(change) }
+        catalog.objects.forgetAbandoned(abandoned)
+    }
+
+    private func deleteRetired(_ progress: inout Progress, count: inout Int) throws {
+        let due = dueObjects(&progress)
+        if due.isEmpty { return }
+        try catalog.verifyOwnership()
+        var change = CatalogChange()
+        var failures: [ObjectStoreError] = []
+        // Stop early if the store is down, but not for a single object that cannot be deleted.
+        for (object, retirements) in due where failures.count < 3 {
+            if grace > 0 && catalog.state.withLock({ $0.stopping }) { break }
+            do throws(ObjectStoreError) { try segments.delete(SegmentRecord.objectName(object)) } catch {
+                failures.append(error)
+                continue
+            }
+            count += 1
+            change.lifecycle.deletedSegments += retirements.map(\.segment)
+            let reasons = Set(retirements.map(\.reason.rawValue)).sorted().joined(separator: ",")
+            report(StorageEvent(.debug, "object deleted", ["object": SegmentRecord.objectName(object), "reason": reasons]))
+        }
+        if count > 0 {
+            for id in change.lifecycle.deletedSegments { catalog.cache.forget(id) }
+            catalog.state.withLock { [count] in $0.metrics.orphansDeleted += count }
+            try segments.syncDeletions(in: "segments/")
+            try catalog.commit(change)
+        }
+        if let failure = failures.first { throw failure }
+    }
+
+    /// Returns the objects without a live segment that no query can be reading any more, newest first.
+    private func dueObjects(_ progress: inout Progress) -> [(key: UInt64, value: [Retirement])] {
+        let (set, isCoordinator) = catalog.state.withLock { ($0.segments, $0.cluster.isCoordinator) }
+        var dead = Dictionary(grouping: set.lifecycle.retired.values, by: \.object)
+        if !dead.isEmpty { for segment in set.byTenant.values.joined() { dead[segment.record.objectID] = nil } }
+        let (now, elapsed, inUse) = (catalog.now, catalog.clock.monotonic(), set.objectsInUse)
+        progress.seen = Dictionary(uniqueKeysWithValues: dead.keys.map { ($0, progress.seen[$0] ?? elapsed) })
+        guard isCoordinator else { return [] }
+        return dead.filter { object, retirements in
+            let age = max(elapsed - (progress.seen[object] ?? elapsed), now.saturatingSubtract(retirements.map(\.time).max() ?? now))
+            return age >= (grace == 0 && inUse.contains(object) ? Self.readerWaitMax : grace)
+        }.sorted { $0.key > $1.key }
+    }
+}

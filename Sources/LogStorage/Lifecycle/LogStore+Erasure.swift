@@ -1,0 +1,33 @@
+import LogCatalog
+import LogModel
+
+/// The storage side of delete requests: finding and deleting every other copy of the erased lines. All calls block.
+extension LogStore {
+    /// False while a node of an older release is in the cluster: until then the catalog cannot record pending deletions.
+    public var canErase: Bool { state.withLock { $0.cluster.format >= .lifecycle } }
+
+    /// Makes sure that every stored copy of a flushed line is in a named or retired segment.
+    public func prepareErasure() throws(StorageError) {
+        try repair.run()
+        collector.collect()
+        do { try collector.deleteFlushedWALs() } catch { throw StorageError(wrapping: error) }
+    }
+
+    /// Returns the retired objects that may hold entries of the extent.
+    public func retiredObjects(overlapping extent: Extent) -> Set<UInt64> {
+        let retired = state.withLock { $0.segments.lifecycle.retired }
+        return objects.abandonedObjects.union(retired.values.lazy.filter { $0.extent?.overlaps(extent) != false }.map(\.object))
+    }
+
+    /// Moves the live segments out of retired objects and deletes what is due.
+    ///
+    /// - Returns: whether all of these objects are deleted.
+    public func purge(_ retired: Set<UInt64>) throws(StorageError) -> Bool {
+        if retired.isEmpty { return true }
+        try following.follow()
+        while try merger.moveSome(of: retired) {}
+        collector.collect()
+        return retired.isDisjoint(with: objects.abandonedObjects)
+            && state.withLock { !$0.segments.lifecycle.retired.values.contains { retired.contains($0.object) } }
+    }
+}

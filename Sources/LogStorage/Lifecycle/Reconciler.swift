@@ -1,0 +1,199 @@
+import LogCatalog
+import LogModel
+import ObjectStores
+
+/// The difference between a catalog and its store, and the change that repairs it.
+public struct Reconciliation {
+    public var change = CatalogChange()
+    /// Named by the catalog and not in the store. They stay named, so that queries fail instead of omitting them.
+    public var missing: [SegmentRecord] = []
+    /// Corrupt objects that the catalog does not know, with the error.
+    public var unidentified: [UInt64: String] = [:]
+    /// Unknown objects that may hold erased lines.
+    public var undecided: Set<UInt64> = []
+    /// The highest segment id that any object has or refers to.
+    public var highestID: UInt64 = 0
+    /// The highest WAL position that an adopted segment records.
+    var highestWAL: UInt64 = 0
+
+    /// Advances a single node's flushed WAL position to that of the adopted segments, so that no file number is used again.
+    ///
+    /// - Parameter limit: the position before the first WAL file that exists.
+    /// - Returns: whether the catalog was behind.
+    mutating func skipFlushedWAL(of catalog: CatalogState, limit: UInt64) -> Bool {
+        guard min(highestWAL, limit) > catalog.flushedLog else { return false }
+        change.flushedLog = min(highestWAL, limit)
+        return true
+    }
+
+    /// Completes the change for a single node that is stopped.
+    public mutating func planRestart(of catalog: CatalogState, directory: String) throws(StorageError) {
+        _ = skipFlushedWAL(of: catalog, limit: try LogStore.firstWALFile(in: directory, after: catalog.flushedLog).map { $0 - 1 } ?? .max)
+        change.reservingSegments = max(catalog.nextSegment, highestID + 1)
+    }
+}
+
+/// Compares a store with a catalog of any kind. It only reads; its callers commit the result. All calls block.
+public final class Reconciler {
+    /// Which unknown objects are examined.
+    public enum Scope {
+        /// Those whose writer can no longer commit them. On a single node, these have ids below the first one of the running process.
+        case settled(below: UInt64)
+        /// All, while no node is running. If `adoptsErased`, processed delete requests are ignored.
+        case rebuild(adoptsErased: Bool)
+    }
+
+    let objects: any ObjectStore
+    /// The ids of the segment objects in the store.
+    let listed: Set<UInt64>
+    private let missingObjects: Set<UInt64>
+    private var verified: [UInt64: Bool] = [:]
+
+    /// Lists the store.
+    ///
+    /// - Parameter earlier: the catalog as read before this call; what it names had been written by then.
+    public init(_ objects: any ObjectStore, after earlier: CatalogState) throws(StorageError) {
+        self.objects = objects
+        do { listed = Set(try objects.list("segments/").compactMap(SegmentRecord.id(ofObject:))) } catch {
+            throw StorageError(.unavailable, "cannot list the segments: \(error)")
+        }
+        missingObjects = Set(earlier.segments.map(\.objectID)).subtracting(listed)
+    }
+
+    /// - Parameter catalog: as read after the listing, if other processes change it.
+    public func reconcile(_ catalog: CatalogState, _ scope: Scope, now: Timestamp) throws(StorageError) -> Reconciliation {
+        try reconcile(catalog, scope, heads: [], now: now)
+    }
+
+    /// - Parameter heads: entries that are durable elsewhere.
+    func reconcile(_ catalog: CatalogState, _ scope: Scope, heads: [Head], now: Timestamp) throws(StorageError) -> Reconciliation {
+        let read = try StoredObject.read(unknownObjects(catalog).filter { Self.isExamined($0, catalog, scope) }, from: objects)
+        let unknown = read.filter { $0.damage == nil }.flatMap(\.segments)
+        var evidence = Inventory.Evidence(catalog: catalog, missing: Set(missing(catalog).map(\.id)))
+        evidence.successors = try successors(of: unknown, catalog, scope)
+        evidence.mayPredate = { Self.mayPredate(catalog, $0, scope) }
+        evidence.isIntact = isIntact
+        evidence.isInWAL = { try self.isDuplicate($0, of: heads) }
+        let inventory: Inventory
+        do { inventory = try Inventory(of: unknown, evidence) } catch { throw StorageError(wrapping: error) }
+
+        var result = Reconciliation(change: CatalogChange(adding: inventory.adopted.map(\.record).sorted { $0.id < $1.id }))
+        result.change.retire(inventory.superseded, .replaced, at: now)
+        result.change.lifecycle.retiring += inventory.redundant.map { Retirement($0, .replaced, at: now) }
+        result.change.basedOn = catalog.number
+        let removed = Set(result.change.removing)
+        result.missing = missing(catalog).filter { !removed.contains($0.id) }
+        for object in read { result.unidentified[object.id] = object.damage }
+        result.undecided = inventory.undecided
+        result.highestID = (read.flatMap(\.segments).map { max($0.record.id, $0.ancestors.max() ?? 0) } + listed).max() ?? 0
+        result.highestWAL = inventory.adopted.compactMap(\.origin?.log).max() ?? 0
+        return result
+    }
+
+    public var isEmpty: Bool { listed.isEmpty }
+
+    /// Returns whether the store has a segment as the catalog describes it. Names alone prove nothing: every store starts at the same ids.
+    public func recognizes(_ catalog: CatalogState) throws(StorageError) -> Bool {
+        let present = catalog.objects.filter { listed.contains($0.objectID) }.suffix(16)
+        return try StoredObject.read(present.map(\.objectID), from: objects).flatMap(\.segments).contains { stored in
+            present.contains(where: stored.record.describesSameEntries)
+        }
+    }
+
+    func missing(_ catalog: CatalogState) -> [SegmentRecord] { catalog.segments.filter { missingObjects.contains($0.objectID) } }
+
+    func unknownObjects(_ catalog: CatalogState) -> Set<UInt64> {
+        listed.subtracting(catalog.segments.lazy.map(\.objectID)).subtracting(catalog.lifecycle.retired.values.lazy.map(\.object))
+    }
+
+    private static func isExamined(_ object: UInt64, _ catalog: CatalogState, _ scope: Scope) -> Bool {
+        guard case .settled(let limit) = scope else { return true }
+        if catalog.nextNode == 0 { return object < limit }
+        // A node of an older release may be about to delete the object, without a record in the catalog.
+        return catalog.format >= .lifecycle && catalog.hasEnded(OtherServer.node(ofSegment: object))
+    }
+
+    private static func mayPredate(_ catalog: CatalogState, _ segment: StoredSegment, _ scope: Scope) -> Bool {
+        let id = segment.record.id
+        if case .rebuild(adoptsErased: true) = scope { return true }
+        if catalog.sought.contains(id) { return true }
+        if catalog.nextNode > 0 { return !catalog.hasEnded(OtherServer.node(ofSegment: id)) }
+        return id >= catalog.nextSegment || segment.origin?.log ?? 0 > catalog.flushedLog
+    }
+
+    /// Reads the named segments that may have replaced an unknown one; for a rebuild, all that have replaced any.
+    private func successors(of unknown: [StoredSegment], _ catalog: CatalogState, _ scope: Scope) throws(StorageError) -> [StoredSegment] {
+        let byTenant = Dictionary(grouping: unknown.map(\.record), by: \.tenant)
+        let candidates = catalog.segments.filter { named in
+            // Only a flushed segment has its own id as its order.
+            guard named.order != named.id else { return false }
+            if case .rebuild = scope { return true }
+            let days = UTCDay.number(named.firstTime)...UTCDay.number(max(named.firstTime, named.lastTime))
+            return byTenant[named.tenant]?.contains { $0.extent.overlaps(named.extent) || days ~= UTCDay.number($0.firstTime) } == true
+        }
+        let records = Set(candidates)
+        return try StoredObject.read(Set(candidates.map(\.objectID)), from: objects).flatMap(\.segments).filter {
+            records.contains($0.record)
+        }
+    }
+
+    private func isIntact(_ record: SegmentRecord) throws -> Bool {
+        let result = try verified[record.id] ?? DeepCheck(objects: objects).isIntact([record])
+        verified[record.id] = result
+        return result
+    }
+
+    /// Returns whether the heads hold every entry of a segment, as after an interrupted flush.
+    private func isDuplicate(_ record: SegmentRecord, of heads: [Head]) throws -> Bool {
+        let heads = heads.compactMap { $0.tenants[record.tenant] }
+        guard !heads.isEmpty else { return false }
+        do throws(StorageError) {
+            let cursor = try SegmentCursor(LiveSegment.make([record], store: objects)[0].open(Scratch()))
+            while !cursor.atEnd { if try !Self.passStream(cursor, ifContainedIn: heads) { return false } }
+            return true
+        } catch {
+            if error.kind == .unavailable { throw error }
+            return false
+        }
+    }
+
+    private static func passStream(_ cursor: SegmentCursor, ifContainedIn heads: [HeadColumns]) throws(StorageError) -> Bool {
+        struct Entry: Hashable {
+            var time: Timestamp
+            var line: ArraySlice<UInt8>
+            var metadata: ArraySlice<UInt8>
+
+            init(_ entries: EntryColumns, _ row: Int, line: ArraySlice<UInt8>) {
+                (time, self.line, metadata) = (entries.timestamps[row], line, entries.metadata[entries.metadataRange(row)])
+            }
+        }
+        let labels = cursor.labels
+        var entries = EntryColumns()
+        for head in heads { if let stream = head.number(of: labels, hash: labels.hashValue) { head.appendSorted(stream, to: &entries) } }
+        let known = Set((0..<entries.count).map { Entry(entries, $0, line: entries.lines[entries.lineRange($0)]) })
+        while !cursor.atEnd && cursor.labels == labels {
+            for row in cursor.rows {
+                do { if !known.contains(Entry(cursor.entries, row, line: try cursor.line(row))) { return false } } catch { return false }
+            }
+            try cursor.pass(cursor.rows)
+        }
+        return true
+    }
+}
+
+extension CatalogState {
+    /// Returns whether the catalog has recorded the end of a node, and therefore all of its commits.
+    func hasEnded(_ number: UInt64) -> Bool {
+        number < nextNode && (number != node || node == 0) && !others.contains { $0.node == number && !$0.isFenced }
+    }
+}
+
+extension CatalogChange {
+    /// Restarts the cancel period of unprocessed delete requests, because an old catalog may lack their cancellation.
+    public mutating func restartCancelPeriods(of catalog: CatalogState, now: Timestamp) {
+        for var request in catalog.deletes where request.state == .received {
+            request.created = now
+            puttingDeletes.append(request)
+        }
+    }
+}

@@ -1,0 +1,62 @@
+import LogCatalog
+import LogModel
+import ObjectStores
+
+/// A segment as it describes itself, without a catalog.
+struct StoredSegment: Sendable {
+    var record: SegmentRecord
+    /// Nil for segment versions that do not record it.
+    var origin: SegmentOrigin?
+
+    var parts: [UInt64] { origin?.parts ?? [] }
+    var ancestors: Set<UInt64> { origin?.ancestors ?? [] }
+}
+
+/// The readable segments of one object.
+struct StoredObject: Sendable {
+    let id: UInt64
+    private(set) var segments: [StoredSegment] = []
+    /// Why the object, or one of its segments, cannot be read.
+    private(set) var damage: String?
+
+    /// Skips the objects that no longer exist.
+    static func read(_ ids: some Sequence<UInt64>, from objects: any ObjectStore) throws(StorageError) -> [StoredObject] {
+        try OwnThread.map(ids.sorted(), threads: 16) { id throws(StorageError) in try StoredObject(id, objects) }.compactMap { $0 }
+    }
+
+    private init?(_ id: UInt64, _ objects: any ObjectStore) throws(StorageError) {
+        self.id = id
+        let name = SegmentRecord.objectName(id)
+        var reader: any ObjectReader
+        let ranges: [Range<Int>]
+        let size: Int
+        do {
+            reader = try objects.open(name)
+            size = try reader.size()
+            // A shared object is small: one request fetches all of its segments.
+            if try reader.segmentRange(endingAt: size).lowerBound > 0, size <= 2 * SegmentBatch.objectBytesMax {
+                reader = MemoryReader(bytes: try reader.read(0..<size), name: name)
+            }
+            ranges = try reader.segmentRanges()
+        } catch let error as ObjectStoreError {
+            if error.kind == .notFound { return nil }
+            throw StorageError(.unavailable, "cannot read \(name): \(error)")
+        } catch {
+            damage = StorageError.corruptSegment(name, ": \(error)").message
+            return
+        }
+        for (number, range) in ranges.enumerated() {
+            do throws(StorageError) {
+                let segment = try SegmentReader(name: name, scratch: Scratch()) { () throws(ObjectStoreError) in ObjectPart(reader, range) }
+                let (directory, segmentID) = (segment.directory, id + UInt64(number))
+                let origin = directory.origin ?? SegmentOrigin(order: segmentID, level: 0, log: 0)
+                var record = directory.record(id: segmentID, origin: origin, storedBytes: range.count, tailOffset: segment.tail.lowerBound)
+                if ranges.count > 1 { record.place = SegmentRecord.Place(object: id, offset: range.lowerBound, objectBytes: size) }
+                segments.append(StoredSegment(record: record, origin: directory.origin))
+            } catch {
+                if error.kind == .unavailable { throw error }
+                damage = error.message
+            }
+        }
+    }
+}

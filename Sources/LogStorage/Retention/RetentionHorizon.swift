@@ -1,0 +1,45 @@
+import LogModel
+
+/// ``RetentionRules`` at one moment: from when on the entries of a stream count. What is older is gone for every reader, though it may
+/// lie in a segment until that is written anew.
+struct RetentionHorizon: Sendable {
+    /// Of several policies the one that keeps a stream longest applies.
+    private let rules: [RetentionRules]
+    private let now: Timestamp
+    /// Whether nothing ever expires: then no stream needs a look.
+    let isOff: Bool
+
+    init(_ rules: RetentionRules, now: Timestamp) { self.init(longestOf: [rules], now: now) }
+
+    init(longestOf rules: [RetentionRules], now: Timestamp) {
+        self.rules = rules
+        self.now = now
+        isOff = rules.isEmpty || rules.contains { $0.periods.isEmpty }
+    }
+
+    /// The first time that counts.
+    func start(of labels: Labels) -> Timestamp {
+        isOff ? .min : rules.lazy.map { start(after: $0.period(of: labels)) }.min() ?? .min
+    }
+
+    /// From then on all streams count.
+    var lastStart: Timestamp { rules.lazy.map { start(after: $0.periods.first ?? 0) }.min() ?? .min }
+
+    /// Whether everything up to `last` has expired in a stream with this period.
+    func isPast(_ last: Timestamp, period: Int64) -> Bool { last < start(after: period) }
+
+    /// How many of the periods there are have passed since `last`.
+    func periodsPassed(since last: Timestamp) -> Int { rules.reduce(0) { $0 + $1.periods.count { isPast(last, period: $0) } } }
+
+    /// The period of these labels, if it has passed since `last`.
+    func hasExpired(_ labels: Labels, last: Timestamp) -> Bool { last < start(of: labels) }
+
+    /// Whether nothing of the tenant that is as old as `last` is kept.
+    func isPastAll(_ last: Timestamp) -> Bool { !isOff && rules.allSatisfy { isPast(last, period: $0.longest ?? 0) } }
+
+    private func start(after period: Int64) -> Timestamp {
+        if period <= 0 { return .min }
+        let (start, overflow) = now.subtractingReportingOverflow(period)
+        return overflow ? .min : start
+    }
+}

@@ -1,0 +1,33 @@
+import LogCatalog
+import LogModel
+
+/// What the retention grace period keeps, for `sigyn retention` and `sigyn doctor`.
+public struct RetentionStatus {
+    public let held: [SegmentRecord]
+    /// Nanoseconds until the grace period of the last change ends.
+    public let remaining: Int64
+    public let hasClockJumped: Bool
+    public let nodesDisagree: Bool
+    /// The change that ends the grace period.
+    public let confirmation: CatalogChange
+
+    /// - Parameter policy: the configured one, treated as that of a node starting now.
+    public init(_ catalog: CatalogState, policy: RetentionPolicy, grace: Int64, clock: WallClock) {
+        var (state, cluster) = (RetentionState(), Membership())
+        cluster.follow(catalog, peerWALs: [:])
+        (state.policy, state.grace, state.isNewStore) = (policy, grace, catalog.segments.isEmpty)
+        state.follow(catalog.lifecycle.retention, clock: clock)
+        let (wall, trusted) = state.times(clock)
+        var history = state.updatedHistory(cluster, clock: clock) ?? RetentionHistory(time: wall)
+        state.follow(history.text, clock: clock)
+        held = state.held(catalog.segments, cluster, clock: clock)
+        hasClockJumped = wall != trusted
+        nodesDisagree = history.entries.count { $0.ended == nil } > 1
+        let lastChange = (history.entries.map(\.ended) + [history.jump?.since]).compactMap { $0 }.max()
+        remaining = lastChange.map { max(0, $0.saturatingAdd(grace).saturatingSubtract(trusted)) } ?? 0
+        history.confirm(at: wall)
+        var change = CatalogChange()
+        (change.lifecycle.retention, change.basedOn, change.isExternal) = (history.text, catalog.number, true)
+        confirmation = change
+    }
+}

@@ -1,0 +1,47 @@
+import LogModel
+
+/// The live tails and cached query results that have to learn of new entries.
+struct Subscribers {
+    /// By tenant.
+    var followers: [String: [BatchFeed]] = [:]
+    private var arrivals: [String: Arrivals] = [:]
+    /// Grows with each push.
+    private var mark: UInt64 = 0
+
+    /// Of so many tenants it is known what comes.
+    private static let watchedMost = 1000
+
+    /// From now on at the latest it is known what comes for the tenant.
+    mutating func watchArrivals(of tenant: String) -> Arrivals {
+        if let arrivals = arrivals[tenant] { return arrivals }
+        if arrivals.count >= Self.watchedMost { arrivals = [:] }
+        let new = Arrivals(since: mark)
+        arrivals[tenant] = new
+        return new
+    }
+
+    mutating func noteArrival(_ entries: PushedEntries, tenant: String) {
+        if arrivals[tenant] != nil, let oldest = entries.columns.timestamps.min() {
+            noteArrival(oldest: oldest, tenant: tenant)
+        } else {
+            mark += 1
+        }
+    }
+
+    mutating func noteArrival(oldest: Timestamp, tenant: String) {
+        mark += 1
+        arrivals[tenant]?.add(oldest: oldest, mark: mark)
+    }
+
+    /// Entries have come: whoever reads along gets them. Readers that wait are to be resumed behind the lock.
+    mutating func tell(_ entries: PushedEntries, tenant: String) -> [CheckedContinuation<Void, Never>] {
+        noteArrival(entries, tenant: tenant)
+        return (followers[tenant] ?? []).compactMap { $0.publish(entries) }
+    }
+
+    /// What was there has changed, other than by what came: what was known of it is worth nothing.
+    mutating func forgetArrivals(of tenants: some Sequence<String>) {
+        mark += 1
+        for tenant in tenants { arrivals[tenant] = nil }
+    }
+}

@@ -1,0 +1,33 @@
+#if canImport(Glibc)
+    import Glibc
+#else
+    import Darwin
+#endif
+
+extension SystemDisk {
+    /// Gives an immutable file a second name. Returns false where the file system cannot.
+    public func linkIfPossible(_ from: String, to: String) throws(DiskError) -> Bool {
+        if link(from, to) == 0 { return true }
+        // Another file system, one without links, or too many of them.
+        guard [EXDEV, EPERM, EOPNOTSUPP, EMLINK].contains(errno) else { throw DiskError("link", from, errno) }
+        return false
+    }
+
+    public func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
+
+    /// Returns false for a symbolic link.
+    public func isDirectory(_ path: String) -> Bool {
+        var info = stat()
+        return lstat(path, &info) == 0 && info.st_mode & S_IFMT == S_IFDIR
+    }
+
+    /// Removes temporary or superseded files as far as possible; the caller's next run finds what stays.
+    public func removeTree(_ path: String) {
+        guard isDirectory(path) else {
+            _ = unlink(path)
+            return
+        }
+        for name in (try? list(path)) ?? [] { removeTree(path + "/" + name) }
+        rmdir(path)
+    }
+}

@@ -1,0 +1,77 @@
+import LogCatalog
+import LogModel
+import LogStorage
+import SharedCatalog
+import Synchronization
+
+/// Sends this node's heartbeat, decides which peers are alive, and recovers the WAL of the others. All calls block.
+///
+/// A wrong verdict loses nothing: the peer is fenced and restarts.
+final class FailureDetector: Sendable {
+    /// A peer's last heartbeat, and the monotonic time at which it was first seen. Clocks of different nodes are never compared.
+    private struct Heartbeat {
+        var text: String
+        var since: Int64
+    }
+
+    private let catalog: JournalCatalog
+    private let store: LogStore
+    private let address: String
+    private let deadAfter: Int64
+    private let clock: WallClock
+    private let isAlive: @Sendable (OtherServer) -> Bool
+    private let seen = Mutex<[UInt64: Heartbeat]>([:])
+    private let count = Atomic(0)
+
+    /// - Parameters:
+    ///   - address: this node's.
+    ///   - isAlive: asks a peer directly; only for one whose heartbeat has stopped.
+    init(
+        catalog: JournalCatalog, store: LogStore, address: String, deadAfter: Int64, clock: WallClock,
+        isAlive: @escaping @Sendable (OtherServer) -> Bool
+    ) {
+        (self.catalog, self.store, self.address) = (catalog, store, address)
+        (self.deadAfter, self.clock, self.isAlive) = (deadAfter, clock, isAlive)
+    }
+
+    /// - Returns: the dead peers whose WAL cannot be recovered yet.
+    /// - Throws: when the catalog is unavailable. No peer is then declared dead, and their silence so far is forgotten.
+    func step() throws -> [(peer: OtherServer, error: StorageError)] {
+        let silence: [UInt64: Int64]
+        do { silence = try exchangeHeartbeats() } catch {
+            seen.withLock { $0 = [:] }
+            throw error
+        }
+        var living = [store.node]
+        var failures: [(peer: OtherServer, error: StorageError)] = []
+        for peer in store.neighbours {
+            // A peer at this node's own address is its previous run.
+            let timeout = peer.address == address ? min(deadAfter, 10 * .nanosecondsPerSecond) : deadAfter
+            if !peer.isFenced && (silence[peer.node] ?? 0 < timeout || isAlive(peer)) {
+                living.append(peer.node)
+                continue
+            }
+            do throws(StorageError) { try store.takeOver(peer.node) } catch { failures.append((peer, error)) }
+        }
+        store.share(among: living)
+        return failures
+    }
+
+    /// Returns for how long each peer's heartbeat has not changed.
+    private func exchangeHeartbeats() throws -> [UInt64: Int64] {
+        try catalog.beat("\(count.add(1, ordering: .relaxed).newValue)")
+        let heartbeats = try catalog.beats()
+        try store.readCatalog()
+        let peers = Set(store.neighbours.map(\.node))
+        // They were read before the catalog, so a node that it lacks has ended.
+        for node in heartbeats.keys.sorted() where node != store.node && !peers.contains(node) { try catalog.forgetBeat(of: node) }
+        let now = clock.monotonic()
+        return seen.withLock { seen in
+            seen = seen.filter { peers.contains($0.key) }
+            for peer in peers where seen[peer]?.text != heartbeats[peer] ?? "" {
+                seen[peer] = Heartbeat(text: heartbeats[peer] ?? "", since: now)
+            }
+            return seen.mapValues { now - $0.since }
+        }
+    }
+}

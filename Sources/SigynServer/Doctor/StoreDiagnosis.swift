@@ -1,0 +1,86 @@
+import LogCatalog
+import LogModel
+import LogStorage
+import ObjectStores
+import SharedCatalog
+
+/// The part of ``Doctor`` that examines the catalog and the store, with the checks of a starting server. Blocks.
+struct StoreDiagnosis {
+    /// The maximum number of objects that are named individually.
+    private static let findingsMax = 10
+
+    private let loaded: LoadedConfig
+    private let clock: WallClock
+    private(set) var findings: [Doctor.Finding] = []
+
+    init(_ loaded: LoadedConfig, clock: WallClock) {
+        (self.loaded, self.clock) = (loaded, clock)
+        do {
+            if let admin = try loaded.config.catalog.store.isEmpty ? openSingleNode() : openCluster() { try examine(admin) }
+        } catch { add(.wrong, "the store: \(error)") }
+    }
+
+    private mutating func add(_ grade: Doctor.Finding.Grade, _ text: String) { findings.append(Doctor.Finding(grade: grade, text: text)) }
+
+    /// Returns nil if there is no catalog yet.
+    private mutating func openSingleNode() throws -> StoreAdmin? {
+        let store = try SingleNodeStore(loaded.config)
+        let (catalog, count) = (try store.verifiedCatalog(), try store.objects.list("segments/").count)
+        if let prefix = store.prefix {
+            add(.fine, "\(store.location) answers, and lists \(count) objects")
+            if let problem = try ConditionProbe.problem(of: prefix, needsIfMatch: false) {
+                add(.warning, "\(problem): a second server on this prefix could overwrite segments")
+            }
+        }
+        if catalog == nil && count > 0 { add(.warning, "\(store.catalogPath) is missing: the next start rebuilds it from the segments") }
+        return catalog.map { _ in StoreAdmin(loaded.config, objects: store.objects, shared: nil, clock: clock) }
+    }
+
+    private mutating func openCluster() throws -> StoreAdmin? {
+        let store = try SharedStore(loaded.config, clock: clock)
+        let condition = try store.examine().condition
+        try store.probe()
+        add(.fine, "\(store.location) answers, and enforces conditional writes")
+        if case .lost = condition { add(.warning, "the shared catalog is missing: the next start rebuilds it from the bucket") }
+        guard case .present(let catalog) = condition else { return nil }
+        let survey = try ClusterSurvey(store.objects, after: catalog.load())
+        let known = try catalog.load()
+        guard known.format >= .current else {
+            add(.warning, "the cluster still uses the format of an earlier release: nothing is deleted until every node is upgraded")
+            return StoreAdmin(loaded.config, objects: store.objects, shared: catalog, clock: clock)
+        }
+        for node in try survey.unaccountedWALs(known) {
+            add(
+                .warning,
+                "node \(node) has left WAL objects that the catalog does not know to be flushed: `sigyn catalog rebuild` recovers them")
+        }
+        return StoreAdmin(loaded.config, objects: store.objects, shared: catalog, clock: clock)
+    }
+
+    private mutating func examine(_ admin: StoreAdmin) throws {
+        let (known, found) = try admin.reconcile()
+        if found.missing.isEmpty {
+            add(.fine, "all \(known.segments.count) segments of the catalog are there")
+        } else {
+            let place = loaded.config.storage.store.isEmpty ? loaded.config.storage.directory : loaded.config.storage.store
+            add(.wrong, "\(found.missing.count) segments of the catalog are not in \(place)")
+        }
+        for text in found.findings.prefix(Self.findingsMax) {
+            add(found.missing.isEmpty && found.unidentified.isEmpty ? .warning : .wrong, text)
+        }
+        for damage in known.lifecycle.damagedWAL.values.sorted(by: { $0.name < $1.name }) { add(.wrong, damage.message) }
+        if !found.change.adding.isEmpty {
+            add(
+                .warning, "the catalog lacks \(found.change.adding.count) segments: unless they are being written, the next start adds them"
+            )
+        }
+        if let newest = known.segments.map(\.lastTime).max(), newest > clock.now().saturatingAdd(loaded.config.limits.creationGracePeriod) {
+            add(.warning, "the newest line lies in the future: a clock is wrong, here or where lines come from")
+        }
+        let status = try admin.retentionStatus(loaded.retentionPolicy())
+        if let summary = status.summary { add(.warning, "retention: " + summary) }
+        if status.nodesDisagree {
+            add(.warning, "retention settings differ between nodes, or from this configuration: the longest period applies")
+        }
+    }
+}

@@ -1,0 +1,130 @@
+import LogCatalog
+import LogModel
+import LogStorage
+import ObjectStores
+import SharedCatalog
+
+/// The prefix of a cluster and its shared catalog. It checks that they belong together and that the catalog is current. All calls block.
+struct SharedStore: Sendable {
+    enum Condition {
+        /// Nothing has been stored yet.
+        case new
+        /// The prefix has data, and nothing of its catalog is left.
+        case lost
+        case present(JournalCatalog)
+    }
+
+    let location: String
+    let catalogName: String
+    let objects: any ObjectStore
+    let journal: any Journal
+    let prefix: any NamedBytes
+    let clock: WallClock
+
+    /// - Parameter catalogName: replaces `catalog.store`.
+    init(_ config: Config, catalogName: String? = nil, clock: WallClock) throws(CatalogError) {
+        var config = config
+        config.catalog.store = catalogName ?? config.catalog.store
+        guard let (journal, prefix) = try config.journal() else { throw CatalogError(.incompatible, "catalog.store is not set") }
+        (location, self.catalogName) = (config.storage.store, config.catalog.store)
+        (self.journal, self.prefix, self.clock) = (journal, prefix, clock)
+        objects = try CatalogError.wrapping { try config.uncachedSegmentStore() }
+    }
+
+    /// Returns the owner of the prefix, and throws if the catalog is not that owner's.
+    func verifiedOwner() throws(CatalogError) -> StoreOwner? {
+        guard let owner = try StoreOwner.read(prefix: prefix), Safeguard.storeIdentity.isEnabled else { return nil }
+        guard owner.catalog == catalogName else { throw owner.rejection(of: location) }
+        if let id = try journal.storeID(), id != owner.store { throw mismatch }
+        return owner
+    }
+
+    private var mismatch: CatalogError { .otherStore("the catalog in \(catalogName) belongs to a different store than \(location)") }
+
+    /// Reads the catalog and compares it with the bucket, without changing either.
+    ///
+    /// - Returns: also the id of the store, if it has one.
+    func examine() throws -> (condition: Condition, id: Int64?) {
+        if try journal.pointer() == nil {
+            let result = Result { try examineWithoutCatalog() }
+            // Another node may have created the catalog meanwhile.
+            if try journal.pointer() == nil { return try result.get() }
+        }
+        let owner = try verifiedOwner()
+        let catalog = try JournalCatalog.open(journal, prefix, clock: clock, first: nil)
+        if catalog.state.isClosed {
+            throw CatalogError(.incompatible, "the shared catalog was exported: `sigyn catalog move` brings it back")
+        }
+        let id = try catalog.state.lifecycle.storeID ?? journal.storeID()
+        if let owner, let id, owner.store != id { throw mismatch }
+        if owner == nil && Safeguard.storeIdentity.isEnabled {
+            let state = try catalog.load()
+            if try !state.segments.isEmpty && !Reconciler(objects, after: state).recognizes(state) {
+                throw CatalogError.otherStore("none of the \(state.segments.count) segments that \(catalogName) names is in \(location)")
+            }
+        }
+        if Safeguard.rollbackDetection.isEnabled { try verifyCurrent(catalog) }
+        return (.present(catalog), owner?.store ?? id)
+    }
+
+    private func examineWithoutCatalog() throws -> (condition: Condition, id: Int64?) {
+        if try prefix.get(BackupRepository.marker) != nil { throw CatalogError.isBackup(location) }
+        let hasData = try !ClusterSurvey(objects, after: CatalogState()).isEmpty
+        let (hasCheckpoints, hasEntries) = (try !prefix.list("catalog/checkpoints/").isEmpty, try !journal.numbers().isEmpty)
+        // Read last: a node that is starting writes it before anything else.
+        let owner = try verifiedOwner()
+        if !hasCheckpoints && !hasEntries {
+            if hasData && owner == nil && Safeguard.storeIdentity.isEnabled {
+                throw CatalogError.otherStore("\(location) holds data of a different store")
+            }
+            return (hasData ? .lost : .new, owner?.store)
+        }
+        // A first start marks the table, writes a checkpoint and then the pointer, and may be interrupted in between.
+        if let owner, !hasData, !hasEntries, try catalogName == "s3" || journal.storeID() != nil { return (.new, owner.store) }
+        throw CatalogError.needsRebuild(
+            "the shared catalog has lost its pointer: \(catalogName) was emptied, unless catalog.store names the wrong one")
+    }
+
+    /// Running nodes change the bucket while it is listed, so only evidence that persists counts.
+    private func verifyCurrent(_ catalog: JournalCatalog) throws(CatalogError) {
+        try catalog.verifyComplete()
+        var evidence: String?
+        for _ in 0..<3 {
+            evidence = try CatalogError.wrapping { try ClusterSurvey(objects, after: catalog.load()).rollback(of: catalog.load()) }
+            if evidence == nil { return }
+        }
+        throw .needsRebuild("the shared catalog is older than the bucket: \(evidence ?? "")")
+    }
+
+    /// Returns the catalog for a command, which never creates one.
+    func existingCatalog() throws -> JournalCatalog {
+        switch try examine().condition {
+        case .present(let catalog): return catalog
+        case .new: throw CatalogError(.incompatible, "there is no store at \(location) yet")
+        case .lost: throw CatalogError.needsRebuild("the shared catalog of \(location) is missing")
+        }
+    }
+
+    /// Throws unless the bucket enforces conditional writes, on which fencing and the journal depend.
+    func probe() throws(CatalogError) {
+        guard Safeguard.conditionProbe.isEnabled, let problem = try ConditionProbe.problem(of: prefix, needsIfMatch: catalogName == "s3")
+        else { return }
+        throw CatalogError(.incompatible, "\(problem), which a cluster needs: upgrade the object store, or run a single node")
+    }
+
+    /// Claims an unowned prefix.
+    ///
+    /// - Returns: the id of the store.
+    func claim(id: Int64?) throws(CatalogError) -> Int64 {
+        let owner = try StoreOwner(store: id ?? StoreOwner.newID(), catalog: catalogName).claim(prefix: prefix)
+        if owner.catalog != catalogName && Safeguard.storeIdentity.isEnabled { throw owner.rejection(of: location) }
+        if try journal.storeID() == nil { try journal.setStoreID(owner.store) }
+        return owner.store
+    }
+
+    /// Makes this catalog the owner of the prefix, whatever was before.
+    func record(id: Int64) throws(CatalogError) {
+        try journal.setStoreID(id)
+        try StoreOwner(store: id, catalog: catalogName).write(prefix: prefix)
+    }
+}

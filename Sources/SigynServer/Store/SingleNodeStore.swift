@@ -1,0 +1,84 @@
+import LogCatalog
+import LogModel
+import LogStorage
+import ObjectStores
+import SharedCatalog
+
+/// The data directory of a single node and the place of its segments. It checks that they belong together, and changes nothing.
+struct SingleNodeStore: Sendable {
+    let directory: String
+    /// `storage.store`; empty if segments are in the directory.
+    let location: String
+    let objects: any ObjectStore
+    /// Nil if segments are in the directory.
+    let prefix: (any NamedBytes)?
+
+    var catalogPath: String { directory + "/catalog.sqlite" }
+    var place: String { location.isEmpty ? directory : location }
+
+    init(_ config: Config) throws(CatalogError) {
+        (directory, location) = (config.storage.directory, config.storage.store)
+        objects = try CatalogError.wrapping { try config.uncachedSegmentStore() }
+        prefix = location.isEmpty ? nil : try config.prefixBytes()
+    }
+
+    /// Checks the data directory alone.
+    ///
+    /// - Returns: the id of its store, if it has one.
+    func localID(_ catalog: CatalogState?) throws(CatalogError) -> Int64? {
+        let (owner, id) = (try StoreOwner.read(directory: directory), catalog?.lifecycle.storeID)
+        guard Safeguard.storeIdentity.isEnabled else { return id ?? owner?.store }
+        if SystemDisk().exists(directory + "/" + BackupRepository.marker) { throw .isBackup(directory) }
+        guard let owner else { return id }
+        if owner.catalog != StoreOwner.localCatalog && catalog == nil { throw owner.rejection(of: directory) }
+        if let id, id != owner.store { throw .otherStore("\(catalogPath) belongs to a different store than its directory") }
+        return owner.store
+    }
+
+    /// Checks that the segments belong to the data directory.
+    ///
+    /// - Parameter id: the result of ``localID(_:)``.
+    /// - Returns: the id of the store, if it has one.
+    func verify(_ catalog: CatalogState?, id: Int64?) throws -> Int64? {
+        guard Safeguard.storeIdentity.isEnabled else { return id }
+        let recognizes = { try catalog.map { try Reconciler(objects, after: $0).recognizes($0) } ?? false }
+        if let prefix, let owner = try StoreOwner.read(prefix: prefix) {
+            guard owner.catalog == StoreOwner.localCatalog else { throw owner.rejection(of: location) }
+            // A copy or backup from an earlier release has no id.
+            guard try id == owner.store || (id == nil && recognizes()) else {
+                throw CatalogError.otherStore("\(location) belongs to a different store than \(directory)")
+            }
+            return owner.store
+        }
+        if try prefix?.get(BackupRepository.marker) != nil { throw CatalogError.isBackup(location) }
+        let recorded = try StoreOwner.read(directory: directory)?.segments
+        if try recorded == location || recognizes() { return id }
+        let names = try objects.list("segments/")
+        if let segments = catalog?.segments, !segments.isEmpty {
+            // Local files of these names are the directory's own, although they are corrupt.
+            if prefix == nil && recorded == nil && !names.isEmpty { return id }
+            throw CatalogError.otherStore("none of the \(segments.count) segments that \(catalogPath) names is in \(place)")
+        }
+        guard let prefix else {
+            if let recorded, catalog == nil { throw CatalogError.otherStore("the segments of \(directory) are in \(recorded)") }
+            return id
+        }
+        // An earlier release may have been killed during its first flush.
+        let isUsed = !names.isEmpty && catalog?.format != .initial
+        if try isUsed || !prefix.list("catalog/").isEmpty { throw CatalogError.otherStore("\(location) holds data of a different store") }
+        return id
+    }
+
+    /// Reads the catalog, and checks that the segments belong to it. Returns nil if there is no catalog.
+    func verifiedCatalog() throws -> CatalogState? {
+        let catalog = try SQLiteCatalog.readIfPresent(path: catalogPath)
+        _ = try verify(catalog, id: localID(catalog))
+        return catalog
+    }
+
+    /// Records that the directory and its segments belong to a store.
+    func record(id: Int64, run: Int64 = StoreOwner.newID()) throws(CatalogError) {
+        if let prefix { try StoreOwner(store: id, catalog: StoreOwner.localCatalog, run: run).write(prefix: prefix) }
+        try StoreOwner(store: id, catalog: StoreOwner.localCatalog, segments: location).write(directory: directory)
+    }
+}

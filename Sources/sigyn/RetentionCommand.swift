@@ -1,0 +1,41 @@
+import ArgumentParser
+import LogStorage
+import SigynServer
+
+/// `sigyn retention`: the data that a recent retention change or clock jump is about to delete.
+struct RetentionCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "retention", abstract: "Show or confirm deletions that wait for retention.grace_period.",
+        discussion: "Use the server's configuration; servers may keep running. See docs/recovery.md.",
+        subcommands: [Status.self, Confirm.self])
+
+    struct Status: ParsableCommand {
+        static let configuration = CommandConfiguration(abstract: "List what only the grace period keeps.")
+        @OptionGroup var store: StoreOptions
+
+        func run() throws {
+            let loaded = try store.load()
+            let status = try CommandFailure.wrapping { try StoreAdmin(loaded.config).retentionStatus(loaded.retentionPolicy()) }
+            for line in status.heldByTenant { print(line) }
+            print(status.summary ?? "no deletion is waiting for the grace period")
+            if status.nodesDisagree {
+                print("retention settings differ between nodes, or from this configuration: the longest period applies")
+            }
+        }
+    }
+
+    struct Confirm: ParsableCommand {
+        static let configuration = CommandConfiguration(abstract: "End the grace period: what it keeps is deleted and cannot be recovered.")
+        @OptionGroup var store: StoreOptions
+
+        func run() throws {
+            let loaded = try store.load()
+            let status = try CommandFailure.wrapping { try StoreAdmin(loaded.config).confirmRetention(loaded.retentionPolicy()) }
+            for line in status.heldByTenant { print(line) }
+            print("confirmed: the grace period no longer keeps \(status.held.count) segments")
+            if status.nodesDisagree {
+                print("retention settings differ between nodes, or from this configuration: the longest period applies")
+            }
+        }
+    }
+}

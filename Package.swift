@@ -151,7 +151,8 @@ let package = Package(
         .testTarget(
             name: "SigynServerTests", dependencies: ["CShims", "LogModel", "LogStorage", "LokiAPI", "SigynServer", "TestSupport"],
             swiftSettings: house),
-        .testTarget(name: "EndToEndTests", dependencies: ["LokiAPI", "TestSupport"], exclude: ["Fixtures"], swiftSettings: house),
+        .testTarget(
+            name: "EndToEndTests", dependencies: ["LogModel", "LokiAPI", "TestSupport"], exclude: ["Fixtures"], swiftSettings: house),
         .testTarget(
             name: "SigynLoggingTests",
             dependencies: [

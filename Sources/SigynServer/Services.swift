@@ -91,11 +91,26 @@ final class Services: Sendable {
     ///   - takesParts: whoever asks wants an answer with a warning rather than none.
     /// - Throws: ``APIError`` 503 when lines of other servers may be missing.
     func snapshot(of tenants: [String], isLabelled: Bool = true, takesParts: Bool = false) async throws(APIError) -> any LogSnapshot {
-        var lacking: String?
+        snapshot(of: tenants, isLabelled: isLabelled, lacking: try await catchUp(takesParts: takesParts))
+    }
+
+    /// The same, with the warnings that a query of this time range would carry.
+    func snapshot(of tenants: [String], gapsIn time: TimeRange, isLabelled: Bool) async throws(APIError) -> (any LogSnapshot, [String]) {
+        let lacking = try await catchUp(takesParts: false)
+        let snapshot = snapshot(of: tenants, isLabelled: isLabelled, lacking: lacking)
+        return (snapshot, tenants.flatMap { store.warnings(tenant: $0, in: time, lacking: lacking) })
+    }
+
+    /// Returns a warning if the newest lines of other servers may be missing and the caller accepts that.
+    private func catchUp(takesParts: Bool) async throws(APIError) -> String? {
         do throws(APIError) { try await Self.catchUp(store) } catch {
             guard takesParts || config.cluster.partialAnswers else { throw error }
-            lacking = "the newest lines may be missing: \(error.message)"
+            return "the newest lines may be missing: \(error.message)"
         }
+        return nil
+    }
+
+    private func snapshot(of tenants: [String], isLabelled: Bool, lacking: String?) -> any LogSnapshot {
         let parts = tenants.map { ($0, Self.snapshot(ofOne: $0, in: store, deletes, lacking: lacking)) }
         return parts.count == 1 ? parts[0].1 : TenantUnion(parts: parts, isLabelled: isLabelled)
     }

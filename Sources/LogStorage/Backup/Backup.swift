@@ -26,7 +26,7 @@ public struct Backup {
     /// The maximum number of passes over the segments; each copies only what merges have replaced during the previous one.
     private static let passesMax = 20
 
-    /// If false, segments are left out, unless the repository already has some.
+    /// If false, only the catalog and the WAL are copied.
     public var includesSegments = true
     /// Compares only the size of the segments that an earlier backup has verified.
     public var isQuick = false
@@ -51,6 +51,7 @@ public struct Backup {
             defer { lock?.unlock() }
             let earlier = try earlierBackups(before: name)
             if let newest = earlier.last { try check(current, against: newest) }
+            try repository.claim(for: current.state.lifecycle.storeID, isProven: !earlier.isEmpty)
             for left in try repository.names().unfinished where lock != nil || left < runningSince { try repository.remove(left) }
             var outcome: Outcome
             do { outcome = try write(name, from: current, after: earlier) } catch {
@@ -87,6 +88,9 @@ public struct Backup {
         case .otherStore: throw StorageError(.cannotOpen, "\(backup) belongs to a different store than \(source.name): \(remedy)")
         case .rolledBack: throw StorageError(.cannotOpen, "\(source.name) is older than \(backup), or has diverged from it: \(remedy)")
         }
+        if !includesSegments, try repository.hasSegments {
+            throw StorageError(.cannotOpen, "\(backup) includes segments, and the new one would not: use a new location")
+        }
     }
 
     /// Copies the WAL before the final read of the catalog: a WAL file that vanishes meanwhile is then in a segment that the catalog names.
@@ -95,7 +99,7 @@ public struct Backup {
         if let directory = repository.directory { try SystemDisk().makeDirectory(directory + "/segments") }
         let segments = try segmentBackup(after: earlier)
         var manifest = BackupManifest()
-        manifest.includesSegments = includesSegments || !segments.present.isEmpty
+        manifest.includesSegments = includesSegments
         var results: [String: SegmentBackup.Result?] = [:]
         /// Returns false if an object could not be copied: it may have been merged meanwhile.
         func copySegments(of snapshot: CatalogSnapshot) throws -> Bool {
@@ -121,6 +125,8 @@ public struct Backup {
             }
             manifest.problems = outcome.problems
             try commit(name, snapshot, manifest)
+            // An earlier backup may hold the only intact copy. The catalog carries these into a restore.
+            outcome.problems += snapshot.state.lifecycle.damagedWAL.values.map(\.message).sorted()
             return outcome
         }
         throw StorageError(.unavailable, "segments are replaced faster than they can be copied: try again later")

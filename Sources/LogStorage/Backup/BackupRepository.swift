@@ -6,6 +6,7 @@ import ObjectStores
 /// The backups of one store, in a directory or below a prefix of a bucket (docs/format/backup.md). All calls block.
 ///
 ///     sigyn-backup                                  marks the location
+///     store                                         the id of the store
 ///     segments/0000000000000042.seg                 shared by all backups
 ///     states/20261218T052000Z/manifest.json, wal/…  one backup
 ///     states/20261218T052000Z/catalog.sqlite        written last: without it the backup does not exist
@@ -28,6 +29,8 @@ public struct BackupRepository: Sendable {
 
     func path(_ backup: String, _ file: String = "") -> String { "states/\(backup)/\(file)" }
 
+    public var hasSegments: Bool { get throws { try !store.list("segments/").isEmpty } }
+
     var isInitialized: Bool { get throws { try store.contains(Self.marker) } }
 
     /// Marks an empty location as a repository.
@@ -38,6 +41,20 @@ public struct BackupRepository: Sendable {
             throw StorageError(.cannotOpen, "\(location) is not empty (\(other)): backups need a directory or prefix of their own")
         }
         try put(Array(Self.markerText.utf8), as: Self.marker)
+    }
+
+    /// Records the store that the segments belong to, which stays known when the catalogs of its backups are lost.
+    ///
+    /// - Parameter isProven: an existing backup shows that this is the same store.
+    func claim(for id: Int64?, isProven: Bool) throws {
+        let (name, text) = ("store", Array("\(id ?? 0)\n".utf8))
+        let recorded = try store.contains(name) ? store.open(name).readAll() : nil
+        if recorded == text { return }
+        let isInterruptedByEarlierRelease = try recorded == nil && names().unfinished.contains { $0.hasSuffix(".part") }
+        if try !isProven && !isInterruptedByEarlierRelease && hasSegments && Safeguard.backupLineage.isEnabled {
+            throw StorageError(.cannotOpen, "\(location) has no complete backup, but segments of a different store: use a new location")
+        }
+        try put(text, as: name)
     }
 
     func put(_ bytes: [UInt8], as name: String) throws { try MemoryReader(bytes: bytes, name: name).copy(to: store.overwrite(name)) }
@@ -84,6 +101,16 @@ public struct BackupRepository: Sendable {
             snapshot.walEnd = LogPlace(number: number, length: try manifest?.files[last]?.size ?? store.open(path(name, last)).size())
         }
         return StoredBackup(name: name, snapshot: snapshot, manifest: manifest, walFiles: walFiles)
+    }
+
+    /// Leaves out the corrupt ones, which must not prevent a restore of another.
+    func readableBackups() throws -> [StoredBackup] {
+        try names().complete.compactMap { name in
+            do { return try load(name) } catch {
+                if (error as? ObjectStoreError)?.kind == .unavailable { throw error }
+                return nil
+            }
+        }
     }
 
     /// Provides a local directory, because SQLite cannot work in a bucket.

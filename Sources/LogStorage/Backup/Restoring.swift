@@ -4,6 +4,14 @@ import ObjectStores
 
 /// Copies one backup out of a repository, verifying every file. All calls block.
 public struct Restoring {
+    public enum SegmentTarget {
+        case directory
+        /// Receives the segments that it lacks.
+        case bucket(any ObjectStore)
+        /// The backup has left them in their bucket.
+        case alreadyInBucket
+    }
+
     private static let part = "restore.part"
     /// What an empty data directory may hold; `lost+found` is on every new file system.
     private static let ignoredEntries: Set = ["lock", part, "cache", "reserve", "lost+found"]
@@ -32,6 +40,17 @@ public struct Restoring {
         }
     }
 
+    public var hasSegments: Bool { get throws { try backup.manifest?.includesSegments ?? repository.hasSegments } }
+
+    /// Opens the newest backup whose catalog is intact.
+    public init(anyReadableIn repository: BackupRepository) throws {
+        guard let name = try repository.readableBackups().last?.name else {
+            try self.init(from: repository)
+            return
+        }
+        try self.init(from: repository, name: name)
+    }
+
     /// Returns whether the directory has an interrupted restore: the catalog is the last file to take its place.
     static func isCutOff(_ disk: any Disk, _ folder: String) throws(DiskError) -> Bool {
         do throws(DiskError) { return try disk.list(folder + "/" + part).contains(BackupRepository.catalogFile) } catch {
@@ -42,17 +61,15 @@ public struct Restoring {
 
     /// Restores a single node into an empty data directory.
     ///
-    /// - Parameter bucket: receives the segments that it lacks; nil if segments belong in the directory.
     /// - Returns: one line for each thing that is skipped.
-    public func restoreNode(to target: String, bucket: (any ObjectStore)? = nil, now: Timestamp) throws -> [String] {
+    public func restoreNode(to target: String, segments: SegmentTarget = .directory, now: Timestamp) throws -> [String] {
         let lock = try DirectoryLock(target, disk: disk)
         defer { lock.unlock() }
         if try Self.isCutOff(disk, target) { for entry in ["segments", "wal"] { disk.removeTree(target + "/" + entry) } }
         if let taken = try disk.list(target).sorted().first(where: { !Self.ignoredEntries.contains($0) }) {
             throw StorageError(.cannotOpen, "\(target) is not empty (\(taken)): restore into an empty folder, or move it away first")
         }
-        let hasSegments = try backup.manifest?.includesSegments ?? (bucket == nil || !repository.store.list("segments/").isEmpty)
-        if !hasSegments && bucket == nil && !backup.snapshot.state.segments.isEmpty {
+        if case .directory = segments, try !hasSegments && !backup.snapshot.state.segments.isEmpty && !skipsDamaged {
             throw StorageError(.cannotOpen, "backup \(backup.name) leaves its segments in a bucket: set storage.store")
         }
         // Everything is assembled next to its place and then renamed.
@@ -60,9 +77,15 @@ public struct Restoring {
         disk.removeTree(part)
         for entry in ["segments", "wal"] { try disk.makeDirectory(part + "/" + entry) }
         let local = DiskStore(disk: disk, root: part)
-        let skipped = try copy(segments: hasSegments ? bucket ?? local : nil, linkingInto: bucket == nil ? part : nil, wal: local)
+        let skipped =
+            switch segments {
+            case .directory: try copy(segments: local, linkingInto: part, wal: local)
+            case .bucket(let bucket): try copy(segments: bucket, linkingInto: nil, wal: local)
+            case .alreadyInBucket: try copy(segments: nil, linkingInto: nil, wal: local)
+            }
         var change = CatalogChange()
-        change.reservingSegments = try readableBackups().map(\.snapshot.state.nextSegment).max()
+        // Later backups share the repository's `segments/`, so their ids must not be used again.
+        change.reservingSegments = try repository.readableBackups().map(\.snapshot.state.nextSegment).max()
         change.restartCancelPeriods(of: backup.snapshot.state, now: now)
         try backup.snapshot.write(to: part + "/" + BackupRepository.catalogFile, then: change)
         for path in [part + "/segments", part + "/wal", part] { try disk.syncDirectory(path) }
@@ -85,7 +108,7 @@ public struct Restoring {
         return (
             try copy(segments: bucket, linkingInto: nil, wal: bucket, begin: begin),
             backup.snapshot.cluster?.flushedWALs.filter { nodes.contains($0.key) } ?? [:],
-            try readableBackups().compactMap(\.snapshot.cluster?.nextNode).max() ?? 0
+            try repository.readableBackups().compactMap(\.snapshot.cluster?.nextNode).max() ?? 0
         )
     }
 
@@ -93,7 +116,7 @@ public struct Restoring {
     ///
     /// - Returns: the objects that the repository has no intact copy of.
     public func repair(_ damaged: Set<String>, of catalog: CatalogState, in store: any DeletableStore) throws -> Set<String> {
-        let backedUp = Dictionary(grouping: Set(try readableBackups().flatMap(\.snapshot.state.segments)), by: \.objectName)
+        let backedUp = Dictionary(grouping: Set(try repository.readableBackups().flatMap(\.snapshot.state.segments)), by: \.objectName)
         let objects = Dictionary(grouping: catalog.segments, by: \.objectName)
         return try damaged.filter { name in
             guard let records = objects[name], let copies = backedUp[name],
@@ -102,15 +125,6 @@ public struct Restoring {
             else { return true }
             try repository.store.open(name).copy(to: store.overwrite(name))
             return try !DeepCheck(objects: store).isIntact(records)
-        }
-    }
-
-    /// Later backups share the repository's `segments/`, so their ids must not be used again. A corrupt one does not prevent a restore.
-    private func readableBackups() throws -> [StoredBackup] {
-        try repository.names().complete.compactMap { name in
-            do { return name == backup.name ? backup : try repository.load(name) } catch let error as ObjectStoreError
-                where error.kind == .unavailable
-            { throw error } catch { return nil }
         }
     }
 

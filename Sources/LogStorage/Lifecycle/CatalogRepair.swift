@@ -52,6 +52,7 @@ final class CatalogRepair: Sendable {
                 catalog.state.withLock { state in
                     state.segments.skipIDs(below: firstID)
                     state.segments.unidentified = Set(result.unidentified.keys)
+                    state.segments.hasUndecidedObjects = !result.undecided.isEmpty || !result.unidentified.isEmpty
                     state.wal.skip(to: result.change.flushedLog ?? 0)
                     if !result.change.adding.isEmpty { state.retention.isNewStore = false }
                 }

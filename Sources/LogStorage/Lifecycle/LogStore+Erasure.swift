@@ -6,6 +6,9 @@ extension LogStore {
     /// False while a node of an older release is in the cluster: until then the catalog cannot record pending deletions.
     public var canErase: Bool { state.withLock { $0.cluster.format >= .lifecycle } }
 
+    /// Whether processed delete requests may be forgotten. They are what keeps unknown objects with erased lines from being adopted.
+    public var mayForgetErasures: Bool { state.withLock { $0.cluster.isCoordinator && !$0.segments.hasUndecidedObjects } }
+
     /// Makes sure that every stored copy of a flushed line is in a named or retired segment.
     public func prepareErasure() throws(StorageError) {
         try repair.run()

@@ -41,3 +41,10 @@ struct KnownGaps: Sendable {
         for (extent, text) in failures where time.overlaps(first: extent.first, last: extent.last) { throw StorageError(.corrupt, text) }
     }
 }
+
+extension LogStore {
+    /// Returns the warnings that a query of this time range carries.
+    public func warnings(tenant: String, in time: TimeRange, lacking: String?) -> [String] {
+        state.withLock { KnownGaps($0, tenant: tenant, lacking: lacking, clock: clock) }.warnings(in: time)
+    }
+}

@@ -15,6 +15,8 @@ struct SegmentSet {
     private(set) var unreadable: [UInt64: (retry: Int64, isCorrupt: Bool)] = [:]
     /// Corrupt objects that the catalog does not know; nil until the store has been reconciled.
     var unidentified: Set<UInt64>?
+    /// Whether the last reconciliation left unknown objects to the operator.
+    var hasUndecidedObjects = true
     /// Removed segments, for as long as a snapshot holds them.
     private var removed: [Reference] = []
 

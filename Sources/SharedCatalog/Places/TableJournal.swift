@@ -41,7 +41,9 @@ public struct TableJournal: Journal {
         for item in items {
             // Behind a gap stands what was put at numbers that had been removed.
             guard item["key"].flatMap({ UInt64($0) }) == number + UInt64(found.count) + 1 else { break }
-            found.append((number + UInt64(found.count) + 1, Array((item["change"] ?? "").utf8)))
+            // An item is written atomically, so an empty one is damage, unlike an empty object.
+            let text = item["change"].flatMap { $0.isEmpty ? nil : $0 } ?? "empty"
+            found.append((number + UInt64(found.count) + 1, Array(text.utf8)))
         }
         return found
     }

@@ -212,6 +212,7 @@ final class DeleteRequests: Sendable {
 
     /// Processed requests do not stay for ever.
     func forgetOld() throws(StorageError) {
+        guard store.mayForgetErasures else { return }
         let limit = store.trustedTime.saturatingSubtract(Self.listedAge)
         let old = known.withLock { known in
             known.values.flatMap { $0 }.map(\.record).filter { $0.state == .processed && $0.created < limit }

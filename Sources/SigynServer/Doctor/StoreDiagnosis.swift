@@ -46,7 +46,9 @@ struct StoreDiagnosis {
         let survey = try ClusterSurvey(store.objects, after: catalog.load())
         let known = try catalog.load()
         guard known.format >= .current else {
-            add(.warning, "the cluster still uses the format of an earlier release: nothing is deleted until every node is upgraded")
+            add(
+                .warning,
+                "the cluster still uses the format of an earlier release: upgraded nodes delete no segments until every node is upgraded")
             return StoreAdmin(loaded.config, objects: store.objects, shared: catalog, clock: clock)
         }
         for node in try survey.unaccountedWALs(known) {

@@ -1,3 +1,5 @@
+import LogModel
+import LogStorage
 import LokiAPI
 
 /// What a route has to answer with: the request, and the server around it.
@@ -10,6 +12,7 @@ struct Call: Sendable {
     let server: ServerContext
     /// There from the moment the store is open.
     let services: Services?
+    let warnings = ResponseWarnings()
 
     /// The last of the names; "" where the route has none.
     var name: String { names.last ?? "" }
@@ -18,6 +21,14 @@ struct Call: Sendable {
     func ready() throws(APIError) -> Services {
         guard let services else { throw APIError(503, "the server is starting") }
         return services
+    }
+
+    /// Returns the tenants' data for a route that does not report a query's warnings itself; known gaps are added to its response.
+    func snapshot(in time: TimeRange, isLabelled: Bool = true) async throws(APIError) -> any LogSnapshot {
+        let services = try ready()
+        let (snapshot, gaps) = try await services.snapshot(of: tenants, gapsIn: time, isLabelled: isLabelled)
+        warnings.add(gaps)
+        return snapshot
     }
 
     /// The tenant of a request that may name only one.

@@ -23,7 +23,7 @@ enum DrilldownRoutes {
         let matchers = try Selector.anyMatchers(parameters.query ?? "{}")
         let matching: LabelMatching
         do throws(RegexError) { matching = try LabelMatching(matchers) } catch { throw APIError(400, "parse error : \(error.description)") }
-        let snapshot = try await services.snapshot(of: call.tenants, isLabelled: false)
+        let snapshot = try await call.snapshot(in: parameters.range, isLabelled: false)
         let days = parameters.range.wholeDays
         let streams = try await services.reading(for: call.tenants) { () throws(StorageError) in
             try snapshot.streams(matching: matching, in: days)
@@ -50,7 +50,7 @@ enum DrilldownRoutes {
     private static func detected(_ call: Call) async throws -> (fields: [DetectedField], limit: Int) {
         let services = try call.ready()
         let parameters = try DetectedFieldsParameters(try await call.form(), now: services.clock.now())
-        let snapshot = try await services.snapshot(of: call.tenants, isLabelled: false)
+        let snapshot = try await call.snapshot(in: parameters.range, isLabelled: false)
         return (
             try await call.cancelling {
                 try await services.queries(of: call.tenants).fields(parameters, plain: call.isPlain, over: snapshot, for: call.tenants)
@@ -63,7 +63,7 @@ enum DrilldownRoutes {
         let services = try call.ready()
         let parameters = try PatternParameters(try await call.form(), now: services.clock.now())
         let matchers = try Selector.matchers(parameters.query)
-        let snapshot = try await services.snapshot(of: call.tenants, isLabelled: false)
+        let snapshot = try await call.snapshot(in: parameters.range, isLabelled: false)
         let found = try await call.cancelling {
             try await services.queries(of: call.tenants).patterns(
                 parameters, matchers: matchers, plain: call.isPlain, over: snapshot, for: call.tenants)
@@ -76,7 +76,9 @@ enum DrilldownRoutes {
     private static func compare(_ call: Call) async throws -> Reply {
         let services = try call.ready()
         let parameters = try CompareParameters(try await call.form(), now: services.clock.now())
-        let snapshot = try await services.snapshot(of: call.tenants, isLabelled: false)
+        let (range, base) = (parameters.range, parameters.baseRange)
+        let snapshot = try await call.snapshot(
+            in: TimeRange(start: min(range.start, base.start), end: max(range.end, base.end)), isLabelled: false)
         let found = try await call.cancelling {
             try await services.queries(of: call.tenants).changes(parameters, plain: call.isPlain, over: snapshot, for: call.tenants)
         }

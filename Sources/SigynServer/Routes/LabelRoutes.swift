@@ -41,7 +41,7 @@ enum LabelRoutes {
         var matching: LabelMatching?
         if let query = parameters.query { matching = try Selector.matching(query) }
         let wanted = matching
-        let snapshot = try await services.snapshot(of: call.tenants)
+        let snapshot = try await call.snapshot(in: parameters.range)
         let days = parameters.range.wholeDays
         return try await services.reading(for: call.tenants) { () throws(StorageError) in try body(snapshot, wanted, days) }
     }
@@ -50,7 +50,7 @@ enum LabelRoutes {
         let services = try call.ready()
         let parameters = try SeriesParameters(try await call.form(), now: services.clock.now())
         let selectors = try parameters.selectors.map { try Selector.matching($0) }
-        let snapshot = try await services.snapshot(of: call.tenants)
+        let snapshot = try await call.snapshot(in: parameters.range)
         let found = try await services.reading(for: call.tenants) { () throws(StorageError) -> [Labels] in
             if selectors.isEmpty { return try snapshot.streams(matching: nil, in: parameters.range) }
             var seen: Set<Labels> = []
@@ -69,7 +69,7 @@ enum LabelRoutes {
         let services = try call.ready()
         let parameters = try IndexStatsParameters(try await call.form(), now: services.clock.now())
         let matching = try Selector.matching(parameters.query)
-        let snapshot = try await services.snapshot(of: call.tenants)
+        let snapshot = try await call.snapshot(in: parameters.range)
         let totals = try await services.reading(for: call.tenants) { () throws(StorageError) in
             try snapshot.totals(matching: matching, in: parameters.range)
         }

@@ -10,7 +10,7 @@ enum LegacyRoutes {
         let services = try call.ready()
         let form = try await call.form()
         let parameters = try RangeQueryParameters(form, now: services.clock.now())
-        let snapshot = try await services.snapshot(of: call.tenants)
+        let snapshot = try await call.snapshot(in: parameters.range)
         let (streams, statistics) = try await call.cancelling {
             try await services.queries(of: call.tenants).streams(parameters, matching: form["regexp"], over: snapshot, for: call.tenants)
         }

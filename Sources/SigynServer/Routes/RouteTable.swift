@@ -70,8 +70,8 @@ struct RouteTable: Sendable {
                 let isServerWide = route.access != .tenant && route.requirement ?? .admin == .admin
                 try await server.access.check(credential, tenants: tenants, isServerWide: isServerWide)
             }
-            return try await route.answer(
-                Call(request: request, names: names, tenants: tenants, server: server, services: server.services))
+            let call = Call(request: request, names: names, tenants: tenants, server: server, services: server.services)
+            return call.warnings.added(to: try await route.answer(call))
         } catch {
             return failure(error, request)
         }

@@ -1,5 +1,6 @@
 import HTTPTypes
 import LogModel
+import LogStorage
 import LokiAPI
 
 /// Log lines as they come, over a websocket.
@@ -10,6 +11,7 @@ enum TailRoutes {
 
     private static func tail(_ call: Call) async throws -> Reply {
         let services = try call.ready()
+        if let fault = services.store.fault { throw Services.refusal(fault) }
         let tenant = try call.tenant()
         let parameters = try TailParameters(try await call.form(), now: services.clock.now())
         let flags = EncodingFlags(call.request.header(EncodingFlags.header))

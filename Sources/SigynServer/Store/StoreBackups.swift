@@ -38,23 +38,33 @@ public struct StoreBackups {
 
     /// - Parameter includesSegments: also for a single node whose segments are in a bucket.
     public func backUp(keeping: Int, includesSegments: Bool, isQuick: Bool) throws -> (name: String, outcome: Backup.Outcome) {
-        let admin = try StoreAdmin(config, clock: clock)
-        var backup: Backup
-        if let shared = admin.shared {
-            let problems = try flushLocalWALs(shared)
-            let source = BackupSource(name: config.storage.store, bucket: admin.objects) {
-                CatalogSnapshot(shared: try shared.load(), rules: shared.state.rules, epoch: shared.state.epoch)
-            }
-            backup = Backup(of: source, into: repository)
-            backup.problems = problems
-        } else {
-            let bucket = config.storage.store.isEmpty ? nil : admin.objects
-            backup = Backup(of: BackupSource(directory: config.storage.directory, bucket: bucket), into: repository)
-            backup.includesSegments = bucket == nil || includesSegments || isInBucket
-        }
+        var backup = try backup(includesSegments: includesSegments || isInBucket || repository.hasSegments)
         let now = clock.now()
         (backup.isQuick, backup.runningSince) = (isQuick, Self.name(at: now - 24 * 3600 * .nanosecondsPerSecond))
         return (Self.name(at: now), try backup.run(name: Self.name(at: now), keeping: keeping))
+    }
+
+    private func backup(includesSegments: Bool) throws -> Backup {
+        let directory = config.storage.directory
+        if config.catalog.store.isEmpty && !config.storage.store.isEmpty && !includesSegments {
+            // This needs no access to the bucket.
+            var backup = Backup(of: BackupSource(directory: directory), into: repository)
+            backup.includesSegments = false
+            return backup
+        }
+        let admin = try StoreAdmin(config, clock: clock)
+        guard let shared = admin.shared else {
+            return Backup(
+                of: BackupSource(directory: directory, bucket: config.storage.store.isEmpty ? nil : admin.objects), into: repository)
+        }
+        let source = BackupSource(name: config.storage.store, bucket: admin.objects) {
+            _ = try shared.load()
+            let state = shared.state
+            return CatalogSnapshot(shared: state.catalog(of: 0), rules: state.rules, epoch: state.epoch)
+        }
+        var backup = Backup(of: source, into: repository)
+        backup.problems = try flushLocalWALs(shared)
+        return backup
     }
 
     /// Only its own node can read a WAL with `wal.ack: disk`.
@@ -86,24 +96,40 @@ public struct StoreBackups {
     }
 
     private func restoreNode(_ restoring: Restoring) throws -> [String] {
-        let (store, state) = (try SingleNodeStore(config), restoring.backup.snapshot.state)
+        let (directory, state) = (config.storage.directory, restoring.backup.snapshot.state)
         var id = state.lifecycle.storeID
-        if let prefix = store.prefix {
-            let owner = try StoreOwner.read(prefix: prefix)
+        var target = Restoring.SegmentTarget.directory
+        if !config.storage.store.isEmpty { target = .alreadyInBucket }
+        if !config.storage.store.isEmpty, try restoring.hasSegments {
+            let (store, owner) = (try SingleNodeStore(config), try StoreOwner.read(prefix: config.prefixBytes()))
             if let owner, owner.catalog != StoreOwner.localCatalog { throw owner.rejection(of: store.location) }
             let reconciler = try Reconciler(store.objects, after: state)
             let isOurs =
                 if let owner, let id { owner.store == id } else { try reconciler.recognizes(state) || (owner == nil && reconciler.isEmpty) }
             guard isOurs else { throw StorageError(.cannotOpen, "\(store.location) holds a different store: restore into an empty prefix") }
-            id = id ?? owner?.store
+            (id, target) = (id ?? owner?.store, .bucket(store.objects))
         }
-        let skipped = try restoring.restoreNode(to: store.directory, bucket: store.prefix == nil ? nil : store.objects, now: clock.now())
+        var skipped: [String] = []
+        if case .alreadyInBucket = target, !state.segments.isEmpty { skipped = try verifyBucketHasSegments(of: restoring) }
+        skipped += try restoring.restoreNode(to: directory, segments: target, now: clock.now())
         // The first start claims the prefix: a node that is still running on it is not disturbed before.
         if let id {
-            try StoreOwner(store: id, catalog: StoreOwner.localCatalog, segments: store.prefix == nil ? "" : nil).write(
-                directory: store.directory)
+            let verified: String? = if case .alreadyInBucket = target { nil } else { config.storage.store }
+            try StoreOwner(store: id, catalog: StoreOwner.localCatalog, segments: verified).write(directory: directory)
         }
         return skipped
+    }
+
+    /// - Returns: a warning if the bucket cannot be listed: restoring a backup without segments does not need it.
+    private func verifyBucketHasSegments(of restoring: Restoring) throws -> [String] {
+        let problem = "backup \(restoring.backup.name) was made without --segments, and \(config.storage.store)"
+        let isEmpty: Bool
+        do { isEmpty = try config.uncachedSegmentStore().list("segments/").isEmpty } catch {
+            return ["\(problem) is unavailable: \(error)"]
+        }
+        guard isEmpty else { return [] }
+        if restoring.skipsDamaged { return ["\(problem) has none"] }
+        throw StorageError(.cannotOpen, "\(problem) has none: check storage.store, or restore only the WAL and rules with --skip-damaged")
     }
 
     private func restoreCluster(_ restoring: Restoring) throws -> [String] {
@@ -142,7 +168,7 @@ public struct StoreBackups {
 
     /// Replaces the store's corrupt or missing segments with copies from any backup in the repository.
     public func repair() throws -> (repaired: [String], unrepaired: [String]) {
-        let (restoring, admin) = (try Restoring(from: repository), try StoreAdmin(config, clock: clock))
+        let (restoring, admin) = (try Restoring(anyReadableIn: repository), try StoreAdmin(config, clock: clock))
         if let theirs = restoring.backup.snapshot.state.lifecycle.storeID, theirs != (try admin.catalog().lifecycle.storeID ?? theirs) {
             throw StorageError(.cannotOpen, "the backups in \(repository.location) belong to a different store")
         }

@@ -2,7 +2,7 @@ import ObjectStores
 import Synchronization
 
 /// Counts what is asked of the store behind it.
-final class CountingStore: ObjectStore {
+final class CountingStore: DeletableStore {
     struct Counts: Equatable {
         var opens = 0
         var reads = 0

@@ -104,7 +104,7 @@ struct SimulatedBytes: NamedBytes {
 }
 
 /// The bucket as the store sees it.
-struct SimulatedObjects: ObjectStore {
+struct SimulatedObjects: DeletableStore {
     let wire: SimulatedWire
     let broken: ClusterRule?
     var onList: @Sendable () -> Void = {}

@@ -1,0 +1,23 @@
+import LogModel
+import Synchronization
+
+/// Reasons why a response may be incomplete, for routes whose body has no `warnings` member of its own.
+final class ResponseWarnings: Sendable {
+    private let texts = Mutex<[String]>([])
+
+    func add(_ warnings: [String]) {
+        texts.withLock { texts in for warning in warnings where !texts.contains(warning) { texts.append(warning) } }
+    }
+
+    /// Appends the member `warnings` to a JSON object.
+    func added(to reply: Reply) -> Reply {
+        let texts = texts.withLock { $0 }
+        guard !texts.isEmpty, reply.contentType == Reply.json, case .bytes(let body) = reply.body,
+            let end = body.lastIndex(of: UInt8(ascii: "}"))
+        else { return reply }
+        let member = (end > 1 ? "," : "") + "\"warnings\":" + JSONValue.array(texts.map { .text($0) }).text
+        var reply = reply
+        reply.body = .bytes(Array(body[..<end]) + Array(member.utf8) + Array(body[end...]))
+        return reply
+    }
+}

@@ -121,7 +121,7 @@ s3:
   # cache_directory: ""
   # Most bytes in that folder; 0: nothing is kept. [size, e.g. 256KiB]
   # cache_size: 10GiB
-  # Objects that the catalog does not name any more are deleted so long after; longer than `limits.query_timeout`. [duration, e.g. 1h]
+  # Delay before a merged, expired or erased segment is deleted from the bucket; longer than `limits.query_timeout`. [duration, e.g. 1h]
   # orphan_grace: 1h
 
 catalog:

@@ -14,7 +14,7 @@ import Testing
     }
 
     /// Calls `body` with a fresh store.
-    static func with(_ kind: Kind, _ body: (any ObjectStore) throws -> Void) throws {
+    static func with(_ kind: Kind, _ body: (any DeletableStore) throws -> Void) throws {
         switch kind {
         case .memory: try body(MemoryStore())
         case .simulatedDisk: try body(DiskStore(disk: SimulatedDisk(), root: "r"))

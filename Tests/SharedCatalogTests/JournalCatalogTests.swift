@@ -47,7 +47,7 @@ import Testing
             try catalog.load()
                 == {
                     var state = CatalogState()
-                    (state.nextSegment, state.number, state.node) = (100_000_001, 1, 1)
+                    (state.nextSegment, state.number, state.node, state.nextNode) = (100_000_001, 1, 1, 2)
                     return state
                 }())
         #expect(catalog.commit(Self.change(adding: [1, 2, 3], log: 5)) == .done)
@@ -252,10 +252,14 @@ import Testing
         let key = RuleGroupRecord.Key(tenant: "t", namespace: "n", name: "g")
         entry.rules.putting = [RuleGroupRecord(key, body: "b", changed: 1)]
         (entry.rules.removing, entry.rules.remembering) = ([key], [key: "m"])
-        #expect(try JournalEntry(parsing: entry.text) == entry)
-        for cut in 0..<entry.text.count { #expect(try JournalEntry(parsing: Array(entry.text[..<cut])) == nil) }
-        let later = String(decoding: entry.text, as: UTF8.self).split(separator: "\"v\":1", maxSplits: 1).joined(separator: "\"v\":2")
-        #expect(throws: CatalogError.self) { try JournalEntry(parsing: Array(later.utf8)) }
+        #expect(try JournalEntry(parsing: entry.text, number: 1) == entry)
+        for cut in 0..<entry.text.count {
+            let error = #expect(throws: CatalogError.self) { try JournalEntry(parsing: Array(entry.text[..<cut]), number: 1) }
+            #expect(error?.kind == .corrupt)
+        }
+        let later = ChecksummedJSON.encode(.members([("v", .number("\(FormatLevel.current.rawValue + 1)"))]))
+        let error = #expect(throws: CatalogError.self) { try JournalEntry(parsing: later, number: 1) }
+        #expect(error?.kind == .incompatible)
     }
 
     @Test func `a state reads back as it was, and damage is seen`() throws {
@@ -266,11 +270,11 @@ import Testing
         state.number = 4608
         state.nodes[12] = .init(sequence: 3, log: 4, address: "c:1", keepsLog: true, about: "a", since: "b")
         let packed = try Checkpoint.encode(state)
-        #expect(try Checkpoint.decode(packed, "x") == state)
+        #expect(try Checkpoint.decode(packed, Checkpoint.name(4608)) == state)
         for at in packed.indices.dropFirst(10) {
             var damaged = packed
             damaged[at] ^= 0x10
-            #expect((try? Checkpoint.decode(damaged, "x")) ?? state == state, "byte \(at)")
+            #expect((try? Checkpoint.decode(damaged, Checkpoint.name(4608))) ?? state == state, "byte \(at)")
         }
     }
 }

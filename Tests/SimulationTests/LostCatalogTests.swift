@@ -49,11 +49,11 @@ import Testing
         faults.set(.away(isThere: true))
         #expect(throws: StorageError.self) { try store.flusher.flushOldest() }
         let waiter = Task { try await store.flush() }
-        while store.state.withLock({ $0.flushWaiters.isEmpty }) { await Task.yield() }
+        while store.state.withLock({ $0.wal.flushWaiters.isEmpty }) { await Task.yield() }
         faults.set(nil)
         _ = try simulation.merge()
         #expect(store.flushPass())
-        try #require(store.state.withLock { $0.flushWaiters.isEmpty })
+        try #require(store.state.withLock { $0.wal.flushWaiters.isEmpty })
         try await waiter.value
     }
 
@@ -74,6 +74,7 @@ import Testing
         faults.set(nil)
         try await simulation.flush()
         #expect(try simulation.rows() == ["a 1 line", "a 2 line", "a 3 line"])
+        simulation.store.collector.collect()
         #expect(simulation.disk.paths(below: "d/segments/").count == 2)
     }
 
@@ -108,12 +109,12 @@ import Testing
             }
             let older = knows == "nothing" ? CatalogState() : try simulation.catalog.load()
             #expect(try simulation.merge())
-            // The parts come back with the power: their removal was not durable.
+            // The parts are not deleted yet.
             try simulation.crash(with: MemoryCatalog(older))
             let wanted = (1...3).flatMap { ["a \($0) k", "a \($0) x"] }
             #expect(try simulation.rows() == wanted, "\(knows)")
             #expect(simulation.store.metrics.segmentRows == wanted.count, "\(knows): counted once, not only shown once")
-            #expect(simulation.disk.paths(below: "d/segments/").count == 4)
+            #expect(simulation.disk.paths(below: "d/segments/").count == 1, "\(knows): the merged segment is evidence against its parts")
         }
     }
 
@@ -127,7 +128,7 @@ import Testing
         #expect(try simulation.rows() == ["a 2 k"])
     }
 
-    @Test func `what a flush left that was cut off goes after its grace, and its lines are there once`() async throws {
+    @Test func `what a flush left that was cut off is deleted at the next start, and its lines are there once`() async throws {
         let faults = Faults()
         let simulation = try SimulatedStore(catalog: MemoryCatalog(fault: faults.next))
         try await simulation.push([(1, "one"), (2, "two")])
@@ -138,12 +139,9 @@ import Testing
         try simulation.kill()
         #expect(try simulation.rows() == Self.lines)
         #expect(simulation.store.metrics.segments == 0, "the log has them")
-        #expect(simulation.disk.paths(below: "d/segments/").count == 1)
-        #expect(simulation.store.orphans.collect() == 0)
+        #expect(simulation.disk.paths(below: "d/segments/").isEmpty)
         try await simulation.flush()
-        #expect(simulation.disk.paths(below: "d/segments/").count == 2, "the new one has another name")
-        simulation.turn(SimulatedStore.options.leftoverGrace)
-        #expect(simulation.store.orphans.collect() == 1)
+        #expect(simulation.disk.paths(below: "d/segments/") == ["d/" + SegmentRecord.objectName(2)], "the new one has another name")
         #expect(try simulation.rows() == Self.lines)
         try simulation.crash()
         #expect(try simulation.rows() == Self.lines)

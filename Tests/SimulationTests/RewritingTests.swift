@@ -36,8 +36,6 @@ import Testing
         try simulation.crash()
         #expect(try simulation.rows() == wanted)
         #expect(try Self.dropX(simulation.store) == 0)
-        simulation.turn(simulation.store.options.leftoverGrace)
-        _ = simulation.store.orphans.collect()
         #expect(simulation.disk.paths(below: "d/segments/").count == 2, "the old object is gone")
     }
 
@@ -46,7 +44,7 @@ import Testing
         try await simulation.push([(1, "x"), (2, "xx")])
         try await simulation.flush()
         #expect(try Self.dropX(simulation.store) == 1)
-        #expect(try simulation.rows() == [])
+        #expect(try simulation.rows() == [] && simulation.store.collector.collect() == 1)
         #expect(simulation.store.segments(tenant: "t", in: .all) == [] && simulation.disk.paths(below: "d/segments/").isEmpty)
     }
 

@@ -66,7 +66,7 @@ final class SimulatedStore {
     /// Seals the head and flushes all that is sealed.
     func flush() async throws {
         await withCheckedContinuation { done in store.committer.seal { done.resume() } }
-        while let head = try store.flusher.flushOldest() { store.logs.remove(through: head.lastLog) }
+        while let head = try store.flusher.flushOldest() { store.releaseWAL(of: head) }
     }
 
     func turn(_ nanoseconds: Int64) { time.now.add(nanoseconds, ordering: .relaxed) }

@@ -45,7 +45,7 @@ struct MixedVersionsTests {
         let (folder, isJSON) = (TemporaryFolder(), random.oneIn(2))
         let store = try await Self.store(folder, &random, isJSON: isJSON)
         func versions() throws -> Set<UInt32> {
-            Set(try store.state.withLock { $0.segments["t"] ?? [] }.map { try store.cache.reader($0).directory.version })
+            Set(try store.state.withLock { $0.segments["t"] }.map { try store.cache.reader($0).directory.version })
         }
         let deleted = LogQuery(
             matchers: [Matcher("app", .equal, "1")],

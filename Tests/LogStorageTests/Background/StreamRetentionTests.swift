@@ -7,7 +7,7 @@ import Testing
 
 @testable import LogStorage
 
-/// Periods by tenant and by selector, on a clock that the tests turn.
+/// Periods by tenant and by selector, on a clock that the tests turn, without a grace period.
 @Suite struct StreamRetentionTests {
     /// A clock that stands where it was put.
     private final class Turned: Sendable {
@@ -29,6 +29,7 @@ import Testing
     private func open(_ change: (inout StorageOptions) -> Void = { _ in }) throws -> LogStore {
         var options = StoreTests.options()
         options.background = false
+        options.retentionGrace = 0
         change(&options)
         let clock = clock
         return try LogStore.open(directory: folder.path + "/data", options: options, clock: WallClock { clock.now }) { _ in }
@@ -54,7 +55,7 @@ import Testing
 
     private func flush(_ store: LogStore) async throws {
         await withCheckedContinuation { done in store.committer.seal { done.resume() } }
-        while let head = try store.flusher.flushOldest() { store.logs.remove(through: head.lastLog) }
+        while let head = try store.flusher.flushOldest() { store.releaseWAL(of: head) }
     }
 
     private func counts(_ store: LogStore, tenant: String = "t") throws -> [String: Int] {
@@ -117,6 +118,7 @@ import Testing
             RetentionPolicy(tenants: [
                 "t": RetentionRules(period: 0, rules: [try Self.rule("dev", Self.day), try Self.rule("test", 2 * Self.day)])
             ]))
+        store.publishRetention()
         // The newest entry is an hour old: no period has passed since.
         #expect(try !store.merger.rewriteOne())
         clock.now = Self.start + 2 * Self.day
@@ -142,15 +144,18 @@ import Testing
         try await push(store, ["dev"])
         try await push(store, ["dev", "prod"])
         store.setRetention(RetentionPolicy(tenants: ["t": RetentionRules(period: 0, rules: [try Self.rule("dev", 6 * Self.hour)])]))
+        store.publishRetention()
         clock.now = Self.start + Self.day
         #expect(try store.merger.mergeSome())
         #expect(store.metrics.segmentRows == 24 + 6)
         store.setRetention(
             RetentionPolicy(tenants: ["t": RetentionRules(period: 100 * Self.day, rules: [try Self.rule("dev|prod", Self.hour, .matches)])])
         )
+        store.publishRetention()
         clock.now += Self.day
         #expect(try store.merger.rewriteOne())
         #expect(store.metrics.segments == 0)
+        store.collector.collect()
         #expect(try SystemFolder.names(folder.path + "/data/segments").isEmpty)
         try store.close()
     }

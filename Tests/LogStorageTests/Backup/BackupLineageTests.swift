@@ -36,7 +36,7 @@ import Testing
 
     private func restored(_ name: String? = nil) throws -> [String] {
         let place = TemporaryFolder()
-        _ = try Restoring(from: target, to: place.path + "/data", hasSegments: true).run(name: name)
+        try Restoring.run(from: target, to: place.path + "/data", name: name)
         let store = try StoreTests.open(place)
         let lines = try store.snapshot(tenant: "fake").rows().map { String(decoding: $0.line, as: UTF8.self) }
         try store.close()
@@ -115,7 +115,7 @@ import Testing
         try store.close()
         // The directory as a kill would have left it.
         TemporaryFolder.remove(data)
-        _ = try Restoring(from: target, to: data, hasSegments: true).run()
+        try Restoring.run(from: target, to: data)
         let file = data + "/wal/" + WALFormat.fileName(1)
         if wal == "lost" { try disk.remove(file) }
         if wal == "truncated" { try truncate(file) }
@@ -148,7 +148,7 @@ import Testing
         try await write(["one"])
         try backup("1")
         TemporaryFolder.remove(data)
-        _ = try Restoring(from: target, to: data, hasSegments: true).run()
+        try Restoring.run(from: target, to: data)
         try await write(["two"], merging: true)
         try backup("2")
         #expect(try disk.list(target + "/states") == ["2"] && restored() == ["one", "two"])
@@ -156,7 +156,7 @@ import Testing
 
     @Test(arguments: [false, true]) func `a backup of af7b7e8 is replaced only if a segment proves its store`(merging: Bool) async throws {
         let name = try useReleasedBackup()
-        _ = try Restoring(from: target, to: data, hasSegments: true).run()
+        try Restoring.run(from: target, to: data)
         try await write(["new"], merging: merging)
         #expect(try backup("9").retained == (merging ? [name] : []))
         #expect(try disk.list(target + "/states").sorted() == (merging ? [name, "9"] : ["9"]))

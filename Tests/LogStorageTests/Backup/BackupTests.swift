@@ -18,7 +18,7 @@ import Testing
 
     private func restored(_ name: String? = nil) throws -> [Row] {
         let place = TemporaryFolder()
-        _ = try Restoring(from: target, to: place.path + "/data", hasSegments: true).run(name: name)
+        try Restoring.run(from: target, to: place.path + "/data", name: name)
         let store = try StoreTests.open(place)
         defer { try? store.close() }
         return try store.snapshot(tenant: "t").rows().sorted()
@@ -86,12 +86,12 @@ import Testing
         try await Self.push(store, 0..<5)
         folder.write("letter", "dear")
         #expect(throws: StorageError.self) { try Backup(of: data, into: folder.path, hasSegments: true).run(name: "1", keeping: 1) }
-        #expect(throws: StorageError.self) { try Restoring(from: folder.path, to: target, hasSegments: true).run() }
+        #expect(throws: StorageError.self) { try Restoring.run(from: folder.path, to: target) }
         _ = try backup("1")
-        let used = #expect(throws: StorageError.self) { try Restoring(from: target, to: data, hasSegments: true).run() }
+        let used = #expect(throws: StorageError.self) { try Restoring.run(from: target, to: data) }
         #expect(used?.message.contains("in use") == true)
         try store.close()
-        let taken = #expect(throws: StorageError.self) { try Restoring(from: target, to: data, hasSegments: true).run() }
+        let taken = #expect(throws: StorageError.self) { try Restoring.run(from: target, to: data) }
         #expect(taken?.message.contains("empty folder") == true)
         #expect(try StoreTests.open(folder).snapshot(tenant: "t").rows().count == 5)
     }
@@ -106,7 +106,7 @@ import Testing
         #expect(try restored().count == 5)
         let place = TemporaryFolder()
         try disk.makeDirectory(place.path + "/data/restore.part/segments")
-        _ = try Restoring(from: target, to: place.path + "/data", hasSegments: true).run()
+        try Restoring.run(from: target, to: place.path + "/data")
         #expect(try StoreTests.open(place).snapshot(tenant: "t").rows().count == 5)
         _ = try backup("2")
         #expect(try disk.list(target + "/states") == ["2"])
@@ -121,7 +121,7 @@ import Testing
         try await store.flush()
         _ = try backup("2", keeping: 9)
         let place = TemporaryFolder()
-        _ = try Restoring(from: target, to: place.path + "/data", hasSegments: true).run(name: "1")
+        try Restoring.run(from: target, to: place.path + "/data", name: "1")
         let again = try StoreTests.open(place, quiet)
         try await Self.push(again, 50..<53)
         try await again.flush()
@@ -137,13 +137,13 @@ import Testing
         _ = try backup("1")
         let (place, disk) = (TemporaryFolder(), SystemDisk())
         let data = place.path + "/data"
-        _ = try Restoring(from: target, to: data, hasSegments: true).run()
+        try Restoring.run(from: target, to: data)
         // As after its first step.
         try disk.makeDirectory(data + "/restore.part")
         for name in ["wal", "catalog.sqlite"] { try disk.rename(data + "/" + name, to: data + "/restore.part/" + name) }
         let refusal = #expect(throws: StorageError.self) { try StoreTests.open(place) }
         #expect(refusal?.message.contains("run it again") == true)
-        _ = try Restoring(from: target, to: data, hasSegments: true).run()
+        try Restoring.run(from: target, to: data)
         #expect(try StoreTests.open(place).snapshot(tenant: "t").rows().count == 15)
     }
 
@@ -168,9 +168,8 @@ import Testing
         let bytes = (0..<3_000_000).map { UInt8(truncatingIfNeeded: $0 &* 31) }
         let file = try disk.create(folder.path + "/from")
         try file.append(bytes)
-        try disk.copy(folder.path + "/from", to: folder.path + "/to")
+        let store = DiskStore(disk: disk, root: folder.path)
+        #expect(try store.open("from").copy(to: store.write("to")) == store.open("to").checksum())
         #expect(try disk.open(folder.path + "/to").readAll() == bytes)
-        #expect(throws: DiskError.self) { try disk.copy(folder.path + "/from", to: folder.path + "/to") }
-        #expect(try disk.open(folder.path + "/to").readAll() == bytes, "what was there stays")
     }
 }

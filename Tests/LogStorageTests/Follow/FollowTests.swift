@@ -43,7 +43,7 @@ import Testing
             #expect(numbers.sorted() == Array(0..<numbers.count), "each once, without a gap")
         }
         try await pushing.value
-        #expect(store.state.withLock { $0.followers.isEmpty })
+        #expect(store.state.withLock { $0.subscribers.followers.isEmpty })
         try store.close()
     }
 

@@ -31,7 +31,7 @@ final class RemoteFolder: Sendable {
     }
 
     /// Without a lock on the folder: a store that was let go without being closed has crashed.
-    func open(_ objects: (any ObjectStore)? = nil, _ options: StorageOptions? = nil) throws -> LogStore {
+    func open(_ objects: (any DeletableStore)? = nil, _ options: StorageOptions? = nil) throws -> LogStore {
         let directory = folder.path + "/data"
         try SystemDisk().makeDirectory(directory)
         return try LogStore(
@@ -64,6 +64,6 @@ final class RemoteFolder: Sendable {
 
     func flush(_ store: LogStore) async throws {
         await seal(store)
-        while let head = try store.flusher.flushOldest() { store.logs.remove(through: head.lastLog) }
+        while let head = try store.flusher.flushOldest() { store.releaseWAL(of: head) }
     }
 }

@@ -18,14 +18,14 @@ import Testing
         let store = try remote.open()
         _ = try await remote.push(store, 20)
         try await remote.flush(store)
-        var objects: any ObjectStore = remote.objects
+        var objects: any DeletableStore = remote.objects
         if isCached { objects = CachedStore(objects, cache: try PageCache(disk: SimulatedDisk(), folder: "c", bytesMax: 4 << 20)) }
         let again = try remote.open(objects)
         #expect(remote.proxy.requests.allSatisfy { $0.method == "PUT" || $0.target.contains("list-type=2") }, "a start reads no segment")
         for fails in [0, 1] {
             remote.proxy.reset()
             remote.proxy.set { $0.number < fails ? .refuse(status: 503, code: "SlowDown") : .none }
-            let segment = try #require(again.state.withLock { $0.allSegments.first })
+            let segment = try #require(again.state.withLock { $0.segments.all.first })
             again.cache.forget(segment.record.id)
             _ = try again.snapshot(tenant: "t").streams(matching: nil, in: .all)
             let wanted = isCached && fails == 1 ? 0 : 1 + fails
@@ -110,38 +110,28 @@ import Testing
         #expect(try rows(remote.open()) == taken.rows.sorted())
     }
 
-    @Test func `objects that nothing names go when their grace is over, and no sooner`() async throws {
+    @Test func `replaced objects are deleted when their grace period is over, and no sooner`() async throws {
         let crashed = try remote.open()
-        var acknowledged = try await remote.push(crashed, 20).rows
-        try await remote.flush(crashed)
-        let first = try #require(crashed.state.withLock { $0.allSegments.first?.record.objectName })
-        // What is merged and was not deleted in time looks the same.
-        let writer = try remote.objects.write("segments/0000000000000077.seg")
-        try writer.append(remote.objects.open(first).read(0..<remote.objects.open(first).size()))
-        try writer.finish()
+        var acknowledged: [Row] = []
+        for round in 0..<3 {
+            acknowledged += try await remote.push(crashed, 10, from: round * 100).rows
+            try await remote.flush(crashed)
+        }
+        let before = try remote.objects.list("segments/").sorted()
+        while try crashed.merger.mergeSome() {}
+        #expect(crashed.collector.collect() == 0)
+        remote.turn(RemoteFolder.hour - 1)
 
         let store = try remote.open()
-        let orphans = store.orphans
-        for round in 1...3 {
-            acknowledged += try await remote.push(store, 10, from: round * 100).rows
-            try await remote.flush(store)
-        }
-        let named = { store.state.withLock { $0.allSegments.map(\.record.objectName).sorted() } }
-        let before = named()
-        #expect(orphans.collect() == 0)
-        #expect(try remote.objects.list("segments/").sorted() == (["segments/0000000000000077.seg"] + before).sorted())
-        remote.turn(RemoteFolder.hour - 1)
-        while try store.merger.mergeSome() {}
-        #expect(named().count == 1)
-        #expect(orphans.collect() == 0)
+        let named = store.state.withLock { $0.segments.all.map(\.record.objectName) }
+        #expect(named.count == 1 && store.collector.collect() == 0)
+        #expect(try remote.objects.list("segments/").sorted() == before + named)
         remote.turn(1)
         remote.proxy.set { _ in .drop }
-        #expect(orphans.collect() == 0)
+        #expect(store.collector.collect() == 0)
         remote.proxy.set { _ in .none }
-        #expect(orphans.collect() == 1, "the one of the crash; those of the merge have their hour before them")
-        remote.turn(RemoteFolder.hour)
-        #expect(orphans.collect() == before.count)
-        #expect(try remote.objects.list("segments/") == named())
+        #expect(store.collector.collect() == before.count)
+        #expect(try remote.objects.list("segments/") == named)
         #expect(try rows(store) == acknowledged.sorted())
     }
 
@@ -157,7 +147,9 @@ import Testing
             let state = try SQLiteCatalog.read(path: path)
             var change = CatalogChange(adding: state.segments, flushedLog: state.flushedLog)
             change.reservingSegments = state.nextSegment
-            try SQLiteCatalog.make(path + ".older", change)
+            let older = try SQLiteCatalog(path: path + ".older")
+            try older.commit(change).get()
+            older.close()
         } else {
             store.flusher.catalog.close()
             try disk.copy(path, to: path + ".older")
@@ -169,9 +161,9 @@ import Testing
         }
         while try second.merger.mergeSome() {}
         acknowledged += try await remote.push(second, 5, from: 1000).rows
-        second.flusher.catalog.close()
         remote.turn(RemoteFolder.hour)
-        _ = second.orphans.collect()
+        #expect(second.collector.collect() > 0)
+        second.flusher.catalog.close()
         try disk.remove(path)
         if kind != "lost" { try disk.rename(path + ".older", to: path) }
         for _ in 0..<2 {

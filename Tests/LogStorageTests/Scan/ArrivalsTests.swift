@@ -28,7 +28,7 @@ import Testing
     }
 
     @Test func `what was known is worth nothing when more than arrivals changes`() {
-        var state = StoreState(active: Head(generation: 1, lastLog: 0))
+        var state = Subscribers()
         let mark = state.watchArrivals(of: "t").mark
         state.noteArrival(PushedEntries([StreamBatch(labels: StoreTests.labels(1), entries: entries(at: 7))]), tenant: "t")
         #expect(state.watchArrivals(of: "t").oldest(since: mark) == 7)

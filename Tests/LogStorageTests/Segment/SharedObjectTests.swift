@@ -16,7 +16,6 @@ import Testing
         var options = StoreTests.options()
         options.headBytesMax = 64 << 20
         options.maintenanceInterval = .max / 4
-        options.leftoverGrace = 0
         return try StoreTests.open(folder, options)
     }
 
@@ -53,9 +52,11 @@ import Testing
         }
         try expectLines(4, store)
         #expect(try store.merger.mergeSome())
+        store.collector.collect()
         #expect(try files().count == 2, "merged ones, and what a snapshot still reads")
         #expect(try Self.lines(snapshots[0]) == ["line 0 of t7"])
         snapshots = []
+        store.collector.collect()
         #expect(try files().count == 1)
         try expectLines(4, store)
         try store.close()
@@ -90,6 +91,7 @@ import Testing
             store = try open()
         }
         while try store.merger.moveSome() {}
+        store.collector.collect()
         #expect(try files().count == 1 && files() != before)
         #expect(try Self.lines(store.snapshot(tenant: "t7")) == [] && Self.lines(store.snapshot(tenant: "t8")) == ["line 0 of t8"])
         #expect(try !store.merger.moveSome())
@@ -120,7 +122,7 @@ import Testing
         #expect(outcome == Backup.Outcome(segments: 80, added: 2, copied: 0, logFiles: 0))
         try store.close()
         let place = SharedObjectTests()
-        _ = try Restoring(from: target, to: place.data, hasSegments: true).run()
+        try Restoring.run(from: target, to: place.data)
         let restored = try place.open()
         try expectLines(2, restored)
         try restored.close()

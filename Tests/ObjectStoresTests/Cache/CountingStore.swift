@@ -7,10 +7,10 @@ final class CountingStore: DeletableStore {
         var opens = 0
         var reads = 0
     }
-    private let store: any ObjectStore
+    private let store: any DeletableStore
     fileprivate let state = Mutex(Counts())
 
-    init(_ store: any ObjectStore) { self.store = store }
+    init(_ store: any DeletableStore) { self.store = store }
 
     var counts: Counts { state.withLock { $0 } }
 

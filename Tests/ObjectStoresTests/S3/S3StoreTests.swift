@@ -153,11 +153,11 @@ import Testing
 
     @Test func `a bucket that is missing is no missing object, and says so at the start`() throws {
         let store = try StoreOnS3.onSeaweed()
-        try store.probe()
+        #expect(try store.list("").isEmpty)
         var options = StoreOnS3.options
         options.endpoint = try SeaweedServer.shared().endpoint
         let wrong = try S3Store(S3Location(bucket: "nobodys"), options, credentials: StoreOnS3.keys)
-        #expect(throws: ObjectStoreError.self) { try wrong.probe() }
+        #expect(throws: ObjectStoreError.self) { try wrong.list("") }
         let error = #expect(throws: ObjectStoreError.self) { try wrong.open("segments/a", size: 3).read(0..<3) }
         #expect(error?.kind == .unavailable)
         #expect(error?.message.contains("NoSuchBucket") == true)

@@ -88,6 +88,8 @@ struct BrokenJournal: Journal {
     }
 
     func move(from old: JournalPointer?, to new: JournalPointer) throws(CatalogError) -> Bool { try journal.move(from: old, to: new) }
+    func reset(to pointer: JournalPointer) throws(CatalogError) { try journal.reset(to: pointer) }
+    func numbers() throws(CatalogError) -> [UInt64] { try journal.numbers() }
     func remove(through number: UInt64) throws(CatalogError) { try journal.remove(through: number) }
     func beat(_ node: UInt64, _ text: String) throws(CatalogError) { try journal.beat(node, text) }
     func beats() throws(CatalogError) -> [UInt64: String] { try journal.beats() }

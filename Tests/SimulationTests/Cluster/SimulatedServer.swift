@@ -149,12 +149,7 @@ final class SimulatedServer: @unchecked Sendable {
     func work(_ cluster: SimulatedCluster) {
         wire.simulation.within(group) {
             passes.run()
-            store.state.withLock { $0.leftoversSought = 0 }
-            try? store.searchLeftovers()
-            guard cluster.broken == .livingCollectTheirOwn, let names = try? store.flusher.objects.list("segments/") else { return }
-            try? store.readCatalog()
-            let named = store.state.withLock { Set($0.allSegments.map(\.record.objectName)) }
-            store.orphans.notice(names.filter { !named.contains($0) })
+            try? store.repair.run()
         }
     }
 

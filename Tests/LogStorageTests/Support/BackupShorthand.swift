@@ -1,0 +1,16 @@
+import LogStorage
+
+extension Backup {
+    /// A backup of a data directory into a directory.
+    init(of directory: String, into target: String, hasSegments: Bool) {
+        self.init(of: BackupSource(directory: directory), into: BackupRepository(directory: target))
+        includesSegments = hasSegments
+    }
+}
+
+extension Restoring {
+    /// Restores a single node from a directory.
+    static func run(from source: String, to target: String, name: String? = nil) throws {
+        _ = try Restoring(from: BackupRepository(directory: source), name: name).restoreNode(to: target, now: 0)
+    }
+}

@@ -68,7 +68,8 @@ public final class Reconciler {
     /// - Parameter heads: entries that are durable elsewhere.
     func reconcile(_ catalog: CatalogState, _ scope: Scope, heads: [Head], now: Timestamp) throws(StorageError) -> Reconciliation {
         let read = try StoredObject.read(unknownObjects(catalog).filter { Self.isExamined($0, catalog, scope) }, from: objects)
-        let unknown = read.filter { $0.damage == nil }.flatMap(\.segments)
+        var unknown = read.filter { $0.damage == nil }.flatMap(\.segments)
+        if case .rebuild = scope { unknown += try unknownSegments(ofKnownObjects: catalog) }
         var evidence = Inventory.Evidence(catalog: catalog, missing: Set(missing(catalog).map(\.id)))
         evidence.successors = try successors(of: unknown, catalog, scope)
         evidence.mayPredate = { Self.mayPredate(catalog, $0, scope) }
@@ -85,7 +86,7 @@ public final class Reconciler {
         result.missing = missing(catalog).filter { !removed.contains($0.id) }
         for object in read { result.unidentified[object.id] = object.damage }
         result.undecided = inventory.undecided
-        result.highestID = (read.flatMap(\.segments).map { max($0.record.id, $0.ancestors.max() ?? 0) } + listed).max() ?? 0
+        result.highestID = ((read.flatMap(\.segments) + unknown).map { max($0.record.id, $0.ancestors.max() ?? 0) } + listed).max() ?? 0
         result.highestWAL = inventory.adopted.compactMap(\.origin?.log).max() ?? 0
         return result
     }
@@ -104,6 +105,21 @@ public final class Reconciler {
 
     func unknownObjects(_ catalog: CatalogState) -> Set<UInt64> {
         listed.subtracting(catalog.segments.lazy.map(\.objectID)).subtracting(catalog.lifecycle.retired.values.lazy.map(\.object))
+    }
+
+    /// A journal with a gap may have the merge of one segment, but not the flush that added the others of its object.
+    private func unknownSegments(ofKnownObjects catalog: CatalogState) throws(StorageError) -> [StoredSegment] {
+        let retired = catalog.lifecycle.retired
+        let partlyNamed = Dictionary(grouping: catalog.segments, by: \.objectID).filter { _, records in
+            records.reduce(0) { $0 + $1.storedBytes } < records[0].objectBytes
+        }
+        // A retirement without an extent is of a whole object.
+        let candidates = Set(partlyNamed.keys).union(retired.values.map(\.object)).intersection(listed)
+            .subtracting(retired.values.filter { $0.extent == nil }.map(\.object))
+        let named = Set(catalog.segments.map(\.id))
+        return try StoredObject.read(candidates, from: objects).flatMap(\.segments).filter {
+            !named.contains($0.record.id) && retired[$0.record.id] == nil
+        }
     }
 
     private static func isExamined(_ object: UInt64, _ catalog: CatalogState, _ scope: Scope) -> Bool {

@@ -170,7 +170,26 @@ import Testing
         #expect(try backup("2").corruptInSource == (isSourceCorrupt ? [Self.segment] : []))
         #expect(try restored() == ["one"])
         for directory in [data, target] { try truncate(directory + "/" + Self.segment) }
-        expectRejection("corrupt in both")
+        #expect(try backup("3").problems.first?.contains(Self.segment) == true)
+        #expect(try disk.list(target + "/states").sorted() == ["2", "3"])
+    }
+
+    @Test func `segments whose backup has lost its catalog are not pruned by another store`() async throws {
+        try await write(["one"])
+        for id in [1, 2] as [Int64] {
+            let catalog = try SQLiteCatalog(path: data + "/catalog.sqlite")
+            var change = CatalogChange()
+            change.lifecycle.storeID = id
+            try catalog.commit(change).get()
+            catalog.close()
+            if id == 2 { break }
+            try backup("1")
+            try disk.remove(target + "/states/1/catalog.sqlite")
+            TemporaryFolder.remove(data)
+            try await write([])
+        }
+        expectRejection("segments of a different store")
+        #expect(try disk.list(target + "/segments").count == 1)
     }
 
     @Test func `a backup whose catalog is unreadable keeps its segments`() async throws {

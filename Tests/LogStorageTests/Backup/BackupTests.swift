@@ -158,9 +158,52 @@ import Testing
         try await store.flush()
         let lost = try SystemDisk().list(data + "/segments").sorted()[1]
         try SystemDisk().remove(data + "/segments/" + lost)
-        let missing = #expect(throws: StorageError.self) { try backup("2027") }
-        #expect(missing?.message.contains(lost) == true)
-        #expect(try restored().count == 10)
+        #expect(try backup("2027").problems.first?.contains(lost) == true)
+        #expect(try restored("2026").count == 10, "an incomplete backup replaces none")
+        #expect(#expect(throws: StorageError.self) { try restored() }?.message.contains("--skip-damaged") == true)
+        let place = TemporaryFolder()
+        var restoring = try Restoring(from: BackupRepository(directory: target))
+        restoring.skipsDamaged = true
+        #expect(try restoring.restoreNode(to: place.path + "/data", now: 0).count == 1)
+        let partial = try StoreTests.open(place, quiet)
+        #expect(#expect(throws: StorageError.self) { try partial.snapshot(tenant: "t").rows() }?.message.contains(lost) == true)
+    }
+
+    @Test(arguments: SeededRandom.seeds(30)) func `a flipped bit in a bucket's backup is never restored`(seed: UInt64) async throws {
+        var random = SeededRandom(seed: seed)
+        let (store, bucket) = (try StoreTests.open(folder, quiet), MemoryStore())
+        defer { try? store.close() }
+        try await Self.push(store, 0..<10)
+        try await store.flush()
+        try await Self.push(store, 10..<15)
+        let repository = BackupRepository(bucket: bucket, location: "s3://backups")
+        let backup = Backup(of: BackupSource(directory: data), into: repository)
+        _ = try backup.run(name: "1", keeping: 1)
+        let names = try (bucket.list("segments/") + bucket.list("states/")).filter { !$0.hasSuffix("started") }.sorted()
+        let name = try #require(names.randomElement(using: &random))
+        var bytes = try bucket.open(name).readAll()
+        bytes[Int.random(in: bytes.indices, using: &random)] ^= 1 << UInt8.random(in: 0..<8, using: &random)
+        try bucket.replace(name, with: bytes)
+        let place = TemporaryFolder()
+        #expect(throws: StorageError.self, "\(name)") { try Restoring(from: repository).restoreNode(to: place.path + "/data", now: 0) }
+        guard name.hasPrefix("segments/") else { return }
+        #expect(try backup.run(name: "2", keeping: 1).repaired == [name])
+        #expect(try Restoring(from: repository).restoreNode(to: place.path + "/data", now: 0).isEmpty)
+        #expect(try StoreTests.open(place, quiet).snapshot(tenant: "t").rows().count == 15)
+    }
+
+    @Test func `a backup that another process is writing to the bucket keeps its segments`() async throws {
+        let (store, bucket) = (try StoreTests.open(folder, quiet), MemoryStore())
+        try await Self.push(store, 0..<5)
+        var backup = Backup(of: BackupSource(directory: data), into: BackupRepository(bucket: bucket, location: "s3://backups"))
+        _ = try backup.run(name: "1", keeping: 1)
+        let foreign = SegmentRecord.objectName(99)
+        for name in ["states/2/started", foreign] { try bucket.replace(name, with: []) }
+        _ = try backup.run(name: "3", keeping: 1)
+        #expect(try bucket.contains(foreign))
+        backup.runningSince = "3"
+        _ = try backup.run(name: "4", keeping: 1)
+        #expect(try !bucket.contains(foreign) && bucket.list("states/").allSatisfy { $0.hasPrefix("states/4/") })
     }
 
     @Test func `files are copied where they cannot be linked, byte by byte`() throws {

@@ -8,7 +8,7 @@ public enum StrictAnswer {
         guard status == 200, contentType?.hasPrefix("application/json") == true else { return nil }
         let flag = headers.first { $0.key.lowercased() == "x-loki-response-encoding-flags" }?.value
         let isCategorized = flag?.split(separator: ",").contains { $0.allSatisfy { $0 != " " } && $0 == "categorize-labels" } == true
-        var json = StrictJSON(body)
+        var json = StrictJSON(route == .query ? body : withoutWarnings(body))
         do throws(StrictJSON.Surprise) {
             switch route {
             case .query: try query(&json, isCategorized: isCategorized)
@@ -22,6 +22,12 @@ public enum StrictAnswer {
             try json.end()
             return nil
         } catch { return "\(path): \(error)" }
+    }
+
+    /// Clients of the other routes ignore a last member `warnings` (docs/compatibility.md).
+    private static func withoutWarnings(_ body: [UInt8]) -> [UInt8] {
+        guard let start = body.firstRange(of: "\"warnings\":[\"".utf8)?.lowerBound else { return body }
+        return body[..<start].dropLast(start > 1 ? 1 : 0) + [UInt8(ascii: "}")]
     }
 
     private enum Route { case query, names, series, stats, patterns, detectedLabels, detectedFields }

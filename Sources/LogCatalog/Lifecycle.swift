@@ -76,12 +76,15 @@ public struct Lifecycle: Equatable, Sendable {
     public var damagedWAL: [String: WALDamage] = [:]
     /// The encoded retention history; the catalog does not interpret it.
     public var retention: String?
+    /// How often an operator has given up data. A backup from before may hold its only copy.
+    public var drops: UInt64 = 0
 
     public init() {}
 
     public mutating func apply(_ change: LifecycleChange) {
         storeID = change.storeID ?? storeID
         retention = change.retention ?? retention
+        drops = max(drops, change.drops)
         for retirement in change.retiring { retired[retirement.segment] = retirement }
         for segment in change.deletedSegments { retired[segment] = nil }
         for node in change.deletedWALs { endedWALs[node] = nil }
@@ -101,12 +104,14 @@ public struct LifecycleChange: Equatable, Sendable {
     public var damagedWAL: [WALDamage] = []
     public var droppedWAL: [String] = []
     public var retention: String?
+    /// The new value, or 0.
+    public var drops: UInt64 = 0
 
     public init() {}
 
     /// Creates the change that yields `lifecycle`, except for the ended nodes.
     public init(copying lifecycle: Lifecycle) {
-        (storeID, retention) = (lifecycle.storeID, lifecycle.retention)
+        (storeID, retention, drops) = (lifecycle.storeID, lifecycle.retention, lifecycle.drops)
         retiring = lifecycle.retired.values.sorted { $0.segment < $1.segment }
         damagedWAL = lifecycle.damagedWAL.values.sorted { $0.name < $1.name }
     }

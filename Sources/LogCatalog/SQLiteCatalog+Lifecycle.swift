@@ -21,6 +21,8 @@ extension SQLiteCatalog {
                 lifecycle.damagedWAL[damage.name] = damage
             } else if kind == "store", let id = json.integer {
                 lifecycle.storeID = id
+            } else if kind == "drops", let drops = json.unsigned {
+                lifecycle.drops = drops
             } else if kind == "retention" {
                 lifecycle.retention = body
             } else {
@@ -38,6 +40,7 @@ extension SQLiteCatalog {
             try connection.run("DELETE FROM lifecycle WHERE kind=? AND key=?", [.text(kind), .text(key)])
         }
         if let id = change.storeID { try put("store", "", "\(id)") }
+        if change.drops > 0 { try put("drops", "", "\(change.drops)") }
         if let retention = change.retention { try put("retention", "", retention) }
         for retirement in change.retiring { try put("retired", "\(retirement.segment)", retirement.json.text) }
         for segment in change.deletedSegments { try remove("retired", "\(segment)") }

@@ -15,6 +15,11 @@ extension CatalogSnapshot {
 
     func relation(to backup: CatalogSnapshot) -> Relation {
         guard Safeguard.backupLineage.isEnabled else { return .successor }
+        let relation = relationOfHistories(backup)
+        return relation == .successor && state.lifecycle.drops != backup.state.lifecycle.drops ? .unproven : relation
+    }
+
+    private func relationOfHistories(_ backup: CatalogSnapshot) -> Relation {
         let isSameStore = state.lifecycle.storeID.flatMap { id in backup.state.lifecycle.storeID.map { $0 == id } }
         if isSameStore == false { return .otherStore }
         let earlier = Dictionary(backup.state.segments.map { ($0.id, $0) }) { $1 }

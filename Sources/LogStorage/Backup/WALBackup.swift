@@ -30,11 +30,8 @@ struct WALBackup {
             }
             if BucketLog.isSeal(bytes) { return File(checksum: checksum, damage: [], end: 0) }
             let contents = WALReplay.read(bytes, file: name, limit: nil, isLast: BucketLog.parse(name) == nil)
-            var file = File(
-                checksum: checksum, damage: contents.damage.filter { !$0.isTornTail }.map(\.range.lowerBound), end: contents.end)
-            // The header holds no entries.
-            do { file.header = try WALReplay.header(bytes) } catch {}
-            return file
+            let damage = contents.damage.filter { !$0.isTornTail }.map(\.range.lowerBound)
+            return File(checksum: checksum, header: WALReplay.intactHeader(bytes), damage: damage, end: contents.end)
         }
         for (name, file) in zip(names, copied) { files[name] = file }
     }
@@ -56,7 +53,8 @@ struct WALBackup {
         var lengths: [String: Int] = [:]
         for (name, file) in files {
             if let (node, number) = BucketLog.parse(name) {
-                if number > 0 { lengths[BucketLog(objects: repository.store, node: node).name(number - 1)] = .max }
+                let length = file.header?.previousLength ?? 0
+                if number > 0 { lengths[BucketLog(objects: repository.store, node: node).name(number - 1)] = length > 0 ? length : .max }
             } else if let header = file.header, header.previousLength > WALFormat.headerBytes {
                 lengths["wal/" + WALFormat.fileName(header.previous)] = header.previousLength
             }

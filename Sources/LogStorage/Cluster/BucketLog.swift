@@ -87,7 +87,7 @@ struct BucketLog: Sendable {
         /// The intact records.
         var pieces: [LogPiece] = []
         var last: UInt64
-        /// The first number of each gap. The objects are flushed and deleted if the catalog says so afterwards, and lost otherwise.
+        /// Truncated or replaced objects, and the first number of each gap. The objects are flushed and deleted if the catalog says so afterwards, and lost otherwise.
         var missing: [UInt64] = []
         var corrupt: [(number: UInt64, bytes: ArraySlice<UInt8>)] = []
 
@@ -100,10 +100,23 @@ struct BucketLog: Sendable {
         do throws(ObjectStoreError) {
             let found = try numbers(behind: position)
             let read = try OwnThread.map(found, threads: 16) { (number) throws(ObjectStoreError) in try self.read(number) }
+            var sizes: [UInt64: Int] = [:]
             for (number, bytes) in zip(found, read) {
                 if number != contents.last &+ 1 || bytes == nil { contents.missing.append(contents.last &+ 1) }
                 contents.last = number
+                let previous = sizes[number &- 1]
+                sizes[number] = bytes?.count
                 guard let bytes, !bytes.isEmpty, !Self.isSeal(bytes) else { continue }
+                if let header = WALReplay.intactHeader(bytes) {
+                    guard header.number == number else {
+                        contents.missing.append(number)
+                        continue
+                    }
+                    // Only its successor tells a truncated object from an upload that broke.
+                    if let previous, previous < header.previousLength, contents.corrupt.last?.number != number - 1 {
+                        contents.missing.append(number - 1)
+                    }
+                }
                 // The header holds no entries, and each record has its own checksum.
                 let file = WALReplay.read(bytes, file: name(number), limit: nil, isLast: false)
                 let damage = bytes.count <= WALFormat.headerBytes ? [bytes.indices] : file.damage.map(\.range)

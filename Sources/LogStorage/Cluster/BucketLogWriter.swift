@@ -44,7 +44,8 @@ final class BucketLogWriter: LogWriter {
         while true {
             lastPut = clock.now()
             let number = end.number + 1
-            object.replaceSubrange(..<WALFormat.headerBytes, with: WALFormat.header(number: number, previous: 0, previousLength: 0))
+            object.replaceSubrange(
+                ..<WALFormat.headerBytes, with: WALFormat.header(number: number, previous: end.number, previousLength: end.length))
             let standing: BucketLog.Standing
             do throws(ObjectStoreError) { standing = try log.put(object, at: number) } catch {
                 throw LogFailure(

@@ -99,9 +99,7 @@ public struct DeepCheck {
             ReadAhead(record.part(of: try objects.open(record.objectName, size: record.objectBytes)))
         }
         let directory = reader.directory
-        guard directory.tenant == record.tenant, directory.rows == record.rows, directory.streams.count == record.streams,
-            directory.first == record.firstTime, directory.last == record.lastTime
-        else { throw .corruptSegment(reader.name, " is not the one that the catalog describes") }
+        try reader.verify(is: record)
         _ = try reader.minuteCounts(scratch)
         var batch = LogBatch()
         var rows = 0

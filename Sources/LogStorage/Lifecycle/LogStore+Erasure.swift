@@ -28,6 +28,7 @@ extension LogStore {
     public func purge(_ retired: Set<UInt64>) throws(StorageError) -> Bool {
         if retired.isEmpty { return true }
         try following.follow()
+        state.withLock { $0.segments.retryUnreadable(in: retired) }
         while try merger.moveSome(of: retired) {}
         collector.collect()
         return retired.isDisjoint(with: objects.abandonedObjects)

@@ -15,7 +15,7 @@ public struct ObjectDrop {
 
     public init(_ catalog: CatalogState, objects: any ObjectStore, found: Reconciliation, now: Timestamp) {
         (self.catalog, self.objects, self.found, self.now) = (catalog, objects, found, now)
-        change.isExternal = true
+        (change.isExternal, change.lifecycle.drops) = (true, catalog.lifecycle.drops + 1)
     }
 
     public mutating func add(_ name: String) throws(StorageError) {

@@ -81,10 +81,14 @@ struct StoreOpening {
                 let bytes = try logs.read(number)
                 let isLast = index == numbers.count - 1
                 guard let header = try header(bytes, number: number, isLast: isLast, logs) else { continue }
-                if header.previous > known.flushedLog && header.previousLength > WALFormat.headerBytes && !numbers.contains(header.previous)
+                // A new catalog cannot know whether the predecessor of the first file was flushed.
+                let mayBeFlushed = index == 0 && known.flushedLog == 0 && known.lifecycle.retention == nil
+                if !mayBeFlushed && header.previous > known.flushedLog && header.previousLength > WALFormat.headerBytes
+                    && !numbers.contains(header.previous)
                 {
                     noteDamage(header.previous)
                 }
+                if header.number != number { noteDamage(number) }
                 files.append((number, bytes, header))
                 // The file before is read when its successor tells how much of it counts.
                 if files.count == 2 { tail = try replay(files.removeFirst(), next: files[0].header, logs, headBytesMax) }
@@ -112,6 +116,8 @@ struct StoreOpening {
             report(
                 StorageEvent(
                     .error, "log file header damaged, its records are read without it", ["file": logs.path(number), "error": "\(error)"]))
+            // The header is synced before any record, so a crash does not explain this.
+            if WALReplay.read(bytes, file: "", limit: nil, isLast: isLast).end < bytes.count { noteDamage(number) }
             return WALReplay.Header(number: number, previous: 0, previousLength: 0)
         }
     }

@@ -41,11 +41,14 @@ extension LogStore {
     }
 
     private func retireExpired() throws(StorageError) {
-        var expired = try selectExpired()
-        if expired.isEmpty { return }
+        if try selectExpired().segments.isEmpty { return }
         // A node with a longer period may just have joined.
         try following.follow()
-        expired = try selectExpired()
+        let (expired, isEarly) = try selectExpired()
+        if isEarly && !expired.isEmpty {
+            let message = "disk space is short, expired segments are deleted before retention.grace_period ends"
+            report(StorageEvent(.warning, message, ["segments": "\(expired.count)"]))
+        }
         // On a full disk only a small transaction fits, and each one makes room for the next.
         let batchSize = try objects.freeBytes() < 16 << 20 ? 8 : 1000
         for start in stride(from: 0, to: expired.count, by: batchSize) {
@@ -58,19 +61,24 @@ extension LogStore {
         }
     }
 
-    private func selectExpired() throws(StorageError) -> [SegmentRecord] {
+    private func selectExpired() throws(StorageError) -> (segments: [SegmentRecord], isEarly: Bool) {
         let (segments, retention, cluster) = state.withLock { ($0.segments.all.map(\.record), $0.retention, $0.cluster) }
         reportHeld(retention.held(segments, cluster, clock: clock))
-        var expired = retention.deletable(cluster, clock: clock).expired(segments).filter { cluster.work.isOurs($0.tenant) }
-        let (free, reserve) = (try objects.freeBytes(), max(options.diskReserveBytes, 1 << 20))
-        guard expired.isEmpty, free < reserve else { return expired }
-        // The disk is full: the grace period ends for the oldest segments, but only for as many as necessary.
-        var needed = Int64(reserve).saturatingMultiply(by: 4) - Int64(free)
-        for segment in retention.visible(cluster, now: clock.now()).expired(segments) where needed > 0 {
-            expired.append(segment)
-            needed -= Int64(segment.storedBytes)
+        let expired = retention.deletable(cluster, clock: clock).expired(segments).filter { cluster.work.isOurs($0.tenant) }
+        guard expired.isEmpty else { return (expired, false) }
+        return (try selectForSpace(retention.visible(cluster, now: clock.now()), among: segments), true)
+    }
+
+    /// When disk space is short, the grace period ends for the oldest segments, but only for as many as necessary.
+    private func selectForSpace(_ view: RetentionView, among segments: [SegmentRecord]) throws(StorageError) -> [SegmentRecord] {
+        // A mistyped reserve must not make a half-empty disk count as full.
+        let (free, reserve) = (try objects.freeBytes(), min(max(options.diskReserveBytes, 1 << 20), 1 << 30))
+        guard free < reserve else { return [] }
+        var needed = 4 * reserve - free
+        return view.expired(segments).prefix { segment in
+            defer { needed -= segment.storedBytes }
+            return needed > 0
         }
-        return expired
     }
 
     private func reportHeld(_ held: [SegmentRecord]) {

@@ -11,6 +11,13 @@ public struct RetentionStatus {
     /// The change that ends the grace period.
     public let confirmation: CatalogChange
 
+    /// Returns the status under the policy that a server last recorded; nil if that is `policy`, or if there is none.
+    public static func ofServer(_ catalog: CatalogState, unless policy: RetentionPolicy, grace: Int64, clock: WallClock) -> Self? {
+        let current = catalog.lifecycle.retention.flatMap(RetentionHistory.init(text:))?.entries.filter { $0.ended == nil } ?? []
+        guard let recorded = current.last, !current.contains(where: { $0.policy == policy }) else { return nil }
+        return RetentionStatus(catalog, policy: recorded.policy, grace: grace, clock: clock)
+    }
+
     /// - Parameter policy: the configured one, treated as that of a node starting now.
     public init(_ catalog: CatalogState, policy: RetentionPolicy, grace: Int64, clock: WallClock) {
         var (state, cluster) = (RetentionState(), Membership())

@@ -51,6 +51,14 @@ final class SegmentReader: Sendable {
         try self.init(name: record.displayName, tail: tail, scratch: scratch, id: id) { () throws(ObjectStoreError) in
             record.part(of: try object())
         }
+        try verify(is: record)
+    }
+
+    /// An intact segment under the wrong name passes every checksum.
+    func verify(is record: SegmentRecord) throws(StorageError) {
+        guard directory.tenant == record.tenant, directory.rows == record.rows, directory.streams.count == record.streams,
+            directory.first == record.firstTime, directory.last == record.lastTime, directory.origin?.order ?? record.order == record.order
+        else { throw corrupt(" is not the one that the catalog describes") }
     }
 
     private static func readDirectory(

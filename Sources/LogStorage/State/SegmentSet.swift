@@ -74,6 +74,12 @@ struct SegmentSet {
         unmerged = Set(byTenant.keys)
     }
 
+    /// The same at once, for objects that a delete request is waiting for.
+    mutating func retryUnreadable(in objects: Set<UInt64>) {
+        if unreadable.isEmpty { return }
+        for segment in byTenant.values.joined() where objects.contains(segment.record.objectID) { unreadable[segment.record.id] = nil }
+    }
+
     /// Returns the remaining segments of each shared object that also holds removed ones.
     func partlyDeadObjects() -> [UInt64: [LiveSegment]] {
         Dictionary(grouping: byTenant.values.joined().filter { $0.record.place != nil }, by: \.record.objectID).filter { _, segments in

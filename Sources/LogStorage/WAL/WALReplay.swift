@@ -44,6 +44,11 @@ struct WALReplay {
         }
     }
 
+    /// Returns nil for a damaged header, which holds no entries.
+    static func intactHeader(_ bytes: [UInt8]) -> Header? {
+        do { return try header(bytes) } catch { return nil }
+    }
+
     /// - Parameters:
     ///   - limit: bytes that count, as the next file's header says; nil for the last file.
     ///   - isLast: only the last file may end in a torn record without being damaged.

@@ -1,14 +1,27 @@
 import HTTPTypes
 import NIOCore
 import NIOHTTP1
+import Synchronization
 
 /// HTTP/1.1 with large reads, over TLS where there is a certificate, and with a ``Connection`` for the requests on it.
 struct ConnectionChannel: Sendable {
-    struct Opened: Sendable {
-        /// Nil: one connection too many, which has been told so.
-        let http: NIOAsyncChannel<HTTPServerRequestPart, HTTPServerResponsePart>?
+    final class Opened: Sendable {
+        typealias HTTP = NIOAsyncChannel<HTTPServerRequestPart, HTTPServerResponsePart>
+
         let connection: Connection
         let channel: any Channel
+        private let http: Mutex<HTTP?>
+
+        /// - Parameter http: nil for one connection too many, which has been told so.
+        init(http: HTTP?, connection: Connection, channel: any Channel) {
+            (self.connection, self.channel) = (connection, channel)
+            self.http = Mutex(http)
+        }
+
+        func takeHTTP() -> HTTP? { http.withLock { $0.take() } }
+
+        /// A listener that closes drops the connections that it has just accepted, and NIO traps on a writer that is not finished.
+        deinit { if let http = takeHTTP() { Task { try await http.executeThenClose { _, _ in } } } }
     }
 
     let config: Config.Server
@@ -58,7 +71,7 @@ struct ConnectionChannel: Sendable {
 
     /// Answers the requests of a connection, until it is closed.
     func serve(_ opened: Opened) async {
-        guard let http = opened.http else {
+        guard let http = opened.takeHTTP() else {
             try? await opened.channel.closeFuture.get()
             return
         }

@@ -35,12 +35,18 @@ public struct CatalogRebuild {
     private func rebuildLocal() throws -> [String] {
         let (store, disk) = (try SingleNodeStore(config), SystemDisk())
         if !takesOver && !disk.exists(store.directory) {
-            throw CatalogError.otherStore("the data directory \(store.directory) does not exist")
+            throw CatalogError(
+                .incompatible, "the data directory \(store.directory) does not exist: check --data; a new one needs --take-over")
         }
         if disk.exists(store.directory + "/" + BackupRepository.marker) { throw CatalogError.isBackup(store.directory) }
         if try store.prefix?.get(BackupRepository.marker) != nil { throw CatalogError.isBackup(store.location) }
         let lock = try DirectoryLock(store.directory, disk: disk)
         defer { lock.unlock() }
+        if store.prefix == nil, let recorded = try StoreOwner.read(directory: store.directory)?.segments, !recorded.isEmpty,
+            try store.objects.list("segments/").isEmpty
+        {
+            throw CatalogError(.incompatible, "the segments of \(store.directory) are in \(recorded): set storage.store")
+        }
         SpaceReserve(directory: store.directory).adjust()
         var found: CatalogState?
         var isCorrupt = false

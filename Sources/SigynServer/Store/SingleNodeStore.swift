@@ -54,15 +54,15 @@ struct SingleNodeStore: Sendable {
         let recorded = try StoreOwner.read(directory: directory)?.segments
         if try recorded == location || recognizes() { return id }
         let names = try objects.list("segments/")
+        if prefix == nil, let recorded, catalog?.segments.isEmpty != true {
+            throw CatalogError(.incompatible, "the segments of \(directory) are in \(recorded): set storage.store")
+        }
         if let segments = catalog?.segments, !segments.isEmpty {
             // Local files of these names are the directory's own, although they are corrupt.
             if prefix == nil && recorded == nil && !names.isEmpty { return id }
             throw CatalogError.otherStore("none of the \(segments.count) segments that \(catalogPath) names is in \(place)")
         }
-        guard let prefix else {
-            if let recorded, catalog == nil { throw CatalogError.otherStore("the segments of \(directory) are in \(recorded)") }
-            return id
-        }
+        guard let prefix else { return id }
         // An earlier release may have been killed during its first flush.
         let isUsed = !names.isEmpty && catalog?.format != .initial
         if try isUsed || !prefix.list("catalog/").isEmpty { throw CatalogError.otherStore("\(location) holds data of a different store") }

@@ -81,8 +81,12 @@ public struct StoreAdmin {
         return drop.losses
     }
 
+    /// Returns what the server's recorded policy holds if the command's configuration differs from it and holds nothing.
     public func retentionStatus(_ policy: RetentionPolicy) throws -> RetentionStatus {
-        RetentionStatus(try catalog(), policy: policy, grace: config.retention.gracePeriod, clock: clock)
+        let (known, grace) = (try catalog(), config.retention.gracePeriod)
+        let configured = RetentionStatus(known, policy: policy, grace: grace, clock: clock)
+        guard configured.held.isEmpty else { return configured }
+        return RetentionStatus.ofServer(known, unless: policy, grace: grace, clock: clock) ?? configured
     }
 
     /// Ends the grace period of all retention changes and clock jumps so far.
@@ -92,7 +96,13 @@ public struct StoreAdmin {
         var confirmed: RetentionStatus?
         try StorageError.retryingConflicts { () throws(StorageError) in
             do {
-                let status = try retentionStatus(policy)
+                let (known, grace) = (try catalog(), config.retention.gracePeriod)
+                guard RetentionStatus.ofServer(known, unless: policy, grace: grace, clock: clock) == nil else {
+                    throw StorageError(
+                        .cannotOpen,
+                        "no server has used the retention settings of this configuration: check --config, or start one with it first")
+                }
+                let status = RetentionStatus(known, policy: policy, grace: grace, clock: clock)
                 try commit(status.confirmation)
                 confirmed = status
             } catch { throw StorageError(wrapping: error) }

@@ -174,6 +174,21 @@ import Testing
         #expect(try disk.list(target + "/states").sorted() == ["2", "3"])
     }
 
+    @Test func `a backup from before a drop is kept`() async throws {
+        try await write(["one"])
+        try backup("1")
+        try disk.remove(data + "/" + Self.segment)
+        let (catalog, objects) = (try SQLiteCatalog(path: data + "/catalog.sqlite"), DiskStore(disk: disk, root: data))
+        let state = try catalog.load()
+        var drop = ObjectDrop(
+            state, objects: objects, found: try Reconciler(objects, after: state).reconcile(state, .settled(below: .max), now: 0), now: 0)
+        try drop.add(Self.segment)
+        try catalog.commit(drop.change).get()
+        catalog.close()
+        #expect(try backup("2").retained == ["1"])
+        #expect(try restored("1") == ["one"])
+    }
+
     @Test func `segments whose backup has lost its catalog are not pruned by another store`() async throws {
         try await write(["one"])
         for id in [1, 2] as [Int64] {

@@ -9,12 +9,17 @@ final class GarbageCollector: Sendable {
     private struct Progress {
         /// By object, the monotonic time at which it was first seen to be wholly retired.
         var seen: [UInt64: Int64] = [:]
-        /// Ended nodes whose WAL is deleted, for a catalog that cannot record it yet.
-        var sweptNodes = Set<UInt64>()
+        /// By object, how often its deletion has failed.
+        var failures: [UInt64: Int] = [:]
+        /// By ended node, the monotonic times at which its WAL was first and last deleted.
+        var sweeps: [UInt64: (first: Int64, last: Int64)] = [:]
     }
 
     /// The maximum time that a query delays the deletion of a local object.
     private static let readerWaitMax: Int64 = 3600 * .nanosecondsPerSecond
+
+    /// How long an ended node stays in the catalog: a delayed or repeated upload can bring one of its WAL objects back.
+    private static let lateUploadMax: Int64 = 3600 * .nanosecondsPerSecond
 
     private let segments: any DeletableStore
     private let walObjects: any DeletableStore
@@ -45,7 +50,7 @@ final class GarbageCollector: Sendable {
         return progress.withLock { progress in
             var count = 0
             if catalog.state.withLock({ $0.cluster.isCoordinator }) {
-                logging { try deleteEndedWALs(&progress) }
+                logging { try deleteEndedWALs(&progress, interval: grace) }
             }
             logging { try retireAbandoned() }
             logging { try deleteRetired(&progress, count: &count) }
@@ -57,8 +62,9 @@ final class GarbageCollector: Sendable {
 
     /// Deletes the flushed WAL of every node, which holds complete copies of lines.
     func deleteFlushedWALs() throws {
+        deletedWAL.withLock { $0 = 0 }
         try deleteOwnWAL()
-        try progress.withLock { try deleteEndedWALs(&$0) }
+        try progress.withLock { try deleteEndedWALs(&$0, interval: 0) }
         for peer in catalog.state.withLock({ $0.cluster.peers }) where !peer.keepsLog {
             try deleteWAL(of: peer.node, through: peer.flushedLog, isEnded: false)
         }
@@ -90,16 +96,22 @@ final class GarbageCollector: Sendable {
         }
     }
 
-    private func deleteEndedWALs(_ progress: inout Progress) throws {
+    /// - Parameter interval: skips the nodes whose WAL was deleted more recently.
+    private func deleteEndedWALs(_ progress: inout Progress, interval: Int64) throws {
         let (all, format) = catalog.state.withLock { ($0.segments.lifecycle.endedWALs, $0.cluster.format) }
-        let ended = all.filter { format >= .lifecycle || !progress.sweptNodes.contains($0.key) }.sorted { $0.key < $1.key }
-        if ended.isEmpty { return }
+        let now = catalog.clock.monotonic()
+        progress.sweeps = progress.sweeps.filter { all[$0.key] != nil }
+        let due = all.filter { node, _ in progress.sweeps[node].map { now - $0.last >= interval } != false }.sorted { $0.key < $1.key }
+        if due.isEmpty { return }
         try catalog.verifyOwnership()
-        for (node, last) in ended { try deleteWAL(of: node, through: last, isEnded: true) }
-        guard format >= .lifecycle else { return progress.sweptNodes.formUnion(ended.map(\.key)) }
         var change = CatalogChange()
-        change.lifecycle.deletedWALs = ended.map(\.key)
-        try catalog.commit(change)
+        for (node, last) in due {
+            try deleteWAL(of: node, through: last, isEnded: true)
+            let first = progress.sweeps[node]?.first ?? now
+            progress.sweeps[node] = (first, now)
+            if now - first >= Self.lateUploadMax && format >= .lifecycle { change.lifecycle.deletedWALs.append(node) }
+        }
+        if !change.isEmpty { try catalog.commit(change) }
     }
 
     private func deleteWAL(of node: UInt64, through last: UInt64, isEnded: Bool) throws {
@@ -138,6 +150,7 @@ final class GarbageCollector: Sendable {
             if grace > 0 && catalog.state.withLock({ $0.stopping }) { break }
             do throws(ObjectStoreError) { try segments.delete(SegmentRecord.objectName(object)) } catch {
                 failures.append(error)
+                progress.failures[object, default: 0] += 1
                 continue
             }
             count += 1
@@ -154,17 +167,18 @@ final class GarbageCollector: Sendable {
         if let failure = failures.first { throw failure }
     }
 
-    /// Returns the objects without a live segment that no query can be reading any more, newest first.
+    /// Returns the objects without a live segment that no query can be reading any more: newest first, those that have failed last.
     private func dueObjects(_ progress: inout Progress) -> [(key: UInt64, value: [Retirement])] {
         let (set, isCoordinator) = catalog.state.withLock { ($0.segments, $0.cluster.isCoordinator) }
         var dead = Dictionary(grouping: set.lifecycle.retired.values, by: \.object)
         if !dead.isEmpty { for segment in set.byTenant.values.joined() { dead[segment.record.objectID] = nil } }
         let (now, elapsed, inUse) = (catalog.now, catalog.clock.monotonic(), set.objectsInUse)
         progress.seen = Dictionary(uniqueKeysWithValues: dead.keys.map { ($0, progress.seen[$0] ?? elapsed) })
+        progress.failures = progress.failures.filter { dead[$0.key] != nil }
         guard isCoordinator else { return [] }
         return dead.filter { object, retirements in
             let age = max(elapsed - (progress.seen[object] ?? elapsed), now.saturatingSubtract(retirements.map(\.time).max() ?? now))
             return age >= (grace == 0 && inUse.contains(object) ? Self.readerWaitMax : grace)
-        }.sorted { $0.key > $1.key }
+        }.sorted { (progress.failures[$0.key] ?? 0, $1.key) < (progress.failures[$1.key] ?? 0, $0.key) }
     }
 }

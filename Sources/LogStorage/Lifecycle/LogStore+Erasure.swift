@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import Synchronization
 
 /// The storage side of delete requests: finding and deleting every other copy of the erased lines. All calls block.
 extension LogStore {
@@ -31,7 +32,32 @@ extension LogStore {
         state.withLock { $0.segments.retryUnreadable(in: retired) }
         while try merger.moveSome(of: retired) {}
         collector.collect()
-        return retired.isDisjoint(with: objects.abandonedObjects)
-            && state.withLock { !$0.segments.lifecycle.retired.values.contains { retired.contains($0.object) } }
+        guard retired.isDisjoint(with: objects.abandonedObjects),
+            state.withLock({ !$0.segments.lifecycle.retired.values.contains { retired.contains($0.object) } })
+        else { return false }
+        // A delayed upload may have brought a WAL object back.
+        do { try collector.deleteFlushedWALs() } catch { throw StorageError(wrapping: error) }
+        return true
+    }
+
+    /// Marks a request as processed.
+    ///
+    /// - Returns: false if the request has changed in the catalog: it was cancelled, or an adopted segment has restarted it.
+    public func markProcessed(_ request: DeleteRecord) throws(StorageError) -> Bool {
+        var isCurrent = false
+        try StorageError.retryingConflicts { () throws(StorageError) in
+            let known = try following.load()
+            isCurrent = known.deletes.contains(request)
+            guard isCurrent else {
+                // On a single node nothing else announces a change by the reconciler.
+                following.onDeletes.withLock { $0 }?(known.deletes)
+                return
+            }
+            var change = CatalogChange()
+            (change.puttingDeletes, change.basedOn) = ([request], known.number)
+            change.puttingDeletes[0].state = .processed
+            try catalog.commit(change)
+        }
+        return isCurrent
     }
 }

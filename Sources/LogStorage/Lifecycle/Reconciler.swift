@@ -81,6 +81,7 @@ public final class Reconciler {
         var result = Reconciliation(change: CatalogChange(adding: inventory.adopted.map(\.record).sorted { $0.id < $1.id }))
         result.change.retire(inventory.superseded, .replaced, at: now)
         result.change.lifecycle.retiring += inventory.redundant.map { Retirement($0, .replaced, at: now) }
+        result.change.restartErasures(of: catalog)
         result.change.basedOn = catalog.number
         let removed = Set(result.change.removing)
         result.missing = missing(catalog).filter { !removed.contains($0.id) }
@@ -205,10 +206,20 @@ extension CatalogState {
 }
 
 extension CatalogChange {
+    /// Alters the unprocessed delete requests that overlap an added segment, so that a pass that has not examined it starts again.
+    fileprivate mutating func restartErasures(of catalog: CatalogState) {
+        for var request in catalog.deletes
+        where request.state == .received && adding.contains(where: { $0.extent.overlaps(request.extent) }) {
+            request.created = request.created.saturatingAdd(1)
+            puttingDeletes.append(request)
+        }
+    }
+
     /// Restarts the cancel period of unprocessed delete requests, because an old catalog may lack their cancellation.
     public mutating func restartCancelPeriods(of catalog: CatalogState, now: Timestamp) {
         for var request in catalog.deletes where request.state == .received {
             request.created = now
+            puttingDeletes.removeAll { $0.id == request.id }
             puttingDeletes.append(request)
         }
     }

@@ -200,9 +200,10 @@ final class DeleteRequests: Sendable {
 
     /// The entries of a request are gone.
     func finish(_ id: String, _ tenant: String) throws(StorageError) {
-        guard var record = known.withLock({ $0[tenant]?.first { $0.record.id == id }?.record }) else { return }
+        guard var record = known.withLock({ $0[tenant]?.first { $0.record.id == id && $0.phase != .waiting }?.record }),
+            try store.markProcessed(record)
+        else { return }
         record.state = .processed
-        try store.put(record)
         let processed = record
         known.withLock { known in
             guard let index = known[tenant]?.firstIndex(where: { $0.record.id == id }) else { return }

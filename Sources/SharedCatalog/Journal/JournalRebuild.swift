@@ -24,12 +24,22 @@ public struct JournalRebuild {
                 break
             } catch { try note(error, name) }
         }
+        var reported = unreadable.count
         for first in try journal.numbers() where first > state.number {
             if first > state.number + 1 { unreadable.append("entries \(state.number + 1) to \(first - 1)") }
             for (number, text) in try journal.entries(behind: first - 1) {
-                do throws(CatalogError) { if let entry = try storage.decode(text, number: number) { state.applyUnchecked(entry) } } catch {
-                    try note(error, "entry \(number)")
-                }
+                do throws(CatalogError) {
+                    if let entry = try storage.decode(text, number: number) {
+                        // An entry that was emptied or replaced shows only in the chain.
+                        if state.format >= .lifecycle && state.lastEntry != 0 && entry.previous != state.lastEntry
+                            && unreadable.count == reported
+                        {
+                            unreadable.append("the entry that preceded entry \(number)")
+                        }
+                        reported = unreadable.count
+                        state.applyUnchecked(entry)
+                    }
+                } catch { try note(error, "entry \(number)") }
                 state.number = number
             }
         }

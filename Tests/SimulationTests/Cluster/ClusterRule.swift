@@ -1,8 +1,9 @@
 import LogCatalog
 import LogModel
 import LogStorage
-import SharedCatalog
 import TestSupport
+
+@testable import SharedCatalog
 
 /// What keeps lines from being lost, doubled or missing. A simulation leaves one out, and has to find answers that are wrong.
 enum ClusterRule: CaseIterable, Sendable {
@@ -34,8 +35,8 @@ enum ClusterRule: CaseIterable, Sendable {
     case logsAreSealed
     /// Seals, and empty objects, are there for good.
     case sealsStay
-    /// Objects that nothing names are their server's, while it lives.
-    case livingCollectTheirOwn
+    /// An object is not deleted just because the catalog does not name it.
+    case deletionNeedsEvidence
     /// Lines are deleted when all servers have put into segments what they had.
     case othersFlushFirst
 }
@@ -62,10 +63,9 @@ struct BrokenJournal: Journal {
     }
 
     private static func renumbered(_ text: [UInt8], to number: UInt64) -> [UInt8] {
-        let text = String(decoding: text, as: UTF8.self)
-        guard let start = text.firstRange(of: "\"seq\":")?.upperBound else { return Array(text.utf8) }
-        let end = text[start...].firstIndex { !$0.isNumber } ?? text.endIndex
-        return Array((text[..<start] + "\(number)" + text[end...]).utf8)
+        guard var entry = try? JournalEntry(parsing: text, number: number) else { return text }
+        entry.sequence = number
+        return entry.text
     }
 
     func put(_ text: [UInt8], at number: UInt64, _ label: JournalLabel) throws(CatalogError) -> [UInt8] {

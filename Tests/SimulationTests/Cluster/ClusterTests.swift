@@ -8,7 +8,12 @@ import Testing
 ///
 /// With `SWIFT_DETERMINISTIC_HASHING=1` a seed does the same in each process.
 @Suite struct ClusterTests {
-    private static let isLong = getenv("SIGYN_TEST_LONG") != nil
+    /// `SIGYN_TEST_SEEDS=1000` sets the number of seeds, `SIGYN_TEST_SEEDS=1,417` also the first one.
+    private static var seeds: [UInt64] {
+        let given = getenv("SIGYN_TEST_SEEDS").map { String(cString: $0).split(separator: ",").compactMap { Int($0) } } ?? []
+        return SeededRandom.seeds(
+            given.first ?? (getenv("SIGYN_TEST_LONG") != nil ? 10_000 : 200), from: UInt64(given.dropFirst().first ?? 1))
+    }
 
     /// On a thread of its own, so that the tests beside it go on.
     private static func run(_ cluster: SimulatedCluster) async {
@@ -20,7 +25,7 @@ import Testing
         }
     }
 
-    @Test(arguments: SeededRandom.seeds(isLong ? 10_000 : 200))
+    @Test(arguments: seeds)
     func `what one has acknowledged is in every answer, once, whatever happens`(seed: UInt64) async {
         let cluster = SimulatedCluster(seed: seed, seconds: 12)
         await Self.run(cluster)
@@ -42,7 +47,10 @@ import Testing
         let cluster = SimulatedCluster(seed: 1, isUnsure: false)
         var followed: BatchFeed?
         cluster.simulation.run {
-            guard let (first, second) = cluster.begin().flatMap({ first in cluster.begin().map { (first, $0) } }) else { return }
+            guard let (first, second) = cluster.begin().flatMap({ first in cluster.begin().map { (first, $0) } }) else {
+                Issue.record("the servers did not start")
+                return
+            }
             #expect(second.push("one", at: 1, stream: 0))
             #expect((try? first.lines()) == ["one"])
             followed = first.store.follow(tenant: SimulatedServer.tenant, bytesMax: 1 << 20).feed

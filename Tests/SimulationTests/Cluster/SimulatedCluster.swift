@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import ObjectStores
 import SharedCatalog
 import TestSupport
 
@@ -18,6 +19,7 @@ final class SimulatedCluster: @unchecked Sendable {
         var covered: Set<String>
         /// It was answered: from now on they are in no answer.
         var isDone = false
+        var isProcessed = false
     }
 
     let simulation: Simulation
@@ -71,7 +73,9 @@ final class SimulatedCluster: @unchecked Sendable {
     /// Nil: bucket or catalog did not answer.
     func begin() -> SimulatedServer? {
         groups += 1
-        guard let server = try? SimulatedServer(self, group: groups) else {
+        let server: SimulatedServer
+        do { server = try SimulatedServer(self, group: groups) } catch {
+            if (error as? CatalogError)?.kind == .corrupt { fault("the catalog is corrupt: \(error)") }
             count("did not begin")
             return nil
         }
@@ -98,6 +102,8 @@ final class SimulatedCluster: @unchecked Sendable {
         count("asked")
         return excerpt
     }
+
+    func isReachable(_ node: UInt64) -> Bool { byNode[node].map { !$0.isOver && !simulation.isPaused($0.group) } ?? false }
 
     func flushOthers(of store: LogStore, by wire: SimulatedWire) -> [OtherServer] {
         store.neighbours.filter { other in
@@ -153,7 +159,6 @@ final class SimulatedCluster: @unchecked Sendable {
     private func tend() {
         sleep(milliseconds: 50...700)
         guard let server = anyServer else { return }
-        for other in byNode.values where other.isDead { server.takeOver(other.catalog.node) }
         if simulation.oneIn(6), deletions.count < Self.words / 2 {
             let word = simulation.int(in: 0...Self.words - 1)
             if deletions[word] == nil {
@@ -162,7 +167,24 @@ final class SimulatedCluster: @unchecked Sendable {
             }
         }
         server.work(self)
+        checkErasures(known: server)
         count("tended")
+    }
+
+    /// No object holds a line of a request that is processed.
+    private func checkErasures(known server: SimulatedServer, again: Bool = false) {
+        let processed = server.catalog.state.catalog(of: 0).deletes.filter { $0.state == .processed }.map(\.id)
+        let words = deletions.keys.filter { processed.contains("request\($0)") && (again || deletions[$0]?.isProcessed == false) }
+        if words.isEmpty || broken != nil { return }
+        for word in words { deletions[word]?.isProcessed = true }
+        let erased = Set(words.flatMap { deletions[$0]?.covered ?? [] })
+        for name in bucket.list("segments/") + bucket.list("wal") {
+            do {
+                let left = try erased.intersection(bucket.lines(in: name))
+                if !left.isEmpty { fault("erased, and in \(name)\(again ? " at the end" : ""): \(left.sorted())") }
+            } catch { fault("\(name) is unreadable: \(error)") }
+        }
+        count("erasures checked")
     }
 
     // MARK: what befalls servers
@@ -180,7 +202,7 @@ final class SimulatedCluster: @unchecked Sendable {
             do { try server.stop() } catch { server.kill() }
             count("stopped")
         case 2:
-            // Taken for dead while it lives.
+            // A wrong verdict that the failure detector would not reach.
             if let other = anyServer, other !== server { server.takeOver(other.catalog.node) }
         default:
             simulation.pause(server.group, nanoseconds: [50, 500, 4000, 9000][simulation.int(in: 0...3)] * 1_000_000)
@@ -191,35 +213,83 @@ final class SimulatedCluster: @unchecked Sendable {
             server.kill()
             count("taken over")
         }
-        while servers.count < 3 { _ = begin() }
+        while servers.count < 3 && faults.isEmpty { _ = begin() }
     }
 
-    /// As servers do: what its owner flushes meanwhile, or another takes over, makes the first try one in vain.
-    private func takeOver(_ node: UInt64, by server: SimulatedServer) throws(StorageError) {
-        for _ in 0..<20 {
-            do throws(StorageError) { return try server.store.takeOver(node) } catch { simulation.sleep(Self.second) }
+    /// Returns false if the condition does not hold within a simulated minute.
+    private func eventually(_ condition: () throws -> Bool) rethrows -> Bool {
+        for _ in 0..<120 {
+            if try condition() { return true }
+            simulation.sleep(Self.second / 2)
         }
-        try server.store.takeOver(node)
+        return false
     }
 
-    /// The network is whole again, and one server is left: it has everything.
+    /// The network is whole again, and one server is left: it has everything, and the bucket has nothing else.
     private func finish() {
         isUnsure = false
+        for server in servers { server.wire.isUnsure = false }
         // What was sent before may still arrive.
         simulation.sleep(5 * Self.second)
-        for server in servers { server.wire.isUnsure = false }
-        let others = servers
-        if let last = begin() {
-            do {
-                for other in last.store.neighbours { try takeOver(other.node, by: last) }
-                check(last)
-                for server in others { server.kill() }
-                try last.stop()
-            } catch { if broken == nil { fault("the last server: \(error)") } }
-        } else if broken == nil {
-            fault("no server begins")
+        for server in servers { server.kill() }
+        if faults.isEmpty {
+            if let last = begin() {
+                do { try settle(last) } catch { if broken == nil { fault("the last server: \(error)") } }
+            } else if broken == nil {
+                fault("no server begins")
+            }
         }
         // Whoever was cut off in between has threads, too.
         for server in byNode.values where !server.isDead { server.kill() }
+    }
+
+    private func settle(_ last: SimulatedServer) throws {
+        guard eventually({ last.store.neighbours.isEmpty }) else { return fault("dead nodes stay: \(last.store.neighbours)") }
+        check(last)
+        guard broken == nil else { return }
+        var leaks: [String] = []
+        let isClean = try eventually {
+            last.work(self)
+            leaks = try self.leaks(last.catalog.load())
+            return leaks.isEmpty
+        }
+        if !isClean { fault("left over: \(leaks)") }
+        checkErasures(known: last, again: true)
+        check(last)
+        try last.stop()
+    }
+
+    /// Returns the unprocessed requests, the pending deletions, and the objects that the catalog does not need.
+    private func leaks(_ catalog: CatalogState) -> [String] {
+        let named = Set(catalog.segments.map(\.objectName))
+        // A shared object stays for a while after some of its segments were merged.
+        let retired = catalog.lifecycle.retired.values.map { SegmentRecord.objectName($0.object) }.filter { !named.contains($0) }
+        return catalog.deletes.filter { $0.state != .processed }.map(\.id) + retired.map { "retired \($0)" }
+            + catalog.lifecycle.damagedWAL.keys + bucket.list("segments/").filter { !named.contains($0) }
+            + bucket.list("wal/").filter { bucket.holdsData($0) }
+    }
+}
+
+extension SimulatedBucket {
+    /// False for a seal, and for the empty object that a broken upload leaves.
+    fileprivate func holdsData(_ name: String) -> Bool { get(name).map { !$0.bytes.isEmpty && !BucketLog.isSeal($0.bytes) } ?? false }
+
+    fileprivate func lines(in name: String) throws -> [String] {
+        guard holdsData(name), let bytes = get(name)?.bytes else { return [] }
+        if name.hasPrefix("wal") {
+            return WALReplay.read(bytes, file: name, limit: nil, isLast: false).records.map(\.entries.columns).flatMap { entries in
+                (0..<entries.count).map { String(decoding: entries.lines[entries.lineRange($0)], as: UTF8.self) }
+            }
+        }
+        let object = MemoryReader(bytes: bytes, name: name)
+        var lines: [String] = []
+        for range in try object.segmentRanges() {
+            let cursor = try SegmentCursor(SegmentReader(name: name, scratch: Scratch()) { ObjectPart(object, range) })
+            while !cursor.atEnd {
+                lines += try cursor.rows.map { String(decoding: try cursor.line($0), as: UTF8.self) }
+                try cursor.pass(cursor.rows)
+            }
+        }
+        return lines
     }
 }

@@ -13,6 +13,7 @@ import TestSupport
 final class SimulatedServer: @unchecked Sendable {
     // Sendable: threads of a simulation run one at a time.
     static let tenant = "t"
+    private static let deadAfter: Int64 = 2 * .nanosecondsPerSecond
 
     let wire: SimulatedWire
     /// Of its threads.
@@ -23,7 +24,11 @@ final class SimulatedServer: @unchecked Sendable {
     private let passes: DeletePass
     private let state: State
 
-    private final class State: @unchecked Sendable { var isTakenOver = false }
+    private final class State: @unchecked Sendable {
+        var isTakenOver = false
+        var isStopping = false
+        let hasDetectorEnded = Monitor(false)
+    }
 
     static var options: StorageOptions {
         var options = StorageOptions()
@@ -51,7 +56,7 @@ final class SimulatedServer: @unchecked Sendable {
         (self.wire, self.group, self.state) = (wire, group, state)
         (catalog, store, deletes, passes) = try simulation.within(group) {
             let catalog = try JournalCatalog.open(journal, bytes, clock: simulation.clock, checkpointsEvery: 4)
-            try catalog.begin(about: "test")
+            try catalog.begin(about: "test", address: "server\(group)")
             let known = BrokenCatalog(catalog, without: broken, simulation)
             var logs = SimulatedObjects(wire: wire, broken: broken)
             logs.onList = { known.hasReadLog = true }
@@ -79,6 +84,18 @@ final class SimulatedServer: @unchecked Sendable {
                 isStopping: { wire.isCut }, log: log)
             return (catalog, store, deletes, passes)
         }
+        let detector = FailureDetector(
+            catalog: catalog, store: store, address: "server\(group)", deadAfter: Self.deadAfter, clock: simulation.clock
+        ) { [unowned cluster] in cluster.isReachable($0.node) }
+        simulation.within(group) {
+            simulation.start { [self] in
+                while !isOver && !state.isStopping {
+                    _ = try? detector.step()
+                    simulation.sleep(Self.deadAfter / 4)
+                }
+                state.hasDetectorEnded.change { $0 = true }
+            }
+        }
     }
 
     var isDead: Bool { wire.isCut }
@@ -92,6 +109,8 @@ final class SimulatedServer: @unchecked Sendable {
     }
 
     func stop() throws {
+        state.isStopping = true
+        _ = state.hasDetectorEnded.wait { $0 ? true : nil }
         try wire.simulation.within(group) {
             try store.close()
             try catalog.end()
@@ -150,6 +169,9 @@ final class SimulatedServer: @unchecked Sendable {
         wire.simulation.within(group) {
             passes.run()
             try? store.repair.run()
+            store.collector.collect()
+            guard cluster.broken == .deletionNeedsEvidence, let names = try? store.objects.list("segments/") else { return }
+            store.objects.abandon(names.compactMap(SegmentRecord.id(ofObject:)))
         }
     }
 

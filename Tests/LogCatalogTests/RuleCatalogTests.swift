@@ -55,7 +55,9 @@ import Testing
         let copy = try SystemDisk().create(path)
         try copy.append(bytes)
         #expect(try SQLiteCatalog.readRules(path: path) == RuleState())
-        let state = try SQLiteCatalog.read(path: path)
+        var state = try SQLiteCatalog.read(path: path)
+        #expect(state.format == .initial)
+        state.format = .current
         #expect(state.segments.map(\.id) == [1] && state.flushedLog == 1 && state.nextSegment == 2)
         let catalog = try SQLiteCatalog(path: path)
         #expect(try catalog.load() == state && catalog.rules() == RuleState())

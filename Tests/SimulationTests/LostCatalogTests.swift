@@ -114,6 +114,7 @@ import Testing
             let wanted = (1...3).flatMap { ["a \($0) k", "a \($0) x"] }
             #expect(try simulation.rows() == wanted, "\(knows)")
             #expect(simulation.store.metrics.segmentRows == wanted.count, "\(knows): counted once, not only shown once")
+            simulation.store.collector.collect()
             #expect(simulation.disk.paths(below: "d/segments/").count == 1, "\(knows): the merged segment is evidence against its parts")
         }
     }

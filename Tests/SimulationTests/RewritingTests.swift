@@ -1,3 +1,4 @@
+import Glibc
 import LogCatalog
 import LogModel
 import TestSupport
@@ -75,7 +76,7 @@ import Testing
         #expect(try simulation.rows() == ["a 2 k"])
     }
 
-    @Test(arguments: [5 /* EIO */, 28 /* ENOSPC */] as [Int32]) func `a disk that fails at any step leaves the old segment or the new one`(
+    @Test(arguments: [EIO, ENOSPC]) func `a disk that fails at any step leaves the old segment or the new one`(
         code: Int32
     ) async throws {
         for short in [false, true] {

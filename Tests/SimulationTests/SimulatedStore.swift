@@ -6,22 +6,32 @@ import TestSupport
 
 @testable import LogStorage
 
+/// A clock that moves only when a test moves it.
+final class TestClock: Sendable {
+    private let elapsed = Atomic<Int64>(0)
+    private let offset: Atomic<Timestamp>
+
+    init(_ now: Timestamp = 1_000_000) { offset = Atomic(now) }
+
+    var now: Timestamp { offset.load(ordering: .relaxed) + elapsed.load(ordering: .relaxed) }
+    var clock: WallClock { WallClock(now: { self.now }, monotonic: { self.elapsed.load(ordering: .relaxed) }) }
+
+    /// Lets time pass.
+    func turn(_ nanoseconds: Int64) { elapsed.add(nanoseconds, ordering: .relaxed) }
+    /// Sets the wall clock.
+    func jump(_ nanoseconds: Int64) { offset.add(nanoseconds, ordering: .relaxed) }
+}
+
 /// A store on a disk that can be broken, with a clock that is turned by hand and no background threads but the log's.
 final class SimulatedStore {
     let disk: SimulatedDisk
-    private(set) var catalog: MemoryCatalog
+    let objects: any DeletableStore
+    let time: TestClock
+    private(set) var catalog: any Catalog
     private(set) var store: LogStore
-    private(set) var events: [StorageEvent] {
-        get { log.events }
-        set { log.events = newValue }
-    }
+    var events: [StorageEvent] { log.events }
     private let log = EventLog()
-    private let time = Time()
-
-    private final class Time: Sendable {
-        let now = Atomic<Timestamp>(1_000_000)
-    }
-    private let options: StorageOptions
+    private let open: (any Catalog) throws -> LogStore
 
     final class EventLog: @unchecked Sendable {
         // Sendable: the tests look at it while no operation runs.
@@ -37,30 +47,34 @@ final class SimulatedStore {
         options.mergeSegmentsMin = 2
         options.diskReserveBytes = 0
         options.headBytesMax = 1 << 30
+        options.logObjectInterval = 0
         return options
     }
 
-    init(disk: SimulatedDisk = SimulatedDisk(), catalog: MemoryCatalog = MemoryCatalog(), options: StorageOptions = SimulatedStore.options)
-        throws
-    {
-        self.disk = disk
-        self.catalog = catalog
-        self.options = options
-        store = try Self.open(disk, catalog, options, log, time)
+    /// - Parameter bucket: holds the segments, which then stay for an hour after they are retired.
+    init(
+        disk: SimulatedDisk = SimulatedDisk(), catalog: any Catalog = MemoryCatalog(), options: StorageOptions = SimulatedStore.options,
+        bucket: (any DeletableStore)? = nil, time: TestClock = TestClock(), neighbours: Neighbours = .singleNode,
+        checkOwner: @escaping OwnerCheck = {}
+    ) throws {
+        var options = options
+        if bucket != nil { options.orphanGrace = 3600 * .nanosecondsPerSecond }
+        let objects = bucket ?? DiskStore(disk: disk, root: "d")
+        (self.disk, self.catalog, self.objects, self.time) = (disk, catalog, objects, time)
+        open = { [log] catalog in
+            try LogStore(
+                disk: disk, directory: "d", objects: objects, catalog: catalog, neighbours: neighbours, checkOwner: checkOwner,
+                options: options, clock: time.clock, report: { log.events.append($0) })
+        }
+        store = try open(catalog)
     }
 
-    private static func open(
-        _ disk: SimulatedDisk, _ catalog: MemoryCatalog, _ options: StorageOptions, _ log: EventLog, _ time: Time
-    ) throws -> LogStore {
-        try LogStore(
-            disk: disk, directory: "d", objects: DiskStore(disk: disk, root: "d"), catalog: catalog, options: options,
-            clock: WallClock { time.now.load(ordering: .relaxed) }, report: { log.events.append($0) })
-    }
+    deinit { store.committer.stop() }
 
-    func push(_ rows: [(Int64, String)], stream: String = "a", metadata: [Int: [Label]] = [:]) async throws {
+    func push(_ rows: [(Int64, String)], stream: String = "a", metadata: [Int: [Label]] = [:], tenant: String = "t") async throws {
         var entries = EntryColumns()
         for (index, row) in rows.enumerated() { entries.append(time: row.0, line: row.1, metadata: metadata[index] ?? []) }
-        try await store.append([StreamBatch(labels: Labels([Label("s", stream)]), entries: entries)], tenant: "t")
+        try await store.append([StreamBatch(labels: Labels([Label("s", stream)]), entries: entries)], tenant: tenant)
     }
 
     /// Seals the head and flushes all that is sealed.
@@ -69,7 +83,7 @@ final class SimulatedStore {
         while let head = try store.flusher.flushOldest() { store.releaseWAL(of: head) }
     }
 
-    func turn(_ nanoseconds: Int64) { time.now.add(nanoseconds, ordering: .relaxed) }
+    func turn(_ nanoseconds: Int64) { time.turn(nanoseconds) }
 
     /// One merge, if any is due.
     func merge() throws -> Bool { try store.merger.mergeSome() }
@@ -78,7 +92,7 @@ final class SimulatedStore {
     func crash() throws {
         disk.crash()
         store.committer.stop()
-        store = try Self.open(disk, catalog, options, log, time)
+        store = try open(catalog)
     }
 
     /// The power goes, and the catalog with it: another one lies in its place.
@@ -92,13 +106,13 @@ final class SimulatedStore {
         catalog = other ?? catalog
         disk.kill()
         store.committer.stop()
-        store = try Self.open(disk, catalog, options, log, time)
+        store = try open(catalog)
     }
 
     /// "stream time line" of every row, sorted.
-    func rows() throws -> [String] {
-        let snapshot = store.snapshot(tenant: "t")
-        let scan = try snapshot.scan(ScanRequest(matching: LabelMatching([]), time: .all))
+    func rows(tenant: String = "t", in time: TimeRange = .all) throws -> [String] {
+        let snapshot = store.snapshot(tenant: tenant)
+        let scan = try snapshot.scan(ScanRequest(matching: LabelMatching([]), time: time))
         var rows: [String] = []
         var batch = LogBatch()
         var statistics = QueryStatistics()

@@ -11,6 +11,8 @@ public final class FaultProxy: Sendable {
         case drop
         /// The request is carried out, and its answer is lost.
         case loseAnswer
+        /// The request is carried out, and the response is this error.
+        case failAfterwards(status: Int, code: String)
         /// The connection breaks behind so many bytes of the answer's body.
         case cut(afterBytes: Int)
         /// So many bytes of the answer's body are other ones.
@@ -29,6 +31,7 @@ public final class FaultProxy: Sendable {
         public var action: String?
         /// How many requests came before it.
         public var number: Int
+        public var bodyBytes: Int
     }
 
     public typealias Rule = @Sendable (Request) -> Fault

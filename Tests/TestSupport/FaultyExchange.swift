@@ -20,14 +20,15 @@ struct FaultyExchange {
         let fault = state.change { state in
             let seen = FaultProxy.Request(
                 method: String(words[0]), target: String(words[1]), range: Self.header("range", head),
-                action: Self.header("x-amz-target", head), number: state.requests.count)
+                action: Self.header("x-amz-target", head), number: state.requests.count, bodyBytes: bodyBytes)
             state.requests.append(seen)
             return state.rule(seen)
         }
         switch fault {
         case .drop: return
         case .hang: _ = state.wait { $0.isReleased ? true : nil }
-        case .refuse(let status, let code):
+        case .refuse(let status, let code), .failAfterwards(let status, let code):
+            if case .failAfterwards = fault { relay(request, headBytes, .loseAnswer) }
             let body = words[0] == "HEAD" ? "" : "<?xml version=\"1.0\"?><Error><Code>\(code)</Code><Message>planned</Message></Error>"
             write(
                 Array("HTTP/1.1 \(status) X\r\nContent-Length: \(body.utf8.count)\r\nConnection: close\r\n\r\n\(body)".utf8)[...],

@@ -85,6 +85,26 @@ import Testing
         #expect(try rows(store) == pushed.sorted())
     }
 
+    @Test(arguments: [0.0, 0.3, 0.99], [false, true])
+    func `a truncated object is corrupt, not an outage, and is readable once it is restored`(kept: Double, isCached: Bool) async throws {
+        let cache = try PageCache(disk: SimulatedDisk(), folder: "c", bytesMax: 4 << 20)
+        let store = try remote.open(isCached ? CachedStore(remote.objects, cache: cache) : nil)
+        var pushed: [Row] = []
+        for round in 0..<4 {
+            pushed += try await remote.push(store, 5, from: round * 100).rows
+            try await remote.flush(store)
+        }
+        let name = try #require(try remote.objects.list("segments/").min())
+        let intact = try remote.objects.open(name).readAll()
+        try remote.objects.replace(name, with: Array(intact.prefix(Int(Double(intact.count) * kept))))
+        let error = #expect(throws: StorageError.self) { try rows(store) }
+        #expect(error?.kind == .corrupt && error?.message.contains("sigyn catalog drop \(name)") == true, "\(String(describing: error))")
+        while try store.merger.mergeSome() {}
+        #expect(store.metrics.segments == 2 && store.metrics.damagedObjects == 1)
+        try remote.objects.replace(name, with: intact)
+        #expect(try rows(store) == pushed.sorted())
+    }
+
     @Test func `pushes do not wait for ever for flushes that do not come to an end`() async throws {
         let store = try remote.open()
         let outcome = try await remote.push(store, 1000)

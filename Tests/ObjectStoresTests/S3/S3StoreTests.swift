@@ -32,7 +32,7 @@ import Testing
         let bytes = Self.bytes(17 << 20)
         try put("segments/a", bytes, in: store)
         let parts = proxy.requests.filter { $0.method == "PUT" }
-        #expect(parts.count == 3 && parts.allSatisfy { $0.target.contains("partNumber=") })
+        #expect(parts.count == 4 && parts.allSatisfy { $0.target.contains("partNumber=") })
         let reader = try store.open("segments/a")
         #expect(try reader.read(0..<bytes.count) == bytes)
         #expect(try reader.read(5 << 20 - 3..<5 << 20 + 3) == Array(bytes[5 << 20 - 3..<5 << 20 + 3]))
@@ -54,20 +54,65 @@ import Testing
         #expect(try store.open("segments/a").read(0..<count) == mine)
     }
 
-    @Test(arguments: [100, 11 << 20]) func `a put whose answer is lost has succeeded`(count: Int) throws {
+    /// Cloudflare R2 rejects any other sizes.
+    @Test(arguments: [(10 << 20) - 1, 10 << 20, (10 << 20) + 1, (15 << 20) - 1, 15 << 20])
+    func `all parts have one size, except a smaller last one`(count: Int) throws {
+        let store = try StoreOnS3.onSeaweed(through: proxy)
+        let bytes = Self.bytes(count)
+        try put("segments/a", bytes, in: store)
+        let sizes = proxy.requests.filter { $0.target.contains("partNumber=") }.map(\.bodyBytes)
+        #expect(sizes.dropLast().allSatisfy { $0 == store.partBytes } && (1...store.partBytes).contains(sizes.last ?? 1), "\(sizes)")
+        #expect(try store.open("segments/a").readAll() == bytes)
+    }
+
+    @Test func `a conflict on completing an upload fails it, and a new upload succeeds`() throws {
+        let store = try StoreOnS3.onSeaweed(through: proxy)
+        let isCompletion = { @Sendable (request: FaultProxy.Request) in request.method == "POST" && request.target.contains("uploadId") }
+        proxy.set { isCompletion($0) ? .refuse(status: 409, code: "ConditionalRequestConflict") : .none }
+        let bytes = Self.bytes(11 << 20)
+        let error = #expect(throws: ObjectStoreError.self) { try put("segments/a", bytes, in: store) }
+        #expect(error?.kind == .unavailable && proxy.requests.count(where: isCompletion) == 1)
+        proxy.set { _ in .none }
+        try put("segments/a", bytes, in: store)
+        #expect(try store.open("segments/a").readAll() == bytes)
+    }
+
+    @Test(arguments: [true, false]) func `a 501 is not retried, and the condition is dropped only if it is optional`(isRequired: Bool)
+        throws
+    {
+        var options = StoreOnS3.options
+        options.requiresConditions = isRequired
+        let store = try StoreOnS3.onSeaweed(through: proxy, options)
+        proxy.set { Self.once($0, .refuse(status: 501, code: "NotImplemented")) }
+        let result = Result { try put("segments/a", [1], in: store) }
+        #expect(proxy.requests.count == (isRequired ? 1 : 2))
+        if isRequired { #expect(throws: ObjectStoreError.self) { try result.get() } } else { try result.get() }
+        #expect(try store.contains("segments/a") != isRequired)
+    }
+
+    @Test(
+        arguments: [100, 11 << 20],
+        [
+            .loseAnswer, .failAfterwards(status: 502, code: ""), .failAfterwards(status: 503, code: "SlowDown"),
+            .failAfterwards(status: 400, code: "RequestTimeout"),
+        ] as [FaultProxy.Fault])
+    func `a put whose answer is lost has succeeded`(count: Int, fault: FaultProxy.Fault) throws {
         let store = try StoreOnS3.onSeaweed(through: proxy)
         proxy.set {
-            $0.target.contains("uploads") || $0.target.contains("partNumber") || $0.method == "GET" ? .none : Self.once($0, .loseAnswer)
+            $0.target.contains("uploads") || $0.target.contains("partNumber") || $0.method == "GET" ? .none : Self.once($0, fault)
         }
         let bytes = Self.bytes(count)
         try put("segments/a", bytes, in: store)
+        #expect(
+            proxy.requests.count { $0.method == (count == 100 ? "PUT" : "POST") && !$0.target.contains("uploads") } == 2, "it is sent again"
+        )
         #expect(try store.open("segments/a").read(0..<count) == bytes)
     }
 
     /// The first call that makes an object visible is spoiled.
     private static func once(_ request: FaultProxy.Request, _ fault: FaultProxy.Fault) -> FaultProxy.Fault {
         let isLarge = request.target.contains("uploadId")
-        return isLarge ? (request.number == 3 ? fault : .none) : request.number == 0 ? fault : .none
+        return isLarge ? (request.number == 4 ? fault : .none) : request.number == 0 ? fault : .none
     }
 
     @Test func `a put whose answer is lost while another had the name is refused`() throws {

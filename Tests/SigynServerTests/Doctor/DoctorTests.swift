@@ -57,7 +57,10 @@ import Testing
         #expect(texts(try findings(yaml), .fine).contains("all 1 segments"))
         // Its newest line is of 2023.
         #expect(texts(try findings(yaml, now: 1_600_000_000_000_000_000), .warning).contains("future"))
-        unlink(folder.path + "/data/segments/0000000000000001.seg")
+        rename(folder.path + "/data/segments/0000000000000001.seg", folder.path + "/data/segments/renamed")
         #expect(texts(try findings(yaml), .wrong).contains("segments/0000000000000001.seg"))
+        // An empty directory may be the wrong one.
+        unlink(folder.path + "/data/segments/renamed")
+        #expect(texts(try findings(yaml), .wrong).contains("none of the 1 segments"))
     }
 }

@@ -21,7 +21,8 @@ import Testing
             """
         let config = try LoadedConfig(file: (yaml, "a.yaml")).config
         var options = config.storageOptions
-        options.background = false
+        // The grace period would hide a policy that takes effect too early.
+        (options.background, options.retentionGrace) = (false, 0)
         let store = try LogStore.open(directory: folder.path + "/data", options: options, clock: WallClock { Self.now }) { _ in }
         for line in ["one", "two"] {
             for (tenant, days) in [("audit", 20), ("shop", 10)] {

@@ -1,0 +1,120 @@
+import LogCatalog
+import LogModel
+import ObjectStores
+import TestSupport
+import Testing
+
+@testable import LogStorage
+@testable import SigynServer
+
+/// When a delete request counts as processed.
+@Suite struct ErasureTests {
+    @Test(arguments: Damage.allCases) func `a damaged segment delays only the requests that need it`(damage: Damage) async throws {
+        let simulation = try SimulatedStore()
+        let name = try await simulation.flush("blocked", at: 1)
+        try await simulation.flush("free", at: day)
+        try await simulation.flush("foreign", at: 1, tenant: "u")
+        let intact = try damage.apply(to: name, in: simulation.objects)
+        try simulation.requestDelete("blocked")
+        try simulation.requestDelete("free", from: day)
+        try simulation.requestDelete("foreign", tenant: "u")
+        let pass = try simulation.deletePass()
+        pass.run()
+        #expect(try simulation.processedRequests == ["foreign", "free"])
+        try simulation.objects.replace(name, with: intact)
+        pass.run()
+        #expect(try simulation.processedRequests.count == 3 && simulation.storedObjects == [])
+    }
+
+    @Test(arguments: [false, true]) func `a request is not processed before every copy of its lines is deleted`(restarts: Bool) async throws
+    {
+        let bucket = TestBucket()
+        let simulation = try SimulatedStore(bucket: bucket)
+        // One copy is in a merged segment, the other in its part, which shares an object with a live segment.
+        try await simulation.push([(1, "neighbour")], tenant: "u")
+        let shared = try await simulation.flush("secret", at: 1)
+        try await simulation.flush("public", at: 2)
+        #expect(try simulation.merge())
+        let copies = try simulation.storedObjects
+        try simulation.requestDelete("secret")
+        var pass = try simulation.deletePass()
+        bucket.rejectDeletes { $0 == shared }
+        for _ in 0..<3 {
+            pass.run()
+            #expect(try simulation.processedRequests == [] && simulation.lines() == ["public"])
+            simulation.turn(hour)
+            if restarts {
+                try simulation.crash()
+                pass = try simulation.deletePass()
+            }
+        }
+        bucket.rejectDeletes { _ in false }
+        pass.run()
+        #expect(try simulation.processedRequests == ["secret"] && Set(simulation.storedObjects).isDisjoint(with: copies))
+        try simulation.crash(with: MemoryCatalog())
+        #expect(try simulation.lines() == ["public"] && simulation.lines(tenant: "u") == ["neighbour"])
+    }
+
+    @Test func `a request is not processed while a flushed WAL object cannot be deleted`() async throws {
+        let cluster = ManualCluster()
+        let node = try cluster.join()
+        cluster.bucket.rejectDeletes { $0.hasPrefix("wal/") }
+        try await node.flush("secret", at: 1)
+        try node.requestDelete("secret")
+        let pass = try node.deletePass()
+        for isRejecting in [true, false] {
+            for _ in 0..<2 {
+                pass.run()
+                node.turn(hour)
+            }
+            #expect(try node.processedRequests.isEmpty == isRejecting)
+            cluster.bucket.rejectDeletes { _ in false }
+        }
+        #expect(try cluster.bucket.list("") == [])
+    }
+
+    @Test func `a segment that a fenced node uploads during an erasure does not bring lines back`() async throws {
+        let cluster = ManualCluster()
+        let (fenced, node) = (try cluster.join(), try cluster.join())
+        try await fenced.push([(1, "secret"), (2, "public")])
+        try node.store.takeOver(fenced.store.node)
+        try node.requestDelete("secret")
+        let pass = try node.deletePass()
+        pass.run()
+        await #expect(throws: StorageError.self) { try await fenced.flush() }
+        try node.store.repair.run()
+        for _ in 0..<3 {
+            node.turn(hour)
+            pass.run()
+        }
+        #expect(try node.processedRequests == ["secret"] && node.lines() == ["public"])
+        #expect(try node.storedObjects == node.namedObjects)
+    }
+
+    @Test func `a request that another node has cancelled is not marked as processed`() throws {
+        let cluster = ManualCluster()
+        let (first, second) = (try cluster.join(), try cluster.join())
+        try first.requestDelete("secret")
+        let request = try #require(try first.store.deletes().first)
+        try second.store.removeDelete(request.id)
+        #expect(try !first.store.markProcessed(request) && first.store.deletes() == [])
+    }
+
+    @Test(arguments: [2 * day, -2 * day], [false, true])
+    func `a clock jump neither ends nor extends the cancel period`(jump: Int64, restarts: Bool) async throws {
+        let simulation = try SimulatedStore(time: TestClock(1000 * day))
+        simulation.store.setRetention(RetentionPolicy())
+        simulation.store.publishRetention()
+        try await simulation.flush("secret", at: 1)
+        try simulation.requestDelete("secret")
+        simulation.time.jump(jump)
+        if restarts { try simulation.crash() }
+        let pass = try simulation.deletePass(cancelPeriod: 2 * hour)
+        simulation.turn(2 * hour - 1)
+        pass.run()
+        #expect(try simulation.lines() == ["secret"])
+        simulation.turn(1)
+        pass.run()
+        #expect(try simulation.processedRequests == ["secret"] && simulation.lines() == [])
+    }
+}

@@ -1,0 +1,115 @@
+import LogCatalog
+import LogModel
+import Logging
+import ObjectStores
+import SharedCatalog
+import Synchronization
+import TestSupport
+
+@testable import LogStorage
+@testable import SigynServer
+
+let hour = 3600 * Timestamp.nanosecondsPerSecond
+let day = 24 * hour
+
+/// A bucket in memory whose DELETE requests can fail.
+final class TestBucket: DeletableStore {
+    private let objects = MemoryStore()
+    private let rejects = Mutex<@Sendable (String) -> Bool>({ _ in false })
+
+    func rejectDeletes(where rule: @escaping @Sendable (String) -> Bool) { rejects.withLock { $0 = rule } }
+
+    func write(_ name: String) throws(ObjectStoreError) -> any ObjectWriter { try objects.write(name) }
+    func overwrite(_ name: String) throws(ObjectStoreError) -> any ObjectWriter { try objects.overwrite(name) }
+    func open(_ name: String) throws(ObjectStoreError) -> any ObjectReader { try objects.open(name) }
+    func list(_ prefix: String, after name: String) throws(ObjectStoreError) -> [String] { try objects.list(prefix, after: name).sorted() }
+
+    func delete(_ name: String) throws(ObjectStoreError) {
+        if rejects.withLock({ $0 })(name) { throw ObjectStoreError(.unavailable, "access denied") }
+        try objects.delete(name)
+    }
+}
+
+/// Nodes over one bucket and catalog that do only what a test tells them.
+struct ManualCluster {
+    let bucket = TestBucket()
+    let time = TestClock(1000 * day)
+    private let bytes = MemoryBytes()
+
+    func join() throws -> SimulatedStore {
+        let catalog = try JournalCatalog.open(BucketJournal(bytes), bytes, clock: time.clock)
+        try catalog.begin(about: "test")
+        return try SimulatedStore(catalog: catalog, bucket: bucket, time: time, neighbours: Neighbours(logs: bucket))
+    }
+}
+
+enum Damage: CaseIterable {
+    case flippedFirstBlock, flippedFooter, truncated, emptied, missing
+
+    /// Returns the intact bytes.
+    @discardableResult
+    func apply(to name: String, in store: any DeletableStore) throws -> [UInt8] {
+        let intact = try store.open(name).readAll()
+        var bytes = intact
+        switch self {
+        case .flippedFirstBlock: bytes[SegmentFormat.headerBytes] ^= 4
+        case .flippedFooter: bytes[bytes.count - 1] ^= 4
+        case .truncated: bytes.removeLast(bytes.count / 3)
+        case .emptied, .missing: bytes = []
+        }
+        if self == .missing { try store.delete(name) } else { try store.replace(name, with: bytes) }
+        return intact
+    }
+}
+
+extension SimulatedStore {
+    var namedObjects: [String] { Set(store.state.withLock { $0.segments.all.map(\.record.objectName) }).sorted() }
+    var storedObjects: [String] { get throws { try objects.list("segments/").sorted() } }
+
+    /// Writes one segment with one line, and returns its object.
+    @discardableResult
+    func flush(_ line: String, at time: Timestamp, tenant: String = "t") async throws -> String {
+        try await push([(time, line)], tenant: tenant)
+        try await flush()
+        return store.state.withLock { $0.segments[tenant].last?.record.objectName ?? "" }
+    }
+
+    /// The lines alone, sorted.
+    func lines(tenant: String = "t", in time: TimeRange = .all) throws -> [String] {
+        try rows(tenant: tenant, in: time).map { String($0.split(separator: " ", maxSplits: 2)[2]) }.sorted()
+    }
+
+    func warnings(tenant: String = "t") -> [String] { store.warnings(tenant: tenant, in: .all, lacking: nil) }
+
+    /// Does what `sigyn catalog drop` does.
+    ///
+    /// - Parameter names: nil drops all missing objects.
+    @discardableResult
+    func drop(_ names: [String]? = nil) throws -> [String] {
+        let known = try catalog.load()
+        let found = try Reconciler(objects, after: known).reconcile(known, .settled(below: .max), now: time.now)
+        var drop = ObjectDrop(known, objects: objects, found: found, now: time.now)
+        for name in names ?? Set(found.missing.map(\.objectName)).sorted() { try drop.add(name) }
+        try catalog.commit(drop.change).get()
+        try store.readCatalog()
+        return drop.losses
+    }
+
+    /// Records a request to delete the lines with a word.
+    func requestDelete(_ word: String, tenant: String = "t", from start: Timestamp = .min, through end: Timestamp = .max) throws {
+        try store.put(
+            DeleteRecord(id: word, tenant: tenant, query: "{s=~\".+\"} |= \"\(word)\"", start: start, end: end, created: time.now))
+    }
+
+    /// Creates the delete worker of a server that has just started. Everything must be flushed before it runs.
+    func deletePass(cancelPeriod: Int64 = 0) throws -> DeletePass {
+        var config = Config.Deletes()
+        config.cancelPeriod = cancelPeriod
+        let log = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
+        let requests = try DeleteRequests(config, store: store, clock: time.clock, log: log)
+        store.followDeletes { requests.follow($0) }
+        return DeletePass(requests: requests, store: store, flushOthers: { [] }, isStopping: { false }, log: log)
+    }
+
+    var processedRequests: [String] { get throws { try store.deletes().filter { $0.state == .processed }.map(\.id).sorted() } }
+}

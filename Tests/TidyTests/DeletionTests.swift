@@ -1,0 +1,34 @@
+import TestSupport
+import Testing
+
+/// Only the garbage collector deletes segments and WAL objects (decision 0031). A new entry here needs the same scrutiny.
+@Suite struct DeletionTests {
+    private func sources(containing words: String...) -> Set<String> {
+        let files = Repository.files(below: "Sources", endingIn: ".swift").filter { file in
+            let code = (Repository.text(file) ?? "").split(separator: "\n").filter { !$0.drop { $0 == " " }.hasPrefix("//") }
+            return code.contains { line in words.contains { line.contains($0) } }
+        }
+        return Set(files.map { String($0.dropFirst("Sources/".count).dropLast(".swift".count)) })
+    }
+
+    @Test func `only listed files hold a store that can delete`() {
+        let definitions = ["ObjectStore", "DiskStore", "MemoryStore", "S3/S3Store", "Cache/CachedStore"].map { "ObjectStores/" + $0 }
+        let passingItOn = [
+            "SigynServer/Config/Config+Catalog", "SigynServer/Config/Config+S3", "SigynServer/Cluster/Cluster", "LogStorage/LogStore",
+            "LogStorage/Cluster/Neighbours",
+        ]
+        let users = ["LogStorage/Lifecycle/GarbageCollector", "LogStorage/Backup/BackupRepository", "LogStorage/Backup/Restoring"]
+        #expect(sources(containing: "DeletableStore").symmetricDifference(definitions + passingItOn + users) == [])
+    }
+
+    @Test func `only listed files delete or overwrite an object`() {
+        let stores = ["ObjectStores/S3/S3Store", "ObjectStores/Cache/CachedStore", "LogStorage/Lifecycle/GarbageCollector"]
+        let backups = ["BackupRepository", "SegmentBackup", "WALBackup", "Restoring"].map { "LogStorage/Backup/" + $0 }
+        // These delete only below `catalog/` and `probe/`, table items, or queue messages.
+        let catalog = [
+            "Places/BucketBytes", "Places/BucketJournal", "Places/ConditionProbe", "Places/TableJournal", "Journal/JournalStorage",
+        ]
+        let others = catalog.map { "SharedCatalog/" + $0 } + ["LogShipping/Objects/QueueSource"]
+        #expect(sources(containing: ".delete(", ".overwrite(").symmetricDifference(stores + backups + others) == [])
+    }
+}

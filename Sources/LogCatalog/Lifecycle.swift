@@ -49,6 +49,11 @@ public struct Extent: Hashable, Sendable, CustomStringConvertible {
 extension SegmentRecord {
     public var objectID: UInt64 { place?.object ?? id }
     public var extent: Extent { Extent(tenant: tenant, first: firstTime, last: lastTime) }
+
+    /// Returns whether this segment may be the result of the merge that retired another. Only a flushed one has its own id as its order.
+    public func mayReplace(_ retirement: Retirement) -> Bool {
+        retirement.reason == .replaced && order != id && retirement.extent?.overlaps(extent) == true
+    }
 }
 
 extension DeleteRecord {
@@ -97,7 +102,7 @@ public struct Lifecycle: Equatable, Sendable {
 public struct LifecycleChange: Equatable, Sendable {
     public var storeID: Int64?
     public var retiring: [Retirement] = []
-    /// Retired segments whose objects are deleted.
+    /// Retired segments whose objects are deleted, or that are named again.
     public var deletedSegments: [UInt64] = []
     /// Ended nodes whose WAL objects are deleted.
     public var deletedWALs: [UInt64] = []

@@ -46,14 +46,11 @@ public final class LogStore: Sendable {
     ) throws(StorageError) -> LogStore {
         let disk = SystemDisk(removed: .paced())
         let lock = try DirectoryLock(directory, disk: disk)
-        do {
-            // Before there is a catalog, which a restore would take for somebody's.
-            if try Restoring.isCutOff(disk, directory) {
-                throw StorageError(.cannotOpen, "data directory \(directory): `sigyn restore` was cut off there, run it again")
-            }
-        } catch {
+        // Before there is a catalog, which a restore would take for somebody's.
+        if Restoring.isUnfinished(in: directory) {
             lock.unlock()
-            throw error as? StorageError ?? StorageError(.cannotOpen, "data directory \(directory) cannot be used: \(error)")
+            throw StorageError(
+                .cannotOpen, "`sigyn restore` into \(directory) is unfinished: run it again, or remove restore.part to start without it")
         }
         let catalog: any Catalog
         do throws(CatalogError) {

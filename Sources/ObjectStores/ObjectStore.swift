@@ -32,6 +32,8 @@ public protocol ObjectStore: Sendable {
     func open(_ name: String) throws(ObjectStoreError) -> any ObjectReader
     /// The same of an object whose size the caller knows, so that a store far away need not be asked for it.
     func open(_ name: String, size: Int) throws(ObjectStoreError) -> any ObjectReader
+    /// Returns whether the object exists, regardless of any cache.
+    func contains(_ name: String) throws(ObjectStoreError) -> Bool
     /// Names that stand below `prefix` (a folder such as `segments/`), unfinished ones included, in no order. All of them, or an error.
     ///
     /// - Parameter name: only those behind it, in the order of their bytes; empty: all.

@@ -36,9 +36,11 @@ struct Merger: Sendable {
         return true
     }
 
-    /// Returns how many stored bytes may be rewritten; the result may be somewhat larger than its sources. Rewrites that remove entries
-    /// keep no reserve, because they free space.
+    /// Returns how many stored bytes may be rewritten; the result may be somewhat larger than its sources.
     func room(keeping reserve: Int = 0) throws(StorageError) -> Int { max(0, try catalog.objects.freeBytes() - reserve) / 5 * 4 }
+
+    /// The same for a rewrite that removes entries. Below the reserve it is always tried: its result may be tiny, and pushes are rejected anyway.
+    func roomForRemoval() throws(StorageError) -> Int { try catalog.objects.freeBytes() < options.diskReserveBytes ? .max : room() }
 
     /// Moves the remaining segments out of one partly dead object, so that it can be deleted. Returns whether there was one.
     ///
@@ -62,6 +64,29 @@ struct Merger: Sendable {
         }
     }
 
+    /// Moves the corrupt segments out of these objects byte for byte, so that their damage does not keep other tenants' erased lines stored.
+    func moveCorrupt(outOf objects: Set<UInt64>) throws(StorageError) -> Bool {
+        try maintain { () throws(StorageError) in
+            let set = state.withLock { $0.segments }
+            let corrupt = set.byTenant.values.joined().filter {
+                objects.contains($0.record.objectID) && set.unreadable[$0.record.id]?.isCorrupt == true
+            }
+            for segment in corrupt {
+                var copy = segment.record
+                (copy.id, copy.place) = (state.withLock { $0.segments.takeIDs(1).lowerBound }, nil)
+                do throws(ObjectStoreError) {
+                    let object = try catalog.objects.open(segment.record.objectName, size: segment.record.objectBytes)
+                    try segment.record.part(of: object).copy(to: catalog.objects.write(copy.objectName))
+                } catch {
+                    if error.kind == .unavailable { throw StorageError(wrapping: error) }
+                    throw .corruptSegment(segment.record.displayName, " shares its object with erased lines: \(error)")
+                }
+                try commit([copy], replacing: [segment], .replaced)
+            }
+            return !corrupt.isEmpty
+        }
+    }
+
     /// Segments whose place another takes.
     private struct Group {
         var sources: [LiveSegment]
@@ -76,7 +101,7 @@ struct Merger: Sendable {
 
     private func rewriteNext() throws(StorageError) -> Bool {
         let (set, retention, cluster) = state.withLock { ($0.segments, $0.retention, $0.cluster) }
-        let (view, room) = (retention.deletable(cluster, clock: clock), try room())
+        let (view, room) = (retention.deletable(cluster, clock: clock), try roomForRemoval())
         for (tenant, segments) in set.byTenant {
             let horizon = view.horizon(of: tenant)
             if horizon.isOff || !cluster.work.isOurs(tenant) { continue }

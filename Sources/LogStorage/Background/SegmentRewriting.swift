@@ -100,7 +100,7 @@ public final class SegmentRewriting {
 
     private func begin() throws(StorageError) {
         try store.repair.ensureStarted()
-        guard live.record.storedBytes <= (try store.merger.room()) else {
+        guard live.record.storedBytes <= (try store.merger.roomForRemoval()) else {
             throw StorageError(.unavailable, "cannot rewrite \(live.record.objectName): not enough free disk space")
         }
         let (id, log) = store.state.withLock { ($0.segments.takeIDs(1).lowerBound, $0.wal.flushedLog) }

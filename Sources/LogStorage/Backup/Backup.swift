@@ -68,7 +68,8 @@ public struct Backup {
     private func earlierBackups(before name: String) throws -> [StoredBackup] {
         let names = try repository.names().complete
         if let last = names.last, last >= name {
-            throw StorageError(.unavailable, "backup \(last) is not older than this one: is the clock right?")
+            throw StorageError(
+                .unavailable, "backup \(last) is not older than this one: check the clock; if it was wrong then, rename states/\(last)")
         }
         return try names.map { name in
             do { return try repository.load(name) } catch {

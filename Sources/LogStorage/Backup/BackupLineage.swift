@@ -57,6 +57,13 @@ extension CatalogSnapshot {
 }
 
 extension SegmentRecord {
+    /// Returns whether this is a byte copy of a segment in a shared object, made because it was corrupt.
+    func isMoved(from original: SegmentRecord) -> Bool {
+        var moved = original
+        (moved.id, moved.place) = (id, nil)
+        return self == moved
+    }
+
     /// Ignores order and level, which a rebuilt catalog cannot recover from old segment versions.
     func describesSameEntries(as other: SegmentRecord) -> Bool {
         var other = other

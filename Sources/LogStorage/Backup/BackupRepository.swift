@@ -5,13 +5,16 @@ import ObjectStores
 
 /// The backups of one store, in a directory or below a prefix of a bucket (docs/format/backup.md). All calls block.
 ///
-///     sigyn-backup                                  marks the location
+///     sigyn-backups                                 marks the location
 ///     store                                         the id of the store
 ///     segments/0000000000000042.seg                 shared by all backups
 ///     states/20261218T052000Z/manifest.json, wal/…  one backup
 ///     states/20261218T052000Z/catalog.sqlite        written last: without it the backup does not exist
 public struct BackupRepository: Sendable {
-    public static let marker = "sigyn-backup"
+    /// Earlier releases know only the second name. They would replace backups that they cannot read, and reject a location without it.
+    public static let markers = [marker, earlierMarker]
+    static let marker = "sigyn-backups"
+    private static let earlierMarker = "sigyn-backup"
     static let catalogFile = "catalog.sqlite"
     static let manifestFile = "manifest.json"
     private static let markerText = "Backups of a Sigyn store. `sigyn restore` reads them, `sigyn backup` adds to them.\n"
@@ -27,11 +30,13 @@ public struct BackupRepository: Sendable {
 
     public init(bucket: any DeletableStore, location: String) { (self.location, store, directory) = (location, bucket, nil) }
 
+    public static func isAt(directory: String) -> Bool { markers.contains { SystemDisk().exists(directory + "/" + $0) } }
+
     func path(_ backup: String, _ file: String = "") -> String { "states/\(backup)/\(file)" }
 
     public var hasSegments: Bool { get throws { try !store.list("segments/").isEmpty } }
 
-    var isInitialized: Bool { get throws { try store.contains(Self.marker) } }
+    var isInitialized: Bool { get throws { try Self.markers.contains(where: store.contains) } }
 
     /// Marks an empty location as a repository.
     func prepare() throws {
@@ -49,12 +54,14 @@ public struct BackupRepository: Sendable {
     func claim(for id: Int64?, isProven: Bool) throws {
         let (name, text) = ("store", Array("\(id ?? 0)\n".utf8))
         let recorded = try store.contains(name) ? store.open(name).readAll() : nil
-        if recorded == text { return }
+        if recorded == text, try !store.contains(Self.earlierMarker) { return }
         let isInterruptedByEarlierRelease = try recorded == nil && names().unfinished.contains { $0.hasSuffix(".part") }
-        if try !isProven && !isInterruptedByEarlierRelease && hasSegments && Safeguard.backupLineage.isEnabled {
+        if try !isProven && recorded != text && !isInterruptedByEarlierRelease && hasSegments && Safeguard.backupLineage.isEnabled {
             throw StorageError(.cannotOpen, "\(location) has no complete backup, but segments of a different store: use a new location")
         }
         try put(text, as: name)
+        try put(Array(Self.markerText.utf8), as: Self.marker)
+        try store.delete(Self.earlierMarker)
     }
 
     func put(_ bytes: [UInt8], as name: String) throws { try MemoryReader(bytes: bytes, name: name).copy(to: store.overwrite(name)) }

@@ -52,7 +52,12 @@ public struct Restoring {
     }
 
     /// Returns whether the directory has an interrupted restore: the catalog is the last file to take its place.
-    static func isCutOff(_ disk: any Disk, _ folder: String) throws(DiskError) -> Bool {
+    static func isUnfinished(in folder: String) -> Bool {
+        SystemDisk().exists(folder + "/" + part) && !SystemDisk().exists(folder + "/" + BackupRepository.catalogFile)
+    }
+
+    /// Returns whether it had begun to move files into place.
+    private static func isCutOff(_ disk: any Disk, _ folder: String) throws(DiskError) -> Bool {
         do throws(DiskError) { return try disk.list(folder + "/" + part).contains(BackupRepository.catalogFile) } catch {
             if error.isNotFound { return false }
             throw error
@@ -86,7 +91,7 @@ public struct Restoring {
         var change = CatalogChange()
         // Later backups share the repository's `segments/`, so their ids must not be used again.
         change.reservingSegments = try repository.readableBackups().map(\.snapshot.state.nextSegment).max()
-        change.restartCancelPeriods(of: backup.snapshot.state, now: now)
+        change.restartGracePeriods(of: backup.snapshot.state, now: now)
         try backup.snapshot.write(to: part + "/" + BackupRepository.catalogFile, then: change)
         for path in [part + "/segments", part + "/wal", part] { try disk.syncDirectory(path) }
         for entry in ["segments", "wal", BackupRepository.catalogFile] {
@@ -116,14 +121,18 @@ public struct Restoring {
     ///
     /// - Returns: the objects that the repository has no intact copy of.
     public func repair(_ damaged: Set<String>, of catalog: CatalogState, in store: any DeletableStore) throws -> Set<String> {
-        let backedUp = Dictionary(grouping: Set(try repository.readableBackups().flatMap(\.snapshot.state.segments)), by: \.objectName)
-        let objects = Dictionary(grouping: catalog.segments, by: \.objectName)
+        let backedUp = Set(try repository.readableBackups().flatMap(\.snapshot.state.segments))
+        let (byObject, byOrder) = (Dictionary(grouping: backedUp, by: \.objectName), Dictionary(grouping: backedUp, by: \.order))
+        let (objects, check) = (Dictionary(grouping: catalog.segments, by: \.objectName), DeepCheck(objects: repository.store))
         return try damaged.filter { name in
-            guard let records = objects[name], let copies = backedUp[name],
-                records.allSatisfy({ copies.contains(where: $0.describesSameEntries) }),
-                try DeepCheck(objects: repository.store).isIntact(records)
-            else { return true }
-            try repository.store.open(name).copy(to: store.overwrite(name))
+            guard let records = objects[name] else { return true }
+            if records.allSatisfy({ byObject[name]?.contains(where: $0.describesSameEntries) == true }), try check.isIntact(records) {
+                try repository.store.open(name).copy(to: store.overwrite(name))
+            } else if let original = try byOrder[records[0].order]?.first(where: {
+                try records[0].isMoved(from: $0) && check.isIntact([$0])
+            }) {
+                try original.part(of: repository.store.open(original.objectName)).copy(to: store.overwrite(name))
+            }
             return try !DeepCheck(objects: store).isIntact(records)
         }
     }

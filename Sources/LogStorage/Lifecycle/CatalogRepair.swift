@@ -52,7 +52,7 @@ final class CatalogRepair: Sendable {
                 catalog.state.withLock { state in
                     state.segments.skipIDs(below: firstID)
                     state.segments.unidentified = Set(result.unidentified.keys)
-                    state.segments.hasUndecidedObjects = !result.undecided.isEmpty || !result.unidentified.isEmpty
+                    state.segments.undecided = result.undecidedSegments
                     state.wal.skip(to: result.change.flushedLog ?? 0)
                     if !result.change.adding.isEmpty { state.retention.isNewStore = false }
                 }
@@ -79,7 +79,7 @@ final class CatalogRepair: Sendable {
         } else if !result.change.isEmpty {
             result.change.reservingSegments = firstID
         }
-        if result.skipFlushedWAL(of: known, limit: walLimit) { result.change.restartCancelPeriods(of: known, now: catalog.now) }
+        if result.skipFlushedWAL(of: known, limit: walLimit) { result.change.restartGracePeriods(of: known, now: catalog.now) }
         return firstID
     }
 

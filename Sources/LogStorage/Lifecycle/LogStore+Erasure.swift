@@ -8,7 +8,9 @@ extension LogStore {
     public var canErase: Bool { state.withLock { $0.cluster.format >= .lifecycle } }
 
     /// Whether processed delete requests may be forgotten. They are what keeps unknown objects with erased lines from being adopted.
-    public var mayForgetErasures: Bool { state.withLock { $0.cluster.isCoordinator && !$0.segments.hasUndecidedObjects } }
+    public var mayForgetErasures: Bool {
+        state.withLock { $0.cluster.isCoordinator && $0.segments.undecided.isEmpty && $0.segments.unidentified?.isEmpty == true }
+    }
 
     /// Makes sure that every stored copy of a flushed line is in a named or retired segment.
     public func prepareErasure() throws(StorageError) {
@@ -30,7 +32,7 @@ extension LogStore {
         if retired.isEmpty { return true }
         try following.follow()
         state.withLock { $0.segments.retryUnreadable(in: retired) }
-        while try merger.moveSome(of: retired) {}
+        repeat { while try merger.moveSome(of: retired) {} } while try merger.moveCorrupt(outOf: retired)
         collector.collect()
         guard retired.isDisjoint(with: objects.abandonedObjects),
             state.withLock({ !$0.segments.lifecycle.retired.values.contains { retired.contains($0.object) } })

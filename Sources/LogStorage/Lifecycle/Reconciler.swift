@@ -11,6 +11,7 @@ public struct Reconciliation {
     public var unidentified: [UInt64: String] = [:]
     /// Unknown objects that may hold erased lines.
     public var undecided: Set<UInt64> = []
+    var undecidedSegments: [SegmentRecord] = []
     /// The highest segment id that any object has or refers to.
     public var highestID: UInt64 = 0
     /// The highest WAL position that an adopted segment records.
@@ -87,6 +88,7 @@ public final class Reconciler {
         result.missing = missing(catalog).filter { !removed.contains($0.id) }
         for object in read { result.unidentified[object.id] = object.damage }
         result.undecided = inventory.undecided
+        result.undecidedSegments = unknown.map(\.record).filter { inventory.undecided.contains($0.objectID) }
         result.highestID = ((read.flatMap(\.segments) + unknown).map { max($0.record.id, $0.ancestors.max() ?? 0) } + listed).max() ?? 0
         result.highestWAL = inventory.adopted.compactMap(\.origin?.log).max() ?? 0
         return result
@@ -207,16 +209,18 @@ extension CatalogState {
 
 extension CatalogChange {
     /// Alters the unprocessed delete requests that overlap an added segment, so that a pass that has not examined it starts again.
-    fileprivate mutating func restartErasures(of catalog: CatalogState) {
+    mutating func restartErasures(of catalog: CatalogState) {
         for var request in catalog.deletes
         where request.state == .received && adding.contains(where: { $0.extent.overlaps(request.extent) }) {
             request.created = request.created.saturatingAdd(1)
+            puttingDeletes.removeAll { $0.id == request.id }
             puttingDeletes.append(request)
         }
     }
 
-    /// Restarts the cancel period of unprocessed delete requests, because an old catalog may lack their cancellation.
-    public mutating func restartCancelPeriods(of catalog: CatalogState, now: Timestamp) {
+    /// Postpones what an old catalog would delete: it may lack a longer retention period, or the cancellation of a delete request.
+    public mutating func restartGracePeriods(of catalog: CatalogState, now: Timestamp) {
+        if catalog.lifecycle.retention != nil { lifecycle.retention = RetentionHistory.unknownText }
         for var request in catalog.deletes where request.state == .received {
             request.created = now
             puttingDeletes.removeAll { $0.id == request.id }

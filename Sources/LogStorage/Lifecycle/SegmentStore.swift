@@ -23,6 +23,7 @@ final class SegmentStore: ObjectStore {
     func write(_ name: String) throws(ObjectStoreError) -> any ObjectWriter { Writer(try store.write(name), name: name, store: self) }
     func open(_ name: String) throws(ObjectStoreError) -> any ObjectReader { try store.open(name) }
     func open(_ name: String, size: Int) throws(ObjectStoreError) -> any ObjectReader { try store.open(name, size: size) }
+    func contains(_ name: String) throws(ObjectStoreError) -> Bool { try store.contains(name) }
     func list(_ prefix: String, after name: String) throws(ObjectStoreError) -> [String] { try store.list(prefix, after: name) }
 
     /// Reports objects that this process has written and will never commit.

@@ -11,6 +11,12 @@ extension LogStore {
         return min(wall, trusted)
     }
 
+    /// The current time, not counting a recent backward jump of the clock.
+    public var latestTime: Timestamp {
+        let (wall, trusted) = state.withLock { $0.retention.times(clock) }
+        return max(wall, trusted)
+    }
+
     /// Commits this node's policy and the trusted time if they have changed; blocks. A failure is logged, and postpones deletion.
     public func publishRetention() {
         do throws(StorageError) {

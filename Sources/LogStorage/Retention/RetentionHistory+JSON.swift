@@ -24,6 +24,7 @@ extension RetentionHistory.Entry {
         var json = JSONMembers()
         json.set("nodes", nodes.sorted().map { .number("\($0)") })
         if let ended { json.set("ended", ended) }
+        json.set("grace", grace)
         json.set("size_max", policy.bytesMax)
         json.set("default", policy.others.json)
         json.set("tenants", .members(policy.tenants.sorted { $0.key < $1.key }.map { ($0.key, $0.value.json) }))
@@ -40,7 +41,7 @@ extension RetentionHistory.Entry {
             tenants[tenant] = rules
         }
         let policy = RetentionPolicy(tenants: tenants, others: others, bytesMax: Int(bytesMax))
-        self.init(policy: policy, nodes: Set(nodes), ended: json["ended"]?.integer)
+        self.init(policy: policy, nodes: Set(nodes), ended: json["ended"]?.integer, grace: json["grace"]?.integer ?? 0)
     }
 }
 

@@ -10,6 +10,8 @@ struct RetentionHistory: Equatable {
         var nodes: Set<UInt64> = []
         /// When the last of them stopped using it.
         var ended: Timestamp?
+        /// The grace period that was configured with it, which a simultaneous change cannot shorten.
+        var grace: Int64 = 0
     }
 
     /// A difference between the wall clock and the trusted time, accepted if it lasts for the grace period.
@@ -18,6 +20,8 @@ struct RetentionHistory: Equatable {
         var offset: Int64
     }
 
+    /// Decodes to no history, which starts a grace period.
+    static let unknownText = "{}"
     static let clockTolerance: Int64 = 15 * 60 * .nanosecondsPerSecond
     private static let saveInterval = clockTolerance / 3
     private static let endedPoliciesMax = 32
@@ -34,8 +38,9 @@ struct RetentionHistory: Equatable {
             var entry = entry
             entry.nodes.formIntersection(nodes)
             if entry.policy == policy { entry.nodes.insert(node) } else { entry.nodes.remove(node) }
+            if entry.policy == policy { entry.grace = entry.nodes.count == 1 ? grace : max(entry.grace, grace) }
             entry.ended = entry.nodes.isEmpty ? entry.ended ?? trusted : nil
-            return entry.ended.map { trusted.saturatingSubtract($0) >= grace } == true ? nil : entry
+            return entry.ended.map { trusted.saturatingSubtract($0) >= max(grace, entry.grace) } == true ? nil : entry
         }
         if entries.count(where: { $0.ended != nil }) > Self.endedPoliciesMax {
             // Keeping everything is at least as safe as any of them.

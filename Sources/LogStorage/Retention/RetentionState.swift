@@ -84,10 +84,16 @@ struct RetentionState {
         return RetentionView(policies: history?.entries.map(\.policy) ?? [], now: min(wall, trusted))
     }
 
+    /// Ignores a jump that is small against the retention period, such as ordinary downtime. It postpones deletion, but is no cause for alarm.
+    private func reportedTimes(_ clock: WallClock) -> (wall: Timestamp, trusted: Timestamp) {
+        let (wall, trusted) = times(clock)
+        return (wall, wall.saturatingSubtract(trusted) > (policy?.shortestPeriod ?? .max) / 20 ? trusted : wall)
+    }
+
     /// Returns the time before which entries of a tenant may be hidden only because of a recent change or clock jump.
     func heldBefore(tenant: String, _ cluster: Membership, clock: WallClock) -> Timestamp? {
-        guard let history, grace > 0 else { return nil }
-        let (wall, trusted) = times(clock)
+        guard let history else { return nil }
+        let (wall, trusted) = reportedTimes(clock)
         var longest: Int64?
         for current in visible(cluster, now: wall).policies.map({ $0.rules(of: tenant) }) {
             let shortened = history.entries.compactMap { current.shortestPeriod(below: $0.policy.rules(of: tenant)) }
@@ -99,10 +105,10 @@ struct RetentionState {
 
     /// Returns the segments with entries that only the grace period keeps.
     func held(_ segments: [SegmentRecord], _ cluster: Membership, clock: WallClock) -> [SegmentRecord] {
-        let (wall, trusted) = times(clock)
-        guard let history, grace > 0, trusted < wall || history.entries.contains(where: { $0.policy != policy }) else { return [] }
+        let (wall, trusted) = reportedTimes(clock)
+        guard let history, trusted < wall || history.entries.contains(where: { $0.policy != policy }) else { return [] }
         let expired = Set(visible(cluster, now: wall).expired(segments).map(\.id))
-        let routine = Set(recoverable(clock).expired(segments).map(\.id))
+        let routine = Set(RetentionView(policies: history.entries.map(\.policy), now: min(wall, trusted)).expired(segments).map(\.id))
         return Dictionary(grouping: segments, by: \.tenant).flatMap { tenant, segments in
             let limit = heldBefore(tenant: tenant, cluster, clock: clock) ?? .min
             return segments.filter { !routine.contains($0.id) && ($0.firstTime < limit || expired.contains($0.id)) }

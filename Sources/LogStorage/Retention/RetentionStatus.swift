@@ -30,8 +30,8 @@ public struct RetentionStatus {
         held = state.held(catalog.segments, cluster, clock: clock)
         hasClockJumped = wall != trusted
         nodesDisagree = history.entries.count { $0.ended == nil } > 1
-        let lastChange = (history.entries.map(\.ended) + [history.jump?.since]).compactMap { $0 }.max()
-        remaining = lastChange.map { max(0, $0.saturatingAdd(grace).saturatingSubtract(trusted)) } ?? 0
+        let ends = history.entries.map { $0.ended?.saturatingAdd(max(grace, $0.grace)) } + [history.jump?.since.saturatingAdd(grace)]
+        remaining = max(0, ends.compactMap { $0?.saturatingSubtract(trusted) }.max() ?? 0)
         history.confirm(at: wall)
         var change = CatalogChange()
         (change.lifecycle.retention, change.basedOn, change.isExternal) = (history.text, catalog.number, true)

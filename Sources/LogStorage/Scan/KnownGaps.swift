@@ -6,6 +6,9 @@ struct KnownGaps: Sendable {
     private var warnings: [(time: TimeRange, text: String)] = []
     private var failures: [(extent: Extent, text: String)] = []
 
+    /// False if a cached result would bypass a gap. Results are never cached for the time that retention hides.
+    private(set) var isCacheable = true
+
     init() {}
 
     init(_ state: StoreState, tenant: String, lacking: String?, clock: WallClock) {
@@ -19,6 +22,10 @@ struct KnownGaps: Sendable {
         }
         let damaged = state.segments.lifecycle.damagedWAL.values.sorted { $0.name < $1.name }
         if let first = damaged.first { warnings.append((.all, first.message)) }
+        for record in state.segments.undecided where record.tenant == tenant {
+            warnings.append((record.time, "\(record.objectName) is left out because it may hold erased lines: see `sigyn doctor`"))
+        }
+        isCacheable = warnings.isEmpty
         // Released versions respond after damage to a local WAL, so that stays a warning.
         for damage in damaged where BucketLog.parse(damage.name) != nil {
             if let extent = damage.extent, extent.tenant == tenant { failures.append((extent, damage.message)) }
@@ -32,8 +39,6 @@ struct KnownGaps: Sendable {
             }
         }
     }
-
-    var mayAffectAnyQuery: Bool { warnings.contains { $0.time == .all } }
 
     func warnings(in time: TimeRange) -> [String] { warnings.filter { $0.time.start < time.end && time.start < $0.time.end }.map(\.text) }
 

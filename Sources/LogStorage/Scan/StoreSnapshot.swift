@@ -23,8 +23,7 @@ struct StoreSnapshot: LogSnapshot {
             let gaps = KnownGaps(state, tenant: tenant, lacking: lacking, clock: store.clock)
             let history = SnapshotHistory(
                 tenant: tenant, arrivals: state.subscribers.watchArrivals(of: tenant), keptSince: horizon.lastStart)
-            // Cached results would bypass the gaps.
-            return (state.segments[tenant], state.heads(of: tenant), horizon, gaps.mayAffectAnyQuery ? nil : history, gaps)
+            return (state.segments[tenant], state.heads(of: tenant), horizon, gaps.isCacheable ? history : nil, gaps)
         }
     }
 

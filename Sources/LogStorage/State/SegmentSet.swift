@@ -15,8 +15,8 @@ struct SegmentSet {
     private(set) var unreadable: [UInt64: (retry: Int64, isCorrupt: Bool)] = [:]
     /// Corrupt objects that the catalog does not know; nil until the store has been reconciled.
     var unidentified: Set<UInt64>?
-    /// Whether the last reconciliation left unknown objects to the operator.
-    var hasUndecidedObjects = true
+    /// Unknown segments that may hold erased lines, and the only copy of others.
+    var undecided: [SegmentRecord] = []
     /// Removed segments, for as long as a snapshot holds them.
     private var removed: [Reference] = []
 
@@ -57,6 +57,7 @@ struct SegmentSet {
 
     mutating func follow(_ lifecycle: Lifecycle) {
         self.lifecycle = lifecycle
+        undecided.removeAll { lifecycle.retired[$0.objectID] != nil }
         if unidentified?.isEmpty == false { unidentified?.subtract(lifecycle.retired.values.map(\.object)) }
     }
 

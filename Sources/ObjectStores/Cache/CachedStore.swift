@@ -17,6 +17,8 @@ public struct CachedStore: DeletableStore {
         CachedReader(store, name, cache, size: size)
     }
 
+    public func contains(_ name: String) throws(ObjectStoreError) -> Bool { try store.contains(name) }
+
     public func overwrite(_ name: String) throws(ObjectStoreError) -> any ObjectWriter {
         cache.forget(object: name)
         return try store.overwrite(name)

@@ -99,7 +99,7 @@ final class DeleteRequests: Sendable {
         let digits = String(newID(), radix: 16)
         let record = DeleteRecord(
             id: String(repeating: "0", count: 8 - digits.count) + digits, tenant: tenant, query: parameters.query, start: parameters.start,
-            end: parameters.end, created: clock.now())
+            end: parameters.end, created: store.latestTime)
         let waiting = known.withLock { known in (known[tenant] ?? []).count { $0.record.state == .received } }
         guard waiting < Self.waitingMax else {
             throw APIError(400, "too many delete requests: \(Self.waitingMax) wait to be processed")

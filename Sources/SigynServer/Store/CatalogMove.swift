@@ -96,7 +96,7 @@ public struct CatalogMove {
             let store = try SharedStore(config, clock: clock)
             var catalog = try JournalCatalog.open(store.journal, store.prefix, clock: clock, first: nil)
             // An export that was interrupted has closed it already.
-            if !catalog.state.isClosed { catalog = try store.existingCatalog() }
+            if !catalog.state.isClosed || !disk.exists(part) { catalog = try store.existingCatalog() }
             let shared = catalog.state
             if let (_, node) = shared.nodes.min(by: { $0.key < $1.key }) {
                 throw StorageError(

@@ -25,7 +25,7 @@ public struct CatalogRebuild {
 
     private func plan(_ reconciler: Reconciler, _ known: CatalogState, id: Int64) throws -> Reconciliation {
         var result = try reconciler.reconcile(known, .rebuild(adoptsErased: includesErased), now: clock.now())
-        result.change.restartCancelPeriods(of: known, now: clock.now())
+        result.change.restartGracePeriods(of: known, now: clock.now())
         result.change.lifecycle.storeID = id
         return result
     }
@@ -38,8 +38,8 @@ public struct CatalogRebuild {
             throw CatalogError(
                 .incompatible, "the data directory \(store.directory) does not exist: check --data; a new one needs --take-over")
         }
-        if disk.exists(store.directory + "/" + BackupRepository.marker) { throw CatalogError.isBackup(store.directory) }
-        if try store.prefix?.get(BackupRepository.marker) != nil { throw CatalogError.isBackup(store.location) }
+        if BackupRepository.isAt(directory: store.directory) { throw CatalogError.isBackup(store.directory) }
+        if try store.prefix?.holdsBackups() == true { throw CatalogError.isBackup(store.location) }
         let lock = try DirectoryLock(store.directory, disk: disk)
         defer { lock.unlock() }
         if store.prefix == nil, let recorded = try StoreOwner.read(directory: store.directory)?.segments, !recorded.isEmpty,
@@ -107,7 +107,7 @@ public struct CatalogRebuild {
 
     private func rebuildShared() throws -> [String] {
         let store = try SharedStore(config, clock: clock)
-        if try store.prefix.get(BackupRepository.marker) != nil { throw CatalogError.isBackup(store.location) }
+        if try store.prefix.holdsBackups() { throw CatalogError.isBackup(store.location) }
         let (owner, mark) = (try StoreOwner.read(prefix: store.prefix), try store.journal.storeID())
         if let owner, owner.catalog.hasPrefix(StoreOwner.restoring) { throw owner.rejection(of: store.location) }
         if let mark, let owner, mark != owner.store {
@@ -115,7 +115,9 @@ public struct CatalogRebuild {
                 .incompatible, "\(store.catalogName) holds the catalog of a different store: name an empty one in catalog.store")
         }
         // A restored table has a new name and the old mark.
-        if let owner, owner.catalog != store.catalogName, mark == nil, !takesOver { throw owner.rejection(of: store.location) }
+        if let owner, owner.catalog != store.catalogName, mark == nil || owner.catalog == StoreOwner.localCatalog, !takesOver {
+            throw owner.rejection(of: store.location)
+        }
         if owner == nil, try store.prefix.list("catalog/checkpoints/").isEmpty {
             if try store.journal.pointer() != nil {
                 throw CatalogError(

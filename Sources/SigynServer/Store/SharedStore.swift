@@ -68,7 +68,7 @@ struct SharedStore: Sendable {
     }
 
     private func examineWithoutCatalog() throws -> (condition: Condition, id: Int64?) {
-        if try prefix.get(BackupRepository.marker) != nil { throw CatalogError.isBackup(location) }
+        if try prefix.holdsBackups() { throw CatalogError.isBackup(location) }
         let hasData = try !ClusterSurvey(objects, after: CatalogState()).isEmpty
         let (hasCheckpoints, hasEntries) = (try !prefix.list("catalog/checkpoints/").isEmpty, try !journal.numbers().isEmpty)
         // Read last: a node that is starting writes it before anything else.

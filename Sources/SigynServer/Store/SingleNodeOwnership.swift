@@ -1,8 +1,6 @@
 import LogCatalog
 import LogModel
-import LogStorage
 import Logging
-import ObjectStores
 import SharedCatalog
 
 /// Claims the store for a running single node, and notices when another process takes it. All calls block.
@@ -27,10 +25,7 @@ final class SingleNodeOwnership: Sendable {
     /// Opens the catalog, unless the directory and the bucket belong to different stores. If the bucket is unavailable, the node starts and
     /// ``check()`` completes the claim.
     func openCatalog() throws(CatalogError) -> any Catalog {
-        if SystemDisk().exists(store.directory + "/" + BackupRepository.marker) { throw .isBackup(store.directory) }
-        // Reading needs a little space, too.
-        if Safeguard.spaceReserve.isEnabled { SpaceReserve(directory: store.directory).adjust() }
-        let found = try SQLiteCatalog.readIfPresent(path: store.catalogPath)
+        let found = try SingleNodeStore.readCatalog(in: store.directory)
         var id = try store.localID(found)
         var failure: CatalogError?
         do throws(CatalogError) { id = try CatalogError.wrapping { try store.verify(found, id: id) } } catch {

@@ -28,7 +28,7 @@ struct SingleNodeStore: Sendable {
     func localID(_ catalog: CatalogState?) throws(CatalogError) -> Int64? {
         let (owner, id) = (try StoreOwner.read(directory: directory), catalog?.lifecycle.storeID)
         guard Safeguard.storeIdentity.isEnabled else { return id ?? owner?.store }
-        if SystemDisk().exists(directory + "/" + BackupRepository.marker) { throw .isBackup(directory) }
+        if BackupRepository.isAt(directory: directory) { throw .isBackup(directory) }
         guard let owner else { return id }
         if owner.catalog != StoreOwner.localCatalog && catalog == nil { throw owner.rejection(of: directory) }
         if let id, id != owner.store { throw .otherStore("\(catalogPath) belongs to a different store than its directory") }
@@ -50,7 +50,7 @@ struct SingleNodeStore: Sendable {
             }
             return owner.store
         }
-        if try prefix?.get(BackupRepository.marker) != nil { throw CatalogError.isBackup(location) }
+        if try prefix?.holdsBackups() == true { throw CatalogError.isBackup(location) }
         let recorded = try StoreOwner.read(directory: directory)?.segments
         if try recorded == location || recognizes() { return id }
         let names = try objects.list("segments/")
@@ -71,9 +71,29 @@ struct SingleNodeStore: Sendable {
 
     /// Reads the catalog, and checks that the segments belong to it. Returns nil if there is no catalog.
     func verifiedCatalog() throws -> CatalogState? {
-        let catalog = try SQLiteCatalog.readIfPresent(path: catalogPath)
+        let catalog = try Self.readCatalog(in: directory)
         _ = try verify(catalog, id: localID(catalog))
         return catalog
+    }
+
+    /// Reads the catalog, with space from the reserve if the disk is full: SQLite needs some even to read.
+    static func readCatalog(in directory: String) throws(CatalogError) -> CatalogState? {
+        do throws(CatalogError) { return try SQLiteCatalog.readIfPresent(path: directory + "/catalog.sqlite") } catch {
+            guard error.kind == .unavailable, Safeguard.spaceReserve.isEnabled, SystemDisk().exists(directory + "/reserve") else {
+                throw error
+            }
+        }
+        SpaceReserve(directory: directory).adjust()
+        return try SQLiteCatalog.readIfPresent(path: directory + "/catalog.sqlite")
+    }
+
+    /// Throws if the store has a flush that the catalog lacks, although its WAL is deleted.
+    func verifyCurrent(_ catalog: CatalogState) throws {
+        var found = try Reconciler(objects, after: catalog).reconcile(catalog, .settled(below: .max), now: 0)
+        try found.planRestart(of: catalog, directory: directory)
+        // A running server may have committed it meanwhile.
+        guard let flushed = found.change.flushedLog, flushed > (try SQLiteCatalog.read(path: catalogPath).flushedLog) else { return }
+        throw CatalogError(.corrupt, "\(catalogPath) is older than the segments: start the server, or run `sigyn catalog rebuild`")
     }
 
     /// Records that the directory and its segments belong to a store.

@@ -18,10 +18,11 @@ public struct StoreAdmin {
     public init(_ config: Config, clock: WallClock = .system) throws {
         if config.catalog.store.isEmpty {
             let store = try SingleNodeStore(config)
-            guard try store.verifiedCatalog() != nil else {
+            guard let catalog = try store.verifiedCatalog() else {
                 throw CatalogError(
                     .incompatible, "\(store.catalogPath) does not exist or is empty: check --data, or run `sigyn catalog rebuild`")
             }
+            try store.verifyCurrent(catalog)
             self.init(config, objects: store.objects, shared: nil, clock: clock)
         } else {
             let store = try SharedStore(config, clock: clock)

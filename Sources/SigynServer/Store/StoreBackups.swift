@@ -48,6 +48,7 @@ public struct StoreBackups {
         let directory = config.storage.directory
         if config.catalog.store.isEmpty && !config.storage.store.isEmpty && !includesSegments {
             // This needs no access to the bucket.
+            _ = try SingleNodeStore.readCatalog(in: directory)
             var backup = Backup(of: BackupSource(directory: directory), into: repository)
             backup.includesSegments = false
             return backup
@@ -160,7 +161,7 @@ public struct StoreBackups {
         rebuild.replaceSalvaged(with: snapshot.state, rules: snapshot.rules)
         var change = CatalogChange()
         change.lifecycle.storeID = id
-        change.restartCancelPeriods(of: snapshot.state, now: clock.now())
+        change.restartGracePeriods(of: snapshot.state, now: clock.now())
         try rebuild.install(change, unflushedWALs: wals, highestNode: highestNode, onlyIfAbsent: false, now: clock.now())
         try store.record(id: id)
         return skipped

@@ -97,6 +97,10 @@ struct StoreOwner: Equatable, Sendable {
     }
 }
 
+extension NamedBytes {
+    func holdsBackups() throws -> Bool { try BackupRepository.markers.contains { try get($0) != nil } }
+}
+
 extension CatalogError {
     /// Returns the error for settings that combine parts of different stores.
     static func otherStore(_ problem: String) -> CatalogError {

@@ -1,0 +1,69 @@
+import LogCatalog
+import LogModel
+import ObjectStores
+import TestSupport
+import Testing
+
+@testable import LogStorage
+
+/// Damage must cost no intact bytes, and keep no erased ones.
+@Suite struct DamageRemedyTests {
+    private let folder = TemporaryFolder()
+    private var data: String { folder.path + "/data" }
+    private var files: DiskStore { DiskStore(disk: SystemDisk(), root: data) }
+
+    private func open() throws -> LogStore {
+        var options = StoreTests.options()
+        (options.background, options.mergeSegmentsMin) = (false, 2)
+        return try StoreTests.open(folder, options)
+    }
+
+    /// Flushes one object with a segment of each tenant.
+    private func flush(_ line: String, tenants: [String]) async throws {
+        let store = try open()
+        for tenant in tenants {
+            var entries = EntryColumns()
+            entries.append(time: 1, line: line)
+            try await store.append([StreamBatch(labels: StoreTests.labels(1), entries: entries)], tenant: tenant)
+        }
+        try store.close()
+    }
+
+    @Test func `the sources of a lost merge result are kept, and a drop reinstates them`() async throws {
+        for line in ["one", "two"] { try await flush(line, tenants: ["a"]) }
+        let store = try open()
+        #expect(try store.merger.mergeSome())
+        let state = try store.catalog.load()
+        let merged = try #require(state.segments.first).objectName
+        try files.delete(merged)
+        #expect(store.collector.collect() == 0)
+        let found = try Reconciler(files, after: state).reconcile(state, .settled(below: .max), now: 0)
+        var drop = ObjectDrop(state, objects: files, found: found, now: 0)
+        try drop.add(merged)
+        #expect(drop.losses.first?.contains("2 entries of this range are recovered") == true)
+        try SQLiteCatalog(path: data + "/catalog.sqlite").commit(drop.change).get()
+        try store.readCatalog()
+        #expect(store.collector.collect() == 0)
+        #expect(try store.snapshot(tenant: "a").rows().count == 2)
+        try store.close()
+    }
+
+    @Test func `a corrupt segment does not keep its neighbour's erased lines, and can still be repaired`() async throws {
+        try await flush("line", tenants: ["a", "b"])
+        let repository = BackupRepository(bucket: MemoryStore(), location: "s3://backups")
+        _ = try Backup(of: BackupSource(directory: data), into: repository).run(name: "1", keeping: 1)
+        let shared = SegmentRecord.objectName(1)
+        var bytes = try files.open(shared).readAll()
+        bytes[SegmentFormat.headerBytes] ^= 1
+        try files.replace(shared, with: bytes)
+        let store = try open()
+        try store.merger.commit([], replacing: store.state.withLock { $0.segments["b"] }, .erased)
+        #expect(try store.purge([1]))
+        #expect(try !files.contains(shared))
+        #expect(throws: StorageError.self) { try store.snapshot(tenant: "a").rows() }
+        let state = try store.catalog.load()
+        #expect(try Restoring(from: repository).repair(Set(state.segments.map(\.objectName)), of: state, in: files).isEmpty)
+        #expect(try store.snapshot(tenant: "a").rows().count == 1)
+        try store.close()
+    }
+}

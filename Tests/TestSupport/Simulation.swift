@@ -135,12 +135,17 @@ public final class Simulation: ThreadSchedule, @unchecked Sendable {
         turns += 1
         while true {
             if ready.isEmpty {
-                let next = waiting.lazy.compactMap(\.end).min()
-                guard let next, next < latest else {
-                    preconditionFailure("\(waiting.count) threads of a simulation wait \(next == nil ? "for each other" : "without end")")
+                // A plain loop: generic sequences took a fifth of a simulation's time in a debug build.
+                var (next, at) = (Int64.max, waiting.count)
+                while at > 0 {
+                    at -= 1
+                    if let end = waiting[at].end, end < next { next = end }
+                }
+                guard next < latest else {
+                    preconditionFailure("\(waiting.count) threads of a simulation wait \(next == .max ? "for each other" : "without end")")
                 }
                 now = max(now, next)
-                resume { $0.end.map { $0 <= now } == true }
+                resume { $0.end ?? .max <= now }
                 continue
             }
             let runner = ready.remove(at: int(in: 0...ready.count - 1))

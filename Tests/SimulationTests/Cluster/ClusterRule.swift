@@ -15,8 +15,8 @@ enum ClusterRule: CaseIterable, Sendable {
     case readersReadThePointer
     /// Changes of a server are numbered.
     case changesAreNumbered
-    /// An entry without an answer is put again, until something is known to stand there.
-    case entriesAreNotGivenUp
+    /// An entry without a response counts only once it is known to be stored.
+    case entriesAreConfirmed
     /// A server is in the catalog before it acknowledges anything.
     case serversBeginFirst
     /// The catalog is read for each query …
@@ -39,6 +39,11 @@ enum ClusterRule: CaseIterable, Sendable {
     case deletionNeedsEvidence
     /// Lines are deleted when all servers have put into segments what they had.
     case othersFlushFirst
+
+    /// Whether it matters only to a node that sleeps for long and is not fenced meanwhile.
+    var protectsSleepers: Bool {
+        [.writersReadThePointer, .readersReadThePointer, .changesAreNumbered, .deletionNeedsEvidence].contains(self)
+    }
 }
 
 /// A journal that tells less than there is.
@@ -52,6 +57,8 @@ struct BrokenJournal: Journal {
 
     let journal: BucketJournal
     let broken: ClusterRule?
+    /// Runs before each entry is put.
+    let mayPause: @Sendable () -> Void
     let last = Last()
 
     func entries(behind number: UInt64) throws(CatalogError) -> [(number: UInt64, text: [UInt8])] {
@@ -70,12 +77,13 @@ struct BrokenJournal: Journal {
 
     func put(_ text: [UInt8], at number: UInt64, _ label: JournalLabel) throws(CatalogError) -> [UInt8] {
         last.wasReading = false
+        mayPause()
         do throws(CatalogError) {
             let standing = try journal.put(text, at: number, label)
             last.wasPut = true
             return standing
         } catch {
-            if broken == .entriesAreNotGivenUp { return [] }
+            if broken == .entriesAreConfirmed { return text }
             throw error
         }
     }

@@ -25,6 +25,8 @@ final class SimulatedCluster: @unchecked Sendable {
     let simulation: Simulation
     let bucket = SimulatedBucket()
     let broken: ClusterRule?
+    /// Shorter than the long pauses, so that the failure detector fences living nodes; for some seeds longer, so that they resume.
+    let deadAfter: Int64
     private(set) var isUnsure = true
     private(set) var faults: [String] = []
     /// How often what happened: a run in which nothing does proves nothing.
@@ -40,6 +42,7 @@ final class SimulatedCluster: @unchecked Sendable {
     init(seed: UInt64, seconds: Int64 = 0, without broken: ClusterRule? = nil, isUnsure: Bool = true) {
         simulation = Simulation(seed: seed)
         (self.broken, self.isUnsure) = (broken, isUnsure)
+        deadAfter = (broken?.protectsSleepers ?? seed.isMultiple(of: 3) ? 10 : 2) * Self.second
         end = simulation.now + seconds * Self.second
     }
 
@@ -171,14 +174,16 @@ final class SimulatedCluster: @unchecked Sendable {
         count("tended")
     }
 
-    /// No object holds a line of a request that is processed.
+    /// No object holds a line of a processed request, except what a fenced node has uploaded and the catalog has not adopted.
     private func checkErasures(known server: SimulatedServer, again: Bool = false) {
-        let processed = server.catalog.state.catalog(of: 0).deletes.filter { $0.state == .processed }.map(\.id)
+        let catalog = server.catalog.state.catalog(of: 0)
+        let named = Set(catalog.segments.map(\.objectName))
+        let processed = catalog.deletes.filter { $0.state == .processed }.map(\.id)
         let words = deletions.keys.filter { processed.contains("request\($0)") && (again || deletions[$0]?.isProcessed == false) }
         if words.isEmpty || broken != nil { return }
         for word in words { deletions[word]?.isProcessed = true }
         let erased = Set(words.flatMap { deletions[$0]?.covered ?? [] })
-        for name in bucket.list("segments/") + bucket.list("wal") {
+        for name in bucket.list("segments/") + bucket.list("wal") where named.contains(name) || !bucket.isFromFencedNode(name) {
             do {
                 let left = try erased.intersection(bucket.lines(in: name))
                 if !left.isEmpty { fault("erased, and in \(name)\(again ? " at the end" : ""): \(left.sorted())") }
@@ -250,6 +255,7 @@ final class SimulatedCluster: @unchecked Sendable {
         var leaks: [String] = []
         let isClean = try eventually {
             last.work(self)
+            try dropUndecided(last)
             leaks = try self.leaks(last.catalog.load())
             return leaks.isEmpty
         }
@@ -257,6 +263,17 @@ final class SimulatedCluster: @unchecked Sendable {
         checkErasures(known: last, again: true)
         check(last)
         try last.stop()
+    }
+
+    /// An uncommitted segment that is found after an erasure is reported and left to the operator, who drops it.
+    private func dropUndecided(_ server: SimulatedServer) throws {
+        guard server.store.state.withLock({ $0.segments.hasUndecidedObjects }) else { return }
+        let (known, objects) = (try server.catalog.load(), server.store.objects)
+        let found = try Reconciler(objects, after: known).reconcile(known, .settled(below: .max), now: simulation.now)
+        var drop = ObjectDrop(known, objects: objects, found: found, now: simulation.now)
+        checkErasures(known: server, again: true)
+        for name in found.undecided.sorted().map(SegmentRecord.objectName) { try drop.add(name) }
+        try server.catalog.commit(drop.change).get()
     }
 
     /// Returns the unprocessed requests, the pending deletions, and the objects that the catalog does not need.
@@ -271,6 +288,14 @@ final class SimulatedCluster: @unchecked Sendable {
 }
 
 extension SimulatedBucket {
+    /// Whether a segment object arrived after the WAL of its node was sealed.
+    fileprivate func isFromFencedNode(_ name: String) -> Bool {
+        guard let id = SegmentRecord.id(ofObject: name), let arrival = get(name).flatMap({ Int($0.tag) }) else { return false }
+        return list("wal/").filter { BucketLog.parse($0)?.node == OtherServer.node(ofSegment: id) }.compactMap(get).contains {
+            BucketLog.isSeal($0.bytes) && Int($0.tag) ?? .max < arrival
+        }
+    }
+
     /// False for a seal, and for the empty object that a broken upload leaves.
     fileprivate func holdsData(_ name: String) -> Bool { get(name).map { !$0.bytes.isEmpty && !BucketLog.isSeal($0.bytes) } ?? false }
 

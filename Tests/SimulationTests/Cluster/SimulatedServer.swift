@@ -13,7 +13,6 @@ import TestSupport
 final class SimulatedServer: @unchecked Sendable {
     // Sendable: threads of a simulation run one at a time.
     static let tenant = "t"
-    private static let deadAfter: Int64 = 2 * .nanosecondsPerSecond
 
     let wire: SimulatedWire
     /// Of its threads.
@@ -51,7 +50,11 @@ final class SimulatedServer: @unchecked Sendable {
         let wire = SimulatedWire(simulation, cluster.bucket)
         wire.isUnsure = cluster.isUnsure
         let bytes = BrokenBytes(bytes: SimulatedBytes(wire: wire), broken: broken)
-        let journal = BrokenJournal(journal: BucketJournal(bytes), broken: broken)
+        let journal = BrokenJournal(journal: BucketJournal(bytes), broken: broken) {
+            // Between writing a segment and committing it is the worst moment to sleep.
+            guard wire.isUnsure, simulation.oneIn(broken?.protectsSleepers == true ? 8 : 200) else { return }
+            simulation.pause(group, nanoseconds: 7 * .nanosecondsPerSecond)
+        }
         let state = State()
         (self.wire, self.group, self.state) = (wire, group, state)
         (catalog, store, deletes, passes) = try simulation.within(group) {
@@ -85,13 +88,13 @@ final class SimulatedServer: @unchecked Sendable {
             return (catalog, store, deletes, passes)
         }
         let detector = FailureDetector(
-            catalog: catalog, store: store, address: "server\(group)", deadAfter: Self.deadAfter, clock: simulation.clock
+            catalog: catalog, store: store, address: "server\(group)", deadAfter: cluster.deadAfter, clock: simulation.clock
         ) { [unowned cluster] in cluster.isReachable($0.node) }
         simulation.within(group) {
-            simulation.start { [self] in
+            simulation.start { [self, interval = cluster.deadAfter / 4] in
                 while !isOver && !state.isStopping {
                     _ = try? detector.step()
-                    simulation.sleep(Self.deadAfter / 4)
+                    simulation.sleep(interval)
                 }
                 state.hasDetectorEnded.change { $0 = true }
             }

@@ -1,55 +1,81 @@
-"""Runs scripts that show faults which were once found, and says which of them are back.
+"""Runs scripts that reproduce known faults, and reports which of them are present.
 
-    FOLDER/server/*.sh URL          against a server that was just started and holds nothing
-    FOLDER/storage/*.sh PROGRAMS    with the folder of the built programs; they start servers themselves
-    FOLDER/logship/*.sh PROGRAMS    the same
-Each prints a line and exits with 0 where all is right. Where the folder is absent the run is skipped, said clearly, with exit status 0.
+    FOLDER/server/*.sh URL          against a server that was just started and is empty
+    FOLDER/OTHER/*.sh PROGRAMS      with the directory of the built programs; they start servers themselves
+Each prints a line and exits with 0 if the behaviour is right. If FOLDER is absent, the run says that it is skipped and exits with 0.
 """
 import argparse
-import glob
+import contextlib
 import os
 import shutil
+import signal
 import subprocess
 import sys
+import tempfile
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 from servers import ROOT, Server
 
+INTERPRETERS = {".sh": "bash", ".py": sys.executable}
 
-def main():
-    p = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    p.add_argument("--binaries", required=True, help="folder with the built programs")
-    p.add_argument("--faults", required=True, help="folder with the scripts")
-    p.add_argument("--only", default="", help="only scripts whose name holds this")
-    a = p.parse_args()
-    scripts = [path for kind in ("storage", "logship", "server") for path in sorted(glob.glob(os.path.join(a.faults, kind, "*.sh")))]
-    if not scripts:
-        print("faults: SKIPPED, no scripts at %s; nothing was checked (make faults FAULTS=path)" % a.faults)
-        return 0
-    missing = [tool for tool in ("curl", "jq") if shutil.which(tool) is None]
-    if missing:
-        sys.exit("faults: the scripts need %s" % " and ".join(missing))
-    work = os.path.join(ROOT, ".work", "faults")
-    environment = dict(os.environ, AWS_EC2_METADATA_DISABLED="true")
-    wrong = []
-    scripts = [path for path in scripts if a.only in path]
-    for path in scripts:
-        kind, name = path.split(os.sep)[-2:]
-        server = None
-        if kind == "server":
-            server = Server(os.path.join(a.binaries, "sigyn"), os.path.join(ROOT, "config", "sigyn.yaml"), work, "main")
-            server.start()
+
+def run_script(script: Path, argument: str, timeout: float) -> tuple[bool, str]:
+    """Returns whether the script passed, and its last line."""
+    # A file, because a server that outlives its script would keep a pipe open.
+    with tempfile.TemporaryFile() as output:
+        process = subprocess.Popen([INTERPRETERS[script.suffix], script, argument], env=dict(os.environ, AWS_EC2_METADATA_DISABLED="true"),
+                                   stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True)
         try:
-            ran = subprocess.run(["bash", path, server.url if server else os.path.abspath(a.binaries)], env=environment, timeout=300,
-                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace")
+            status = process.wait(timeout)
+        except subprocess.TimeoutExpired:
+            return False, f"timed out after {timeout:g} s"
         finally:
-            if server:
-                server.stop()
-        said = ran.stdout.strip().split("\n")[-1]
-        print("%s  %s/%s: %s" % ("right" if ran.returncode == 0 else "WRONG", kind, name[:-3], said[:300]), flush=True)
-        if ran.returncode != 0:
-            wrong.append(name)
-    print("faults: %d right, %d wrong" % (len(scripts) - len(wrong), len(wrong)))
-    return 1 if wrong else 0
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGKILL)
+            process.wait()
+        output.seek(0)
+        return status == 0, output.read().decode(errors="replace").strip().split("\n")[-1]
+
+
+def check(script: Path, binaries: str, timeout: float) -> bool:
+    if script.parent.name == "server":
+        config, work = os.path.join(ROOT, "config", "sigyn.yaml"), os.path.join(ROOT, ".work", "faults")
+        server = Server(os.path.join(binaries, "sigyn"), config, work, script.stem)
+        try:
+            server.start()
+            passed, last_line = run_script(script, server.url, timeout)
+        finally:
+            server.stop()
+    else:
+        passed, last_line = run_script(script, binaries, timeout)
+    print(f"{'right' if passed else 'WRONG'}  {script.parent.name}/{script.stem}: {last_line[:300]}\n", end="", flush=True)
+    return passed
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--binaries", required=True, type=os.path.abspath, help="directory of the built programs")
+    parser.add_argument("--faults", required=True, type=Path, help="directory with one subdirectory of scripts for each area")
+    parser.add_argument("--directory", default="", help="only the scripts in this subdirectory")
+    parser.add_argument("--only", default="", help="only scripts whose DIRECTORY/NAME contains this")
+    parser.add_argument("--jobs", type=int, default=1, help="scripts that run at once; those that measure time need 1")
+    parser.add_argument("--timeout", type=float, default=300, help="seconds for each script")
+    arguments = parser.parse_args()
+    available = sorted(path for path in arguments.faults.glob("*/*") if path.suffix in INTERPRETERS)
+    if not available:
+        print(f"faults: SKIPPED, no scripts at {arguments.faults}; nothing was checked (make faults FAULTS=path)")
+        return 0
+    scripts = [path for path in available
+               if arguments.directory in ("", path.parent.name) and arguments.only in f"{path.parent.name}/{path.name}"]
+    if not scripts:
+        sys.exit("faults: no script matches; directories: " + ", ".join(sorted({path.parent.name for path in available})))
+    if missing := [tool for tool in ("curl", "jq") if shutil.which(tool) is None]:
+        sys.exit("faults: the scripts need " + " and ".join(missing))
+    with ThreadPoolExecutor(arguments.jobs) as pool:
+        results = list(pool.map(lambda script: check(script, arguments.binaries, arguments.timeout), scripts))
+    print(f"faults: {results.count(True)} right, {results.count(False)} wrong")
+    return 0 if all(results) else 1
 
 
 if __name__ == "__main__":

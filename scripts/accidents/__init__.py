@@ -1,0 +1,10 @@
+"""Black-box tests of recovery: operator mistakes and damage, followed by the commands of docs/recovery.md.
+
+    __main__, safeguards    the commands `make accidents` and `make accidents-safeguards`
+    runner, plan            run rounds in parallel; derive a round's steps from its seed
+    kinds/, round           the accidents and their recovery; what they have in common
+    workload, ledger        pushes, queries and delete requests; the oracle that judges the responses
+    deployment, node        the nodes and storage of one store; one server process
+    runbook, objects        the commands of the manual; stored objects, read without Sigyn
+    aws, shim               an in-memory S3 and DynamoDB; a wrong clock, a full disk and failing deletions
+"""

@@ -26,12 +26,14 @@ TO     := $(DESTDIR)$(PREFIX)
 MINUTES ?= 30
 SAMPLES ?= ../shared/samples
 FAULTS  ?= ../shared/faults
+ACCIDENTS := env PYTHONPATH=scripts scripts/python -m accidents
+RELEASED_STORES := scripts/python scripts/upgrade_fixtures.py --binaries $(BINARIES) Tests/EndToEndTests/Fixtures/af7b7e8
 
 .DEFAULT_GOAL := help
-.PHONY: cluster-conformance cluster-crash help build server run test test-long build-tests conformance crash bench soak dashboards fuzz man install clean samples logship lambda bench-ship bench-rules streams tenants latency steady faults lint web-test package package-test
+.PHONY: accidents accidents-safeguards upgrade-test cluster-conformance cluster-crash help build server run test test-long build-tests conformance crash bench soak dashboards fuzz man install clean samples logship lambda bench-ship bench-rules streams tenants latency steady faults lint web-test package package-test
 
 help:             ## this list
-	@grep -hE '^[a-z-]+: .*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+): .*## /  make \1\t/' | expand -t 22
+	@grep -hE '^[a-z-]+: .*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+): .*## /  make \1\t/' | expand -t 29
 
 build: server     ## the programs, in .build/release
 	@$(TIMED) logq swift build $(SWIFT_FLAGS) --product logq
@@ -58,11 +60,15 @@ build-tests:      ## programs and tests
 test: build-tests ## every test; long ones with fewer rounds
 	@$(TIMED) "library tests" $(TESTS) --skip EndToEndTests
 	@$(TIMED) "end-to-end tests" $(TESTS) --filter EndToEndTests
+	@$(TIMED) "stores of af7b7e8" $(RELEASED_STORES)
+	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) --seed 0
 	@$(TIMED) "the page" scripts/web-test $(BINARIES)
 
 test-long: build-tests ## every test, with all rounds
 	@SIGYN_TEST_LONG=1 $(TIMED) "library tests" $(TESTS) --skip EndToEndTests
 	@SIGYN_TEST_LONG=1 SIGYN_CRASH_ROUNDS=200 $(TIMED) "end-to-end tests" $(TESTS) --filter EndToEndTests
+	@$(TIMED) "stores of af7b7e8" $(RELEASED_STORES)
+	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) --seed 0 --rounds 300
 	@$(TIMED) soak scripts/python scripts/soak.py --binaries $(BINARIES) --minutes 2
 	@$(TIMED) "the page" scripts/web-test $(BINARIES)
 	@$(TIMED) streams scripts/python scripts/streams.py --binaries $(BINARIES)
@@ -89,9 +95,26 @@ cluster-crash: build ## kills, stops and cuts off servers over one bucket [ROUND
 	@$(TIMED) "cluster crash" scripts/with-s3 $(if $(filter-out 0,$(TABLE)),--table) scripts/python scripts/cluster_crash.py --binaries $(BINARIES) \
 	  --rounds $(if $(filter file,$(origin ROUNDS)),200,$(ROUNDS)) $(if $(SEED),--seed $(SEED))
 
-faults: build     ## scripts that show faults which were once found: none may be back [FAULTS= ONLY=name]
+accidents: server ## operator mistakes and damage, then the runbook: no line may be lost [ROUNDS=300 SEED=n CATALOG=sqlite|s3|dynamodb JOBS=n]
+	@scripts/system-packages accidents
+	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) --rounds $(if $(filter file,$(origin ROUNDS)),300,$(ROUNDS)) \
+	  $(if $(SEED),--seed $(SEED)) $(if $(CATALOG),--catalog $(CATALOG)) $(if $(JOBS),--jobs $(JOBS))
+
+accidents-safeguards: ## the same with each safeguard disabled in a debug build: a round must fail [ONLY=name SEED=n JOBS=n]
+	@scripts/system-packages build accidents
+	@$(TIMED) "debug build" swift build --product sigyn
+	@$(TIMED) safeguards $(ACCIDENTS).safeguards --binaries .build/debug \
+	  $(if $(ONLY),--only $(ONLY)) $(if $(SEED),--seed $(SEED)) $(if $(JOBS),--jobs $(JOBS))
+
+upgrade-test: $(if $(OLD),server) ## a rolling upgrade under load from released programs [OLD=directory SEED=n]
+	$(if $(OLD),,$(error upgrade-test needs the programs of af7b7e8: run `make server` in a checkout of it, and set OLD to its .build/release))
+	@scripts/system-packages accidents
+	@$(TIMED) upgrade scripts/python scripts/upgrade.py --binaries $(BINARIES) --old $(OLD) $(if $(SEED),--seed $(SEED))
+
+faults: build     ## scripts that reproduce known faults: none may be present [FAULTS= DIR=data ONLY=name JOBS=1]
 	@scripts/system-packages faults
-	@$(TIMED) faults scripts/python scripts/faults.py --binaries $(BINARIES) --faults $(FAULTS) --only "$(ONLY)"
+	@$(TIMED) faults scripts/python scripts/faults.py --binaries $(BINARIES) --faults $(FAULTS) --directory "$(DIR)" --only "$(ONLY)" \
+	  $(if $(JOBS),--jobs $(JOBS))
 
 bench: build      ## CPU, memory, disk beside recorded peers [BYTES=2G RUNS=3 ARGS='--phases ingest,baselines']; STORE=s3: ingest, bucket beside disk; STORE=cluster: table and log, too, and a dashboard of three servers
 	@scripts/system-packages bench

@@ -1,0 +1,187 @@
+"""Upgrades stores of a released program under load, then shows that the release can no longer change them.
+
+A cluster is upgraded node by node, with merges, kills and a delete request while both programs run.
+"""
+import argparse
+import json
+import sys
+import time
+from random import Random
+
+from accidents.deployment import Deployment, Layout
+from accidents.failure import DataFailure, Failure
+from accidents.ledger import State
+from accidents.node import Node, Program
+from accidents.objects import Directory
+from accidents.round import AGES, Round
+from accidents.runner import load_program, work_directory
+
+# The release deletes any object that its catalog has not named for this long, including a slow flush of another node.
+ORPHAN_GRACE_SECONDS = 8
+SETTINGS = {
+    "server.log_level": "info", "storage.head_age_max": "2s", "cluster.dead_after": "3s",
+    "s3.orphan_grace": f"{ORPHAN_GRACE_SECONDS}s", "limits.query_timeout": f"{ORPHAN_GRACE_SECONDS - 1}s",
+}
+
+
+def start_load(round: Round, seed: int) -> None:
+    chance = Random(seed)
+
+    def push() -> None:
+        tenant = chance.choice(list(AGES))
+        round.workload.push(chance.choice(round.nodes), tenant, [chance.choice(AGES[tenant])], once=True)
+    round.workload.in_background(push, 0.1)
+    round.workload.query_in_background(0.1)
+
+
+def format_level(deployment: Deployment) -> int:
+    """Returns the highest format of the journal's entries."""
+    with deployment.aws.lock:
+        entries = [item["change"]["S"].encode() for (_, key), item in deployment.table.items() if key.isdigit() and "change" in item]
+        entries += deployment.prefix.read("catalog/journal/").values()
+    return max(int(json.loads(entry)["v"]) for entry in entries)
+
+
+def merge_everywhere(round: Round, chance: Random) -> None:
+    before = round.total("sigyn_merges_total")
+
+    def problem() -> str | None:
+        for node in round.nodes:
+            tenant = chance.choice(list(AGES))
+            round.provoke_merge(node, tenant, chance.choice(AGES[tenant]))
+        return None if round.total("sigyn_merges_total") > before else "nothing is merged"
+    round.workload.wait(problem)
+
+
+def upgrade(round: Round, node: Node, new: Program, kill: bool) -> None:
+    round.note(f"upgrade {node.name}")
+    node.program = new
+    round.restart(node, kill)
+    round.verify()
+
+
+def roll_cluster(round: Round, chance: Random, new: Program) -> None:
+    first, second, last = round.nodes
+    old_level = format_level(round.deployment)
+    upgrade(round, first, new, kill=False)
+    merge_everywhere(round, chance)
+    round.erase(chance)
+    for node in (second, first):
+        round.push(chance, node)
+        round.restart(node, kill=True)
+        round.verify()
+    round.await_failover()
+    upgrade(round, second, new, kill=chance.random() < 0.5)
+    round.erase(chance)
+    merge_everywhere(round, chance)
+    round.note("let the last old node collect what it takes for orphans")
+    round.linger(ORPHAN_GRACE_SECONDS + 2)
+    # The release reports `processed` before the objects are deleted.
+    round.workload.poll_erasures(checks_objects=False)
+    if format_level(round.deployment) != old_level:
+        raise Failure("the format level has risen while an old node is running")
+    upgrade(round, last, new, kill=False)
+    round.workload.wait(lambda: None if format_level(round.deployment) > old_level else f"the format level stays at {old_level}")
+    round.note(f"the format level has risen from {old_level} to {format_level(round.deployment)}")
+
+
+def stored_state(round: Round) -> dict[str, object]:
+    """Returns the bucket, the table and a single node's data directory, without SQLite's shared memory and an empty log of it."""
+    deployment = round.deployment
+    files = {} if deployment.layout.is_cluster else Directory(round.nodes[0].data).read()
+    files = {name: content for name, content in files.items() if content and not name.endswith("-shm")}
+    return {**files, **deployment.aws.objects, **{str(key): item for key, item in deployment.table.items()}}
+
+
+def changed_names(before: dict[str, object], after: dict[str, object]) -> list[str]:
+    return sorted(name for name in before.keys() | after.keys() if before.get(name) != after.get(name))
+
+
+def reject_old_node(round: Round, chance: Random, old: Program) -> None:
+    node, new = round.nodes[-1], round.nodes[-1].program
+    round.push(chance)
+    round.stop(kill=round.deployment.layout.is_cluster)
+    before = stored_state(round)
+    node.program = old
+    if node.try_start():
+        raise Failure("the old program starts on the upgraded store")
+    if changed := changed_names(before, stored_state(round)):
+        raise DataFailure(f"the old program has changed {changed}")
+    print(f"    an old node stops and changes nothing: {node.last_log_line()}")
+    node.program = new
+    round.start()
+    round.verify()
+    round.run("check --deep")
+
+
+def describe_old_stray(round: Round, old: Program) -> None:
+    """The release does not know `owner.json`, so this is reported and not judged. It may damage the store, and therefore comes last."""
+    round.stop()
+    stray = round.deployment.create_node("stray")
+    stray.program, stray.settings["catalog.store"] = old, None
+    before = stored_state(round)
+    has_started = stray.try_start()
+    if has_started:
+        time.sleep(ORPHAN_GRACE_SECONDS + 3)
+        stray.stop()
+    after = stored_state(round)
+    outcome = "starts" if has_started else f"stops ({stray.last_log_line()})"
+    counts = f"writes {len(after.keys() - before.keys())} objects and deletes {len(before.keys() - after.keys())}"
+    try:
+        problems = [node.last_log_line() for node in round.deployment.try_start()] + round.workload.observe()
+    except DataFailure as failure:
+        problems = [str(failure)]
+    print(f"    note: an old node without catalog.store {outcome}, {counts}; afterwards: {problems[0] if problems else 'all lines'}")
+
+
+def test(round: Round, seed: int, old: Program, new: Program) -> None:
+    chance, workload = Random(seed), round.workload
+    round.start()
+    start_load(round, seed)
+    merge_everywhere(round, chance)
+    if round.deployment.layout.is_cluster:
+        roll_cluster(round, chance, new)
+    else:
+        round.erase(chance)
+        upgrade(round, round.nodes[0], new, kill=True)
+    merge_everywhere(round, chance)
+    workload.wait(lambda: workload.poll_erasures(checks_objects=False))
+    workload.wait(workload.erased_copies, DataFailure)
+    workload.stop()
+    round.verify()
+    responses = ", ".join(f"{count} {kind}" for kind, count in sorted(workload.responses.items()))
+    print(f"    {len(round.ledger.batches(State.DUE))} acknowledged pushes are there once; responses: {responses}")
+    reject_old_node(round, chance, old)
+    if round.deployment.layout.is_cluster:
+        describe_old_stray(round, old)
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--binaries", required=True, help="directory of the built programs")
+    parser.add_argument("--old", required=True, help="directory of the released programs")
+    parser.add_argument("--seed", type=int, default=1)
+    arguments = parser.parse_args()
+    work = work_directory("upgrade")
+    new = load_program(arguments.binaries, work)
+    old, failures = load_program(arguments.old, work), 0
+    for layout in Layout:
+        print(f"{layout.value}:", flush=True)
+        deployment = Deployment(old, work / layout.name.lower(), layout, 3 if layout.is_cluster else 1)
+        deployment.settings.update(SETTINGS)
+        round = Round(deployment)
+        try:
+            test(round, arguments.seed, old, new)
+        except Failure as failure:
+            failures += 1
+            deployment.save_remote_state(deployment.directory)
+            print(*(f"    {step}" for step in round.steps), f"  FAILED: {failure}", f"  logs and data: {deployment.directory}", sep="\n")
+        finally:
+            deployment.close()
+            round.workload.stop()
+    print(f"upgrade-test: {len(Layout) - failures} of {len(Layout)} upgrades passed")
+    return 1 if failures else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,148 @@
+"""Opens stores that a released program has written, and checks that nothing in them is lost.
+
+    upgrade_fixtures.py --binaries PROGRAMS FIXTURES            checks the archives in the directory FIXTURES
+    upgrade_fixtures.py --binaries RELEASE --write FIXTURES     writes them with the released program
+
+An archive holds `node1/` (a data directory), `bucket/`, `tables.json` or `backup/`.
+"""
+import argparse
+import gzip
+import io
+import json
+import subprocess
+import sys
+import tarfile
+from pathlib import Path
+
+from accidents.aws import item_key
+from accidents.deployment import Deployment, Layout
+from accidents.failure import DataFailure, Failure
+from accidents.ledger import SECOND, Batch, State
+from accidents.node import Program
+from accidents.objects import Directory
+from accidents.runner import load_program, work_directory
+from accidents.workload import DELETE, RULES, Erasure, Workload
+
+FIXTURES = {
+    "data-directory": Layout.LOCAL, "single-node-bucket": Layout.BUCKET, "catalog-in-bucket": Layout.S3,
+    "catalog-in-table": Layout.DYNAMODB, "backup": Layout.LOCAL,
+}
+TODAY = 1_767_225_600 * SECOND  # 2026-01-01
+# The tenant and the age in days of each batch. Each group but the last is flushed: the first three merge, the fourth shares an object.
+GROUPS = [[("alpha", 1)], [("alpha", 1)], [("alpha", 1)], [("alpha", 5), ("beta", 2)], [("beta", 9)], [("alpha", 1), ("beta", 1)]]
+HIDDEN = 1  # the index of the batch that the pending delete request names
+RULE_THRESHOLD = 4711
+SETTINGS = {"deletes.cancel_period": "36500d", "s3.cache_size": 0}
+
+
+def erasure_of(batch: Batch) -> Erasure:
+    return Erasure(batch, batch.time // SECOND, batch.time // SECOND + 1)
+
+
+def fill(workload: Workload) -> None:
+    deployment, node = workload.deployment, workload.deployment.nodes[0]
+    # The catalog keeps the address of the killed node, and a later test must not contact whoever has it then.
+    node.settings["cluster.address"] = "127.0.0.1:0"
+    node.start()
+    for group in GROUPS:
+        if group is GROUPS[-1]:
+            workload.wait(lambda: None if node.metric("sigyn_merges_total") else "nothing is merged")
+            workload.request_erasure(node, workload.ledger.batches()[HIDDEN], all_days=False)
+            workload.set_rule_group(node, "alpha", RULE_THRESHOLD)
+        for tenant, age in group:
+            workload.push(node, tenant, [age])
+        if group is not GROUPS[-1]:
+            workload.flush(node)
+    node.kill()
+    segments = deployment.segment_store.segments()
+    if len({part.name for part in segments}) == len(segments) or not deployment.wal_store.wal_records():
+        raise Failure("the store lacks a shared object or an unflushed WAL")
+
+
+def write(workload: Workload, archive: Path) -> None:
+    deployment, node = workload.deployment, workload.deployment.nodes[0]
+    fill(workload)
+    deployment.save_remote_state(deployment.directory)
+    members = ["bucket/", "tables.json"] if deployment.layout.is_cluster else ["bucket/", "node1/"]
+    if archive.name.startswith("backup"):
+        members = ["backup/"]
+        if (output := node.command("backup", str(deployment.directory / "backup"))).status != 0:
+            raise Failure(f"`sigyn backup` failed with {output}")
+    content = io.BytesIO()
+    with tarfile.open(fileobj=content, mode="w") as tar:
+        for path in sorted(deployment.directory.rglob("*")):
+            info = tarfile.TarInfo(str(path.relative_to(deployment.directory)) + "/" * path.is_dir())
+            if info.name.startswith(tuple(members)):
+                data = b"" if path.is_dir() else path.read_bytes()
+                info.type, info.mode, info.size = (tarfile.DIRTYPE, 0o755, 0) if path.is_dir() else (tarfile.REGTYPE, 0o644, len(data))
+                tar.addfile(info, io.BytesIO(data))
+    archive.parent.mkdir(parents=True, exist_ok=True)
+    archive.write_bytes(gzip.compress(content.getvalue(), mtime=0))
+
+
+def unpack(deployment: Deployment, archive: Path) -> None:
+    directory = deployment.directory
+    subprocess.run(["tar", "-xzmf", archive, "-C", directory], check=True)
+    deployment.aws.objects.update(Directory(directory / "bucket").read())
+    if (directory / "tables.json").exists():
+        for name, items in json.loads((directory / "tables.json").read_text()).items():
+            deployment.aws.table(name).update({item_key(item): item for item in items})
+    if (directory / "backup").exists() and (output := deployment.nodes[0].command("restore", str(directory / "backup"))).status != 0:
+        raise Failure(f"`sigyn restore` failed with {output}")
+
+
+def check(workload: Workload, archive: Path) -> None:
+    deployment, node, ledger = workload.deployment, workload.deployment.nodes[0], workload.ledger
+    unpack(deployment, archive)
+    batches = [ledger.create(tenant, workload.day_start(age)) for group in GROUPS for tenant, age in group]
+    hidden = batches[HIDDEN]
+    ledger.mark(batches, State.DUE)
+    ledger.mark([hidden], State.ERASED)
+    for step in ("before the first start", "after a restart"):
+        if (output := node.command("check", "--deep")).status != 0:
+            raise Failure(f"`sigyn check --deep` {step} failed with {output}")
+        node.start()
+        workload.verify()
+        if f"> {RULE_THRESHOLD}" not in workload.retry(node, "GET", RULES + "/volume", "alpha").text:
+            raise DataFailure("the rule group has changed")
+        requests = workload.delete_requests(node, erasure_of(hidden))
+        if [request["status"] for request in requests] != ["received"]:
+            raise DataFailure(f"expected one pending delete request, found {requests}")
+        workload.flush(node)
+        node.stop()
+    # Cancelling the request shows that its lines were hidden, not lost.
+    node.start()
+    ledger.mark([hidden], State.DUE)
+    workload.retry(node, "DELETE", DELETE, hidden.tenant, request_id=requests[0]["request_id"])
+    workload.verify()
+
+
+def process(program: Program, directory: Path, layout: Layout, archive: Path, writes: bool) -> bool:
+    deployment = Deployment(program, directory, layout, 1)
+    deployment.settings.update(SETTINGS)
+    try:
+        (write if writes else check)(Workload(deployment, TODAY), archive)
+    except Failure as failure:
+        print(f"FAILED  {archive.name}: {failure}\n  logs and data: {directory}")
+        return False
+    finally:
+        deployment.close()
+    print(f"ok  {archive.name}", flush=True)
+    return True
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--binaries", required=True, help="directory of the programs")
+    parser.add_argument("--write", action="store_true", help="write the archives instead of checking them")
+    parser.add_argument("fixtures", type=Path, help="directory of the archives")
+    arguments = parser.parse_args()
+    work = work_directory("upgrade-fixtures")
+    program = load_program(arguments.binaries, work)
+    results = [process(program, work / name, layout, arguments.fixtures / f"{name}.tar.gz", arguments.write)
+               for name, layout in FIXTURES.items()]
+    return 0 if all(results) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

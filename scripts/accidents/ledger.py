@@ -86,10 +86,10 @@ class Ledger:
                 raise DataFailure(f"an entry {count} times: {entry}")
         return Counter(label for label, _ in entries)
 
-    def judge(self, tenant: str, counts: Counter[str], version: int, has_warnings: bool) -> None:
-        """Checks the line counts by stream of a query that began at `version`."""
+    def judge(self, tenant: str, counts: Counter[str], times: range, version: int, has_warnings: bool) -> None:
+        """Checks the line counts by stream of a query over `times` that began at `version`."""
         with self._lock:
-            known = {label: batch for label, batch in self._batches.items() if batch.tenant == tenant}
+            known = {label: batch for label, batch in self._batches.items() if batch.tenant == tenant and batch.time in times}
             stable = [batch for batch in known.values() if batch.changed <= version]
             erased = [batch.name for batch in stable if batch.state is State.ERASED and counts[batch.label]]
             missing = [batch.name for batch in stable if batch.state is State.DUE and counts[batch.label] < LINES_PER_BATCH]

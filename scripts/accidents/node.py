@@ -23,7 +23,7 @@ from .shim import Shim
 Settings = dict[str, Any]  # by dotted key
 
 # Seconds until something that must happen counts as not happening. It is far above the usual time, for loaded machines.
-PATIENCE = 60
+PATIENCE = int(os.environ.get("SIGYN_TEST_PATIENCE", "60"))
 
 _ports = itertools.cycle(range(20000, 30000))
 

@@ -28,6 +28,7 @@ class Round:
         self.deviations: list[str] = []
         self.is_degraded = False  # an ongoing accident justifies errors and warnings
         self.can_erase = True  # delete requests can become `processed`
+        self.clocks_agree = True
         self.meanwhile: Callable[[], None] = lambda: None  # runs the accident that overlaps the current one
         self.overrides_file = deployment.directory / "overrides.yaml"
         self.set_overrides()
@@ -115,7 +116,12 @@ class Round:
 
     def flush(self) -> None:
         self.note("flush")
-        self.workload.flush(self.nodes[0])
+        if self.clocks_agree:
+            self.workload.flush(self.nodes[0])
+            return
+        # Nodes reject each other's requests, so each can only flush itself.
+        for node in self.nodes:
+            node.request("POST", "/flush")
 
     def provoke_merge(self, node: Node, tenant: str, age: int) -> list[Batch]:
         batches = []

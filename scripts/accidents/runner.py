@@ -2,7 +2,6 @@
 import multiprocessing
 import os
 import shutil
-import signal
 import sys
 import time
 import traceback
@@ -81,12 +80,7 @@ def _run_round(program: Program, work: Path, plan: Plan) -> Result:
     return result
 
 
-def _exit_on_termination() -> None:
-    """Lets a worker kill its servers when the pool ends early."""
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-
-
 def run_rounds(program: Program, work: Path, plans: Iterable[Plan], jobs: int) -> Generator[Result, None, None]:
-    """Yields results as rounds finish. Closing the generator ends the rounds in progress."""
-    with multiprocessing.Pool(jobs, _exit_on_termination) as pool:
+    """Yields results as rounds finish. Closing the generator ends the rounds in progress, and their servers with them."""
+    with multiprocessing.Pool(jobs) as pool:
         yield from pool.imap_unordered(partial(_run_round, program, work), plans)

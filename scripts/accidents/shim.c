@@ -111,7 +111,7 @@ int unlink(const char *path) {
     NEXT(unlink);
     const char *extension = strrchr(path, '.');
     if (!control->denies_deletes || !extension || (strcmp(extension, ".seg") && strcmp(extension, ".wal"))) return next(path);
-    errno = EACCES;
+    if (access(path, F_OK) == 0) errno = EACCES;
     return -1;
 }
 

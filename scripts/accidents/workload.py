@@ -1,5 +1,6 @@
 """What clients do: pushes, flushes, delete requests, and queries whose responses go to the ledger."""
 import functools
+import itertools
 import json
 import random
 import threading
@@ -35,6 +36,7 @@ class Workload:
         self.today = today or time.time_ns() // DAY * DAY
         self.pending: list[Erasure] = []
         self.responses: Counter[str] = Counter()
+        self._turns = itertools.count()
         self._threads: list[threading.Thread] = []
         self._stopping = threading.Event()
         self._errors: list[Exception] = []
@@ -110,17 +112,22 @@ class Workload:
         self.retry(node, "POST", "/flush")
 
     def query(self, node: Node, tenant: str, is_metric: bool = False) -> str | None:
-        """Judges the response to a query for all lines. Returns the error or warning, if there is one."""
+        """Judges the response to a query for all lines, or for their counts. Returns the error or warning, if there is one."""
         version = self.ledger.version
         if is_metric:
-            expression = f"sum by (id) (count_over_time({SELECTOR}[{QUERIED_DAYS}d]))"
-            response = node.request("GET", "/loki/api/v1/query", tenant, query=expression, time=self.today)
+            # Its cost grows with the range, so it covers the first hour of one day: the hour of all that day's batches.
+            batches = [batch for batch in self.ledger.batches() if batch.tenant == tenant]
+            start = batches[next(self._turns) % len(batches)].time // DAY * DAY
+            times = range(start, start + 3600 * SECOND)
+            expression = f"sum by (id) (count_over_time({SELECTOR}[1h]))"
+            response = node.request("GET", "/loki/api/v1/query", tenant, query=expression, time=times.stop)
         else:
-            start = self.day_start(QUERIED_DAYS)
-            response = node.request("GET", "/loki/api/v1/query_range", tenant, query=SELECTOR, start=start, end=self.today, limit=100_000)
+            times = range(self.day_start(QUERIED_DAYS), self.today)
+            response = node.request(
+                "GET", "/loki/api/v1/query_range", tenant, query=SELECTOR, start=times.start, end=times.stop, limit=100_000)
         description = f"{'metric' if is_metric else 'log'} query of {tenant} on {node.name}"
         if response.status != 200:
-            self.responses["failed"] += 1
+            self.responses[f"with status {response.status}" if response.status else "absent"] += 1
             return f"{description}: {response}"
         document = json.loads(response.text)
         result, warnings = document["data"]["result"], document.get("warnings")
@@ -130,7 +137,7 @@ class Workload:
             else:
                 entries = [(stream["stream"]["id"], (value[0], value[1])) for stream in result for value in stream["values"]]
                 counts = self.ledger.count_entries(tenant, entries)
-            self.ledger.judge(tenant, counts, version, bool(warnings))
+            self.ledger.judge(tenant, counts, times, version, bool(warnings))
         except DataFailure as failure:
             raise DataFailure(f"{description}: {failure}") from None
         self.responses["with warnings" if warnings else "complete"] += 1

@@ -1,9 +1,12 @@
 """The disk or the bucket is lost, or its backup is corrupt."""
 import shutil
+import time
 from random import Random
 
 from ..deployment import Layout
+from ..failure import Failure
 from ..ledger import State
+from ..node import Output
 from ..objects import Directory, Objects, Prefix
 from ..round import Round
 from ..workload import PUSH
@@ -13,7 +16,8 @@ from . import catalog
 class Destination:
     """A new, empty place for backups."""
 
-    def __init__(self, round: Round, in_bucket: bool) -> None:
+    def __init__(self, round: Round, in_bucket: bool, has_segments: bool = True) -> None:
+        self._round, self._has_segments, self._last_attempt = round, has_segments, 0.0
         name = f"backup{len(round.steps)}"
         self.objects: Objects
         if in_bucket:
@@ -24,16 +28,31 @@ class Destination:
             (path / "lost+found").mkdir(parents=True)
             self.objects, self.location = Directory(path), str(path)
 
+    def attempt_backup(self) -> Output:
+        # Backups are named after their second.
+        time.sleep(max(0, self._last_attempt + 1 - time.monotonic()))
+        if self._has_segments:
+            output = self._round.attempt("backup BACKUP --segments", self.location)
+        else:
+            self._round.note("back up without the segments")
+            output = self._round.nodes[0].command("backup", self.location)
+        self._last_attempt = time.monotonic()
+        return output
+
+    def back_up(self) -> None:
+        if (output := self.attempt_backup()).status != 0:
+            raise Failure(f"`sigyn backup` failed with {output}")
+
 
 def _back_up(round: Round, chance: Random, destination: Destination) -> None:
     """Takes one or two backups of a running store, the last one with unflushed lines."""
     if chance.random() < 0.5:
-        round.run("backup BACKUP", destination.location)
+        destination.back_up()
         round.work(chance, 3)
     # A restore legitimately brings back lines that were erased after the backup.
     round.finish_erasures()
     round.push(chance)
-    round.run("backup BACKUP", destination.location)
+    destination.back_up()
 
 
 def _lose_store(round: Round, keeps_bucket: bool = False) -> None:
@@ -47,13 +66,14 @@ def _lose_store(round: Round, keeps_bucket: bool = False) -> None:
 
 def store_lost(round: Round, chance: Random, in_bucket: bool) -> None:
     """The nightly backup runs on the empty replacement before anyone notices."""
-    deployment, destination = round.deployment, Destination(round, in_bucket)
+    deployment = round.deployment
+    keeps_bucket = chance.random() < 0.5 and deployment.layout is Layout.BUCKET and not in_bucket
+    destination = Destination(round, in_bucket, has_segments=not keeps_bucket)
     _back_up(round, chance, destination)
     later = round.push(chance)
     if chance.random() < 0.5:
         round.flush()
     round.stop(kill=True)
-    keeps_bucket = deployment.layout is Layout.BUCKET and chance.random() < 0.5
     _lose_store(round, keeps_bucket)
     round.give_up(batch.name for batch in later)
     # An empty store cannot know that it lacks anything.
@@ -64,7 +84,7 @@ def store_lost(round: Round, chance: Random, in_bucket: bool) -> None:
         stream = {"stream": {"app": "after the loss"}, "values": [(str(round.workload.day_start(1)), "line")]}
         round.workload.retry(round.nodes[0], "POST", PUSH, "alpha", {"streams": [stream]})
         round.flush()
-    round.expect(round.attempt("backup BACKUP", destination.location).status == 1, "an empty store is backed up over another")
+    round.expect(destination.attempt_backup().status == 1, "an empty store is backed up over another")
     round.stop()
     _lose_store(round, keeps_bucket)
     round.run("restore BACKUP", destination.location)

@@ -84,7 +84,7 @@ def segment(round: Round, chance: Random, is_lost: bool, remedy: str) -> None:
 def segment_with_backup(round: Round, chance: Random) -> None:
     victim = _choose_victim(round, chance)
     destination = Destination(round, in_bucket=chance.random() < 0.5)
-    round.run("backup BACKUP", destination.location)
+    destination.back_up()
     _endure(round, chance, victim, _damage_segments(round, chance, victim, is_lost=chance.random() < 0.5))
     round.run("restore BACKUP --repair", destination.location)
 

@@ -101,6 +101,7 @@ def clock_jump(round: Round, chance: Random) -> None:
     round.finish_erasures()
     nodes, days = _some_nodes(round, chance), chance.choice((400, 400, 28, -1))
     is_at_boot = chance.random() < 0.4
+    round.clocks_agree = nodes == round.nodes
     for node in nodes:
         round.note(f"move the clock of {node.name} by {days} days")
         node.shim.shift_clock(days * DAY // SECOND)
@@ -111,3 +112,4 @@ def clock_jump(round: Round, chance: Random) -> None:
     round.note("correct the clocks")
     for node in nodes:
         node.shim.shift_clock(0)
+    round.clocks_agree = True

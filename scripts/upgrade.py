@@ -30,8 +30,8 @@ def start_load(round: Round, seed: int) -> None:
     def push() -> None:
         tenant = chance.choice(list(AGES))
         round.workload.push(chance.choice(round.nodes), tenant, [chance.choice(AGES[tenant])], once=True)
-    round.workload.in_background(push, 0.1)
-    round.workload.query_in_background(0.1)
+    round.workload.in_background(push, 0.2)
+    round.workload.query_in_background(0.2)
 
 
 def format_level(deployment: Deployment) -> int:

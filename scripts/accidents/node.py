@@ -81,7 +81,8 @@ class Node:
         """Inherits nothing that could lead to other settings, credentials or hosts."""
         environment = {name: os.environ[name] for name in ("PATH", "LD_LIBRARY_PATH") if name in os.environ}
         environment.update(self.shim.environment, HOME=str(self.data.parent), AWS_EC2_METADATA_DISABLED="true",
-                           AWS_ACCESS_KEY_ID=self.name, AWS_SECRET_ACCESS_KEY="secret")
+                           AWS_ACCESS_KEY_ID=self.name, AWS_SECRET_ACCESS_KEY="secret",
+                           SWIFT_BACKTRACE="enable=yes,symbolicate=fast,threads=crashed")
         if self.program.disabled_safeguard:
             environment["SIGYN_TEST_DISABLE_SAFEGUARD"] = self.program.disabled_safeguard
         return environment

@@ -7,16 +7,18 @@ import threading
 import time
 from collections import Counter
 from collections.abc import Callable, Sequence
-from typing import NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from .deployment import Deployment
 from .failure import DataFailure, Failure
-from .ledger import DAY, SECOND, Batch, Ledger, State
+from .ledger import DAY, LINES_PER_BATCH, SECOND, Batch, Ledger, State
 from .node import PATIENCE, Node, Response
 
 PUSH, DELETE, RULES = "/loki/api/v1/push", "/loki/api/v1/delete", "/loki/api/v1/rules/test"
 SELECTOR = '{app="test"}'
 QUERIED_DAYS = 200
+
+QueryKind = Literal["log", "metric", "series"]
 
 
 class Erasure(NamedTuple):
@@ -57,7 +59,7 @@ class Workload:
 
         def query() -> None:
             if (nodes := [node for node in self.deployment.nodes if node.is_running]) and (tenants := self.ledger.tenants()):
-                self.query(chance.choice(nodes), chance.choice(tenants), is_metric=chance.random() < 0.3)
+                self.query(chance.choice(nodes), chance.choice(tenants), chance.choice(("log", "log", "metric", "series")))
         self.in_background(query, interval)
 
     def stop(self) -> None:
@@ -111,33 +113,39 @@ class Workload:
     def flush(self, node: Node) -> None:
         self.retry(node, "POST", "/flush")
 
-    def query(self, node: Node, tenant: str, is_metric: bool = False) -> str | None:
-        """Judges the response to a query for all lines, or for their counts. Returns the error or warning, if there is one."""
-        version = self.ledger.version
-        if is_metric:
+    def _send_query(self, node: Node, tenant: str, kind: QueryKind) -> tuple[Response, range]:
+        if kind == "metric":
             # Its cost grows with the range, so it covers the first hour of one day: the hour of all that day's batches.
             batches = [batch for batch in self.ledger.batches() if batch.tenant == tenant]
             start = batches[next(self._turns) % len(batches)].time // DAY * DAY
             times = range(start, start + 3600 * SECOND)
             expression = f"sum by (id) (count_over_time({SELECTOR}[1h]))"
-            response = node.request("GET", "/loki/api/v1/query", tenant, query=expression, time=times.stop)
-        else:
-            times = range(self.day_start(QUERIED_DAYS), self.today)
-            response = node.request(
-                "GET", "/loki/api/v1/query_range", tenant, query=SELECTOR, start=times.start, end=times.stop, limit=100_000)
-        description = f"{'metric' if is_metric else 'log'} query of {tenant} on {node.name}"
+            return node.request("GET", "/loki/api/v1/query", tenant, query=expression, time=times.stop), times
+        times = range(self.day_start(QUERIED_DAYS), self.today)
+        if kind == "series":
+            return node.request("GET", "/loki/api/v1/series", tenant, match=SELECTOR, start=times.start, end=times.stop), times
+        path = "/loki/api/v1/query_range"
+        return node.request("GET", path, tenant, query=SELECTOR, start=times.start, end=times.stop, limit=100_000), times
+
+    def _line_counts(self, tenant: str, kind: QueryKind, data: Any) -> Counter[str]:
+        if kind == "metric":
+            return Counter({series["metric"]["id"]: int(series["value"][1]) for series in data["result"]})
+        if kind == "series":
+            return Counter([labels["id"] for labels in data] * LINES_PER_BATCH)
+        entries = [(stream["stream"]["id"], (value[0], value[1])) for stream in data["result"] for value in stream["values"]]
+        return self.ledger.count_entries(tenant, entries)
+
+    def query(self, node: Node, tenant: str, kind: QueryKind = "log") -> str | None:
+        """Judges the response to a query for a tenant's lines, their counts or their streams. Returns its error or warning, if any."""
+        version, description = self.ledger.version, f"{kind} query of {tenant} on {node.name}"
+        response, times = self._send_query(node, tenant, kind)
         if response.status != 200:
             self.responses[f"with status {response.status}" if response.status else "absent"] += 1
             return f"{description}: {response}"
         document = json.loads(response.text)
-        result, warnings = document["data"]["result"], document.get("warnings")
+        warnings = document.get("warnings")
         try:
-            if is_metric:
-                counts = Counter({series["metric"]["id"]: int(series["value"][1]) for series in result})
-            else:
-                entries = [(stream["stream"]["id"], (value[0], value[1])) for stream in result for value in stream["values"]]
-                counts = self.ledger.count_entries(tenant, entries)
-            self.ledger.judge(tenant, counts, times, version, bool(warnings))
+            self.ledger.judge(tenant, self._line_counts(tenant, kind, document.get("data", [])), times, version, bool(warnings))
         except DataFailure as failure:
             raise DataFailure(f"{description}: {failure}") from None
         self.responses["with warnings" if warnings else "complete"] += 1
@@ -153,8 +161,8 @@ class Workload:
         """Waits until every node returns all lines without a warning."""
         for node in self.deployment.nodes:
             for tenant in self.ledger.tenants():
-                for is_metric in (False, True):
-                    self.wait(functools.partial(self.query, node, tenant, is_metric), DataFailure)
+                self.wait(functools.partial(self.query, node, tenant, "log"), DataFailure)
+                self.wait(functools.partial(self.query, node, tenant, "metric"), DataFailure)
 
     def set_rule_group(self, node: Node, tenant: str, threshold: int) -> None:
         rule = {"alert": "ManyLines", "expr": f"sum(count_over_time({SELECTOR}[1m])) > {threshold}"}

@@ -15,7 +15,7 @@ from .runner import DEFAULT_JOBS, Result, load_program, run_rounds, work_directo
 
 SOURCE = Path(ROOT, "Sources", "LogModel", "Safeguard.swift")
 # After so many failures of other checks, the search for a failure of the data oracle ends.
-OTHER_FAILURES_MAX = 6
+OTHER_FAILURES_MAX = 8
 
 
 def safeguard_names() -> list[str]:

@@ -81,6 +81,8 @@ def empty_overrides(round: Round, chance: Random) -> None:
 def confirmed(round: Round, chance: Random) -> None:
     """Confirmation deletes what the new period has expired, and nothing else."""
     tenant = f"shortened{len(round.steps)}"
+    # Flushed alone, so that it shares no object with lines that stay.
+    round.flush()
     expiring = round.push_to(chance.choice(round.nodes), tenant, [20])
     round.flush()
     round.push_to(chance.choice(round.nodes), tenant, [1])
@@ -92,7 +94,7 @@ def confirmed(round: Round, chance: Random) -> None:
     round.run("retention status")
     round.ledger.mark(expiring, State.OPTIONAL)
     round.run("retention confirm")
-    round.workload.wait(lambda: None if round.total("sigyn_expired_segments_total") > 0 else "nothing expires after the confirmation")
+    round.workload.wait(lambda: [f"{part.name} does not expire" for part in round.deployment.parts() if expiring[0].name in part.batches])
     round.set_overrides()
 
 

@@ -1,5 +1,6 @@
 """The disk or the bucket misbehaves."""
 import base64
+import time
 from concurrent.futures import ThreadPoolExecutor
 from random import Random
 
@@ -19,30 +20,34 @@ def no_conditional_writes(round: Round, chance: Random) -> None:
         round.start()
         round.work(chance, 3)
         round.verify()
-    elif deployment.try_start() != round.nodes:
+    elif (refused := deployment.try_start()) != round.nodes:
         round.expect(False, "a cluster node has started without conditional writes")
-        _race_commits(round, chance)
+        for _ in range(3 if len(round.nodes) > 1 and not refused else 0):
+            _push_to_fenced_node(round, chance)
     round.stop()
     round.note("upgrade the bucket")
     deployment.aws.conditions = "enforced"
     round.start()
 
 
-def _race_commits(round: Round, chance: Random) -> None:
-    running = [node for node in round.nodes if node.is_running]
-    for _ in range(10):
-        for node in running:
-            round.push(chance, node, once=True)
-        with ThreadPoolExecutor() as pool:
-            list(pool.map(lambda node: node.request("POST", "/flush"), running))
-        round.workload.observe()
+def _push_to_fenced_node(round: Round, chance: Random) -> None:
+    """Only a conditional write keeps a node that was declared dead from acknowledging a push that no other node will read."""
+    sleeper, witness = round.nodes[:2]
+    round.await_failover()
+    round.note(f"suspend {sleeper.name} until it is declared dead")
+    with ThreadPoolExecutor() as pool, sleeper.suspended():
+        round.workload.wait(lambda: None if witness.metric("sigyn_nodes") < len(round.nodes) else f"{sleeper.name} is not declared dead")
+        push = pool.submit(round.push, chance, sleeper, once=True)
+        time.sleep(0.2)
+    push.result()
+    round.linger(0.5)
 
 
 def _store_ballast(round: Round, chance: Random, tenant: str) -> None:
     """Stores an old segment that is larger than both reserves of disk space."""
     round.note(f"push 1.2 MB of {tenant}")
-    time = round.workload.day_start(20)
-    values = [(str(time + line), base64.b64encode(chance.randbytes(150_000)).decode()) for line in range(8)]
+    start = round.workload.day_start(20)
+    values = [(str(start + line), base64.b64encode(chance.randbytes(150_000)).decode()) for line in range(8)]
     round.flush()
     round.workload.retry(round.nodes[0], "POST", PUSH, tenant, {"streams": [{"stream": {"app": "ballast"}, "values": values}]})
     round.flush()

@@ -135,7 +135,7 @@ class Node:
                 return True
             if time.monotonic() > deadline:
                 raise Failure(f"{self.name} does not become ready: {response}; {self.last_log_line()}")
-            time.sleep(0.03)
+            time.sleep(0.05)
         self._reap()
         return False
 

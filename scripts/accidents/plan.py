@@ -65,7 +65,7 @@ class Plan:
         if not self.has_cache:
             round.deployment.settings["s3.cache_size"] = 0
         round.start()
-        round.workload.query_in_background(0.15)
+        round.workload.query_in_background(0.2)
         chance = self._chance("first lines")
         for tenant, ages in AGES.items():
             round.push_to(chance.choice(round.nodes), tenant, list(ages))

@@ -33,7 +33,9 @@ static const char *disk;
 static __thread int64_t used;
 
 __attribute__((constructor)) static void load(void) {
-    prctl(PR_SET_PDEATHSIG, SIGKILL);  // no server outlives its test
+    // No server outlives its test, even if the test has ended before this line.
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (getppid() != atoi(getenv("SHIM_PARENT"))) _exit(1);
     disk = getenv("SHIM_DISK");
     int file = open(getenv("SHIM_CONTROL"), O_RDONLY);
     control = mmap(NULL, sizeof *control, PROT_READ, MAP_SHARED, file, 0);

@@ -1,4 +1,5 @@
 """Builds shim.c and controls it."""
+import os
 import struct
 import subprocess
 from pathlib import Path
@@ -17,7 +18,8 @@ class Shim:
 
     def __init__(self, library: Path, control: Path, disk: Path) -> None:
         self._control, self._disk = control, disk
-        self.environment = {"LD_PRELOAD": str(library), "SHIM_CONTROL": str(control), "SHIM_DISK": str(disk)}
+        self.environment = {
+            "LD_PRELOAD": str(library), "SHIM_CONTROL": str(control), "SHIM_DISK": str(disk), "SHIM_PARENT": str(os.getpid())}
         control.write_bytes(bytes(24))
 
     def _set(self, field: int, value: int) -> None:

@@ -61,7 +61,7 @@ test: build-tests ## every test; long ones with fewer rounds
 	@$(TIMED) "library tests" $(TESTS) --skip EndToEndTests
 	@$(TIMED) "end-to-end tests" $(TESTS) --filter EndToEndTests
 	@$(TIMED) "stores of af7b7e8" $(RELEASED_STORES)
-	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) --seed 0
+	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) --seed 800
 	@$(TIMED) "the page" scripts/web-test $(BINARIES)
 
 test-long: build-tests ## every test, with all rounds

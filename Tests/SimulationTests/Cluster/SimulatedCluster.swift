@@ -267,7 +267,7 @@ final class SimulatedCluster: @unchecked Sendable {
 
     /// An uncommitted segment that is found after an erasure is reported and left to the operator, who drops it.
     private func dropUndecided(_ server: SimulatedServer) throws {
-        guard server.store.state.withLock({ $0.segments.hasUndecidedObjects }) else { return }
+        guard server.store.state.withLock({ !$0.segments.undecided.isEmpty }) else { return }
         let (known, objects) = (try server.catalog.load(), server.store.objects)
         let found = try Reconciler(objects, after: known).reconcile(known, .settled(below: .max), now: simulation.now)
         var drop = ObjectDrop(known, objects: objects, found: found, now: simulation.now)

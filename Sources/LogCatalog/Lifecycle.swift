@@ -76,7 +76,7 @@ public struct Lifecycle: Equatable, Sendable {
     public var storeID: Int64?
     /// By segment id.
     public var retired: [UInt64: Retirement] = [:]
-    /// For each node that has left and whose WAL objects are not deleted yet, the last flushed one.
+    /// For each node that has left and whose WAL objects may still exist, the last flushed one.
     public var endedWALs: [UInt64: UInt64] = [:]
     public var damagedWAL: [String: WALDamage] = [:]
     /// The encoded retention history; the catalog does not interpret it.

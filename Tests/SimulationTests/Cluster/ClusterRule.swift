@@ -154,9 +154,10 @@ final class BrokenCatalog: Catalog, @unchecked Sendable {
         switch broken {
         case .serversBeginFirst: state.others.removeAll { now - known[$0.node]![0].since < Self.late }
         case .flushedLinesLeave:
+            // A request hides its lines until the grace period of the retired objects is over.
             state.others = state.others.map { other in
                 let known = known[other.node]!
-                return (known.last { now - $0.since >= Self.late } ?? known[0]).server
+                return (known.last { now - $0.since >= 4 * Self.late } ?? known[0]).server
             }
         default: break
         }

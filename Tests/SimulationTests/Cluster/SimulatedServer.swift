@@ -68,9 +68,12 @@ final class SimulatedServer: @unchecked Sendable {
             } onTakenOver: {
                 state.isTakenOver = true
             }
+            var options = Self.options
+            // Otherwise peers flush on their own before an erasure ends.
+            if broken == .othersFlushFirst { (options.headBytesMax, options.headAgeMax) = (1 << 20, 20 * .nanosecondsPerSecond) }
             let store = try LogStore(
                 disk: SimulatedDisk(), directory: "d", objects: SimulatedObjects(wire: wire, broken: broken), catalog: known,
-                neighbours: neighbours, options: Self.options, clock: simulation.clock, report: { _ in })
+                neighbours: neighbours, options: options, clock: simulation.clock, report: { _ in })
             var config = Config.Deletes()
             config.cancelPeriod = 0
             let log = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }

@@ -86,7 +86,15 @@ public final class Reconciler {
         result.change.basedOn = catalog.number
         let removed = Set(result.change.removing)
         result.missing = missing(catalog).filter { !removed.contains($0.id) }
-        for object in read { result.unidentified[object.id] = object.damage }
+        for object in read {
+            // A broken upload leaves an empty object on some stores. Only a catalog that may lack its commit cannot tell that from damage.
+            if object.isEmpty && Self.wasNeverCommitted(object.id, catalog, scope) {
+                result.change.lifecycle.retiring.append(Retirement(object: object.id, .abandoned, at: now))
+                continue
+            }
+            result.unidentified[object.id] = object.damage
+            if object.isEmpty && !catalog.sought.contains(object.id) { result.change.seeking.append(object.id) }
+        }
         result.undecided = inventory.undecided
         result.undecidedSegments = unknown.map(\.record).filter { inventory.undecided.contains($0.objectID) }
         result.highestID = ((read.flatMap(\.segments) + unknown).map { max($0.record.id, $0.ancestors.max() ?? 0) } + listed).max() ?? 0
@@ -130,6 +138,11 @@ public final class Reconciler {
         if catalog.nextNode == 0 { return object < limit }
         // A node of an older release may be about to delete the object, without a record in the catalog.
         return catalog.format >= .lifecycle && catalog.hasEnded(OtherServer.node(ofSegment: object))
+    }
+
+    private static func wasNeverCommitted(_ object: UInt64, _ catalog: CatalogState, _ scope: Scope) -> Bool {
+        guard case .settled = scope, !catalog.sought.contains(object) else { return false }
+        return catalog.nextNode > 0 || object < catalog.nextSegment
     }
 
     private static func mayPredate(_ catalog: CatalogState, _ segment: StoredSegment, _ scope: Scope) -> Bool {

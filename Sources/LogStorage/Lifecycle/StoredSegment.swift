@@ -18,6 +18,7 @@ struct StoredObject: Sendable {
     private(set) var segments: [StoredSegment] = []
     /// Why the object, or one of its segments, cannot be read.
     private(set) var damage: String?
+    private(set) var isEmpty = false
 
     /// Skips the objects that no longer exist.
     static func read(_ ids: some Sequence<UInt64>, from objects: any ObjectStore) throws(StorageError) -> [StoredObject] {
@@ -33,6 +34,7 @@ struct StoredObject: Sendable {
         do {
             reader = try objects.open(name)
             size = try reader.size()
+            isEmpty = size == 0
             // A shared object is small: one request fetches all of its segments.
             if try reader.segmentRange(endingAt: size).lowerBound > 0, size <= 2 * SegmentBatch.objectBytesMax {
                 reader = MemoryReader(bytes: try reader.read(0..<size), name: name)

@@ -48,6 +48,21 @@ import Testing
         try store.close()
     }
 
+    @Test(arguments: [false, true]) func `an empty object is damage only if the catalog may lack it`(isCatalogLost: Bool) async throws {
+        try await flush("line", tenants: ["a"])
+        var reservation = CatalogChange()
+        reservation.reservingSegments = 100
+        try SQLiteCatalog(path: data + "/catalog.sqlite").commit(reservation).get()
+        try files.replace(SegmentRecord.objectName(7), with: [])
+        if isCatalogLost { for suffix in ["", "-wal", "-shm"] { TemporaryFolder.remove(data + "/catalog.sqlite" + suffix) } }
+        for _ in 0..<2 {
+            let store = try open()
+            #expect(store.warnings(tenant: "a", in: .all, lacking: nil).isEmpty == !isCatalogLost)
+            #expect(try files.contains(SegmentRecord.objectName(7)) == isCatalogLost)
+            try store.close()
+        }
+    }
+
     @Test func `a corrupt segment does not keep its neighbour's erased lines, and can still be repaired`() async throws {
         try await flush("line", tenants: ["a", "b"])
         let repository = BackupRepository(bucket: MemoryStore(), location: "s3://backups")

@@ -272,9 +272,7 @@ final class SimulatedCluster: @unchecked Sendable {
         let found = try Reconciler(objects, after: known).reconcile(known, .settled(below: .max), now: simulation.now)
         var drop = ObjectDrop(known, objects: objects, found: found, now: simulation.now)
         checkErasures(known: server, again: true)
-        // A broken upload leaves an empty object, which is reported as corrupt if its node dies before it can retire it.
-        let empty = found.unidentified.keys.filter { !bucket.holdsData(SegmentRecord.objectName($0)) }
-        for name in found.undecided.union(empty).sorted().map(SegmentRecord.objectName) { try drop.add(name) }
+        for name in found.undecided.sorted().map(SegmentRecord.objectName) { try drop.add(name) }
         try server.catalog.commit(drop.change).get()
     }
 

@@ -105,7 +105,10 @@ import Testing
             try #require(monotonicSeconds() < end && agent.poll() == nil, "\(page)\(agent.error)")
             page = (try? HTTPConnection(port: port, timeoutSeconds: 5).send("GET", "/metrics").text) ?? ""
         }
-        #expect(try HTTPConnection(port: port, timeoutSeconds: 5).send("GET", "/ready").status == 200)
+        // A source may read its lines before the agent has finished starting.
+        while try HTTPConnection(port: port, timeoutSeconds: 5).send("GET", "/ready").status != 200 {
+            try #require(monotonicSeconds() < end, "the agent does not become ready")
+        }
         #expect(server.requests.isEmpty)
         agent.send(SIGTERM)
         #expect(agent.wait(seconds: 20) == .status(0))

@@ -44,6 +44,9 @@ enum ClusterRule: CaseIterable, Sendable {
     var protectsSleepers: Bool {
         [.writersReadThePointer, .readersReadThePointer, .changesAreNumbered, .deletionNeedsEvidence].contains(self)
     }
+
+    /// Whether it matters only to a node that outlives a delete request; kills and restarts would hide that.
+    var protectsErasures: Bool { self == .flushedLinesLeave || self == .othersFlushFirst }
 }
 
 /// A journal that tells less than there is.

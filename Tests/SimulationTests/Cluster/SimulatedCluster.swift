@@ -196,7 +196,7 @@ final class SimulatedCluster: @unchecked Sendable {
 
     private func disturb() {
         sleep(milliseconds: 20...900)
-        guard let server = anyServer ?? begin() else { return }
+        guard let server = anyServer ?? begin(), broken?.protectsErasures != true else { return }
         switch simulation.int(in: 0...5) {
         case 0:
             servers.removeAll { $0 === server }

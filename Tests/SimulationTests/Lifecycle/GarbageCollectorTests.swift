@@ -66,7 +66,7 @@ import Testing
         let simulation = try SimulatedStore(bucket: isBucket ? TestBucket() : nil)
         let segment = try simulation.objects.open(await simulation.flush("line", at: 1)).readAll()
         let unknown = [
-            SegmentRecord.objectName(70): Array(segment.dropLast()), SegmentRecord.objectName(71): [], "segments/notes.txt": [1],
+            SegmentRecord.objectName(70): Array(segment.dropLast()), SegmentRecord.objectName(71): [0], "segments/notes.txt": [1],
             SegmentRecord.objectName(1) + ".bak": segment,
         ]
         for (name, bytes) in unknown { try simulation.objects.replace(name, with: bytes) }

@@ -30,6 +30,12 @@ enum Main {
         } catch {
             Self.end(error)
         }
+        exit(0)
+    }
+
+    /// Skips the exit handlers: OpenSSL's frees memory that threads which are still ending also free.
+    private static func exit(_ status: Int32) -> Never {
+        _exit(fflush(nil) == 0 ? status : max(status, 1))
     }
 
     /// One sentence, then the exit status; help and version go to stdout.

@@ -175,7 +175,14 @@ final class Services: Sendable {
     /// - Throws: ``APIError`` 503 when the disk is full or failing, or another server does not answer.
     func flush() async throws(APIError) {
         do throws(StorageError) { try await store.flush() } catch { throw Self.refusal(error) }
-        let left = await Blocking.run { [cluster, store] () throws(Never) in cluster?.flushOthers(store) ?? [] }.get()
+        guard let cluster else { return }
+        let result = await Blocking.run { [store] () throws(StorageError) in
+            // A peer may have joined since the catalog was last read.
+            try store.readCatalog()
+            return cluster.flushOthers(store)
+        }
+        let left: [OtherServer]
+        do throws(StorageError) { left = try result.get() } catch { throw Self.refusal(error) }
         if !left.isEmpty {
             let names = left.map { "node \($0.node) at \($0.address)" }.joined(separator: ", ")
             throw APIError(503, "not flushed: \(names); the other servers have")

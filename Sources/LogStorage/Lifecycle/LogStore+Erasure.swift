@@ -20,8 +20,10 @@ extension LogStore {
     }
 
     /// Returns the retired objects that may hold entries of the extent.
-    public func retiredObjects(overlapping extent: Extent) -> Set<UInt64> {
-        let retired = state.withLock { $0.segments.lifecycle.retired }
+    ///
+    /// - Parameter clean: segments that are known to hold none of the erased ones.
+    public func retiredObjects(overlapping extent: Extent, except clean: Set<UInt64> = []) -> Set<UInt64> {
+        let retired = state.withLock { $0.segments.lifecycle.retired }.filter { !clean.contains($0.key) }
         return objects.abandonedObjects.union(retired.values.lazy.filter { $0.extent?.overlaps(extent) != false }.map(\.object))
     }
 

@@ -41,16 +41,28 @@ struct DeletePass: Sendable {
         }
         try erase(ids, tenant)
         for known in requests.due(tenant, among: ids) where !isStopping() {
-            guard case .purging(let objects) = known.phase, try !Safeguard.erasureBeforeProcessed.isEnabled || store.purge(objects) else {
-                continue
-            }
+            guard try isPurged(known) else { continue }
             try requests.finish(known.record.id, tenant)
             log.info("entries deleted", metadata: ["tenant": "\(tenant)", "request": "\(known.record.id)"])
         }
     }
 
+    /// Returns whether every object that held entries of the request is deleted.
+    private func isPurged(_ known: DeleteRequests.Known) throws -> Bool {
+        guard case .purging(let objects, let isFinal) = known.phase else { return false }
+        guard Safeguard.erasureBeforeProcessed.isEnabled else { return true }
+        guard try store.purge(objects) else { return false }
+        // A peer's merge that lost the race against the erasure is retired only afterwards.
+        let late = isFinal ? [] : store.retiredObjects(overlapping: known.record.extent, except: known.examined)
+        if late.isEmpty { return true }
+        requests.advance(known.record.id, known.record.tenant, to: .purging(late, isFinal: true))
+        return try store.purge(late)
+    }
+
     private func moveEntriesToSegments() throws {
         try store.flushBlocking()
+        // A peer may have joined since the catalog was last read.
+        try store.readCatalog()
         if let other = flushOthers().first {
             throw StorageError(.unavailable, "\(other.address) does not answer, and may have lines that are to go")
         }
@@ -70,7 +82,8 @@ struct DeletePass: Sendable {
             }
             guard let segment = remaining.joined().first(where: { !failed.contains($0) }) else {
                 for (known, left) in zip(due, remaining) where left.isEmpty {
-                    requests.advance(known.record.id, tenant, to: .purging(store.retiredObjects(overlapping: known.record.extent)))
+                    requests.advance(
+                        known.record.id, tenant, to: .purging(store.retiredObjects(overlapping: known.record.extent), isFinal: false))
                 }
                 return
             }

@@ -27,8 +27,8 @@ final class DeleteRequests: Sendable {
         case waiting
         /// All of its entries are in segments, which are being rewritten.
         case erasing
-        /// Only these retired objects may still hold its entries.
-        case purging(Set<UInt64>)
+        /// These retired objects may still hold its entries. Unless `isFinal`, those retired meanwhile follow.
+        case purging(Set<UInt64>, isFinal: Bool)
     }
 
     /// Every query pays for each request that waits.

@@ -183,6 +183,25 @@ extension EndToEnd {
             try restored.stop()
         }
 
+        @Test func `a flush reaches a node that has just joined`() throws {
+            // Neither node reads the catalog on its own before the request.
+            let configuration = """
+                storage: {store: "\(try StoreOnS3.place())", maintenance_interval: 1h}
+                s3: {endpoint: "\(try SeaweedServer.shared().endpoint)"}
+                catalog: {store: s3}
+                cluster: {listen: "127.0.0.1:0"}
+                limits: {reject_old_samples: false}
+                """
+            let nodes = ["one", "two"].map {
+                ServerProcess(in: folder, data: $0, configuration: configuration, environment: StoreOnS3.environment)
+            }
+            for node in nodes { try node.start() }
+            try push(nodes[1], "line")
+            #expect(try nodes[0].send("POST", "/flush").status == 204)
+            #expect(try nodes[1].get("/metrics").text.contains("sigyn_flushes_total 1"))
+            for node in nodes { try node.stop() }
+        }
+
         @Test func `a rebuilt catalog keeps the unflushed lines on a node's own disk`() throws {
             let node = try server("node", store: StoreOnS3.place(), isCluster: true, wal: "disk")
             try node.start()

@@ -43,6 +43,24 @@ import Testing
         Issue.record("nobody needs \(rule)")
     }
 
+    @Test func `an erasure reaches a node that has just joined`() {
+        let cluster = SimulatedCluster(seed: 1, isUnsure: false)
+        var unflushed: [Int] = []
+        cluster.simulation.run {
+            guard let first = cluster.begin() else { return }
+            #expect(throws: Never.self) { try first.delete(word: "secret", id: "request") }
+            guard let second = cluster.begin() else { return first.kill() }
+            #expect(second.push("secret", at: 1, stream: 0))
+            unflushed.append(second.store.metrics.headEntries)
+            first.store.share(among: [])
+            first.work(cluster)
+            unflushed.append(second.store.metrics.headEntries)
+            first.kill()
+            second.kill()
+        }
+        #expect(unflushed == [1, 0])
+    }
+
     @Test func `a tail reads what others take`() async throws {
         let cluster = SimulatedCluster(seed: 1, isUnsure: false)
         var followed: BatchFeed?

@@ -71,6 +71,8 @@ def full_disk(round: Round, chance: Random) -> None:
     round.verify()
     round.attempt("doctor")
     if frees_by_retention:
+        round.note("fill what the start has freed")
+        node.shim.fill_disk()
         round.expect(round.push(chance, once=True)[0].state is not State.DUE, "a push is accepted below storage.disk_reserve")
         round.note(f"shorten the retention period of {tenant} to 10 days")
         round.set_overrides(**{tenant: "10d"})

@@ -26,7 +26,14 @@ public struct ClusterSurvey {
         if highestNode >= catalog.nextNode { return "it does not know node \(highestNode), which has written to the bucket" }
         let peers = Dictionary(catalog.others.filter { !$0.keepsLog }.map { ($0.node, $0.flushedLog) }) { $1 }
         let nextWAL = { (node: UInt64, flushed: UInt64) in wals[node]?.first { $0 > flushed } }
-        let hasGap = peers.contains { node, flushed in nextWAL(node, flushed).map { $0 > flushed + 1 } == true }
+        // After the recovery of a WAL only its seal is left. A gap before other records is damage, which must not prevent a start.
+        let hasSealAfterGap: Bool
+        do {
+            hasSealAfterGap = try peers.contains { node, flushed in
+                guard let next = nextWAL(node, flushed), next > flushed + 1 else { return false }
+                return try !BucketLog(objects: reconciler.objects, node: node).holdsRecords(next)
+            }
+        } catch { throw StorageError(wrapping: error) }
         let missing = Set(reconciler.missing(catalog).map(\.id))
         let named = Set(catalog.segments.map(\.id))
         let uncommitted = reconciler.unknownObjects(catalog).filter { !catalog.hasEnded(OtherServer.node(ofSegment: $0)) }
@@ -43,7 +50,7 @@ public struct ClusterSurvey {
             let isUnexplained =
                 hasLostPart && catalog.format >= .lifecycle
                 && !catalog.segments.contains { $0.order <= origin.order && $0.order != $0.id && $0.extent.overlaps(segment.record.extent) }
-            if hasGap || isAhead || isUnexplained || !missing.isDisjoint(with: origin.ancestors) {
+            if (isRecovery && hasSealAfterGap) || isAhead || isUnexplained || !missing.isDisjoint(with: origin.ancestors) {
                 return "it lacks \(segment.record.objectName), whose sources are already deleted"
             }
         }

@@ -170,6 +170,8 @@ def main() -> int:
         deployment = Deployment(old, work / layout.name.lower(), layout, 3 if layout.is_cluster else 1)
         deployment.settings.update(SETTINGS)
         round = Round(deployment)
+        # af7b7e8 may apply the global period before the overrides when it starts, which no later release can prevent.
+        deployment.settings["retention.period"] = "365d"
         try:
             test(round, arguments.seed, old, new)
         except Failure as failure:

@@ -74,7 +74,10 @@ final class CatchUp: Sendable {
             early = [:]
             // What a log has lost is in segments: the catalog knows of them by now.
             let hasMoved = zip(asked, answers).contains { $1 == nil || $1!.flushedLog > $0.server.flushedLog }
-            if hasMoved { try store.follow() }
+            if hasMoved {
+                try store.follow()
+                try verifyFlushes(zip(asked, answers).map { ($0.server.node, $1) })
+            }
             for (other, answer) in zip(asked, answers) {
                 guard let answer else { continue }
                 try store.take(answer, behind: other.end, of: other.server.node)
@@ -82,6 +85,14 @@ final class CatchUp: Sendable {
             }
         }
         throw StorageError(.unavailable, "the logs of other servers change faster than they can be read: send this query again")
+    }
+
+    /// A peer's flush that the catalog still lacks means that the catalog was replaced under the running nodes.
+    private func verifyFlushes(_ excerpts: [(node: UInt64, excerpt: LogExcerpt?)]) throws(StorageError) {
+        let known = Dictionary(store.others().map { ($0.server.node, $0.server.flushedLog) }) { $1 }
+        for case (let node, let excerpt?) in excerpts where excerpt.flushedLog != .max && excerpt.flushedLog > known[node] ?? .max {
+            return try failover.flusher.catalog.verifyOwnership()
+        }
     }
 
     /// Reads the catalog, and at the same time asks the servers that are known: nil for one that does not answer.

@@ -57,7 +57,17 @@ final class CatalogRepair: Sendable {
                     if !result.change.adding.isEmpty { state.retention.isNewStore = false }
                 }
                 progress = Progress(firstID: firstID, lastRun: catalog.clock.monotonic(), format: known.format)
+                try discardCachedPages(of: result.missing)
                 log(result, isNewCatalog: known.segments.isEmpty && known.flushedLog == 0)
+            }
+        }
+    }
+
+    /// An old catalog may name an object that was deleted for its erased lines, and that the page cache still holds.
+    private func discardCachedPages(of missing: [SegmentRecord]) throws(StorageError) {
+        for record in missing {
+            do throws(ObjectStoreError) { try catalog.objects.open(record.objectName, size: record.objectBytes).invalidate() } catch {
+                if error.kind != .notFound { throw StorageError(wrapping: error) }
             }
         }
     }

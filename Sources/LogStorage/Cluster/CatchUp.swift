@@ -91,7 +91,10 @@ final class CatchUp: Sendable {
     private func verifyFlushes(_ excerpts: [(node: UInt64, excerpt: LogExcerpt?)]) throws(StorageError) {
         let known = Dictionary(store.others().map { ($0.server.node, $0.server.flushedLog) }) { $1 }
         for case (let node, let excerpt?) in excerpts where excerpt.flushedLog != .max && excerpt.flushedLog > known[node] ?? .max {
-            return try failover.flusher.catalog.verifyOwnership()
+            try failover.flusher.catalog.verifyOwnership()
+            // This node may never have read the entries that are gone.
+            throw StorageError(
+                wrapping: CatalogError.needsRebuild("the shared catalog lacks a flush of node \(node): it was restored or replaced"))
         }
     }
 

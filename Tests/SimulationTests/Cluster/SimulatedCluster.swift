@@ -146,6 +146,7 @@ final class SimulatedCluster: @unchecked Sendable {
             // Rather none than a wrong one. But what the catalog names has to be there, as long as a query may take.
             let mayBeGone = server.isOver || simulation.now - start > SimulatedServer.options.orphanGrace / 2
             if (error as? StorageError)?.kind == .corrupt && !mayBeGone { fault("no answer: \(error)") }
+            if broken == nil && "\(error)".contains("catalog rebuild") { fault("a false alarm: \(error)") }
             return count("not answered")
         }
         count("answered")

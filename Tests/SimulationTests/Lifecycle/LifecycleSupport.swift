@@ -36,10 +36,19 @@ struct ManualCluster {
     let time = TestClock(1000 * day)
     private let bytes = MemoryBytes()
 
-    func join() throws -> SimulatedStore {
-        let catalog = try JournalCatalog.open(BucketJournal(bytes), bytes, clock: time.clock)
+    func openCatalog() throws -> JournalCatalog { try JournalCatalog.open(BucketJournal(bytes), bytes, clock: time.clock) }
+
+    /// - Parameter peer: responds to the new node. Other peers are unreachable.
+    func join(reaching peer: LogStore? = nil) throws -> SimulatedStore {
+        let catalog = try openCatalog()
         try catalog.begin(about: "test")
-        return try SimulatedStore(catalog: catalog, bucket: bucket, time: time, neighbours: Neighbours(logs: bucket))
+        let neighbours = Neighbours(logs: bucket, ask: { other, place in peer?.excerpt(behind: place, of: other.node) })
+        return try SimulatedStore(catalog: catalog, bucket: bucket, time: time, neighbours: neighbours)
+    }
+
+    /// Removes the later entries of the journal, as a point-in-time restore does.
+    func restoreCatalog(to entry: UInt64) throws {
+        for name in try bytes.list("catalog/journal/").dropFirst(Int(entry)) { try bytes.delete(name) }
     }
 }
 

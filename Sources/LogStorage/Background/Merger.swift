@@ -75,8 +75,11 @@ struct Merger: Sendable {
                 var copy = segment.record
                 (copy.id, copy.place) = (state.withLock { $0.segments.takeIDs(1).lowerBound }, nil)
                 do throws(ObjectStoreError) {
-                    let object = try catalog.objects.open(segment.record.objectName, size: segment.record.objectBytes)
-                    try segment.record.part(of: object).copy(to: catalog.objects.write(copy.objectName))
+                    // The object may be truncated.
+                    try catalog.objects.open(segment.record.objectName, size: segment.record.objectBytes).invalidate()
+                    let object = try catalog.objects.open(segment.record.objectName)
+                    let range = segment.record.range.clamped(to: 0..<(try object.size()))
+                    try ObjectPart(object, range).copy(to: catalog.objects.write(copy.objectName))
                 } catch {
                     if error.kind == .unavailable { throw StorageError(wrapping: error) }
                     throw .corruptSegment(segment.record.displayName, " shares its object with erased lines: \(error)")

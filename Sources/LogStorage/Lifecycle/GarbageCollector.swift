@@ -144,7 +144,8 @@ final class GarbageCollector: Sendable {
         try catalog.verifyOwnership()
         // An operator may have taken a retirement back.
         try following.follow()
-        let due = try withPresentSuccessors(dueObjects(&progress))
+        let copies = SoleCopies(in: catalog.state.withLock { $0.segments }, objects: segments)
+        let due = try dueObjects(&progress).filter { try $0.value.allSatisfy { try copies.missingSuccessor(of: $0) == nil } }
         var change = CatalogChange()
         var failures: [ObjectStoreError] = []
         // Stop early if the store is down, but not for a single object that cannot be deleted.
@@ -167,22 +168,6 @@ final class GarbageCollector: Sendable {
             try catalog.commit(change)
         }
         if let failure = failures.first { throw failure }
-    }
-
-    /// Leaves out the sources of a merge whose result is missing, as after a rollback of the bucket: they are the only copy.
-    private func withPresentSuccessors(_ due: [(key: UInt64, value: [Retirement])]) throws -> [(key: UInt64, value: [Retirement])] {
-        let set = catalog.state.withLock { $0.segments }
-        var isPresent: [UInt64: Bool] = [:]
-        return try due.filter { _, retirements in
-            try retirements.allSatisfy { retirement in
-                guard let tenant = retirement.extent?.tenant else { return true }
-                return try set[tenant].map(\.record).filter { $0.mayReplace(retirement) }.allSatisfy { record in
-                    let result = try isPresent[record.objectID] ?? segments.contains(record.objectName)
-                    isPresent[record.objectID] = result
-                    return result
-                }
-            }
-        }
     }
 
     /// Returns the objects without a live segment that no query can be reading any more: newest first, those that have failed last.

@@ -32,16 +32,46 @@ extension LogStore {
     /// - Returns: whether all of these objects are deleted.
     public func purge(_ retired: Set<UInt64>) throws(StorageError) -> Bool {
         if retired.isEmpty { return true }
-        try following.follow()
-        state.withLock { $0.segments.retryUnreadable(in: retired) }
-        repeat { while try merger.moveSome(of: retired) {} } while try merger.moveCorrupt(outOf: retired)
+        let stored: Set<UInt64>
+        do {
+            try following.follow()
+            // The retirement of a missing object stays for as long as the catalog names other segments of it, and hides a restored copy.
+            let shared = state.withLock { $0.segments.partlyDeadObjects() }.keys.filter(retired.contains)
+            stored = try retired.subtracting(shared.filter { try !objects.contains(SegmentRecord.objectName($0)) })
+            try reinstateSoleCopies(in: stored)
+        } catch { throw StorageError(wrapping: error) }
+        state.withLock { $0.segments.retryUnreadable(in: stored) }
+        repeat { while try merger.moveSome(of: stored) {} } while try merger.moveCorrupt(outOf: stored)
         collector.collect()
-        guard retired.isDisjoint(with: objects.abandonedObjects),
-            state.withLock({ !$0.segments.lifecycle.retired.values.contains { retired.contains($0.object) } })
+        guard stored.isDisjoint(with: objects.abandonedObjects),
+            state.withLock({ !$0.segments.lifecycle.retired.values.contains { stored.contains($0.object) } })
         else { return false }
         // A delayed upload may have brought a WAL object back.
         do { try collector.deleteFlushedWALs() } catch { throw StorageError(wrapping: error) }
         return true
+    }
+
+    /// Makes the segments live again that would keep these objects from being deleted, so that they are moved out like any other.
+    private func reinstateSoleCopies(in stored: Set<UInt64>) throws {
+        let set = state.withLock { $0.segments }
+        let copies = SoleCopies(in: set, objects: objects)
+        let needed = try set.lifecycle.retired.values.filter { stored.contains($0.object) }.compactMap { retirement in
+            try copies.missingSuccessor(of: retirement).map { (source: retirement, missing: $0) }
+        }
+        if needed.isEmpty { return }
+        var change = CatalogChange()
+        try StorageError.retryingConflicts { () throws(StorageError) in
+            let known = try following.load()
+            change = CatalogChange()
+            _ = try change.reinstate(needed.map(\.source).filter { known.lifecycle.retired[$0.segment] == $0 }, from: objects)
+            change.restartErasures(of: known)
+            change.basedOn = known.number
+            if !change.adding.isEmpty { try catalog.commit(change) }
+        }
+        if change.adding.isEmpty {
+            throw StorageError.corruptSegment(
+                needed[0].missing.displayName, " is missing, and its sources share an object with erased lines")
+        }
     }
 
     /// Marks a request as processed.

@@ -39,31 +39,12 @@ public struct ObjectDrop {
             change.retire(damaged, .dropped, at: now)
         }
         for record in damaged {
-            let rows = try reinstateSources(of: record)
+            let sources = catalog.lifecycle.retired.values.filter(record.mayReplace)
+            let rows = try change.reinstate(sources, from: objects) { $0.order >= record.order }.reduce(0) { $0 + $1.rows }
             let recovered = rows > 0 ? "; \(rows) entries of this range are recovered from merged segments that were not deleted yet" : ""
             losses.append(Self.describe(record) + recovered)
         }
         change.restartErasures(of: catalog)
-    }
-
-    /// Takes back the retirement of the intact segments that a damaged one may have replaced. None of them holds the lines of a processed
-    /// delete request, which waits for their deletion.
-    ///
-    /// - Returns: the number of their entries.
-    private mutating func reinstateSources(of damaged: SegmentRecord) throws(StorageError) -> Int {
-        let retired = catalog.lifecycle.retired.filter {
-            damaged.mayReplace($0.value) && !change.lifecycle.deletedSegments.contains($0.key)
-        }
-        var rows = 0
-        for record in try StoredObject.read(Set(retired.values.map(\.object)), from: objects).flatMap(\.segments).map(\.record) {
-            guard retired[record.id] != nil, record.order >= damaged.order, try DeepCheck(objects: objects).isIntact([record]) else {
-                continue
-            }
-            change.adding.append(record)
-            change.lifecycle.deletedSegments.append(record.id)
-            rows += record.rows
-        }
-        return rows
     }
 
     private mutating func addUnknown(_ id: UInt64, _ name: String) throws(StorageError) {

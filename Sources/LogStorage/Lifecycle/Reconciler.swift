@@ -81,7 +81,11 @@ public final class Reconciler {
 
         var result = Reconciliation(change: CatalogChange(adding: inventory.adopted.map(\.record).sorted { $0.id < $1.id }))
         result.change.retire(inventory.superseded, .replaced, at: now)
-        result.change.lifecycle.retiring += inventory.redundant.map { Retirement($0, .replaced, at: now) }
+        // An unknown segment may have missed an erasure, and a replaced one can be reinstated.
+        let erased = catalog.deletes.filter { $0.state == .processed }.map(\.extent)
+        result.change.lifecycle.retiring += inventory.redundant.map { record in
+            Retirement(record, erased.contains(where: record.extent.overlaps) ? .erased : .replaced, at: now)
+        }
         result.change.restartErasures(of: catalog)
         result.change.basedOn = catalog.number
         let removed = Set(result.change.removing)

@@ -94,6 +94,8 @@ struct StoreOpening {
                 if files.count == 2 { tail = try replay(files.removeFirst(), next: files[0].header, logs, headBytesMax) }
             }
             if let last = files.first { tail = try replay(last, next: nil, logs, headBytesMax) }
+            // Flush at once: until then every start reports the damage again, even after an operator has acknowledged it.
+            if !damaged.isEmpty { state.wal.seal(lastLog: tail.number) }
             return tail
         } catch {
             if let error = error as? StorageError { throw error }

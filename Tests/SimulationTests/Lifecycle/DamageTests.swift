@@ -105,6 +105,23 @@ import Testing
         #expect(survivor.warnings() == [])
     }
 
+    @Test func `acknowledged damage to a local WAL is not reported again`() async throws {
+        let simulation = try SimulatedStore()
+        for line in ["kept", "lost", "kept too"] {
+            try await simulation.push([(1, line)])
+            try simulation.kill()
+        }
+        let name = "wal/" + WALFormat.fileName(2)
+        try simulation.disk.remove("d/" + name)
+        try simulation.kill()
+        #expect(simulation.warnings().first?.contains(name) == true)
+        // What the flush thread does on its own.
+        simulation.store.flushSealed()
+        try simulation.drop([name])
+        try simulation.kill()
+        #expect(try simulation.warnings() == [] && simulation.lines() == ["kept", "kept too"])
+    }
+
     @Test func `a merge waits until it fits above the disk reserve`() async throws {
         var options = SimulatedStore.options
         options.diskReserveBytes = 10 << 20

@@ -26,6 +26,70 @@ import Testing
         #expect(try simulation.processedRequests.count == 3 && simulation.storedObjects == [])
     }
 
+    /// Runs enough passes for the grace period of retired objects to end.
+    private func process(_ simulation: SimulatedStore) throws {
+        let pass = try simulation.deletePass()
+        for _ in 0..<4 {
+            pass.run()
+            simulation.turn(hour)
+        }
+    }
+
+    @Test(arguments: Damage.allCases, [false, true])
+    func `a damaged shared object does not delay the request of a tenant that has left it`(damage: Damage, isCached: Bool) async throws {
+        let bucket = TestBucket()
+        let cache = try PageCache(disk: SimulatedDisk(), folder: "c", bytesMax: 4 << 20)
+        let simulation = try SimulatedStore(bucket: isCached ? CachedStore(bucket, cache: cache) : bucket)
+        for tenant in ["a", "z"] { try await simulation.push([(1, "neighbour")], tenant: tenant) }
+        let shared = try await simulation.flush("secret", at: 1)
+        try await simulation.flush("public", at: 2)
+        try #require(try simulation.merge())
+        let intact = try damage.apply(to: shared, in: simulation.objects)
+        try simulation.requestDelete("secret")
+        try process(simulation)
+        #expect(try simulation.processedRequests == ["secret"] && !simulation.storedObjects.contains(shared))
+        #expect(throws: StorageError.self) { try simulation.lines(tenant: "a") + simulation.lines(tenant: "z") }
+
+        try simulation.objects.replace(shared, with: intact)
+        try simulation.crash()
+        #expect(try simulation.lines() == ["public"], "a restored object does not bring the line back")
+    }
+
+    @Test(arguments: [false, true])
+    func `the source of a lost merge result neither delays another tenant's request nor is deleted`(isRepaired: Bool) async throws {
+        let simulation = try SimulatedStore(bucket: TestBucket())
+        try await simulation.push([(1, "secret")], tenant: "u")
+        let shared = try await simulation.flush("one", at: 1)
+        try await simulation.flush("two", at: 2)
+        try #require(try simulation.merge())
+        let merged = try #require(try simulation.catalog.load().segments.first { $0.tenant == "t" }).objectName
+        let intact = try Damage.missing.apply(to: merged, in: simulation.objects)
+        try simulation.requestDelete("secret", tenant: "u")
+        try process(simulation)
+        #expect(try simulation.processedRequests == ["secret"] && !simulation.storedObjects.contains(shared))
+        #expect(throws: StorageError.self) { try simulation.lines() }
+
+        if isRepaired { try simulation.objects.replace(merged, with: intact) } else { try simulation.drop([merged]) }
+        #expect(try simulation.lines() == ["one", "two"] && simulation.lines(tenant: "u") == [])
+    }
+
+    @Test func `dropping a segment does not reinstate a copy from before an erasure`() async throws {
+        let simulation = try SimulatedStore(bucket: TestBucket())
+        let old = try await simulation.flush("secret", at: 1)
+        let bytes = try simulation.objects.open(old).readAll()
+        try await simulation.push([(0, "before")])
+        try await simulation.flush("after", at: 2)
+        try #require(try simulation.merge())
+        try simulation.requestDelete("secret")
+        try process(simulation)
+        try simulation.objects.replace(old, with: bytes)
+        try simulation.crash()
+        let live = try #require(simulation.namedObjects.first)
+        try Damage.missing.apply(to: live, in: simulation.objects)
+        try simulation.drop([live])
+        #expect(try simulation.processedRequests == ["secret"] && simulation.lines() == [])
+    }
+
     @Test(arguments: [false, true]) func `a request is not processed before every copy of its lines is deleted`(restarts: Bool) async throws
     {
         let bucket = TestBucket()

@@ -1,3 +1,4 @@
+import Glibc
 import LogCatalog
 import LogModel
 import LogStorage
@@ -47,7 +48,10 @@ struct SharedStore: Sendable {
     func examine() throws -> (condition: Condition, id: Int64?) {
         if try journal.pointer() == nil {
             let result = Result { try examineWithoutCatalog() }
-            // Another node may have created the catalog meanwhile.
+            // Another node may be creating or rebuilding the catalog: it writes checkpoint 0, and then the pointer.
+            if case .failure = result, try prefix.list("catalog/checkpoints/").count == 1 {
+                for _ in 0..<20 where try journal.pointer() == nil { usleep(100_000) }
+            }
             if try journal.pointer() == nil { return try result.get() }
         }
         let owner = try verifiedOwner()

@@ -21,7 +21,10 @@ def recover(round: Round) -> None:
         round.expect(any("catalog rebuild" in problem for problem in problems), f"the refusal does not name the remedy: {problems[0]}")
         round.stop()
         round.expect(round.attempt("doctor").status == 1, f"doctor finds nothing wrong, although: {problems[0]}")
-        round.run("catalog rebuild")
+        report = round.run("catalog rebuild").text
+        # The unreadable entry may have committed the segment. The ledger still checks that no erased line returns.
+        if "unreadable" in report and "--include-erased" in report:
+            round.run("catalog rebuild --include-erased")
         round.start()
     drop_deleted_segments(round)
 

@@ -52,4 +52,5 @@ KINDS = (
     Kind("store lost, backup in a directory", partial(backup.store_lost, in_bucket=False), "backup", safeguards=("backupLineage",)),
     Kind("store lost, backup in a bucket", partial(backup.store_lost, in_bucket=True), "backup", safeguards=("backupLineage",)),
     Kind("flipped bit in a backup", backup.corrupt, "backup", safeguards=("backupVerification",)),
+    Kind("flipped bit in a flush after an erasure", catalog.corrupt_flush_after_erasure, "catalog", CLUSTER),
 )

@@ -159,6 +159,20 @@ def corrupt_record(round: Round, chance: Random) -> None:
     recover(round)
 
 
+def corrupt_flush_after_erasure(round: Round, chance: Random) -> None:
+    """Without its entry, the flushed segment cannot be told from one that the erasure has missed."""
+    node = chance.choice(round.nodes)
+    if round.can_erase:
+        round.workload.request_erasure(node, round.push_to(node, "alpha", [1])[0], True)
+        round.finish_erasures()
+    round.push_to(node, "alpha", [1])
+    round.flush()
+    round.stop()
+    for name in [name for name, content in sorted(_stored_form(round).items()) if b'"what":"flush' in content][-1:]:
+        _flip(round, name, 20, 0)
+    recover(round)
+
+
 def _pick(places: list[tuple[str, int]], chance: Random) -> list[tuple[str, int]]:
     position = int(chance.random() * len(places))
     return places[position:position + 1]

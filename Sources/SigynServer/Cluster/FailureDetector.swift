@@ -35,10 +35,11 @@ final class FailureDetector: Sendable {
     }
 
     /// - Returns: the dead peers whose WAL cannot be recovered yet.
-    /// - Throws: when the catalog is unavailable. No peer is then declared dead, and their silence so far is forgotten.
+    /// - Throws: when the catalog is unavailable. If it cannot be read, no peer is declared dead, and their silence so far is forgotten.
     func step() throws -> [(peer: OtherServer, error: StorageError)] {
         let silence: [UInt64: Int64]
-        do { silence = try exchangeHeartbeats() } catch {
+        let ended: [UInt64]
+        do { (silence, ended) = try exchangeHeartbeats() } catch {
             seen.withLock { $0 = [:] }
             throw error
         }
@@ -54,24 +55,26 @@ final class FailureDetector: Sendable {
             do throws(StorageError) { try store.takeOver(peer.node) } catch { failures.append((peer, error)) }
         }
         store.share(among: living)
+        // Last, so that a denied deletion does not prevent a failover.
+        if failures.isEmpty { for node in ended { try catalog.forgetBeat(of: node) } }
         return failures
     }
 
-    /// Returns for how long each peer's heartbeat has not changed.
-    private func exchangeHeartbeats() throws -> [UInt64: Int64] {
+    /// Returns for how long each peer's heartbeat has not changed, and the ended nodes that have left one behind.
+    private func exchangeHeartbeats() throws -> (silence: [UInt64: Int64], ended: [UInt64]) {
         try catalog.beat("\(count.add(1, ordering: .relaxed).newValue)")
         let heartbeats = try catalog.beats()
         try store.readCatalog()
         let peers = Set(store.neighbours.map(\.node))
         // They were read before the catalog, so a node that it lacks has ended.
-        for node in heartbeats.keys.sorted() where node != store.node && !peers.contains(node) { try catalog.forgetBeat(of: node) }
+        let ended = heartbeats.keys.sorted().filter { $0 != store.node && !peers.contains($0) }
         let now = clock.monotonic()
         return seen.withLock { seen in
             seen = seen.filter { peers.contains($0.key) }
             for peer in peers where seen[peer]?.text != heartbeats[peer] ?? "" {
                 seen[peer] = Heartbeat(text: heartbeats[peer] ?? "", since: now)
             }
-            return seen.mapValues { now - $0.since }
+            return (seen.mapValues { now - $0.since }, ended)
         }
     }
 }

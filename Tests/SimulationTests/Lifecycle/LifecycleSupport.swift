@@ -34,7 +34,7 @@ final class TestBucket: DeletableStore {
 struct ManualCluster {
     let bucket = TestBucket()
     let time = TestClock(1000 * day)
-    private let bytes = MemoryBytes()
+    var bytes: any NamedBytes = MemoryBytes()
 
     func openCatalog() throws -> JournalCatalog { try JournalCatalog.open(BucketJournal(bytes), bytes, clock: time.clock) }
 

@@ -21,8 +21,9 @@ import Testing
         #expect(peer.socket.answer.lowercased().contains("sec-websocket-accept: s3pplmbitxaq9kygzzhzrbk+xoo="), "\(peer.socket.answer)")
         #expect(try await peer.lines(3) == ["two", "three", "four"])
         try await harness.push("a", [(5, "five")])
+        #expect(try await peer.lines(1) == ["five"])
         try await harness.push("b", [(2, "late")])
-        #expect(try await peer.lines(2) == ["five", "late"])
+        #expect(try await peer.lines(1) == ["late"])
         await harness.stop()
     }
 

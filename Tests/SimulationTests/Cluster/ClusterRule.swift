@@ -156,12 +156,7 @@ final class BrokenCatalog: Catalog, @unchecked Sendable {
         for other in state.others where known[other.node]?.last?.server != other { known[other.node, default: []].append((now, other)) }
         switch broken {
         case .serversBeginFirst: state.others.removeAll { now - known[$0.node]![0].since < Self.late }
-        case .flushedLinesLeave:
-            // A request hides its lines until the grace period of the retired objects is over.
-            state.others = state.others.map { other in
-                let known = known[other.node]!
-                return (known.last { now - $0.since >= 4 * Self.late } ?? known[0]).server
-            }
+        case .flushedLinesLeave: state.others = state.others.map { known[$0.node]![0].server }
         default: break
         }
         return state

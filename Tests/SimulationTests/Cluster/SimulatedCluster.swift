@@ -100,8 +100,9 @@ final class SimulatedCluster: @unchecked Sendable {
         let answer = try? wire.send { server.store.excerpt(behind: place, of: other.node) }
         guard var excerpt = answer ?? nil else { return nil }
         // What was flushed stays for some seconds: as if they had passed.
-        if simulation.oneIn(2) { excerpt.pieces.removeAll { $0.end.number <= excerpt.flushedLog } }
-        if broken == .movedLogsAreNoticed { excerpt.flushedLog = 0 }
+        if simulation.oneIn(2) && broken != .flushedLinesLeave { excerpt.pieces.removeAll { $0.end.number <= excerpt.flushedLog } }
+        // Otherwise the late positions of `flushedLinesLeave` would be taken for a restored catalog, and queries would fail.
+        if broken == .movedLogsAreNoticed || broken == .flushedLinesLeave { excerpt.flushedLog = 0 }
         count("asked")
         return excerpt
     }
@@ -146,7 +147,7 @@ final class SimulatedCluster: @unchecked Sendable {
             // Rather none than a wrong one. But what the catalog names has to be there, as long as a query may take.
             let mayBeGone = server.isOver || simulation.now - start > SimulatedServer.options.orphanGrace / 2
             if (error as? StorageError)?.kind == .corrupt && !mayBeGone { fault("no answer: \(error)") }
-            if broken == nil && "\(error)".contains("catalog rebuild") { fault("a false alarm: \(error)") }
+            if "\(error)".contains("catalog rebuild") { fault("a false alarm: \(error)") }
             return count("not answered")
         }
         count("answered")

@@ -85,6 +85,8 @@ struct Merger: Sendable {
                     throw .corruptSegment(segment.record.displayName, " shares its object with erased lines: \(error)")
                 }
                 try commit([copy], replacing: [segment], .replaced)
+                let names = ["from": segment.record.objectName, "to": copy.objectName]
+                report(StorageEvent(.warning, "a delete request has moved a corrupt segment to a new object", names))
             }
             return !corrupt.isEmpty
         }

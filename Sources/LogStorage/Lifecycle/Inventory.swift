@@ -41,7 +41,7 @@ struct Inventory {
         (adopted, redundant, covered) = ([], [], [:])
         let named = Set(evidence.catalog.segments.map(\.id)).subtracting(evidence.missing)
         let present = named.union(unknown.map(\.record.id))
-        let erased = evidence.catalog.deletes.filter { $0.state == .processed }.map(\.extent)
+        let erased = evidence.catalog.erasedExtents
         for successor in evidence.successors { try cover(with: successor, present: present, evidence) }
         for segment in unknown {
             let (record, parts) = (segment.record, segment.parts)

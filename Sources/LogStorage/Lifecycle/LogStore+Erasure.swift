@@ -30,14 +30,12 @@ extension LogStore {
     /// Moves the live segments out of retired objects and deletes what is due.
     ///
     /// - Returns: whether all of these objects are deleted.
-    public func purge(_ retired: Set<UInt64>) throws(StorageError) -> Bool {
+    public func purge(_ retired: Set<UInt64>, erasing extent: Extent) throws(StorageError) -> Bool {
         if retired.isEmpty { return true }
         let stored: Set<UInt64>
         do {
             try following.follow()
-            // The retirement of a missing object stays for as long as the catalog names other segments of it, and hides a restored copy.
-            let shared = state.withLock { $0.segments.partlyDeadObjects() }.keys.filter(retired.contains)
-            stored = try retired.subtracting(shared.filter { try !objects.contains(SegmentRecord.objectName($0)) })
+            stored = try retired.subtracting(skipMissingObjects(among: retired, erasing: extent))
             try reinstateSoleCopies(in: stored)
         } catch { throw StorageError(wrapping: error) }
         state.withLock { $0.segments.retryUnreadable(in: stored) }
@@ -49,6 +47,25 @@ extension LogStore {
         // A delayed upload may have brought a WAL object back.
         do { try collector.deleteFlushedWALs() } catch { throw StorageError(wrapping: error) }
         return true
+    }
+
+    /// Returns the missing shared objects, which a request need not wait for. Their retirements stay while the catalog names other segments
+    /// of them; those that may hold erased lines become `erased`, so that a restored copy is never reinstated.
+    private func skipMissingObjects(among retired: Set<UInt64>, erasing extent: Extent) throws -> Set<UInt64> {
+        let set = state.withLock { $0.segments }
+        let missing = try Set(set.partlyDeadObjects().keys).intersection(retired).filter {
+            try !objects.contains(SegmentRecord.objectName($0))
+        }
+        var change = CatalogChange()
+        for var old in set.lifecycle.retired.values where missing.contains(old.object) && old.reason == .replaced {
+            old.reason = .erased
+            if old.extent?.overlaps(extent) != false { change.lifecycle.retiring.append(old) }
+        }
+        if change.isEmpty { return missing }
+        try catalog.commit(change)
+        let names = missing.sorted().map(SegmentRecord.objectName).joined(separator: " ")
+        report(StorageEvent(.warning, "a delete request skips missing objects, copies of them still hold erased lines", ["objects": names]))
+        return missing
     }
 
     /// Makes the segments live again that would keep these objects from being deleted, so that they are moved out like any other.
@@ -72,6 +89,10 @@ extension LogStore {
             throw StorageError.corruptSegment(
                 needed[0].missing.displayName, " is missing, and its sources share an object with erased lines")
         }
+        let missing = Set(needed.map(\.missing.objectName)).sorted().joined(separator: " ")
+        report(
+            StorageEvent(
+                .warning, "sources of a missing segment were reinstated, so that a delete request keeps them", ["missing": missing]))
     }
 
     /// Marks a request as processed.

@@ -82,7 +82,7 @@ public final class Reconciler {
         var result = Reconciliation(change: CatalogChange(adding: inventory.adopted.map(\.record).sorted { $0.id < $1.id }))
         result.change.retire(inventory.superseded, .replaced, at: now)
         // An unknown segment may have missed an erasure, and a replaced one can be reinstated.
-        let erased = catalog.deletes.filter { $0.state == .processed }.map(\.extent)
+        let erased = catalog.erasedExtents
         result.change.lifecycle.retiring += inventory.redundant.map { record in
             Retirement(record, erased.contains(where: record.extent.overlaps) ? .erased : .replaced, at: now)
         }
@@ -218,6 +218,9 @@ public final class Reconciler {
 }
 
 extension CatalogState {
+    /// The extents of the processed delete requests.
+    var erasedExtents: [Extent] { deletes.filter { $0.state == .processed }.map(\.extent) }
+
     /// Returns whether the catalog has recorded the end of a node, and therefore all of its commits.
     func hasEnded(_ number: UInt64) -> Bool {
         number < nextNode && (number != node || node == 0) && !others.contains { $0.node == number && !$0.isFenced }

@@ -51,12 +51,12 @@ struct DeletePass: Sendable {
     private func isPurged(_ known: DeleteRequests.Known) throws -> Bool {
         guard case .purging(let objects, let isFinal) = known.phase else { return false }
         guard Safeguard.erasureBeforeProcessed.isEnabled else { return true }
-        guard try store.purge(objects) else { return false }
+        guard try store.purge(objects, erasing: known.record.extent) else { return false }
         // A peer's merge that lost the race against the erasure is retired only afterwards.
         let late = isFinal ? [] : store.retiredObjects(overlapping: known.record.extent, except: known.examined)
         if late.isEmpty { return true }
         requests.advance(known.record.id, known.record.tenant, to: .purging(late, isFinal: true))
-        return try store.purge(late)
+        return try store.purge(late, erasing: known.record.extent)
     }
 
     private func moveEntriesToSegments() throws {

@@ -73,7 +73,7 @@ import Testing
         try files.replace(shared, with: bytes)
         let store = try open()
         try store.merger.commit([], replacing: store.state.withLock { $0.segments["b"] }, .erased)
-        #expect(try store.purge([1]))
+        #expect(try store.purge([1], erasing: Extent(tenant: "b", first: 1, last: 1)))
         #expect(try !files.contains(shared))
         #expect(throws: StorageError.self) { try store.snapshot(tenant: "a").rows() }
         let state = try store.catalog.load()

@@ -68,9 +68,29 @@ import Testing
         try process(simulation)
         #expect(try simulation.processedRequests == ["secret"] && !simulation.storedObjects.contains(shared))
         #expect(throws: StorageError.self) { try simulation.lines() }
+        #expect(simulation.events.contains { $0.message.contains("reinstated") && $0.values["missing"] == merged })
 
         if isRepaired { try simulation.objects.replace(merged, with: intact) } else { try simulation.drop([merged]) }
         #expect(try simulation.lines() == ["one", "two"] && simulation.lines(tenant: "u") == [])
+    }
+
+    @Test func `an object that was missing during an erasure is no source of recovery for that tenant`() async throws {
+        let simulation = try SimulatedStore(bucket: TestBucket())
+        try await simulation.push([(1, "neighbour")], tenant: "a")
+        let shared = try await simulation.flush("secret", at: 1)
+        try await simulation.push([(0, "before")])
+        try await simulation.flush("after", at: 2)
+        try #require(try simulation.merge())
+        let intact = try Damage.missing.apply(to: shared, in: simulation.objects)
+        try simulation.requestDelete("secret")
+        try process(simulation)
+        #expect(simulation.events.count { $0.message.contains("delete request skips") && $0.values["objects"] == shared } == 1)
+        try simulation.objects.replace(shared, with: intact)
+        let live = try #require(try simulation.catalog.load().segments.first { $0.tenant == "t" }).objectName
+        try Damage.missing.apply(to: live, in: simulation.objects)
+        try simulation.drop([live])
+        #expect(try simulation.processedRequests == ["secret"] && simulation.lines() == [])
+        #expect(try simulation.lines(tenant: "a") == ["neighbour"])
     }
 
     @Test func `dropping a segment does not reinstate a copy from before an erasure`() async throws {

@@ -31,6 +31,8 @@ struct CheckCommand: ParsableCommand {
         let outcome = try CommandFailure.wrapping { try StoreAdmin(config).check { print($0) } }
         print(
             "\(outcome.segments) segments check out: \(outcome.blocks) blocks, \(outcome.rows) entries, \(outcome.storedBytes) bytes")
-        if outcome.damaged > 0 { throw CommandFailure(sentence: "\(outcome.damaged) segments do not check out: see docs/recovery.md") }
+        if outcome.damaged > 0 {
+            throw CommandFailure(sentence: "\(outcome.damaged) segments or WAL objects are damaged: see docs/recovery.md")
+        }
     }
 }

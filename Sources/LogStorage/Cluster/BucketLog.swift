@@ -128,10 +128,12 @@ struct BucketLog: Sendable {
         return contents
     }
 
+    func quarantineName(_ number: UInt64, offset: Int) -> String { "wal-damaged" + name(number).dropFirst("wal".count) + "-\(offset)" }
+
     /// Copies a corrupt range to `wal-damaged/`, where nothing reads or deletes it.
     func quarantine(_ bytes: ArraySlice<UInt8>, of number: UInt64) throws(StorageError) {
         do throws(ObjectStoreError) {
-            let writer = try objects.write("wal-damaged" + name(number).dropFirst("wal".count) + "-\(bytes.startIndex)")
+            let writer = try objects.write(quarantineName(number, offset: bytes.startIndex))
             try writer.append(Array(bytes))
             try writer.finish()
         } catch { if !error.isConflict { throw StorageError(wrapping: error) } }

@@ -87,7 +87,13 @@ final class GarbageCollector: Sendable {
             let (node, flushed) = catalog.state.withLock { ($0.cluster.node, $0.wal.flushedLog) }
             guard flushed > deleted else { return }
             if let walFiles {
-                for number in try walFiles.numbers() where number <= flushed { try walFiles.disk.remove(walFiles.path(number)) }
+                for number in try walFiles.numbers() where number <= flushed {
+                    let file = WALFormat.fileName(number)
+                    try preserveIfRestored("wal/" + file, read: { try walFiles.read(number) }) {
+                        try walFiles.setAside($0[...], of: file, at: 0)
+                    }
+                    try walFiles.disk.remove(walFiles.path(number))
+                }
                 try walFiles.disk.syncDirectory(walFiles.folder)
             } else {
                 try deleteWAL(of: node, through: flushed, isEnded: false)
@@ -116,11 +122,29 @@ final class GarbageCollector: Sendable {
 
     private func deleteWAL(of node: UInt64, through last: UInt64, isEnded: Bool) throws {
         let wal = BucketLog(objects: walObjects, node: node)
-        _ = try OwnThread.map(wal.numbers(behind: 0).filter { $0 <= last }, threads: 8) { [walObjects] (number) throws(ObjectStoreError) in
+        let numbers = try wal.numbers(behind: 0).filter { $0 <= last }
+        for number in numbers {
+            try preserveIfRestored(wal.name(number), read: { try walObjects.open(wal.name(number)).readAll() }) { bytes in
+                let copy = wal.quarantineName(number, offset: 0)
+                try MemoryReader(bytes: bytes, name: copy).copy(to: walObjects.overwrite(copy))
+                return copy
+            }
+        }
+        _ = try OwnThread.map(numbers, threads: 8) { [walObjects] (number) throws(ObjectStoreError) in
             // Seals and empty objects fence a node that was declared dead: it could acknowledge a write under a freed number.
             if isEnded, try !wal.holdsRecords(number) { return }
             try walObjects.delete(wal.name(number))
         }
+    }
+
+    /// Copies a WAL file that was recorded as damaged and is intact now. An operator has put it back, and the flushed position does not cover it.
+    private func preserveIfRestored(_ name: String, read: () throws -> [UInt8], copy: ([UInt8]) throws -> String) throws {
+        guard catalog.state.withLock({ $0.segments.lifecycle.damagedWAL[name] != nil }) else { return }
+        let bytes = try read()
+        let contents = WALReplay.read(bytes, file: name, limit: nil, isLast: false)
+        guard contents.damage.isEmpty && !contents.records.isEmpty else { return }
+        let message = "a restored WAL file cannot be replayed in place, import it: see docs/recovery.md"
+        report(StorageEvent(.warning, message, ["file": name, "kept": try copy(bytes)]))
     }
 
     // MARK: segments

@@ -69,7 +69,8 @@ public final class Reconciler {
     /// - Parameter heads: entries that are durable elsewhere.
     func reconcile(_ catalog: CatalogState, _ scope: Scope, heads: [Head], now: Timestamp) throws(StorageError) -> Reconciliation {
         let read = try StoredObject.read(unknownObjects(catalog).filter { Self.isExamined($0, catalog, scope) }, from: objects)
-        var unknown = read.filter { $0.damage == nil }.flatMap(\.segments)
+        let misplaced = misplacedObjects(among: read, catalog)
+        var unknown = read.filter { $0.damage == nil && misplaced[$0.id] == nil }.flatMap(\.segments)
         if case .rebuild = scope { unknown += try unknownSegments(ofKnownObjects: catalog) }
         var evidence = Inventory.Evidence(catalog: catalog, missing: Set(missing(catalog).map(\.id)))
         evidence.successors = try successors(of: unknown, catalog, scope)
@@ -96,7 +97,7 @@ public final class Reconciler {
                 result.change.lifecycle.retiring.append(Retirement(object: object.id, .abandoned, at: now))
                 continue
             }
-            result.unidentified[object.id] = object.damage
+            result.unidentified[object.id] = object.damage ?? misplaced[object.id]
             if object.isEmpty && !catalog.sought.contains(object.id) { result.change.seeking.append(object.id) }
         }
         result.undecided = inventory.undecided
@@ -104,6 +105,20 @@ public final class Reconciler {
         result.highestID = ((read.flatMap(\.segments) + unknown).map { max($0.record.id, $0.ancestors.max() ?? 0) } + listed).max() ?? 0
         result.highestWAL = inventory.adopted.compactMap(\.origin?.log).max() ?? 0
         return result
+    }
+
+    /// Returns, with the error, the shared objects whose segments would take the ids of others: those follow from an object's name.
+    private func misplacedObjects(among read: [StoredObject], _ catalog: CatalogState) -> [UInt64: String] {
+        if read.isEmpty { return [:] }
+        let named = Set(catalog.segments.map(\.id))
+        var errors: [UInt64: String] = [:]
+        for object in read where object.damage == nil {
+            guard let id = object.segments.map(\.record.id).first(where: { named.contains($0) || ($0 != object.id && listed.contains($0)) })
+            else { continue }
+            let name = SegmentRecord.objectName(object.id)
+            errors[object.id] = "\(name) conflicts with segment \(id), so one of them is under the wrong name: restore its original name"
+        }
+        return errors
     }
 
     public var isEmpty: Bool { listed.isEmpty }

@@ -37,6 +37,21 @@ import Testing
         try store.close()
     }
 
+    @Test func `a shared object under another's name does not block a rebuild`() async throws {
+        for tenants in [["a", "b", "c"], ["a"], ["b"]] {
+            let store = try open()
+            for tenant in tenants { try await store.append(Self.entries("of \(tenants.count)"), tenant: tenant) }
+            try store.close()
+        }
+        let names = try files.list("segments/").sorted()
+        try files.replace(names[1], with: files.open(names[0]).readAll())
+        for suffix in ["", "-wal", "-shm"] { TemporaryFolder.remove(folder.path + "/data/catalog.sqlite" + suffix) }
+        let store = try open()
+        #expect(try store.snapshot(tenant: "b").rows().count == 2)
+        #expect(store.warnings(tenant: "a", in: .all, lacking: nil).first?.contains(names[1]) == true)
+        try store.close()
+    }
+
     @Test(arguments: ["empty", "one record", "another object"]) func `a WAL object in the middle is missed`(content: String) throws {
         let bucket = MemoryStore()
         let wal = BucketLog(objects: bucket, node: 1)

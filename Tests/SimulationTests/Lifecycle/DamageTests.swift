@@ -122,6 +122,29 @@ import Testing
         #expect(try simulation.warnings() == [] && simulation.lines() == ["kept", "kept too"])
     }
 
+    @Test(arguments: [false, true]) func `a WAL file that is put back too late is kept for an import`(isCluster: Bool) async throws {
+        let cluster = ManualCluster()
+        let writer = try isCluster ? cluster.join() : SimulatedStore()
+        for line in ["first", "restored", "last"] {
+            try await writer.push([(1, line)])
+            if !isCluster { try writer.kill() }
+        }
+        let name = try writer.objects.list("wal/").sorted()[1]
+        let intact = try Damage.missing.apply(to: name, in: writer.objects)
+        let node = try isCluster ? cluster.join() : writer
+        if isCluster { try node.store.takeOver(writer.store.node) } else { try node.kill() }
+        node.store.flushSealed()
+        try node.objects.replace(name, with: intact)
+        try node.store.collector.deleteFlushedWALs()
+        let kept = try #require(try node.objects.list("wal-damaged/").first)
+        #expect(node.events.contains { $0.message.contains("restored WAL file") && $0.values["kept"]?.hasSuffix(kept) == true })
+
+        let scratch = try SimulatedStore()
+        try scratch.objects.replace("wal/" + WALFormat.fileName(2), with: node.objects.open(kept).readAll())
+        try scratch.kill(with: MemoryCatalog())
+        #expect(try scratch.lines() == ["restored"])
+    }
+
     @Test func `a merge waits until it fits above the disk reserve`() async throws {
         var options = SimulatedStore.options
         options.diskReserveBytes = 10 << 20

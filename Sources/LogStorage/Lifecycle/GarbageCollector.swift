@@ -89,9 +89,8 @@ final class GarbageCollector: Sendable {
             if let walFiles {
                 for number in try walFiles.numbers() where number <= flushed {
                     let file = WALFormat.fileName(number)
-                    try preserveIfRestored("wal/" + file, read: { try walFiles.read(number) }) {
-                        try walFiles.setAside($0[...], of: file, at: 0)
-                    }
+                    let read = { try walFiles.read(number) }
+                    try preserveIfRestored("wal/" + file, read: read) { try walFiles.setAside($0[...], of: file, at: 0) }
                     try walFiles.disk.remove(walFiles.path(number))
                 }
                 try walFiles.disk.syncDirectory(walFiles.folder)
@@ -124,7 +123,8 @@ final class GarbageCollector: Sendable {
         let wal = BucketLog(objects: walObjects, node: node)
         let numbers = try wal.numbers(behind: 0).filter { $0 <= last }
         for number in numbers {
-            try preserveIfRestored(wal.name(number), read: { try walObjects.open(wal.name(number)).readAll() }) { bytes in
+            let read = { [walObjects] in try walObjects.open(wal.name(number)).readAll() }
+            try preserveIfRestored(wal.name(number), read: read) { bytes in
                 let copy = wal.quarantineName(number, offset: 0)
                 try MemoryReader(bytes: bytes, name: copy).copy(to: walObjects.overwrite(copy))
                 return copy

@@ -6,7 +6,7 @@ SWIFT_FLAGS := -c release -Xswiftc -enable-testing -Xswiftc -cross-module-optimi
 # Hundreds of tests at once on a few cores would keep each other from answering for minutes.
 TESTS       := swift test $(SWIFT_FLAGS) --skip-build --experimental-maximum-parallelization-width 12
 BINARIES    := .build/release
-TIMED       := scripts/timed
+TIMED       := scripts/lib/timed
 
 # Where the measuring programs lie, and what to tell them.
 CHECK  ?= ../shared/conformance/check.py
@@ -18,7 +18,7 @@ PEERS  ?= $(dir $(BENCH))$(if $(filter 2G,$(BYTES)),results-2G.json,peers-quick.
 ROUNDS ?= 500
 # s3: segments in a bucket of a SeaweedFS that lives as long as the target runs.
 STORE  ?=
-WITH_STORE = $(if $(filter s3,$(STORE)),scripts/with-s3)
+WITH_STORE = $(if $(filter s3,$(STORE)),scripts/lib/with-s3)
 TARGET ?= logql
 SECONDS ?= 60
 PREFIX ?= /usr/local
@@ -26,8 +26,8 @@ TO     := $(DESTDIR)$(PREFIX)
 MINUTES ?= 30
 SAMPLES ?= ../shared/samples
 FAULTS  ?= ../shared/faults
-ACCIDENTS := env PYTHONPATH=scripts scripts/python -m accidents
-RELEASED_STORES := scripts/python scripts/upgrade_fixtures.py --binaries $(BINARIES) Tests/EndToEndTests/Fixtures/af7b7e8
+ACCIDENTS := scripts/setup/python -m accidents
+RELEASED_STORES := scripts/setup/python scripts/test/upgrade_fixtures.py --binaries $(BINARIES) Tests/EndToEndTests/Fixtures/af7b7e8
 
 .DEFAULT_GOAL := help
 .PHONY: accidents accidents-safeguards upgrade-test cluster-conformance cluster-crash help build server run test test-long build-tests conformance crash bench soak dashboards fuzz man install clean samples logship lambda bench-ship bench-rules streams tenants latency steady faults lint web-test package package-test
@@ -41,20 +41,20 @@ build: server     ## the programs, in .build/release
 
 # All that `make run` needs: the first time it is what somebody waits for.
 server:
-	@scripts/system-packages build
+	@scripts/setup/system-packages build
 	@[ -e $(BINARIES)/sigyn ] || echo "The first build compiles the server and the libraries it stands on: 10 to 15 minutes on two cores. Later ones take seconds."
 	@$(TIMED) server swift build $(SWIFT_FLAGS) --product sigyn
 
 run: server       ## a server on 127.0.0.1:3100 with demo logs [DEMO=0: empty; LISTEN=host:port; NODES=3: so many, over one bucket]
 ifneq ($(filter-out 0 1,$(NODES)),)
-	@scripts/with-s3 --table scripts/python scripts/run_nodes.py --binaries $(BINARIES) --nodes $(NODES) --demo $(or $(DEMO),1) \
+	@scripts/lib/with-s3 --table scripts/setup/python scripts/demo/run_nodes.py --binaries $(BINARIES) --nodes $(NODES) --demo $(or $(DEMO),1) \
 	  $(if $(LISTEN),--listen $(LISTEN))
 else
-	@DEMO=$(DEMO) LISTEN=$(LISTEN) DATA_DIR=$(DATA_DIR) scripts/run $(BINARIES)
+	@DEMO=$(DEMO) LISTEN=$(LISTEN) DATA_DIR=$(DATA_DIR) scripts/demo/run $(BINARIES)
 endif
 
 build-tests:      ## programs and tests
-	@$(TIMED) "system packages" scripts/system-packages build tests
+	@$(TIMED) "system packages" scripts/setup/system-packages build tests
 	@$(TIMED) build swift build $(SWIFT_FLAGS) --build-tests
 
 test: build-tests ## every test; long ones with fewer rounds
@@ -62,19 +62,19 @@ test: build-tests ## every test; long ones with fewer rounds
 	@$(TIMED) "end-to-end tests" $(TESTS) --filter EndToEndTests
 	@$(TIMED) "stores of af7b7e8" $(RELEASED_STORES)
 	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) --seed 800
-	@$(TIMED) "the page" scripts/web-test $(BINARIES)
+	@$(TIMED) "the page" scripts/test/web-test $(BINARIES)
 
 test-long: build-tests ## every test, with all rounds
 	@SIGYN_TEST_LONG=1 $(TIMED) "library tests" $(TESTS) --skip EndToEndTests
 	@SIGYN_TEST_LONG=1 SIGYN_CRASH_ROUNDS=200 $(TIMED) "end-to-end tests" $(TESTS) --filter EndToEndTests
 	@$(TIMED) "stores of af7b7e8" $(RELEASED_STORES)
 	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) --seed 0 --rounds 300
-	@$(TIMED) soak scripts/python scripts/soak.py --binaries $(BINARIES) --minutes 2
-	@$(TIMED) "the page" scripts/web-test $(BINARIES)
-	@$(TIMED) streams scripts/python scripts/streams.py --binaries $(BINARIES)
+	@$(TIMED) soak scripts/setup/python scripts/test/soak.py --binaries $(BINARIES) --minutes 2
+	@$(TIMED) "the page" scripts/test/web-test $(BINARIES)
+	@$(TIMED) streams scripts/setup/python scripts/test/streams.py --binaries $(BINARIES)
 
 web-test: build   ## the page in a browser [ONLY=word of a test]
-	@$(TIMED) "the page" scripts/web-test $(BINARIES) $(if $(ONLY),--only "$(ONLY)")
+	@$(TIMED) "the page" scripts/test/web-test $(BINARIES) $(if $(ONLY),--only "$(ONLY)")
 
 lint:             ## swift format's rules over sources and tests
 	@$(TIMED) lint scripts/lint
@@ -84,70 +84,70 @@ crash: build-tests ## kills the server [ROUNDS=500] times and looks for lost and
 	  $(TIMED) crash $(WITH_STORE) $(TESTS) --filter CrashTests
 
 conformance: build ## recorded answers, and rules [CHECK= SET= PUSH=json|proto RESTART=1 PLAIN=1 RULES=only STORE=s3 JSON=out.json ARGS='--diff']
-	@$(WITH_STORE) scripts/python scripts/conformance.py --binaries $(BINARIES) --check $(CHECK) --set $(SET) --push $(PUSH) \
+	@$(WITH_STORE) scripts/setup/python scripts/test/conformance.py --binaries $(BINARIES) --check $(CHECK) --set $(SET) --push $(PUSH) \
 	  $(if $(filter-out 0,$(RESTART)),--restart) $(if $(filter-out 0,$(PLAIN)),--plain) $(if $(filter only,$(RULES)),--only-rules) $(if $(JSON),--json $(JSON)) -- $(ARGS)
 
 cluster-conformance: build ## the same over two servers: pushes go to one, questions to the other [KILLED=1: the first is gone before them; TABLE=1]
-	@scripts/with-s3 $(if $(filter-out 0,$(TABLE)),--table) scripts/python scripts/conformance.py --binaries $(BINARIES) --check $(CHECK) --set $(SET) --push $(PUSH) \
+	@scripts/lib/with-s3 $(if $(filter-out 0,$(TABLE)),--table) scripts/setup/python scripts/test/conformance.py --binaries $(BINARIES) --check $(CHECK) --set $(SET) --push $(PUSH) \
 	  --cluster $(if $(filter-out 0,$(KILLED)),killed,both) $(if $(filter-out 0,$(PLAIN)),--plain) $(if $(JSON),--json $(JSON)) -- $(ARGS)
 
 cluster-crash: build ## kills, stops and cuts off servers over one bucket [ROUNDS=200], and looks for missing lines [SEED=n TABLE=1]
-	@$(TIMED) "cluster crash" scripts/with-s3 $(if $(filter-out 0,$(TABLE)),--table) scripts/python scripts/cluster_crash.py --binaries $(BINARIES) \
+	@$(TIMED) "cluster crash" scripts/lib/with-s3 $(if $(filter-out 0,$(TABLE)),--table) scripts/setup/python scripts/test/cluster_crash.py --binaries $(BINARIES) \
 	  --rounds $(if $(filter file,$(origin ROUNDS)),200,$(ROUNDS)) $(if $(SEED),--seed $(SEED))
 
 accidents: server ## operator mistakes and damage, then the runbook: no line may be lost [ROUNDS=300 SEED=n CATALOG=sqlite|s3|dynamodb JOBS=n]
-	@scripts/system-packages accidents
+	@scripts/setup/system-packages accidents
 	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) --rounds $(if $(filter file,$(origin ROUNDS)),300,$(ROUNDS)) \
 	  $(if $(SEED),--seed $(SEED)) $(if $(CATALOG),--catalog $(CATALOG)) $(if $(JOBS),--jobs $(JOBS))
 
 accidents-safeguards: ## the same with each safeguard disabled in a debug build: a round must fail [ONLY=name SEED=n JOBS=n]
-	@scripts/system-packages build accidents
+	@scripts/setup/system-packages build accidents
 	@$(TIMED) "debug build" swift build --product sigyn
 	@$(TIMED) safeguards $(ACCIDENTS).safeguards --binaries .build/debug \
 	  $(if $(ONLY),--only $(ONLY)) $(if $(SEED),--seed $(SEED)) $(if $(JOBS),--jobs $(JOBS))
 
 upgrade-test: $(if $(OLD),server) ## a rolling upgrade under load from released programs [OLD=directory SEED=n]
 	$(if $(OLD),,$(error upgrade-test needs the programs of af7b7e8: run `make server` in a checkout of it, and set OLD to its .build/release))
-	@scripts/system-packages accidents
-	@$(TIMED) upgrade scripts/python scripts/upgrade.py --binaries $(BINARIES) --old $(OLD) $(if $(SEED),--seed $(SEED))
+	@scripts/setup/system-packages accidents
+	@$(TIMED) upgrade scripts/setup/python scripts/test/upgrade.py --binaries $(BINARIES) --old $(OLD) $(if $(SEED),--seed $(SEED))
 
 faults: build     ## scripts that reproduce known faults: none may be present [FAULTS= DIR=data ONLY=name JOBS=1]
-	@scripts/system-packages faults
-	@$(TIMED) faults scripts/python scripts/faults.py --binaries $(BINARIES) --faults $(FAULTS) --directory "$(DIR)" --only "$(ONLY)" \
+	@scripts/setup/system-packages faults
+	@$(TIMED) faults scripts/setup/python scripts/test/faults.py --binaries $(BINARIES) --faults $(FAULTS) --directory "$(DIR)" --only "$(ONLY)" \
 	  $(if $(JOBS),--jobs $(JOBS))
 
 bench: build      ## CPU, memory, disk beside recorded peers [BYTES=2G RUNS=3 ARGS='--phases ingest,baselines']; STORE=s3: ingest, bucket beside disk; STORE=cluster: table and log, too, and a dashboard of three servers
-	@scripts/system-packages bench
+	@scripts/setup/system-packages bench
 ifneq ($(filter s3 cluster,$(STORE)),)
-	@scripts/with-s3 $(if $(filter cluster,$(STORE)),--table) scripts/python scripts/bench-store.py --binaries $(abspath $(BINARIES)) \
+	@scripts/lib/with-s3 $(if $(filter cluster,$(STORE)),--table) scripts/setup/python scripts/bench/store.py --binaries $(abspath $(BINARIES)) \
 	  $(if $(RUNS),--runs $(RUNS)) $(if $(filter cluster,$(STORE)),--cluster) $(ARGS)
 else
-	@scripts/python scripts/bench.py --binaries $(abspath $(BINARIES)) --bench $(BENCH) --peers $(PEERS) \
+	@scripts/setup/python scripts/bench/targets.py --binaries $(abspath $(BINARIES)) --bench $(BENCH) --peers $(PEERS) \
 	  $(if $(BYTES),--bytes $(BYTES)) $(if $(RUNS),--runs $(RUNS)) -- $(ARGS)
 endif
 
 fuzz:             ## libFuzzer on one target of Fuzz/Corpus [TARGET=logql SECONDS=60]
-	@$(TIMED) fuzz scripts/fuzz $(TARGET) $(SECONDS)
+	@$(TIMED) fuzz scripts/test/fuzz $(TARGET) $(SECONDS)
 
 $(BINARIES)/logship: ; @$(TIMED) build swift build $(SWIFT_FLAGS) --product logship
 
 samples: $(BINARIES)/logship ## logship on every sample, compared with a reading in Python [SAMPLES=../shared/samples]
-	@scripts/python scripts/samples.py --logship $(BINARIES)/logship $(SAMPLES)
+	@scripts/setup/python scripts/test/samples.py --logship $(BINARIES)/logship $(SAMPLES)
 
 logship: $(BINARIES)/logship ## .work/logship: the agent with every library it needs, for machines without Swift
 	@packaging/bundle $(BINARIES) .work/logship logship
 
 lambda: $(BINARIES)/logship ## .work/logship-lambda.zip: a custom runtime of AWS Lambda with every library it needs
-	@scripts/lambda-zip $(BINARIES)/logship .work/logship-lambda.zip
+	@packaging/lambda-zip $(BINARIES)/logship .work/logship-lambda.zip
 
 bench-ship: $(BINARIES)/logship ## CPU of logship per GB, and of idle files; peak memory [MB=1000]
-	@scripts/python scripts/bench-ship.py --logship $(BINARIES)/logship $(if $(MB),--megabytes $(MB))
+	@scripts/setup/python scripts/bench/ship.py --logship $(BINARIES)/logship $(if $(MB),--megabytes $(MB))
 
 bench-rules: build ## cores that 1,000 rules a minute take over the benchmark's data [BENCH= BYTES=300M]
-	@scripts/python scripts/bench-rules.py --binaries $(BINARIES) --bench $(BENCH) $(if $(BYTES),--bytes $(BYTES))
+	@scripts/setup/python scripts/bench/rules.py --binaries $(BINARIES) --bench $(BENCH) $(if $(BYTES),--bytes $(BYTES))
 
 man: build        ## docs/man/logq.1, from what logq says of itself
-	@scripts/man-page $(BINARIES)/logq > docs/man/logq.1
+	@scripts/generate/man-page $(BINARIES)/logq > docs/man/logq.1
 
 install: build    ## programs, man page and shell completions below [PREFIX=/usr/local], or a package's [DESTDIR=]
 	install -d $(TO)/bin $(TO)/share/man/man1 $(TO)/share/bash-completion/completions $(TO)/share/zsh/site-functions \
@@ -165,22 +165,22 @@ package-test: package ## installs them in a fresh Debian 12, upgrades, removes; 
 	@$(TIMED) "packages in a fresh Debian" packaging/test .work/packages $(BINARIES)
 
 dashboards:       ## writes dashboards/*.json
-	@scripts/python scripts/dashboards.py
+	@scripts/setup/python scripts/generate/dashboards.py
 
 soak: build       ## overload [MINUTES=30 SEED=1]: bounded memory, only orderly answers, nothing acknowledged lost
-	@$(TIMED) soak scripts/python scripts/soak.py --binaries $(BINARIES) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))
+	@$(TIMED) soak scripts/setup/python scripts/test/soak.py --binaries $(BINARIES) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))
 
 streams: build    ## 100,000 streams with ten lines each: memory, files, and every line back [STREAMS=100000]
-	@$(TIMED) streams scripts/python scripts/streams.py --binaries $(BINARIES) $(if $(STREAMS),--streams $(STREAMS))
+	@$(TIMED) streams scripts/setup/python scripts/test/streams.py --binaries $(BINARIES) $(if $(STREAMS),--streams $(STREAMS))
 
 tenants: build    ## a flush of thousands of small tenants: seconds, objects, and every line back [TENANTS=10000]
-	@$(TIMED) tenants scripts/python scripts/tenants.py --binaries $(BINARIES) $(if $(TENANTS),--tenants $(TENANTS))
+	@$(TIMED) tenants scripts/setup/python scripts/test/tenants.py --binaries $(BINARIES) $(if $(TENANTS),--tenants $(TENANTS))
 
 latency: build    ## what a light query waits beside heavy ones, in milliseconds
-	@$(TIMED) latency scripts/python scripts/latency.py --binaries $(BINARIES)
+	@$(TIMED) latency scripts/setup/python scripts/bench/latency.py --binaries $(BINARIES)
 
 steady: build     ## what a push waits at 80 MB/s, with the corpus of make bench [BYTES=3G RUNS=3]
-	@$(TIMED) steady scripts/python scripts/steady.py --binaries $(BINARIES) $(if $(BYTES),--bytes $(BYTES)) $(if $(RUNS),--runs $(RUNS))
+	@$(TIMED) steady scripts/setup/python scripts/bench/steady.py --binaries $(BINARIES) $(if $(BYTES),--bytes $(BYTES)) $(if $(RUNS),--runs $(RUNS))
 
 clean:            ## removes what was built and measured; ./data and .venv stay
 	rm -rf .build .build-fuzz .work

@@ -1,7 +1,7 @@
 // swift-tools-version:6.2
 import PackageDescription
 
-// A package of its own: everything in it is built with libFuzzer's instrumentation (scripts/fuzz). It reads the project's sources through
+// A package of its own: everything in it is built with libFuzzer's instrumentation (scripts/test/fuzz). It reads the project's sources through
 // links and lists them again, because a dependency on the project would bring all that the server depends on.
 
 /// As in the project's own Package.swift.

@@ -26,7 +26,7 @@ final class ServerProcess {
         self.configuration = configuration.map { folder.write("\(data).yaml", $0) }
     }
 
-    /// Segments in a bucket, where scripts/with-s3 has made one: below the data folder's name, which no other server has.
+    /// Segments in a bucket, where scripts/lib/with-s3 has made one: below the data folder's name, which no other server has.
     private var store: [String] {
         getenv("SIGYN_TEST_STORE").map { ["--store", "\(String(cString: $0))\(dataFolder)"] } ?? []
     }

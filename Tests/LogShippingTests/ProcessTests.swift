@@ -150,7 +150,7 @@ import Testing
         let root = try BareRoot(for: "/bin/sh")
         let folder = TemporaryFolder()
         let packed = try ChildProcess(
-            "\(Repository.root)/scripts/lambda-zip", [Self.logship, "\(folder.path)/l.zip"], output: "\(folder.path)/zip.out",
+            "\(Repository.root)/packaging/lambda-zip", [Self.logship, "\(folder.path)/l.zip"], output: "\(folder.path)/zip.out",
             error: "\(folder.path)/zip.err")
         #expect(packed.wait(seconds: 120) == .status(0), "\(packed.error)")
         let unpack = """

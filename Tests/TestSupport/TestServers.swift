@@ -1,7 +1,7 @@
 import Glibc
 import Synchronization
 
-/// Other people's servers that tests run against; the first use installs them (scripts/test-servers).
+/// Other people's servers that tests run against; the first use installs them (scripts/setup/test-servers).
 public enum TestServers {
     /// Why there is none, in the words of the script.
     public struct Missing: Error, CustomStringConvertible {
@@ -35,7 +35,7 @@ public enum TestServers {
     private static let found = Result<String, any Error> {
         let outputs = TemporaryFolder("sigyn-servers")
         let script = try ChildProcess(
-            "/bin/bash", ["\(repository)/scripts/test-servers"], output: "\(outputs.path)/out", error: "\(outputs.path)/err")
+            "/bin/bash", ["\(repository)/scripts/setup/test-servers"], output: "\(outputs.path)/out", error: "\(outputs.path)/err")
         let exit = script.wait(seconds: 900)
         guard exit == .status(0), let folder = script.output.split(whereSeparator: \.isNewline).last else {
             throw Missing(description: "no servers for this test: \(script.error)")

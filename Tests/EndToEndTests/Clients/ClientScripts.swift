@@ -1,6 +1,6 @@
 import TestSupport
 
-/// The log shippers of other projects that scripts/clients brings.
+/// The log shippers of other projects that scripts/test/clients brings.
 enum ClientScripts {
     struct Failure: Error, CustomStringConvertible {
         var description: String
@@ -10,12 +10,12 @@ enum ClientScripts {
     static let root = "/" + #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
 
     static var python: String { root + "/.clients/venv/bin/python" }
-    static var syslogNG: String { root + "/scripts/clients/syslog-ng" }
+    static var syslogNG: String { root + "/scripts/test/clients/syslog-ng" }
 
     /// Fetches them from PyPI and Debian, unless they are there.
     ///
     /// - Throws: ``Failure`` with what could not be had: a test that needs them fails then, it is not passed over.
-    static func install(_ folder: TemporaryFolder) throws { _ = try run("install", root + "/scripts/clients/install", [], folder) }
+    static func install(_ folder: TemporaryFolder) throws { _ = try run("install", root + "/scripts/test/clients/install", [], folder) }
 
     /// What a program wrote to its standard output.
     ///

@@ -5,7 +5,7 @@ import Testing
 extension EndToEnd {
     /// Log shippers of other projects, as they come from PyPI and Debian: what each sent is read back and compared.
     ///
-    /// They are fetched by scripts/clients/install; without a way to PyPI and Debian these tests fail and say so.
+    /// They are fetched by scripts/test/clients/install; without a way to PyPI and Debian these tests fail and say so.
     @Suite(.serialized) final class RealClientTests {
         let folder = TemporaryFolder()
         let server: ServerProcess
@@ -42,7 +42,7 @@ extension EndToEnd {
         ])
         func `what a Python shipper sends is what is stored, before and after a flush`(client: String, selector: String) throws {
             let output = try ClientScripts.run(
-                client, ClientScripts.python, [ClientScripts.root + "/scripts/clients/send.py", client, server.url, "client"], folder)
+                client, ClientScripts.python, [ClientScripts.root + "/scripts/test/clients/send.py", client, server.url, "client"], folder)
             let sent = try SentLine.read(output)
             for _ in 0..<2 {
                 compare(try stored(selector), with: sent, client)

@@ -6,7 +6,7 @@ struct SentLine: Decodable, Equatable {
     var labels: [String: String]
     var metadata: [String: String]
 
-    /// The output of scripts/clients/send.py. Labels that are no text there are compared as their text.
+    /// The output of scripts/test/clients/send.py. Labels that are no text there are compared as their text.
     static func read(_ output: String) throws -> [SentLine] {
         try output.split(separator: "\n").map { try JSONDecoder().decode(SentLine.self, from: Data($0.utf8)) }
     }

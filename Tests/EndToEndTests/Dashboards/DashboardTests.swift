@@ -81,7 +81,7 @@ extension EndToEnd {
             // With a bound on memory, so that there is one to draw; nobody takes alerts and series.
             let nobody = "http://127.0.0.1:\(Loopback.freePort())"
             let server = ServerProcess(
-                in: folder, configuration: Repository.text("config/soak.yaml"),
+                in: folder, configuration: Repository.text("config/test/soak.yaml"),
                 environment: [
                     "SIGYN_RULER_ALERTMANAGER_URL": nobody, "SIGYN_RULER_REMOTE_WRITE_URL": nobody, "SIGYN_RULER_EVALUATION_INTERVAL": "1s",
                     "SIGYN_RULER_BATCH_SEND_DEADLINE": "200ms",
@@ -128,10 +128,10 @@ extension EndToEnd {
 
         @Test func `the files are what the script writes, in the form that Grafana has published`() throws {
             try ClientScripts.install(folder)
-            _ = try ClientScripts.run("check", ClientScripts.python, ["\(Repository.root)/scripts/dashboards.py", "--check"], folder)
+            _ = try ClientScripts.run("check", ClientScripts.python, ["\(Repository.root)/scripts/generate/dashboards.py", "--check"], folder)
             let paths = files.map { "\(Repository.root)/dashboards/\($0.name)" }
             _ = try ClientScripts.run(
-                "schema", ClientScripts.python, ["\(Repository.root)/scripts/clients/dashboard-schema.py"] + paths, folder)
+                "schema", ClientScripts.python, ["\(Repository.root)/scripts/test/clients/dashboard-schema.py"] + paths, folder)
         }
     }
 }

@@ -77,7 +77,7 @@ extension EndToEnd {
             let root = #filePath.split(separator: "/").dropLast(4).reduce("") { "\($0)/\($1)" }
             let folder = TemporaryFolder()
             let child = try ChildProcess(
-                "/usr/bin/env", ["python3", "\(root)/scripts/man-page", Programs.logq], output: "\(folder.path)/out",
+                "/usr/bin/env", ["python3", "\(root)/scripts/generate/man-page", Programs.logq], output: "\(folder.path)/out",
                 error: "\(folder.path)/err")
             #expect(child.wait(seconds: 60) == .status(0), "\(child.error)")
             #expect(child.output == textOfFile("\(root)/docs/man/logq.1"), "run `make man`")

@@ -1,7 +1,7 @@
 import Glibc
 import TestSupport
 
-/// Debian's Alertmanager, which scripts/system-packages installs, and Prometheus, as receivers of a ruler.
+/// Debian's Alertmanager, which scripts/setup/system-packages installs, and Prometheus, as receivers of a ruler.
 final class AlertingServers {
     let alertmanagerPort = Loopback.freePort()
     let prometheusPort = Loopback.freePort()

@@ -1,0 +1,58 @@
+"""Several servers over one bucket and one table, behind a balancer, until Ctrl-C: to kill one and look.
+
+    scripts/lib/with-s3 --table scripts/setup/python scripts/demo/run_nodes.py --binaries FOLDER [--nodes 3] [--listen 127.0.0.1:3100] [--demo 0]
+"""
+import argparse
+import os
+import signal
+import subprocess
+import sys
+import time
+
+from cluster import Node, Way
+from servers import ROOT, die_with_parent
+
+
+def main():
+    p = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    p.add_argument("--binaries", required=True)
+    p.add_argument("--nodes", type=int, default=3)
+    p.add_argument("--listen", default="127.0.0.1:3100")
+    p.add_argument("--demo", default="1")
+    a = p.parse_args()
+    host, port = a.listen.rsplit(":", 1)
+    binary, config = os.path.join(a.binaries, "sigyn"), os.path.join(ROOT, "config", "sigyn.cluster.yaml")
+    nodes = [Node(binary, config, os.path.join(ROOT, ".work", "nodes"), "node-%d" % (i + 1), "nodes", SIGYN_CLUSTER_DEAD_AFTER="10s",
+                  SIGYN_S3_CACHE_SIZE="0", SIGYN_S3_REGION="us-east-1") for i in range(a.nodes)]
+    demo = None
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+    try:
+        for node in nodes:
+            node.start()
+        try:
+            Way(*(node.port for node in nodes), listen=(host, int(port)))
+        except OSError as error:
+            sys.exit("run: %s cannot be listened on (%s): make run NODES=%d LISTEN=127.0.0.1:3200" % (a.listen, error.strerror, a.nodes))
+        print("%d servers are ready behind http://%s/, over one bucket and one table; Ctrl-C stops them\n" % (a.nodes, a.listen))
+        for node in nodes:
+            print("  %s   %s   kill -9 %d     its messages: %s" % (node.name, node.url, node.process.pid, os.path.relpath(node.log_path)))
+        print("\nKill one, and every line is still there: what it had last is read from the bucket, and ten seconds later another takes it over.")
+        sys.stdout.flush()
+        if a.demo != "0":
+            demo = subprocess.Popen([binary, "demo", "--addr", "http://" + a.listen], stdin=subprocess.DEVNULL, preexec_fn=die_with_parent)
+        while any(node.process.poll() is None for node in nodes):
+            time.sleep(0.5)
+    except KeyboardInterrupt:
+        pass
+    finally:
+        if demo:
+            demo.terminate()
+        for node in nodes:
+            if node.process and node.process.poll() is None:
+                node.process.terminate()
+        for node in nodes:
+            node.stop()
+
+
+if __name__ == "__main__":
+    main()

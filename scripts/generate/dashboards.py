@@ -1,0 +1,460 @@
+"""Writes dashboards/*.json for Grafana 11 and later from the short descriptions below.
+
+    scripts/setup/python scripts/generate/dashboards.py            writes them
+    scripts/setup/python scripts/generate/dashboards.py --check    exits 1 when a file is not what this would write
+
+A panel is one line here: what it is, its title, its description, its queries and its unit. Everything a person would have
+to click together is added by the functions at the top, so that panels of one kind look the same on every page.
+"""
+import argparse
+import json
+import os
+import sys
+
+FOLDER = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", "..", "dashboards"))
+LOKI = {"type": "loki", "uid": "${logs}"}
+PROMETHEUS = {"type": "prometheus", "uid": "${metrics}"}
+CLOUDWATCH = {"type": "cloudwatch", "uid": "${cloudwatch}"}
+LEVELS = {"critical": "purple", "fatal": "purple", "error": "red", "warn": "orange", "info": "green", "debug": "blue", "trace": "light-blue",
+          "unknown": "text"}
+CLASSES = {"1xx": "text", "2xx": "green", "3xx": "blue", "4xx": "orange", "5xx": "red"}
+RESULTS = {"Hit": "green", "RefreshHit": "semi-dark-green", "Miss": "blue", "Redirect": "text", "Error": "red", "LimitExceeded": "purple",
+           "CapacityExceeded": "dark-red", "OriginShieldHit": "light-green"}
+
+
+def colours(by_name):
+    return [{"matcher": {"id": "byName", "options": name}, "properties": [{"id": "color", "value": {"mode": "fixed", "fixedColor": colour}}]}
+            for name, colour in by_name.items()]
+
+
+def loki(expr, legend="", kind="range", **more):
+    """A query of a panel. `kind`: range (a point each step) or instant (one point, at the end)."""
+    target = {"datasource": LOKI, "expr": expr, "queryType": kind}
+    if legend:
+        target["legendFormat"] = legend
+    return dict(target, **more)
+
+
+def prometheus(expr, legend=""):
+    return {"datasource": PROMETHEUS, "expr": expr, "legendFormat": legend or "__auto"}
+
+
+def cloudwatch(namespace, metric, statistic, dimension):
+    """A metric of Amazon CloudWatch, one series a value of the dimension."""
+    return {"datasource": CLOUDWATCH, "queryMode": "Metrics", "metricQueryType": 0, "metricEditorMode": 0, "id": "", "expression": "",
+            "region": "$region", "namespace": namespace, "metricName": metric, "statistic": statistic, "dimensions": {dimension: "*"},
+            "matchExact": False, "period": "auto", "label": "%s ${PROP('Dim.%s')}" % (metric, dimension)}
+
+
+def panel(kind, title, description, targets, unit=None, width=12, height=8, link=None, **more):
+    """`link`: the text of a link and where it leads, for a click on a value."""
+    targets = [dict(target, refId=chr(65 + number)) for number, target in enumerate(targets)]
+    defaults = {"custom": {}, "color": {"mode": "palette-classic"}}
+    if unit:
+        defaults["unit"] = unit
+    if link:
+        defaults["links"] = [{"title": link[0], "url": link[1], "targetBlank": False}]
+    return dict({"type": kind, "title": title, "description": description, "targets": targets, "datasource": targets[0]["datasource"],
+                 "fieldConfig": {"defaults": defaults, "overrides": more.pop("overrides", [])},
+                 "gridPos": {"w": width, "h": height, "x": 0, "y": 0}}, **more)
+
+
+def page(uid, **variables):
+    """The address of another page of these, for the same time, with some of its variables set."""
+    return "/d/%s?${__url_time_range}%s" % (uid, "".join("&var-%s=%s" % pair for pair in variables.items()))
+
+
+def graph(title, description, targets, unit="short", stack=False, bars=False, **more):
+    made = panel("timeseries", title, description, targets, unit, **more)
+    made["fieldConfig"]["defaults"]["custom"] = {
+        "drawStyle": "bars" if bars else "line", "fillOpacity": 80 if bars else 15, "lineWidth": 1, "showPoints": "never",
+        "stacking": {"mode": "normal" if stack else "none", "group": "A"}, "axisSoftMin": 0}
+    made["options"] = {"legend": {"displayMode": "table", "placement": "right", "calcs": ["sum" if bars else "max"], "showLegend": True},
+                       "tooltip": {"mode": "multi", "sort": "desc"}}
+    return made
+
+
+def stat(title, description, target, unit="short", thresholds=None, width=6):
+    made = panel("stat", title, description, [loki(target, kind="instant") if isinstance(target, str) else target], unit, width, 4)
+    made["options"] = {"reduceOptions": {"calcs": ["lastNotNull"]}, "colorMode": "value", "graphMode": "none"}
+    if thresholds:
+        made["fieldConfig"]["defaults"]["color"] = {"mode": "thresholds"}
+        made["fieldConfig"]["defaults"]["thresholds"] = {
+            "mode": "absolute", "steps": [{"color": colour, "value": value} for value, colour in thresholds]}
+    return made
+
+
+def ranking(title, description, expr, column, value, unit="short", width=12, link=None):
+    """A table of the largest, from one instant query. `link` hangs on the column with the names."""
+    made = panel("table", title, description, [loki(expr, kind="instant")], unit, width, 9)
+    if link:
+        made["fieldConfig"]["overrides"].append({"matcher": {"id": "byName", "options": column}, "properties": [
+            {"id": "links", "value": [{"title": link[0], "url": link[1], "targetBlank": False}]}]})
+    made["transformations"] = [
+        {"id": "organize", "options": {"excludeByName": {"Time": True}, "renameByName": {"Value #A": value}}},
+        {"id": "sortBy", "options": {"sort": [{"field": value, "desc": True}]}}]
+    return made
+
+
+def logs(title, description, expr, height=12, **more):
+    made = panel("logs", title, description, [loki(expr, maxLines=500)], None, 24, height)
+    made["options"] = dict({"showTime": True, "wrapLogMessage": True, "enableLogDetails": True, "sortOrder": "Descending",
+                            "dedupStrategy": "none", "prettifyLogMessage": False}, **more)
+    return made
+
+
+def row(title):
+    return {"type": "row", "title": title, "collapsed": False, "panels": [], "gridPos": {"w": 24, "h": 1, "x": 0, "y": 0}}
+
+
+def source(name, label, kind):
+    return {"type": "datasource", "name": name, "label": label, "query": kind, "refresh": 1, "hide": 0}
+
+
+def values(name, label, stream, title=None):
+    """A variable with the values of a label, all of them at first."""
+    return {"type": "query", "name": name, "label": title or name, "datasource": LOKI, "refresh": 2, "sort": 1, "multi": True, "includeAll": True,
+            "allValue": ".+", "current": {"text": "All", "value": "$__all"},
+            "query": {"label": label, "stream": stream, "type": 1, "refId": "values"}}
+
+
+def text(name, label, default, description):
+    return {"type": "textbox", "name": name, "label": label, "query": default, "current": {"text": default, "value": default},
+            "description": description}
+
+
+def choice(name, label, options):
+    """Of a few values by their names, the first at first."""
+    first = next(iter(options.items()))
+    return {"type": "custom", "name": name, "label": label, "query": ", ".join("%s : %s" % pair for pair in options.items()),
+            "current": {"text": first[0], "value": first[1]},
+            "options": [{"text": text, "value": value, "selected": text == first[0]} for text, value in options.items()]}
+
+
+def filters():
+    """Any label = value besides, which Grafana puts into every query of the page."""
+    return {"type": "adhoc", "name": "filters", "label": "more filters", "datasource": LOKI}
+
+
+def dashboard(uid, title, description, variables, panels, refresh="30s", span="now-1h"):
+    x = y = line = 0
+    for number, made in enumerate(panels, 1):
+        place = made["gridPos"]
+        if x + place["w"] > 24:
+            x, y, line = 0, y + line, 0
+        place["x"], place["y"], made["id"] = x, y, number
+        x, line = x + place["w"], max(line, place["h"])
+    return {
+        "uid": uid, "title": title, "description": description, "tags": ["sigyn"], "schemaVersion": 39, "version": 1, "editable": True,
+        "timezone": "browser", "graphTooltip": 1, "refresh": refresh, "time": {"from": span, "to": "now"},
+        "templating": {"list": variables}, "annotations": {"list": []},
+        "links": [{"type": "dashboards", "title": "Sigyn", "tags": ["sigyn"], "asDropdown": True, "includeVars": False, "keepTime": True,
+                   "targetBlank": False, "icon": "external link"}],
+        "panels": panels}
+
+
+SEARCH = text("search", "search", "", "Part of a line, upper or lower case; a regular expression of RE2.")
+PATH = text("path", "path", ".*", "The whole path: a regular expression of RE2.")
+ERRORS = "error|critical|fatal"
+
+
+def all_logs():
+    levels = '{service_name=~"$service"} |~ "(?i)$search" | detected_level=~"$level"'
+    only = ("Only this service", page("sigyn-logs", service="${__field.labels.service_name}"))
+    return dashboard(
+        "sigyn-logs", "Logs", "Every line, by level and by service, with a search box.",
+        [source("logs", "Logs", "loki"), values("service", "service_name", "", "service"),
+         choice("level", "level", {"all": ".*", "errors": ERRORS, "warnings": "warn", "info": "info", "debug": "debug|trace", "unknown": "unknown"}),
+         SEARCH, filters()],
+        [graph("Lines by level", "Lines in each step, by the level found in them.",
+               [loki("sum by (detected_level) (count_over_time(%s [$__auto]))" % levels, "{{detected_level}}")],
+               stack=True, bars=True, overrides=colours(LEVELS)),
+         graph("Lines by service", "Lines in each step, by service. A click on a bar leads to that service alone.",
+               [loki("sum by (service_name) (count_over_time(%s [$__auto]))" % levels, "{{service_name}}")], stack=True, bars=True, link=only),
+         graph("Bytes by service", "Raw bytes of the lines, a second: who fills the disk.",
+               [loki("sum by (service_name) (bytes_rate(%s [$__auto]))" % levels, "{{service_name}}")], "Bps", link=only),
+         ranking("Most lines", "The services with the most lines in the time range.",
+                 "topk(20, sum by (service_name) (count_over_time(%s [$__range])))" % levels, "service_name", "lines",
+                 link=("Only this service", page("sigyn-logs", service="${__value.raw}"))),
+         logs("Lines", "Newest first, again every 10 seconds; a click on a line shows its labels and metadata. Explore → Live shows lines as they come.",
+              levels, 18)], refresh="10s")
+
+
+def errors():
+    selector = '{service_name=~"$service"} | detected_level=~"%s" |~ "(?i)$search"' % ERRORS
+    there = {"level": ERRORS.replace("|", "%7C")}
+    return dashboard(
+        "sigyn-errors", "Application errors", "What goes wrong, where, and since when.",
+        [source("logs", "Logs", "loki"), values("service", "service_name", "", "service"), SEARCH, filters()],
+        [stat("Errors", "Lines of level error and worse in the time range.", "sum(count_over_time(%s [$__range]))" % selector,
+              thresholds=[(None, "green"), (1, "orange"), (100, "red")]),
+         stat("Share of all lines", "Lines of level error and worse, of all lines of these services.",
+              "sum(count_over_time(%s [$__range])) / sum(count_over_time({service_name=~\"$service\"} [$__range]))" % selector,
+              "percentunit", [(None, "green"), (0.01, "orange"), (0.05, "red")]),
+         stat("Services with errors", "How many services had such a line.",
+              "count(sum by (service_name) (count_over_time(%s [$__range])))" % selector),
+         stat("Errors a second", "Over the whole time range.", "sum(rate(%s [$__range]))" % selector, "cps"),
+         graph("Errors by service", "Lines of level error and worse in each step. A click on a bar leads to these lines.",
+               [loki("sum by (service_name) (count_over_time(%s [$__auto]))" % selector, "{{service_name}}")], stack=True, bars=True, width=24,
+               link=("These lines", page("sigyn-logs", service="${__field.labels.service_name}", **there))),
+         ranking("Services", "Where most of them come from. A click on a name leads to its lines.",
+                 "topk(20, sum by (service_name, detected_level) (count_over_time(%s [$__range])))" % selector, "service_name", "lines",
+                 link=("These lines", page("sigyn-logs", service="${__value.raw}", **there))),
+         graph("Against the day before", "The same hours of the day before; a gap there means that no such lines are kept.",
+               [loki("sum(count_over_time(%s [$__auto]))" % selector, "now"),
+                loki("sum(count_over_time(%s [$__auto] offset 1d))" % selector, "a day before")]),
+         logs("Error lines", "Newest first; a click on a line shows its labels and metadata.", selector, 16)])
+
+
+def alb():
+    selector = '{job="aws_alb", lb=~"$lb"} | path=~"$path"'
+    timed = selector + " | target_s >= 0"
+    classed = selector + ' | status!="" | label_format class="{{ substr 0 1 .status }}xx"'
+    only = ("Only this path", page("sigyn-alb", path="${__value.raw}"))
+    return dashboard(
+        "sigyn-alb", "AWS load balancers", "Requests, statuses and times from the access logs of Application Load Balancers.",
+        [source("logs", "Logs", "loki"), values("lb", "lb", '{job="aws_alb"}', "load balancer"), PATH, filters()],
+        [stat("Requests", "In the access logs of the time range. AWS delivers them every five minutes.",
+              "sum(count_over_time(%s [$__range]))" % selector),
+         stat("Answered 5xx", "Of all requests, those the load balancer answered with 5xx, its own and its targets'.",
+              'sum(count_over_time(%s | status=~"5.." [$__range])) / sum(count_over_time(%s [$__range]))' % (selector, selector),
+              "percentunit", [(None, "green"), (0.001, "orange"), (0.01, "red")]),
+         stat("95 % answered within", "Time the targets took: 95 of 100 requests took no longer.",
+              "max(quantile_over_time(0.95, %s | unwrap target_s [$__range]) by ())" % timed, "s"),
+         stat("Sent", "Bytes of answers, headers included.", "sum(sum_over_time(%s | unwrap bytes_out [$__range]))" % selector, "bytes"),
+         graph("Requests by status class", "Requests in each step, by the status that clients saw.",
+               [loki("sum by (class) (count_over_time(%s [$__auto]))" % classed, "{{class}}")],
+               stack=True, bars=True, overrides=colours(CLASSES)),
+         graph("Answers of load balancer and targets",
+               "4xx and 5xx only. Balancer without target: it answered itself; 460: the client hung up, 463: too many forwarded addresses, "
+               "502: a target broke off, 503: no healthy target, 504: a target took too long.",
+               [loki("sum by (status) (count_over_time(%s | status=~\"[45]..\" [$__auto]))" % selector, "balancer {{status}}"),
+                loki("sum by (target_status) (count_over_time(%s | target_status=~\"[45]..\" [$__auto]))" % selector,
+                     "target {{target_status}}")]),
+         graph("Target time", "From the request's arrival at a target to the head of its answer; requests without one are left out.",
+               [loki("quantile_over_time(%s, %s | unwrap target_s [$__auto]) by ()" % (q, timed), name)
+                for q, name in [("0.5", "median"), ("0.95", "95 %"), ("0.99", "99 %")]], "s"),
+         graph("Target time by target, 95 %", "The ten slowest targets: one that stands out is ill.",
+               [loki("topk(10, quantile_over_time(0.95, %s | unwrap target_s [$__auto]) by (target))" % timed, "{{target}}")], "s"),
+         ranking("Slowest paths, 95 %", "95 of 100 requests of the path took no longer. A click on a path leads to it alone.",
+                 "topk(20, quantile_over_time(0.95, %s | unwrap target_s [$__range]) by (path))" % timed, "path", "seconds", "s", link=only),
+         ranking("Most requested paths", "A click on a path leads to it alone.",
+                 "topk(20, sum by (path) (count_over_time(%s [$__range])))" % selector, "path", "requests", link=only),
+         graph("Bytes", "Of requests and of answers, headers included, in each step.",
+               [loki("sum(sum_over_time(%s | unwrap bytes_in [$__auto]))" % selector, "received"),
+                loki("sum(sum_over_time(%s | unwrap bytes_out [$__auto]))" % selector, "sent")], "bytes"),
+         # Single addresses would be more series than a query may have.
+         ranking("Networks of clients", "The clients' addresses without their last two parts: who floods you.",
+                 "topk(20, sum by (network) (count_over_time(%s | label_format network=`{{ regexReplaceAll \"[.:]\\\\w*[.:]\\\\w*\\\\z\" "
+                 ".client_ip \"\" }}` [$__range])))" % selector, "network", "requests"),
+         logs("Slowest requests", "Requests whose target took more than a second, newest first.", timed + " | target_s > 1")])
+
+
+def cloudfront():
+    selector = '{job="aws_cloudfront", distribution=~"$distribution"} | path=~"$path"'
+    classed = selector + ' | status!="" | label_format class="{{ substr 0 1 .status }}xx"'
+    hits = selector + ' | result_type=~"Hit|RefreshHit"'
+    only = ("Only this URI", page("sigyn-cloudfront", path="${__value.raw}"))
+    return dashboard(
+        "sigyn-cloudfront", "Amazon CloudFront", "Hits, statuses and bytes from the logs of CloudFront.",
+        [source("logs", "Logs", "loki"), values("distribution", "distribution", '{job="aws_cloudfront"}'), PATH, filters()],
+        [stat("Requests", "In the logs of the time range. AWS delivers most within an hour, some after a day.",
+              "sum(count_over_time(%s [$__range]))" % selector),
+         stat("Answered from the cache", "Hit and RefreshHit, of all requests.",
+              "sum(count_over_time(%s [$__range])) / sum(count_over_time(%s [$__range]))" % (hits, selector),
+              "percentunit", [(None, "red"), (0.5, "orange"), (0.8, "green")]),
+         stat("Answered 5xx", "Of all requests, those that were answered with 5xx, CloudFront's and the origin's.",
+              'sum(count_over_time(%s | status=~"5.." [$__range])) / sum(count_over_time(%s [$__range]))' % (selector, selector),
+              "percentunit", [(None, "green"), (0.001, "orange"), (0.01, "red")]),
+         stat("Sent", "Bytes to clients, headers included: what is paid for.",
+              "sum(sum_over_time(%s | unwrap bytes [$__range]))" % selector, "bytes"),
+         graph("Hits and misses", "Requests in each step, by where the answer came from (x-edge-result-type).",
+               [loki("sum by (result_type) (count_over_time(%s [$__auto]))" % selector, "{{result_type}}")],
+               stack=True, bars=True, overrides=colours(RESULTS)),
+         graph("Requests by status class", "Requests in each step, by the status that clients saw; 0xx: they hung up before.",
+               [loki("sum by (class) (count_over_time(%s [$__auto]))" % classed, "{{class}}")],
+               stack=True, bars=True, overrides=colours(CLASSES)),
+         graph("Bytes sent", "To clients, in each step, by where the answer came from.",
+               [loki("sum by (result_type) (sum_over_time(%s | unwrap bytes [$__auto]))" % selector, "{{result_type}}")], "bytes", stack=True),
+         graph("Time taken", "From the request's first byte to the answer's last, at the edge: slow clients count, too.",
+               [loki("quantile_over_time(%s, %s | unwrap time_taken [$__auto]) by ()" % (q, selector), name)
+                for q, name in [("0.5", "median"), ("0.95", "95 %"), ("0.99", "99 %")]], "s"),
+         ranking("Edge locations", "By the code of their airport.",
+                 "topk(20, sum by (edge) (count_over_time(%s [$__range])))" % selector, "edge", "requests"),
+         ranking("URIs", "The most requested. A click on one leads to it alone.",
+                 "topk(20, sum by (path) (count_over_time(%s [$__range])))" % selector, "path", "requests", link=only),
+         ranking("URIs that miss most", "What the origin had to answer: candidates for a longer time to live.",
+                 'topk(20, sum by (path) (count_over_time(%s | result_type="Miss" [$__range])))' % selector, "path", "requests", link=only),
+         ranking("Referrers", "The pages that requests come from, where browsers tell.",
+                 'topk(20, sum by (referer) (count_over_time(%s | referer!="" [$__range])))' % selector, "referer", "requests"),
+         logs("Errors", "Answers 4xx and 5xx, newest first.", selector + ' | status=~"[45].."')])
+
+
+def sigyn():
+    here = 'instance=~"$instance"'
+
+    def metric(name, more=""):
+        return "sigyn_%s{%s%s}" % (name, here, more)
+
+    def rate(name, by="", more=""):
+        return "sum%s (rate(%s[$__rate_interval]))" % (" by (%s)" % by if by else "", metric(name, more))
+
+    return dashboard(
+        "sigyn-self", "Sigyn itself", "How the server does: needs a Prometheus data source that scrapes /metrics.",
+        [source("metrics", "Metrics", "prometheus"),
+         {"type": "query", "name": "instance", "label": "server", "datasource": PROMETHEUS, "refresh": 2, "sort": 1, "multi": True,
+          "includeAll": True, "allValue": ".+", "current": {"text": "All", "value": "$__all"},
+          "query": {"query": "label_values(sigyn_ready, instance)", "refId": "values"}}],
+        [stat("Ready", "Servers that answer requests.", prometheus("sum(%s)" % metric("ready")), thresholds=[(None, "red"), (1, "green")]),
+         stat("Answers 5xx", "In the last five minutes: anything above zero wants a look at the server's log.",
+              prometheus('sum(increase(%s[5m])) or vector(0)' % metric("requests_total", ', status=~"5.."')),
+              thresholds=[(None, "green"), (1, "red")]),
+         stat("Short of memory", "Servers that refuse pushes and queries because memory.max is near.",
+              prometheus("sum(%s)" % metric("memory_short")), thresholds=[(None, "green"), (1, "red")]),
+         stat("Full heads that wait", "For their flush: above zero for long, the disk or the bucket does not keep up.",
+              prometheus("max(%s)" % metric("heads_waiting")), thresholds=[(None, "green"), (1, "orange"), (2, "red")]),
+         row("In"),
+         graph("Entries a second", "Stored, and refused by reason.",
+               [prometheus(rate("push_entries_total"), "taken"), prometheus(rate("push_refused_entries_total", "reason"), "refused {{reason}}")],
+               "cps"),
+         graph("Bytes a second", "What was stored, and what came over the wire for it.",
+               [prometheus(rate("push_bytes_total"), "lines and metadata"), prometheus(rate("push_body_bytes_total"), "bodies on the wire")], "Bps"),
+         graph("Time of a request, 99 %", "From its head to the head of its answer: 99 of 100 took no longer.",
+               [prometheus("histogram_quantile(0.99, %s)" % rate("request_seconds_bucket", "le, route"), "{{route}}")], "s"),
+         graph("Answers", "By status. 429: a limit or a bound was reached, 503: the store cannot write.",
+               [prometheus(rate("requests_total", "status"), "{{status}}")], "reqps", stack=True),
+         row("Out"),
+         graph("Queries", "Those that run, and those that wait for their turn: waiting for long, they come faster than they are answered.",
+               [prometheus("sum(%s)" % metric("queries_running"), "running"), prometheus("sum(%s)" % metric("queries_waiting"), "waiting"),
+                prometheus("sum(%s)" % metric("tails"), "tails")]),
+         graph("Bytes queries read", "Stored bytes that were read, and what they were unpacked.",
+               [prometheus(rate("query_bytes_total"), "unpacked"), prometheus(rate("query_compressed_bytes_total"), "stored")], "Bps"),
+         graph("Blocks", "Read, and ruled out unread.",
+               [prometheus(rate("query_blocks_read_total"), "read"), prometheus(rate("query_blocks_skipped_total"), "skipped")], "cps"),
+         graph("Refused at bounds", "By the setting that moves the bound.",
+               [prometheus(rate("bound_refusals_total", "setting"), "{{setting}}")], "cps"),
+         row("Store"),
+         graph("Head", "Lines in memory that are not in a segment yet, and pushes that wait for the write-ahead log.",
+               [prometheus("sum(%s)" % metric("head_bytes"), "bytes"), prometheus("sum(%s)" % metric("wal_queue_bytes"), "waiting for the log")],
+               "bytes"),
+         graph("Streams in the head", "Streams with lines in memory: a jump is a label with too many values.",
+               [prometheus("sum(%s)" % metric("head_streams"), "streams")]),
+         graph("Segments", "Merging keeps their number low.", [prometheus("sum(%s)" % metric("segments"), "segments")]),
+         graph("Stored", "All segments, and the lines and metadata in them.",
+               [prometheus("sum(%s)" % metric("segment_bytes"), "stored"), prometheus("sum(%s)" % metric("segment_raw_bytes"), "raw")], "bytes"),
+         graph("Flushes and merges", "In each step.",
+               [prometheus("sum(increase(%s[$__rate_interval]))" % metric(name + "_total"), name) for name in ["flushes", "merges"]]),
+         graph("What failed", "All of these should be zero: the disk or the bucket is full or failing.",
+               [prometheus("sum(increase(%s[$__rate_interval]))" % metric(name), name)
+                for name in ["flush_failures_total", "merge_failures_total", "wal_failures_total", "refused_appends_total"]]),
+         row("Several servers over one catalog"),
+         graph("Servers", "How many each one knows of. They differ for a moment only; where one stays behind, it does not reach the catalog.",
+               [prometheus("max by (instance) (%s)" % metric("nodes"), "{{instance}}")]),
+         graph("Logs of others", "What servers had in no segment yet, as each query asks for it. `from_bucket`: the other one did not answer.",
+               [prometheus(rate("head_requests_total", "result"), "{{result}}")], "reqps"),
+         row("Process"),
+         graph("Memory", "Resident, and the bound memory.max where there is one.",
+               [prometheus('sum(process_resident_memory_bytes{%s} and on (instance) sigyn_ready)' % here, "resident"),
+                prometheus("sum(%s > 0)" % metric("memory_max_bytes"), "memory.max")], "bytes"),
+         graph("CPU", "Cores in use.",
+               [prometheus('sum(rate(process_cpu_seconds_total{%s}[$__rate_interval]) and on (instance) sigyn_ready)' % here, "cores")])])
+
+
+def rules():
+    here = 'instance=~"$instance"'
+
+    def metric(name, more=""):
+        return "sigyn_%s{%s%s}" % (name, here, more)
+
+    def rate(name, by="", more=""):
+        return "sum%s (rate(%s[$__rate_interval]))" % (" by (%s)" % by if by else "", metric(name, more))
+
+    return dashboard(
+        "sigyn-rules", "Rules and alerts", "What the ruler does: needs a Prometheus data source that scrapes /metrics.",
+        [source("metrics", "Metrics", "prometheus"),
+         {"type": "query", "name": "instance", "label": "server", "datasource": PROMETHEUS, "refresh": 2, "sort": 1, "multi": True,
+          "includeAll": True, "allValue": ".+", "current": {"text": "All", "value": "$__all"},
+          "query": {"query": "label_values(sigyn_ready, instance)", "refId": "values"}}],
+        [stat("Firing", "Alerts that fire now.", prometheus('sum(%s)' % metric("alerts", ', state="firing"')),
+              thresholds=[(None, "green"), (1, "red")]),
+         stat("Pending", "Alerts that will fire if they go on.", prometheus('sum(%s)' % metric("alerts", ', state="pending"')),
+              thresholds=[(None, "green"), (1, "orange")]),
+         stat("Rules that fail", "Their last evaluation failed: lastError of /prometheus/api/v1/rules says why.",
+              prometheus("sum(%s)" % metric("rules_failing")), thresholds=[(None, "green"), (1, "red")]),
+         stat("Rules", "Rules that are evaluated.", prometheus("sum(%s)" % metric("rules"))),
+         graph("Alerts", "By state.", [prometheus("sum by (state) (%s)" % metric("alerts"), "{{state}}")], stack=True),
+         graph("Evaluations a second", "Of rules, those that failed, and times that were left out as the one before took too long.",
+               [prometheus(rate("rule_evaluations_total"), "rules"), prometheus(rate("rule_failures_total"), "failed"),
+                prometheus(rate("rule_missed_total"), "left out")], "cps"),
+         graph("Time in evaluations", "Seconds a second, waits for other queries included: the cores that rules need are fewer.",
+               [prometheus(rate("rule_seconds_total"), "seconds")], "s"),
+         graph("Requests with alerts", "To Alertmanagers and chats, by whether they were taken.",
+               [prometheus(rate("alert_requests_total", "receiver, taken"), "{{receiver}}, taken: {{taken}}")], "reqps"),
+         graph("Recorded series", "Requests of remote write by how they went. Refused and dropped ones are lost, failed ones are sent again.",
+               [prometheus(rate("remote_write_requests_total", "receiver, result"), "{{receiver}} {{result}}")], "reqps"),
+         graph("Recorded series that wait", "On the disk, as their receiver does not take them.",
+               [prometheus("sum by (receiver) (%s)" % metric("remote_write_waiting_bytes"), "{{receiver}}")], "bytes")])
+
+
+def cloudwatch_metrics():
+    def pair(title, description, namespace, dimension, metrics, unit):
+        return graph("%s: %s" % (namespace.removeprefix("AWS/"), title), description,
+                     [cloudwatch(namespace, metric, statistic, dimension) for metric, statistic in metrics], unit)
+    return dashboard(
+        "sigyn-cloudwatch", "AWS metrics beside the logs",
+        "CloudWatch metrics of the services whose logs lie here: needs a CloudWatch data source.",
+        [source("cloudwatch", "CloudWatch", "cloudwatch"), source("logs", "Logs", "loki"),
+         {"type": "query", "name": "region", "label": "region", "datasource": CLOUDWATCH, "refresh": 1, "query": "regions()",
+          "current": {"text": "default", "value": "default"}},
+         values("lb", "lb", '{job="aws_alb"}', "load balancer")],
+        [row("Load balancers"),
+         pair("Requests", "Sum of each period.", "AWS/ApplicationELB", "LoadBalancer", [("RequestCount", "Sum")], "short"),
+         graph("Requests in the access log", "Beside the metric: what it lacks has not been delivered yet. A click leads to the access log.",
+               [loki('sum by (lb) (count_over_time({job="aws_alb", lb=~"$lb"} [$__auto]))', "{{lb}}")],
+               link=("Its access log", page("sigyn-alb", lb="${__field.labels.lb}"))),
+         pair("Answers 5xx", "The load balancer's own, and its targets'.", "AWS/ApplicationELB", "LoadBalancer",
+              [("HTTPCode_ELB_5XX_Count", "Sum"), ("HTTPCode_Target_5XX_Count", "Sum")], "short"),
+         pair("Target time", "95 of 100 requests took no longer.", "AWS/ApplicationELB", "LoadBalancer", [("TargetResponseTime", "p95")], "s"),
+         row("RDS"),
+         pair("CPU", "Average of each instance.", "AWS/RDS", "DBInstanceIdentifier", [("CPUUtilization", "Average")], "percent"),
+         pair("Connections", "Most at one time.", "AWS/RDS", "DBInstanceIdentifier", [("DatabaseConnections", "Maximum")], "short"),
+         pair("Free storage", "At zero the database stops.", "AWS/RDS", "DBInstanceIdentifier", [("FreeStorageSpace", "Minimum")], "bytes"),
+         pair("Latency", "Of one read or write of the disk.", "AWS/RDS", "DBInstanceIdentifier",
+              [("ReadLatency", "Average"), ("WriteLatency", "Average")], "s"),
+         row("ElastiCache"),
+         pair("CPU", "Of the engine's one thread: 100 % is all there is.", "AWS/ElastiCache", "CacheClusterId",
+              [("EngineCPUUtilization", "Average")], "percent"),
+         pair("Memory", "Close to 100 % keys are evicted.", "AWS/ElastiCache", "CacheClusterId",
+              [("DatabaseMemoryUsagePercentage", "Maximum")], "percent"),
+         row("Lambda"),
+         pair("Invocations and errors", "Sum of each period.", "AWS/Lambda", "FunctionName", [("Invocations", "Sum"), ("Errors", "Sum")], "short"),
+         pair("Duration", "95 of 100 invocations took no longer.", "AWS/Lambda", "FunctionName", [("Duration", "p95")], "ms"),
+         row("EC2"),
+         pair("CPU", "Average of each instance.", "AWS/EC2", "InstanceId", [("CPUUtilization", "Average")], "percent"),
+         pair("Network", "Sum of each period, in and out.", "AWS/EC2", "InstanceId", [("NetworkIn", "Sum"), ("NetworkOut", "Sum")], "bytes")],
+        refresh="1m", span="now-3h")
+
+
+DASHBOARDS = {"logs": all_logs, "errors": errors, "alb": alb, "cloudfront": cloudfront, "sigyn": sigyn, "rules": rules, "cloudwatch": cloudwatch_metrics}
+
+
+def main():
+    arguments = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    arguments.add_argument("--check", action="store_true", help="write nothing, exit 1 on a difference")
+    check = arguments.parse_args().check
+    stale = []
+    for name, make in DASHBOARDS.items():
+        path, made = os.path.join(FOLDER, name + ".json"), json.dumps(make(), indent=2) + "\n"
+        if check:
+            if not os.path.exists(path) or open(path).read() != made:
+                stale.append(os.path.basename(path))
+        else:
+            with open(path, "w") as file:
+                file.write(made)
+    if stale:
+        print("not what scripts/generate/dashboards.py writes: %s; run `make dashboards`" % ", ".join(stale))
+    return 1 if stale else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -76,8 +76,8 @@ test-long: build-tests ## every test, with all rounds
 web-test: build   ## the page in a browser [ONLY=word of a test]
 	@$(TIMED) "the page" scripts/test/web-test $(BINARIES) $(if $(ONLY),--only "$(ONLY)")
 
-lint:             ## swift format's rules over sources and tests
-	@$(TIMED) lint scripts/lint
+lint:             ## linters and type checkers, on all files but those of scripts/lint/exempt.txt [FILES=]
+	@$(TIMED) lint scripts/setup/python scripts/lint/lint.py $(FILES)
 
 crash: build-tests ## kills the server [ROUNDS=500] times and looks for lost and doubled lines [SEED=n STORE=s3]
 	@SIGYN_CRASH_ROUNDS=$(ROUNDS) SIGYN_CRASH_SEED=$(SEED) \

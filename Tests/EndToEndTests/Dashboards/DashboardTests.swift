@@ -128,7 +128,8 @@ extension EndToEnd {
 
         @Test func `the files are what the script writes, in the form that Grafana has published`() throws {
             try ClientScripts.install(folder)
-            _ = try ClientScripts.run("check", ClientScripts.python, ["\(Repository.root)/scripts/generate/dashboards.py", "--check"], folder)
+            _ = try ClientScripts.run(
+                "check", ClientScripts.python, ["\(Repository.root)/scripts/generate/dashboards.py", "--check"], folder)
             let paths = files.map { "\(Repository.root)/dashboards/\($0.name)" }
             _ = try ClientScripts.run(
                 "schema", ClientScripts.python, ["\(Repository.root)/scripts/test/clients/dashboard-schema.py"] + paths, folder)

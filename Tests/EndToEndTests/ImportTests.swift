@@ -42,8 +42,8 @@ extension EndToEnd {
             let answers = try [#"{job=~".+"}"#, #"{job="",pod=~".+"}"#].map {
                 try client.queryRange($0, start: range.start, end: range.end, limit: 5000, categorizeLabels: true).result
             }
-            return answers.flatMap { answer -> [String] in
-                guard case .streams(let streams) = answer else { return [] }
+            return try answers.flatMap { answer -> [String] in
+                guard case .streams(let streams) = answer else { throw UnexpectedCase() }
                 return streams.flatMap { stream in
                     stream.entries.map {
                         "\($0.time) \(stream.labels) \(String(decoding: $0.line, as: UTF8.self)) \($0.structuredMetadata)"

@@ -1,11 +1,12 @@
 import LogModel
 import LogQL
+import TestSupport
 import Testing
 
 @Suite struct ParsingTests {
     /// The stages of `{zone="eu"} …`.
     private func stages(_ text: String) throws -> [Stage] {
-        guard case .log(let query) = try Query(parsing: #"{zone="eu"} "# + text) else { return [] }
+        guard case .log(let query) = try Query(parsing: #"{zone="eu"} "# + text) else { throw UnexpectedCase() }
         return query.stages
     }
 

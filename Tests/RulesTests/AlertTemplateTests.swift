@@ -1,4 +1,5 @@
 import LogModel
+import TestSupport
 import Testing
 
 @testable import Rules
@@ -76,7 +77,7 @@ import Testing
         let samples = [RuleSample(Labels([Label("a", "z")]), 3), RuleSample(Labels([Label("a", "b")]), 4)]
         #expect(template.expanded(Self.data, answers: ["q": .samples(samples)]) == .text("3 bz"))
         #expect(template.expanded(Self.data, answers: ["q": .samples([])]) == .text(""))
-        guard case .text(let text) = template.expanded(Self.data, answers: ["q": .failed("no")]) else { return }
+        guard case .text(let text) = template.expanded(Self.data, answers: ["q": .failed("no")]) else { throw UnexpectedCase() }
         #expect(text.contains("error calling query: no"))
     }
 

@@ -15,9 +15,11 @@ import Testing
     }
 
     private static func lines(_ snapshot: any LogSnapshot, _ query: String = #"{app=~".+"}"#) async throws -> [String] {
-        guard case .log(let log) = try Query(parsing: query) else { return [] }
+        guard case .log(let log) = try Query(parsing: query) else { throw UnexpectedCase() }
         let request = LogQueryRequest(query: log, time: .all, limit: 10_000, direction: .forward)
-        guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else { return [] }
+        guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else {
+            throw UnexpectedCase()
+        }
         return streams.flatMap { stream in
             stream.entries.map { "\(stream.labels["app"] ?? "") \($0.time / second) \(String(decoding: $0.line, as: UTF8.self))" }
         }
@@ -68,7 +70,7 @@ import Testing
             #"bytes_over_time({app=~".+"} | logfmt | level="error" [10s])"#, #"sum by (k) (rate({app=~"a|b"}[1m]))"#,
         ]
         for text in metrics {
-            guard case .metric(let query) = try Query(parsing: text) else { continue }
+            guard case .metric(let query) = try Query(parsing: text) else { throw UnexpectedCase() }
             let request = MetricQueryRequest(query: query, start: 0, end: 60 * Self.second, step: 5 * Self.second)
             var answers: [String] = []
             for snapshot in [tombstoned, expected] as [any LogSnapshot] {
@@ -124,7 +126,9 @@ import Testing
         let all = LogQuery(matchers: [Matcher("app", .matches, ".*")])
         func lines(_ query: LogQuery, _ snapshot: any LogSnapshot) async throws -> [String] {
             let request = LogQueryRequest(query: query, time: .all, limit: 100_000)
-            guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else { return [] }
+            guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else {
+                throw UnexpectedCase()
+            }
             return streams.flatMap { stream in stream.entries.map { "\(stream.labels) \($0.time) \($0.line)" } }
         }
         let covered = Set(try await lines(query, snapshot))

@@ -75,7 +75,7 @@ struct CountedMinutesTests {
                 if isInstant {
                     let request = InstantQueryRequest(query: query, time: start, plain: plain)
                     guard case .vector(let samples) = try await EngineHarness.engine().runInstant(request, over: snapshot).0 else {
-                        continue
+                        throw UnexpectedCase()
                     }
                     answers.append(MetricOutcome(texts: samples.map { "\($0.labels)" }, values: samples.map(\.value)))
                 } else {
@@ -95,7 +95,7 @@ struct CountedMinutesTests {
         let store = try StoredColumnsTests.open(folder)
         try await store.append([StreamBatch(labels: Labels([Label("app", "a")]), entries: entries)], tenant: "t")
         try await store.flush()
-        guard case .metric(let query) = try Query(parsing: #"sum(count_over_time({app="a"}[5m]))"#) else { return }
+        guard case .metric(let query) = try Query(parsing: #"sum(count_over_time({app="a"}[5m]))"#) else { throw UnexpectedCase() }
         let request = MetricQueryRequest(query: query, start: 0, end: Self.hour, step: 5 * Self.minute)
         let (_, statistics) = try await EngineHarness.engine().runRange(request, over: store.snapshot(tenant: "t"))
         #expect(statistics.blocksRead == 0 && statistics.linesProcessed == 3000 && statistics.linesAfterFilters == 3000)

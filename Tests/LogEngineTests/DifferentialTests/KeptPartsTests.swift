@@ -109,7 +109,7 @@ struct KeptPartsTests {
         var entries = EntryColumns()
         for row in 0..<3000 { entries.append(time: Int64(row) * 1_000_000_000, line: "line \(row)") }
         try await store.append([StreamBatch(labels: Labels([Label("app", "a")]), entries: entries)], tenant: "t")
-        guard case .metric(let query) = try Query(parsing: #"sum(count_over_time({app="a"} |= "9" [30m]))"#) else { return }
+        guard case .metric(let query) = try Query(parsing: #"sum(count_over_time({app="a"} |= "9" [30m]))"#) else { throw UnexpectedCase() }
         let engine = QueryEngine(pool: EngineHarness.pool, parallelism: 1, parts: KeptParts(bytesMax: 1 << 20))
         var rows: [Int] = []
         for minute in 40..<44 {

@@ -72,7 +72,7 @@ struct PendingDeletesTests {
         for deletion in deletions {
             let request = LogQueryRequest(query: deletion.query, time: deletion.time, limit: 100_000, plain: true)
             guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: full.snapshot(tenant: "t")).0 else {
-                continue
+                throw UnexpectedCase()
             }
             for stream in streams { covered.formUnion(stream.entries.map(\.time)) }
         }

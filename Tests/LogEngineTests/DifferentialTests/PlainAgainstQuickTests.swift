@@ -96,7 +96,9 @@ struct PlainAgainstQuickTests {
     }
 
     private static func lines(_ request: LogQueryRequest, _ snapshot: MemorySnapshot) async throws -> [String] {
-        guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else { return ["no streams"] }
+        guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else {
+            throw UnexpectedCase()
+        }
         return streams.flatMap { stream in
             // Sources do not order entries of one time between them.
             stream.entries.map { "\(stream.labels) \($0.time) \($0.structuredMetadata) \($0.parsed) \($0.line)" }.sorted()

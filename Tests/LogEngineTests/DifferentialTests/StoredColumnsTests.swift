@@ -137,9 +137,9 @@ struct StoredColumnsTests {
                 time: random.oneIn(2) ? .all : TimeRange(start: 40_000_000, end: 160_000_000),
                 limit: random.oneIn(3) ? Int.random(in: 1...90, using: &random) : 100_000, direction: random.oneIn(2) ? .forward : .backward
             )
-            guard case .streams(let quick) = try await engine.runLog(request, over: snapshot).0 else { continue }
+            guard case .streams(let quick) = try await engine.runLog(request, over: snapshot).0 else { throw UnexpectedCase() }
             request.plain = true
-            guard case .streams(let plain) = try await engine.runLog(request, over: snapshot).0 else { continue }
+            guard case .streams(let plain) = try await engine.runLog(request, over: snapshot).0 else { throw UnexpectedCase() }
             #expect(quick == plain, "seed \(seed), \(Query.log(request.query))")
         }
         try store.close()
@@ -256,7 +256,7 @@ struct StoredColumnsTests {
         let store = try Self.open(folder)
         try await store.append([StreamBatch(labels: Labels([Label("app", "a")]), entries: entries)], tenant: "t")
         try await store.flush()
-        guard case .log(let query) = try Query(parsing: #"{app="a"} "# + stages) else { return }
+        guard case .log(let query) = try Query(parsing: #"{app="a"} "# + stages) else { throw UnexpectedCase() }
         let request = LogQueryRequest(query: query, time: .all, limit: 1000, direction: .forward)
         let (_, statistics) = try await EngineHarness.engine().runLog(request, over: store.snapshot(tenant: "t"))
         #expect(statistics.rowsDecided == taken)
@@ -304,7 +304,7 @@ struct StoredColumnsTests {
         let store = try Self.open(folder)
         try await store.append([StreamBatch(labels: Labels([Label("app", "a")]), entries: entries)], tenant: "t")
         try await store.flush()
-        guard case .metric(let metric) = try Query(parsing: query) else { return }
+        guard case .metric(let metric) = try Query(parsing: query) else { throw UnexpectedCase() }
         let request = MetricQueryRequest(query: metric, start: 0, end: 60_000_000_000, step: 60_000_000_000)
         let (_, statistics) = try await EngineHarness.engine().runRange(request, over: store.snapshot(tenant: "t"))
         #expect(statistics.bytesRendered == 100 * written.utf8.count)

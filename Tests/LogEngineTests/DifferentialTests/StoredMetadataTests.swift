@@ -112,7 +112,7 @@ struct StoredMetadataTests {
                 request.plain = plain
                 answers.append(try await engine.runLog(request, over: snapshot).0)
             }
-            guard case .streams(let quick) = answers[0], case .streams(let rows) = answers[1] else { continue }
+            guard case .streams(let quick) = answers[0], case .streams(let rows) = answers[1] else { throw UnexpectedCase() }
             #expect(quick == rows, "\(Query.log(request.query))")
 
             let metric = Self.metric(&random)
@@ -148,7 +148,7 @@ struct StoredMetadataTests {
         for plain in [false, true] {
             let request = LogQueryRequest(query: query, time: .all, limit: 1000, plain: plain)
             guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: store.snapshot(tenant: "t")).0 else {
-                return
+                throw UnexpectedCase()
             }
             #expect(streams.reduce(0) { $0 + $1.entries.count } == rows, "plain: \(plain)")
         }

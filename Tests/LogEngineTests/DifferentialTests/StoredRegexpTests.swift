@@ -54,7 +54,7 @@ struct StoredRegexpTests {
         for _ in 0..<60 {
             let pattern = Self.pattern(shape, &random)
             let text = "sum by (status, level) (count_over_time({app=~`.+`} | regexp `\(pattern)` [50ms]))"
-            guard case .metric(let counted) = try Query(parsing: text) else { return }
+            guard case .metric(let counted) = try Query(parsing: text) else { throw UnexpectedCase() }
             let query = random.oneIn(2) ? counted : StoredColumnsTests.metric(.regexp(pattern), &random)
             var request = MetricQueryRequest(query: query, start: 0, end: 150_000_000, step: 50_000_000)
             let quick = await EngineHarness.answer(request, over: store.snapshot(tenant: "t"))

@@ -54,12 +54,14 @@ struct WrappedSnapshotTests {
         try await store.append([StreamBatch(labels: Labels([Label("app", "a")]), entries: entries)], tenant: "t")
         try await store.flush()
         let censored = CensoredSnapshot(inner: store.snapshot(tenant: "t"), word: Array("secret".utf8))
-        guard case .metric(let metric) = try Query(parsing: query) else { return }
+        guard case .metric(let metric) = try Query(parsing: query) else { throw UnexpectedCase() }
         let request = InstantQueryRequest(query: metric, time: 60_000_000_000)
-        guard case .vector(let samples) = try await EngineHarness.engine().runInstant(request, over: censored).0 else { return }
+        guard case .vector(let samples) = try await EngineHarness.engine().runInstant(request, over: censored).0 else {
+            throw UnexpectedCase()
+        }
         #expect(samples.map { "\($0.labels) \(EngineHarness.number($0.value))" } == [expected])
         let newest = LogQueryRequest(query: LogQuery(matchers: [Matcher("app", .equal, "a")]), time: .all, limit: 7)
-        guard case .streams(let streams) = try await EngineHarness.engine().runLog(newest, over: censored).0 else { return }
+        guard case .streams(let streams) = try await EngineHarness.engine().runLog(newest, over: censored).0 else { throw UnexpectedCase() }
         #expect(streams.flatMap(\.entries).map(\.time) == [99, 98, 97, 96, 94, 93, 92])
         try store.close()
     }

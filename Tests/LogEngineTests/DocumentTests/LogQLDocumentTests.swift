@@ -50,7 +50,9 @@ import Testing
         switch try Query(parsing: example.query) {
         case .log(let query):
             let request = LogQueryRequest(query: query, time: TimeRange(start: start, end: end), direction: .forward, plain: plain)
-            guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else { return [] }
+            guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else {
+                throw UnexpectedCase()
+            }
             let rows = streams.flatMap { stream in stream.entries.map { (stream.labels, $0) } }.sorted { $0.1.time < $1.1.time }
             return rows.map { DocumentExample.Answer(labels: names($0.0), text: String(decoding: $0.1.line, as: UTF8.self)) }
         case .metric(let query):
@@ -76,7 +78,9 @@ import Testing
         let snapshot = MemorySnapshot([(labels, [MemorySnapshot.Entry(Self.start + EngineHarness.second, "level=error n=7")])])
         let query = LogQuery(matchers: [Matcher("level", .equal, "error")], stages: [.lineFormat(template.text)])
         let request = LogQueryRequest(query: query, time: TimeRange(start: Self.start, end: Self.start + 60 * EngineHarness.second))
-        guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else { return }
+        guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else {
+            throw UnexpectedCase()
+        }
         let line = streams.first?.entries.first?.line ?? []
         #expect(String(decoding: line, as: UTF8.self) == template.result, "\(streams)")
     }

@@ -17,14 +17,16 @@ struct IntervalTests {
     private static func times(
         _ snapshot: MemorySnapshot, _ query: String = #"{app="a"}"#, hours: Int64, limit: Int, interval: Int64, _ direction: LogDirection
     ) async throws -> [Int64] {
-        guard case .log(let log) = try Query(parsing: query) else { return [] }
+        guard case .log(let log) = try Query(parsing: query) else { throw UnexpectedCase() }
         var request = LogQueryRequest(
             query: log, time: TimeRange(start: 0, end: hours * 60 * minute), limit: limit, direction: direction, interval: interval * minute
         )
         var answers: [[Int64]] = []
         for plain in [false, true] {
             request.plain = plain
-            guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else { return [] }
+            guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else {
+                throw UnexpectedCase()
+            }
             answers.append(streams.flatMap(\.entries).map { $0.time / minute })
         }
         #expect(answers[0] == answers[1], "quick and plain differ")
@@ -61,12 +63,12 @@ struct IntervalTests {
     @Test func `what is not sent is not held`() async throws {
         var limits = QueryLimits()
         limits.memoryBytes = 200_000
-        guard case .log(let query) = try Query(parsing: #"{app="a"}"#) else { return }
+        guard case .log(let query) = try Query(parsing: #"{app="a"}"#) else { throw UnexpectedCase() }
         let request = LogQueryRequest(
             query: query, time: TimeRange(start: 0, end: 1440 * Self.minute), limit: 60, interval: 30 * Self.minute)
         let day = Self.minutes(1440, line: String(repeating: "x", count: 500))
         let (result, _) = try await EngineHarness.engine(limits).runLog(request, over: day)
-        guard case .streams(let streams) = result else { return }
+        guard case .streams(let streams) = result else { throw UnexpectedCase() }
         #expect(streams.first?.entries.count == 48)
     }
 
@@ -93,14 +95,16 @@ struct IntervalTests {
         let times = Set((0..<Int.random(in: 0...600, using: &random)).map { _ in Int64.random(in: 0..<spread, using: &random) })
         let snapshot = MemorySnapshot(
             [(["app": "a"], times.sorted().map { .init($0, "x") })], rowsPerUnit: Int.random(in: 5...100, using: &random), sources: 2)
-        guard case .log(let query) = try Query(parsing: #"{app="a"}"#) else { return }
+        guard case .log(let query) = try Query(parsing: #"{app="a"}"#) else { throw UnexpectedCase() }
         let start = Int64.random(in: -Self.minute..<spread, using: &random)
         for _ in 0..<10 {
             let request = LogQueryRequest(
                 query: query, time: TimeRange(start: start, end: start + Int64.random(in: 1...spread, using: &random)),
                 limit: Int.random(in: 1...80, using: &random), direction: random.oneIn(2) ? .forward : .backward,
                 interval: Int64.random(in: 1...200, using: &random) * Self.minute / 3, plain: random.oneIn(2))
-            guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else { continue }
+            guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else {
+                throw UnexpectedCase()
+            }
             #expect(streams.flatMap(\.entries).map(\.time) == Self.model(Array(times), request), "seed \(seed), \(request)")
         }
     }

@@ -1,6 +1,7 @@
 import LogEngine
 import LogModel
 import LogQL
+import TestSupport
 import Testing
 
 /// Which entries a log query answers, in which order and under which labels.
@@ -82,9 +83,11 @@ struct LogQueryTests {
             ),
         ]
         for (text, expected) in cases {
-            guard case .log(let query) = try Query(parsing: text) else { continue }
+            guard case .log(let query) = try Query(parsing: text) else { throw UnexpectedCase() }
             let request = LogQueryRequest(query: query, time: TimeRange(start: 0, end: 2_000_000_000), categorizeLabels: true)
-            guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else { continue }
+            guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else {
+                throw UnexpectedCase()
+            }
             #expect(streams == [expected], "\(text)")
         }
     }
@@ -94,18 +97,20 @@ struct LogQueryTests {
         limits.memoryBytes = 10_000
         let lines = (0..<1_000).map { Self.entry(Int64($0), String(repeating: "x", count: 100)) }
         let snapshot = MemorySnapshot([(["app": "a"], lines)])
-        guard case .log(let query) = try Query(parsing: #"{app="a"}"#) else { return }
+        guard case .log(let query) = try Query(parsing: #"{app="a"}"#) else { throw UnexpectedCase() }
         let request = LogQueryRequest(query: query, time: .all, limit: 1_000)
         let error = await #expect(throws: QueryError.self) { _ = try await EngineHarness.engine(limits).runLog(request, over: snapshot) }
         #expect(error?.kind == .limit)
         // Few entries of the same data need little.
         let few = LogQueryRequest(query: query, time: .all, limit: 10)
-        guard case .streams(let streams) = try await EngineHarness.engine(limits).runLog(few, over: snapshot).0 else { return }
+        guard case .streams(let streams) = try await EngineHarness.engine(limits).runLog(few, over: snapshot).0 else {
+            throw UnexpectedCase()
+        }
         #expect(streams.first?.entries.count == 10)
     }
 
     @Test func `a cancelled query ends`() async throws {
-        guard case .log(let query) = try Query(parsing: #"{app=~".+"}"#) else { return }
+        guard case .log(let query) = try Query(parsing: #"{app=~".+"}"#) else { throw UnexpectedCase() }
         let request = LogQueryRequest(query: query, time: .all)
         let task = Task {
             withUnsafeCurrentTask { $0?.cancel() }

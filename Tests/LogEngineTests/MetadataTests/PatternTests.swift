@@ -74,7 +74,9 @@ import Testing
                         .labelFilter(.string(Matcher("detected_level", .equal, pattern.level))),
                     ])
                 let request = LogQueryRequest(query: query, time: .all, limit: 1000)
-                guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else { continue }
+                guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else {
+                    throw UnexpectedCase()
+                }
                 var steps: [Int64: Int] = [:]
                 for entry in streams.flatMap(\.entries) { steps[entry.time / (10 * Self.second) * 10 * Self.second, default: 0] += 1 }
                 #expect(

@@ -1,6 +1,7 @@
 import LogEngine
 import LogModel
 import LogQL
+import TestSupport
 import Testing
 
 /// Times, ranges and offsets at the ends of what 64 bits hold: an answer or an error, never a trap.
@@ -26,7 +27,7 @@ struct ExtremeTests {
                 for offset in Self.numbers {
                     let request = InstantQueryRequest(query: Self.query(operation, range: range, offset: offset), time: time)
                     guard case .vector(let samples) = try await EngineHarness.engine().runInstant(request, over: Self.snapshot).0 else {
-                        continue
+                        throw UnexpectedCase()
                     }
                     #expect(samples.count <= 1)
                 }
@@ -42,7 +43,7 @@ struct ExtremeTests {
                         query: Self.query(.countOverTime, range: 60_000_000_000, offset: 0), start: start, end: end, step: step)
                     do {
                         guard case .matrix(let series) = try await EngineHarness.engine().runRange(request, over: Self.snapshot).0 else {
-                            continue
+                            throw UnexpectedCase()
                         }
                         #expect(series.count <= 1)
                     } catch { #expect(error.kind == .badRequest) }
@@ -53,7 +54,9 @@ struct ExtremeTests {
 
     @Test func `the longest range holds what was before`() async throws {
         let request = InstantQueryRequest(query: Self.query(.countOverTime, range: .max, offset: 0), time: 3_600_000_000_000)
-        guard case .vector(let samples) = try await EngineHarness.engine().runInstant(request, over: Self.snapshot).0 else { return }
+        guard case .vector(let samples) = try await EngineHarness.engine().runInstant(request, over: Self.snapshot).0 else {
+            throw UnexpectedCase()
+        }
         #expect(samples.map(\.value) == [2])
     }
 }

@@ -67,12 +67,14 @@ import Testing
         var text: [UInt8] = []
         for number in 0..<count { text += Array("v=\(number)\n".utf8) }
         snapshot.append(lines: text)
-        guard case .metric(let query) = try Query(parsing: #"quantile_over_time(0.5, {app="a"} | logfmt | unwrap v [1h])"#) else { return }
+        guard case .metric(let query) = try Query(parsing: #"quantile_over_time(0.5, {app="a"} | logfmt | unwrap v [1h])"#) else {
+            throw UnexpectedCase()
+        }
         var limits = QueryLimits()
         (limits.aloneMax, limits.timeout) = (.seconds(86_400), 0)
         let engine = QueryEngine(pool: EngineHarness.pool, parallelism: threads, limits: limits)
         let request = InstantQueryRequest(query: query, time: Int64(count))
-        guard case .vector(let samples) = try await engine.runInstant(request, over: snapshot).0 else { return }
+        guard case .vector(let samples) = try await engine.runInstant(request, over: snapshot).0 else { throw UnexpectedCase() }
         let value = try #require(samples.first?.value)
         let exact = Double(count - 1) / 2
         #expect(value == (count <= threads << 20 ? exact : SamplePanes.condensed(exact)))

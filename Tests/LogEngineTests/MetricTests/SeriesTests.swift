@@ -1,6 +1,7 @@
 import LogEngine
 import LogModel
 import LogQL
+import TestSupport
 import Testing
 
 /// Which rows and labels make the series of an aggregation, and what they may take.
@@ -93,7 +94,9 @@ struct SeriesTests {
                 log: LogQuery(matchers: [Matcher("app", .equal, "a")], stages: [.logfmt(LogfmtStage())]), unwrap: Unwrap(label: "v"),
                 range: 30_000, offset: 0))
         let request = MetricQueryRequest(query: query, start: 0, end: Int64(count), step: 20_000)
-        guard case .matrix(let series) = try await EngineHarness.engine().runRange(request, over: snapshot).0 else { return }
+        guard case .matrix(let series) = try await EngineHarness.engine().runRange(request, over: snapshot).0 else {
+            throw UnexpectedCase()
+        }
         let expected = stride(from: 0, through: count, by: 20_000).map { end in
             // Line number n has the time n + 1.
             let values = (max(0, end - 30_000)..<end).map { Double($0 * 7919 % count) }

@@ -54,7 +54,9 @@ struct WindowModelTests {
         }
         for plain in [false, true] {
             let request = MetricQueryRequest(query: query, start: start, end: end, step: step, plain: plain)
-            guard case .matrix(let series) = try await EngineHarness.engine().runRange(request, over: snapshot).0 else { continue }
+            guard case .matrix(let series) = try await EngineHarness.engine().runRange(request, over: snapshot).0 else {
+                throw UnexpectedCase()
+            }
             #expect(series.count == (expected.isEmpty ? 0 : 1))
             let found = Dictionary(uniqueKeysWithValues: zip(series.first?.times ?? [], series.first?.values ?? []))
             #expect(Set(found.keys) == Set(expected.keys), "\(name) range \(range) step \(step) offset \(offset) start \(start) end \(end)")

@@ -1,12 +1,13 @@
 import LogModel
 import LogQL
+import TestSupport
 import Testing
 
 @testable import LogEngine
 
 @Suite struct StageOrderTests {
     static func stages(_ query: String) throws -> [Stage] {
-        guard case .log(let log) = try Query(parsing: query) else { return [] }
+        guard case .log(let log) = try Query(parsing: query) else { throw UnexpectedCase() }
         return log.stages
     }
 

@@ -54,7 +54,7 @@ import Testing
             }
         case (.range(let start, let end, let step), .metric(let query)):
             let request = MetricQueryRequest(query: query, start: start, end: end, step: step, plain: plain)
-            guard case .matrix(let series) = try await engine.runRange(request, over: snapshot).0 else { return ["no matrix"] }
+            guard case .matrix(let series) = try await engine.runRange(request, over: snapshot).0 else { throw UnexpectedCase() }
             return series.map { series in
                 series.labels.description
                     + zip(series.times, series.values).map { " \(ScriptTime.text($0))=\(Self.number($1))" }.joined()
@@ -66,7 +66,7 @@ import Testing
     private static func number(_ value: Double) -> String { value.isNaN ? "NaN" : EngineHarness.number(value) }
 
     private static func lines(_ result: QueryResult, categorize: Bool) -> [String] {
-        guard case .streams(let streams) = result else { return ["no streams"] }
+        guard case .streams(let streams) = result else { throw UnexpectedCase() }
         return streams.flatMap { stream in
             stream.entries.map { entry in
                 var text = stream.labels.description

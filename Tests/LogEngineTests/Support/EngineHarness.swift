@@ -2,6 +2,7 @@ import LogEngine
 import LogModel
 import LogQL
 import LogStorage
+import TestSupport
 import Testing
 
 /// Runs query texts and writes down the answers as text. Every query runs twice, plainly and with all short-cuts, which must agree.
@@ -41,7 +42,7 @@ enum EngineHarness {
     }
 
     private static func entries(_ request: LogQueryRequest, _ snapshot: MemorySnapshot) async throws -> [String] {
-        guard case .streams(let streams) = try await engine().runLog(request, over: snapshot).0 else { return ["no streams"] }
+        guard case .streams(let streams) = try await engine().runLog(request, over: snapshot).0 else { throw UnexpectedCase() }
         return streams.map { stream in
             stream.labels.description + stream.entries.map { " \(seconds($0.time)):" + String(decoding: $0.line, as: UTF8.self) }.joined()
         }
@@ -56,7 +57,7 @@ enum EngineHarness {
         var answers: [[String]] = []
         for plain in [false, true] {
             request.plain = plain
-            guard case .streams(let streams) = try await engine().runLog(request, over: snapshot).0 else { return ["no streams"] }
+            guard case .streams(let streams) = try await engine().runLog(request, over: snapshot).0 else { throw UnexpectedCase() }
             answers.append(streams.flatMap(\.entries).sorted { $0.time < $1.time }.map { String(decoding: $0.line, as: UTF8.self) })
         }
         #expect(answers[0] == answers[1], "quick and plain differ for \(text)", sourceLocation: sourceLocation)
@@ -74,7 +75,7 @@ enum EngineHarness {
         var answers: [[String]] = []
         for plain in [false, true] {
             request.plain = plain
-            guard case .matrix(let series) = try await engine(limits).runRange(request, over: snapshot).0 else { return ["no matrix"] }
+            guard case .matrix(let series) = try await engine(limits).runRange(request, over: snapshot).0 else { throw UnexpectedCase() }
             answers.append(
                 series.map { series in
                     series.labels.description + zip(series.times, series.values).map { " \(seconds($0))=\(number($1))" }.joined()

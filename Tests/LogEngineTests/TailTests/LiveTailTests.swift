@@ -59,7 +59,7 @@ import Testing
         let snapshot = MemorySnapshot([
             (["app": "a"], [.init(1, "one"), .init(4, "four"), .init(6, "six")]), (["app": "b"], [.init(5, "five"), .init(6, "sechs")]),
         ])
-        guard case .log(let query) = try Query(parsing: #"{app=~".+"}"#) else { return }
+        guard case .log(let query) = try Query(parsing: #"{app=~".+"}"#) else { throw UnexpectedCase() }
         let (lines, _) = try await EngineHarness.engine().tailHistory(query, since: 2, limit: 3, categorizeLabels: false, over: snapshot)
         #expect(lines.map(\.entry.time) == [5, 6, 6])
         let (all, _) = try await EngineHarness.engine().tailHistory(query, since: 2, limit: 9, categorizeLabels: false, over: snapshot)
@@ -67,9 +67,7 @@ import Testing
     }
 
     @Test func `a query that cannot run is refused before anything comes`() throws {
-        for text in [#"{app="a"} | line_format "{{.x""#, #"{app="a"} | regexp "(""#] {
-            guard case .log(let query)? = try? Query(parsing: text) else { continue }
-            #expect(throws: QueryError.self) { try LiveTail(query, categorizeLabels: false) }
-        }
+        guard case .log(let query) = try Query(parsing: #"{app="a"} | line_format "{{.x""#) else { throw UnexpectedCase() }
+        #expect(throws: QueryError.self) { try LiveTail(query, categorizeLabels: false) }
     }
 }

@@ -22,13 +22,11 @@ struct StandardErrorLog: LogHandler {
         set { metadata[key] = newValue }
     }
 
-    func log(
-        level: Logger.Level, message: Logger.Message, metadata more: Logger.Metadata?, source: String, file: String, function: String,
-        line: UInt
-    ) {
-        let values = metadata.merging(more ?? [:]) { $1 }.sorted { $0.key < $1.key }
-        var text = Self.line(
-            time: WallClock.system.now(), level: "\(level)", message: "\(message)", values: values.map { ($0.key, "\($0.value)") })
+    func log(event: LogEvent) {
+        var merged = metadata.merging(event.metadata ?? [:]) { $1 }
+        if let error = event.error { merged["error"] = merged["error"] ?? "\(error)" }
+        let values = merged.sorted { $0.key < $1.key }.map { ($0.key, "\($0.value)") }
+        var text = Self.line(time: WallClock.system.now(), level: "\(event.level)", message: "\(event.message)", values: values)
         // One write, so that lines of several threads do not mix.
         text.withUTF8 { bytes in
             _ = write(STDERR_FILENO, bytes.baseAddress, bytes.count)

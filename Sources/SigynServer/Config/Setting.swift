@@ -4,22 +4,22 @@ import LogModel
 struct Setting: Sendable {
     /// What a setting holds, and where in ``Config``.
     enum Kind: Sendable {
-        case flag(WritableKeyPath<Config, Bool> & Sendable)
-        case text(WritableKeyPath<Config, String> & Sendable)
+        case flag(any WritableKeyPath<Config, Bool> & Sendable)
+        case text(any WritableKeyPath<Config, String> & Sendable)
         /// A path that may be empty.
-        case optionalPath(WritableKeyPath<Config, String> & Sendable)
+        case optionalPath(any WritableKeyPath<Config, String> & Sendable)
         /// A time of RFC 3339 or nothing, which is `.min`.
-        case moment(WritableKeyPath<Config, Timestamp> & Sendable)
-        case address(WritableKeyPath<Config, String> & Sendable)
-        case choice(WritableKeyPath<Config, String> & Sendable, of: [String])
-        case list(WritableKeyPath<Config, [String]> & Sendable, of: Items = .names)
-        case count(WritableKeyPath<Config, Int> & Sendable, in: ClosedRange<Int>)
+        case moment(any WritableKeyPath<Config, Timestamp> & Sendable)
+        case address(any WritableKeyPath<Config, String> & Sendable)
+        case choice(any WritableKeyPath<Config, String> & Sendable, of: [String])
+        case list(any WritableKeyPath<Config, [String]> & Sendable, of: Items = .names)
+        case count(any WritableKeyPath<Config, Int> & Sendable, in: ClosedRange<Int>)
         /// Mebibytes with a fraction, as Loki's `…_mb` settings.
-        case mebibytes(WritableKeyPath<Config, Double> & Sendable)
+        case mebibytes(any WritableKeyPath<Config, Double> & Sendable)
         /// Bytes.
-        case size(WritableKeyPath<Config, Int> & Sendable, in: ClosedRange<Int>)
+        case size(any WritableKeyPath<Config, Int> & Sendable, in: ClosedRange<Int>)
         /// Nanoseconds.
-        case duration(WritableKeyPath<Config, Int64> & Sendable, in: ClosedRange<Int64>)
+        case duration(any WritableKeyPath<Config, Int64> & Sendable, in: ClosedRange<Int64>)
     }
 
     /// What a list holds.

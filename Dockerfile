@@ -1,7 +1,8 @@
-# Server, logq and agent in one image:  docker build -t sigyn .
+# Server, logq and agent in one image:  docker build -t sigyn --build-arg SIGYN_COMMIT=$(git rev-parse --short=7 HEAD) .
 FROM swift:6.3-bookworm AS build
 WORKDIR /source
 COPY . .
+ARG SIGYN_COMMIT
 RUN make build && packaging/bundle .build/release /opt/sigyn sigyn logq logship
 
 FROM debian:12-slim

@@ -16,8 +16,6 @@ let package = Package(
         .executable(name: "sigyn", targets: ["sigyn"]),
         .executable(name: "logq", targets: ["logq"]),
         .executable(name: "logship", targets: ["logship"]),
-        // For the package Benchmarks/, which measures it alone.
-        .library(name: "LogStorage", targets: ["CShims", "LogCatalog", "LogModel", "LogStorage", "ObjectStores"]),
         .library(name: "SigynLogging", targets: ["SigynLogging"]),
     ],
     dependencies: [
@@ -33,7 +31,7 @@ let package = Package(
         .executableTarget(
             name: "sigyn",
             dependencies: [
-                "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "SigynServer",
+                "BuildInfo", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "SigynServer",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "Logging", package: "swift-log"),
             ],
@@ -41,13 +39,15 @@ let package = Package(
         .executableTarget(
             name: "logq",
             dependencies: [
-                "LogEngine", "LogModel", "LogQL", "LokiAPI", "Rules",
+                "BuildInfo", "LogEngine", "LogModel", "LogQL", "LokiAPI", "Rules",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ],
             swiftSettings: house),
         .executableTarget(
             name: "logship",
-            dependencies: ["LogModel", "LogParsing", "LogShipping", .product(name: "ArgumentParser", package: "swift-argument-parser")],
+            dependencies: [
+                "BuildInfo", "LogModel", "LogParsing", "LogShipping", .product(name: "ArgumentParser", package: "swift-argument-parser"),
+            ],
             swiftSettings: house),
         // Sources, stages, delivery: the agent.
         .target(
@@ -72,8 +72,8 @@ let package = Package(
         .target(
             name: "SigynServer",
             dependencies: [
-                "AWS", "CShims", "HTTPTransport", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "ObjectStores",
-                "Rules", "SharedCatalog", "WebPage",
+                "AWS", "BuildInfo", "CShims", "HTTPTransport", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI",
+                "ObjectStores", "Rules", "SharedCatalog", "WebPage",
                 .product(name: "HTTPTypes", package: "swift-http-types"),
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
@@ -114,6 +114,9 @@ let package = Package(
         .target(name: "HTTPTransport", dependencies: ["CShims", "LogModel"], swiftSettings: house),
         // The words every layer shares.
         .target(name: "LogModel", dependencies: ["CShims"], swiftSettings: house),
+        // The version and commit of the programs.
+        .target(name: "BuildInfo", swiftSettings: house, plugins: ["CommitPlugin"]),
+        .plugin(name: "CommitPlugin", capability: .buildTool()),
         // C we must call: compression, RE2, SQLite, curl, libcrypt and OpenSSL, byte search.
         .target(
             name: "CShims",

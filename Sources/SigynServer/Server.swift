@@ -1,3 +1,4 @@
+import BuildInfo
 import Glibc
 import LogModel
 import LogStorage
@@ -53,7 +54,7 @@ public struct Server: Sendable {
                     "ready",
                     metadata: [
                         "listen": "\(loaded.config.server.listen)", "port": "\(port)", "data": "\(loaded.config.storage.directory)",
-                        "version": "\(SigynVersion.number)",
+                        "version": "\(SigynVersion.number)", "commit": "\(SigynVersion.commit)",
                     ])
             case .opened(.failure(let error)):
                 http.abandon()

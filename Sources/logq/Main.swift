@@ -1,4 +1,5 @@
 import ArgumentParser
+import BuildInfo
 import Glibc
 
 /// Asks a log store that speaks Loki's HTTP API.
@@ -11,7 +12,7 @@ struct Logq: ParsableCommand {
             PROFILES: named servers stand in $LOGQ_CONFIG, else in logq/config below $XDG_CONFIG_HOME or ~/.config: a line \
             `default = prod`, then `[prod]` and lines such as `addr = https://logs.example.org`, with the names of the flags.
             """,
-        version: "logq 0.1.0",
+        version: SigynVersion.line(program: "logq"),
         subcommands: [
             QueryCommand.self, InstantQueryCommand.self, TailCommand.self, LabelsCommand.self, SeriesCommand.self, StatsCommand.self,
             VolumeCommand.self, VolumeRangeCommand.self, PatternsCommand.self, DetectedFieldsCommand.self, CompareCommand.self,

@@ -1,4 +1,5 @@
 import ArgumentParser
+import BuildInfo
 import Glibc
 import SigynServer
 
@@ -7,7 +8,7 @@ struct Sigyn: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "sigyn", abstract: "A log store that speaks Loki's HTTP API.",
         discussion: "Exit status: 0 done, 1 failed, 64 wrong arguments. What went wrong is said in one sentence on stderr.",
-        version: "sigyn \(SigynVersion.number)",
+        version: SigynVersion.line(program: "sigyn"),
         subcommands: [
             ServeCommand.self, CheckCommand.self, InspectCommand.self, HashPasswordCommand.self,
             BackupCommand.self, RestoreCommand.self, CatalogCommand.self, RetentionCommand.self, ImportCommand.self, DoctorCommand.self,

@@ -3,6 +3,7 @@ enum Drawing {
     /// Our targets, lowest layer first, each with those it may use.
     static let targets: [(name: String, mayImport: Set<String>)] = [
         ("CShims", []),
+        ("BuildInfo", []),
         ("LogModel", ["CShims"]),
         ("HTTPTransport", ["CShims", "LogModel"]),
         ("AWS", ["CShims", "LogModel", "HTTPTransport"]),
@@ -22,12 +23,12 @@ enum Drawing {
             "SigynServer",
             [
                 "AWS", "CShims", "HTTPTransport", "LogModel", "ObjectStores", "LogQL", "LokiAPI", "LogCatalog", "LogStorage", "LogEngine",
-                "Rules", "SharedCatalog", "WebPage",
+                "Rules", "SharedCatalog", "WebPage", "BuildInfo",
             ]
         ),
-        ("sigyn", ["LogModel", "LogQL", "LokiAPI", "LogCatalog", "LogStorage", "LogEngine", "SigynServer"]),
-        ("logq", ["LogModel", "LogQL", "LogEngine", "LokiAPI", "Rules"]),
-        ("logship", ["LogModel", "LogParsing", "LogShipping"]),
+        ("sigyn", ["BuildInfo", "LogModel", "LogQL", "LokiAPI", "LogCatalog", "LogStorage", "LogEngine", "SigynServer"]),
+        ("logq", ["BuildInfo", "LogModel", "LogQL", "LogEngine", "LokiAPI", "Rules"]),
+        ("logship", ["BuildInfo", "LogModel", "LogParsing", "LogShipping"]),
     ]
 
     /// Part of the toolchain and of the system; every target may use them.

@@ -1,3 +1,4 @@
+import BuildInfo
 import HTTPTypes
 import LogStorage
 import LokiAPI

@@ -1,3 +1,4 @@
+import BuildInfo
 import HTTPTransport
 import LogModel
 

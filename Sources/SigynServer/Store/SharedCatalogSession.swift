@@ -1,3 +1,4 @@
+import BuildInfo
 import Glibc
 import LogCatalog
 import LogModel

@@ -3,8 +3,7 @@
 # Everything is built once, in release mode, for the tests and for the programs.
 
 SWIFT_FLAGS := -c release -Xswiftc -enable-testing -Xswiftc -cross-module-optimization
-# Hundreds of tests at once on a few cores would keep each other from answering for minutes.
-TESTS       := swift test $(SWIFT_FLAGS) --skip-build --experimental-maximum-parallelization-width 12
+TESTS       := scripts/test/swift-test $(SWIFT_FLAGS) --skip-build
 BINARIES    := .build/release
 TIMED       := scripts/lib/timed
 
@@ -30,6 +29,7 @@ ACCIDENTS := scripts/setup/python -m accidents
 RELEASED_STORES := scripts/setup/python scripts/test/upgrade_fixtures.py --binaries $(BINARIES) Tests/EndToEndTests/Fixtures/af7b7e8
 
 .DEFAULT_GOAL := help
+.PHONY: quick sanitize
 .PHONY: accidents accidents-safeguards upgrade-test cluster-conformance cluster-crash help build server run test test-long build-tests conformance crash bench soak dashboards fuzz man install clean samples logship lambda bench-ship bench-rules streams tenants latency steady faults lint web-test package package-test
 
 help:             ## this list
@@ -57,6 +57,11 @@ build-tests:      ## programs and tests
 	@$(TIMED) "system packages" scripts/setup/system-packages build tests
 	@$(TIMED) build swift build $(SWIFT_FLAGS) --build-tests
 
+quick:            ## the fast loop: a debug build, and the tests whose name matches [ONLY=regex]
+	$(if $(ONLY),,$(error make quick needs the name of a suite or test, as in ONLY=SeriesTests))
+	@scripts/setup/system-packages build tests
+	@$(TIMED) quick scripts/test/swift-test --filter '$(ONLY)'
+
 test: build-tests ## every test; long ones with fewer rounds
 	@$(TIMED) "library tests" $(TESTS) --skip EndToEndTests
 	@$(TIMED) "end-to-end tests" $(TESTS) --filter EndToEndTests
@@ -72,12 +77,18 @@ test-long: build-tests ## every test, with all rounds
 	@$(TIMED) soak scripts/setup/python scripts/test/soak.py --binaries $(BINARIES) --minutes 2
 	@$(TIMED) "the page" scripts/test/web-test $(BINARIES)
 	@$(TIMED) streams scripts/setup/python scripts/test/streams.py --binaries $(BINARIES)
+	@$(TIMED) fuzz scripts/test/fuzz logql 10
+
+sanitize:         ## library tests with assertions under AddressSanitizer, concurrent ones under ThreadSanitizer [SANITIZER=address|thread ONLY=regex]
+	@scripts/setup/system-packages build tests
+	@for sanitizer in $(or $(SANITIZER),address thread); do $(TIMED) "$$sanitizer sanitizer" scripts/test/sanitize $$sanitizer '$(ONLY)' || exit; done
 
 web-test: build   ## the page in a browser [ONLY=word of a test]
 	@$(TIMED) "the page" scripts/test/web-test $(BINARIES) $(if $(ONLY),--only "$(ONLY)")
 
 lint:             ## linters and type checkers, on all files but those of scripts/lint/exempt.txt [FILES=]
 	@$(TIMED) lint scripts/setup/python scripts/lint/lint.py $(FILES)
+	@$(if $(FILES),,$(TIMED) "tests of the linters" scripts/setup/python scripts/lint/test_lint.py)
 
 crash: build-tests ## kills the server [ROUNDS=500] times and looks for lost and doubled lines [SEED=n STORE=s3]
 	@SIGYN_CRASH_ROUNDS=$(ROUNDS) SIGYN_CRASH_SEED=$(SEED) \
@@ -129,6 +140,7 @@ endif
 fuzz:             ## libFuzzer on one target of Fuzz/Corpus [TARGET=logql SECONDS=60]
 	@$(TIMED) fuzz scripts/test/fuzz $(TARGET) $(SECONDS)
 
+.PHONY: $(BINARIES)/logship
 $(BINARIES)/logship: ; @$(TIMED) build swift build $(SWIFT_FLAGS) --product logship
 
 samples: $(BINARIES)/logship ## logship on every sample, compared with a reading in Python [SAMPLES=../shared/samples]
@@ -183,4 +195,4 @@ steady: build     ## what a push waits at 80 MB/s, with the corpus of make bench
 	@$(TIMED) steady scripts/setup/python scripts/bench/steady.py --binaries $(BINARIES) $(if $(BYTES),--bytes $(BYTES)) $(if $(RUNS),--runs $(RUNS))
 
 clean:            ## removes what was built and measured; ./data and .venv stay
-	rm -rf .build .build-fuzz .work
+	rm -rf .build .build-* .work

@@ -15,7 +15,7 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 # The last commit without these checks. Only its files can be exempt.
 EXEMPT_COMMIT = "af7b7e8"
-TEST_DIRECTORIES = ("Tests/", "scripts/test/")
+TEST_PREFIXES = ("Tests/", "scripts/test/", "scripts/lint/test_")
 
 
 class Language(Enum):
@@ -86,8 +86,8 @@ def exemption_problems(root: Path, exemptions: dict[str, str], commit: str) -> l
 
 def run_check(check: Check, root: Path, files: Sequence[str], exempt: Collection[str], tools: str) -> str | None:
     """Returns the findings, or None if the check passes."""
-    result = subprocess.run([*check.command, *files], cwd=root, env={**os.environ, "PATH": f"{tools}:{os.environ['PATH']}"},
-                            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    env = {**os.environ, "PATH": f"{tools}:{os.environ['PATH']}", "CONDA_PREFIX": os.path.dirname(tools)}
+    result = subprocess.run([*check.command, *files], cwd=root, env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     if result.returncode == 0:
         return None
     if not check.follows_imports or not result.stdout:
@@ -103,7 +103,7 @@ def lint(root: Path, files: Sequence[str], exempt: Collection[str], tools: str) 
     failed = []
     for check in CHECKS:
         selected = [path for path, language in languages.items()
-                    if language is check.language and (check.includes_tests or not path.startswith(TEST_DIRECTORIES))]
+                    if language is check.language and (check.includes_tests or not path.startswith(TEST_PREFIXES))]
         findings = run_check(check, root, selected, exempt, tools) if selected else None
         print(f"{check.name}: {len(selected)} files" + (f", FAILED\n{findings.rstrip()}" if findings else ""), flush=True)
         if findings:

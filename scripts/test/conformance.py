@@ -2,7 +2,7 @@
 
 The checker is a program that is called as
     check.py URL --set NAME --push json|proto --limits-url URL --tenant-url URL --flush [--no-push] [--json FILE]
-and compares answers with recorded ones. Where it is absent the run is skipped, said clearly, with exit status 0.
+and compares answers with recorded ones.
 
 Rules have a checker of their own, `rules/check_rules.py` beside it, which is Alertmanager and receiver of remote write at once:
     check_rules.py URL --set NAME --alertmanager-port P --remote-write-port Q [--json FILE]
@@ -21,8 +21,7 @@ def check_rules(a):
     """The recorded rules against a server of their own."""
     checker = a.rules or os.path.join(os.path.dirname(os.path.abspath(a.check)), "rules", "check_rules.py")
     if not os.path.isfile(checker):
-        print("conformance: SKIPPED the rules, no checker at %s" % checker)
-        return 0
+        sys.exit("conformance: cannot check the rules: there is no checker at %s" % checker)
     alerts, writes = free_ports(2)
     with open(os.path.join(ROOT, "config", "conformance", "rules.yaml")) as f:
         text = f.read().replace("127.0.0.1:9093", "127.0.0.1:%d" % alerts).replace("127.0.0.1:9090", "127.0.0.1:%d" % writes)
@@ -69,8 +68,7 @@ def main():
     if a.only_rules:
         return check_rules(a)
     if not os.path.isfile(a.check):
-        print("conformance: SKIPPED, no checker at %s; nothing was checked (make conformance CHECK=path/check.py)" % a.check)
-        return 0
+        sys.exit("conformance: cannot run: there is no checker at %s (set CHECK=path/check.py; see docs/testing.md)" % a.check)
 
     def make(name):
         binary, config = os.path.join(a.binaries, "sigyn"), os.path.join(ROOT, "config", "conformance", name + ".yaml")

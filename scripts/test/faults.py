@@ -2,7 +2,7 @@
 
     FOLDER/server/*.sh URL          against a server that was just started and is empty
     FOLDER/OTHER/*.sh PROGRAMS      with the directory of the built programs; they start servers themselves
-Each prints a line and exits with 0 if the behaviour is right. If FOLDER is absent, the run says that it is skipped and exits with 0.
+Each prints a line and exits with 0 if the behaviour is right.
 """
 import argparse
 import contextlib
@@ -64,8 +64,7 @@ def main() -> int:
     arguments = parser.parse_args()
     available = sorted(path for path in arguments.faults.glob("*/*") if path.suffix in INTERPRETERS)
     if not available:
-        print(f"faults: SKIPPED, no scripts at {arguments.faults}; nothing was checked (make faults FAULTS=path)")
-        return 0
+        sys.exit(f"faults: cannot run: there are no scripts at {arguments.faults} (set FAULTS=path; see docs/testing.md)")
     scripts = [path for path in available
                if arguments.directory in ("", path.parent.name) and arguments.only in f"{path.parent.name}/{path.name}"]
     if not scripts:

@@ -10,6 +10,7 @@ Exit status 1 when a record is missing or a field differs.
 import argparse
 import calendar
 import datetime
+import glob
 import gzip
 import json
 import os
@@ -191,6 +192,8 @@ def main():
     parser.add_argument("--logship", required=True)
     parser.add_argument("folder")
     arguments = parser.parse_args()
+    if not any(glob.glob(os.path.join(glob.escape(arguments.folder), kind, "*")) for kind in [*FORMATS, *PLAIN, *RAW, "events"]):
+        sys.exit("samples: cannot run: there are no samples at %s (set SAMPLES=path; see docs/testing.md)" % arguments.folder)
     failed = 0
     for kind in sorted(os.listdir(arguments.folder)):
         folder = os.path.join(arguments.folder, kind)

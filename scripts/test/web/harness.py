@@ -152,11 +152,12 @@ def push(server, lines, labels=None, headers=None, metadata=None):
 
 def run(web, only):
     """Runs the tests, says how each went; returns how many failed."""
-    failed = 0
+    failed = ran = 0
     for function in TESTS:
         sentence = " ".join((function.__doc__ or function.__name__).split())
         if only and only not in sentence and only not in function.__name__:
             continue
+        ran += 1
         start, trouble = time.monotonic(), None
         try:
             function(web)
@@ -175,4 +176,6 @@ def run(web, only):
         print("%s %5.1f s  %s" % ("ok    " if is_good else "FAILED", time.monotonic() - start, sentence), flush=True)
         for text in ([trouble] if trouble else []) + problems:
             print("    " + text.rstrip().replace("\n", "\n    "), flush=True)
+    if not ran:
+        sys.exit("web-test: no test matches %r" % only)
     return failed

@@ -58,7 +58,7 @@ import Testing
 
     @Test func `every relative link of the documents leads to a file`() {
         let documents =
-            ["README.md", "ARCHITECTURE.md", "CHANGELOG.md"]
+            ["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md"]
             + ["docs", "dashboards", "Sources"].flatMap { Repository.files(below: $0, endingIn: ".md") }
         let broken = documents.flatMap { document in
             let folder = document.split(separator: "/").dropLast().joined(separator: "/")

@@ -11,9 +11,12 @@ TIMED       := scripts/lib/timed
 CHECK  ?= ../shared/conformance/check.py
 SET    ?= public
 PUSH   ?= json
-BENCH  ?= ../shared/bench/bench.py
+BENCH  ?= scripts/bench/bench.py
 # Recorded results of other stores exist for the benchmark's own corpus and for 2 GB.
-PEERS  ?= $(dir $(BENCH))$(if $(filter 2G,$(BYTES)),results-2G.json,peers-quick.json)
+PEERS  ?= scripts/bench/peers/$(if $(filter 2G,$(BYTES)),results-2G.json,peers-quick.json)
+# LOKI and VLOGS name programs that run in place of their recorded results.
+PEER_PROGRAMS = $(if $(LOKI),--loki-bin $(abspath $(LOKI))) $(if $(VLOGS),--vlogs-bin $(abspath $(VLOGS)))
+LOKI_ENCODINGS := gzip,snappy
 ROUNDS ?= 500
 # s3: segments in a bucket of a SeaweedFS that lives as long as the target runs.
 STORE  ?=
@@ -127,15 +130,25 @@ faults: build     ## scripts that reproduce known faults: none may be present [F
 	@$(TIMED) faults scripts/setup/python scripts/test/faults.py --binaries $(BINARIES) --faults $(FAULTS) --directory "$(DIR)" --only "$(ONLY)" \
 	  $(if $(JOBS),--jobs $(JOBS))
 
-bench: build      ## CPU, memory, disk beside recorded peers [BYTES=2G RUNS=3 ARGS='--phases ingest,baselines']; STORE=s3: ingest, bucket beside disk; STORE=cluster: table and log, too, and a dashboard of three servers
+bench: build      ## CPU, memory, disk beside recorded peers [BYTES=2G RUNS=3 LOKI=program VLOGS=program LOGHUB=directory ARGS='--phases ingest,baselines']; STORE=s3: ingest, bucket beside disk; STORE=cluster: table and log, too, and a dashboard of three servers
 	@scripts/setup/system-packages bench
 ifneq ($(filter s3 cluster,$(STORE)),)
 	@scripts/lib/with-s3 $(if $(filter cluster,$(STORE)),--table) scripts/setup/python scripts/bench/store.py --binaries $(abspath $(BINARIES)) \
 	  $(if $(RUNS),--runs $(RUNS)) $(if $(filter cluster,$(STORE)),--cluster) $(ARGS)
 else
 	@scripts/setup/python scripts/bench/targets.py --binaries $(abspath $(BINARIES)) --bench $(BENCH) --peers $(PEERS) \
-	  $(if $(BYTES),--bytes $(BYTES)) $(if $(RUNS),--runs $(RUNS)) -- $(ARGS)
+	  $(if $(BYTES),--bytes $(BYTES)) $(if $(RUNS),--runs $(RUNS)) -- $(PEER_PROGRAMS) \
+	  $(if $(LOKI),--loki-encoding $(LOKI_ENCODINGS)) $(if $(VLOGS),--vlogs-columns) $(if $(LOGHUB),--loghub $(LOGHUB)) $(ARGS)
 endif
+
+.PHONY: bench-shapes bench-remote
+bench-shapes: server ## 13 shapes of logs with Grafana's queries, compared with peers [ONLY=wide,otlp MB=30 SEED=1 LOKI=program VLOGS=program]
+	@scripts/setup/system-packages bench
+	@$(TIMED) bench-shapes scripts/setup/python -m shapes $(BINARIES) --json $(or $(JSON),.work/bench-shapes.json) $(PEER_PROGRAMS) \
+	  $(if $(filter-out file,$(origin PEERS)),--peers $(PEERS)) $(if $(ONLY),--only $(ONLY)) $(if $(MB),--megabytes $(MB)) $(if $(SEED),--seed $(SEED)) $(ARGS)
+
+bench-remote: server ## requests, bytes and CPU on a bucket with 30 ms of latency, and in a cluster [ONLY='cold push' ARGS='--segments 60']
+	@$(TIMED) bench-remote scripts/setup/python -m remote $(BINARIES) --json $(or $(JSON),.work/bench-remote.json) $(if $(ONLY),--only $(ONLY)) $(ARGS)
 
 fuzz:             ## libFuzzer on one target of Fuzz/Corpus [TARGET=logql SECONDS=60]
 	@$(TIMED) fuzz scripts/test/fuzz $(TARGET) $(SECONDS)
@@ -156,7 +169,7 @@ bench-ship: $(BINARIES)/logship ## CPU of logship per GB, and of idle files; pea
 	@scripts/setup/python scripts/bench/ship.py --logship $(BINARIES)/logship $(if $(MB),--megabytes $(MB))
 
 bench-rules: build ## cores that 1,000 rules a minute take over the benchmark's data [BENCH= BYTES=300M]
-	@scripts/setup/python scripts/bench/rules.py --binaries $(BINARIES) --bench $(BENCH) $(if $(BYTES),--bytes $(BYTES))
+	@scripts/setup/python scripts/bench/rules.py --binaries $(BINARIES) --bench $(BENCH) $(if $(BYTES),--bytes $(BYTES)) $(ARGS)
 
 man: build        ## docs/man/logq.1, from what logq says of itself
 	@scripts/generate/man-page $(BINARIES)/logq > docs/man/logq.1

@@ -81,12 +81,16 @@ def light(client, now):
 
 def measure(server, name, tenant, count, seconds, now):
     """Runs `count` heavy clients of a tenant beside the light one, and prints a line."""
-    stop, ended = threading.Event(), []
+    stop, ended, failures = threading.Event(), [], []
 
     def search(number):
         client = Client(server, tenant)
         while not stop.is_set():
-            client.query("query_range", query=HEAVY[number % len(HEAVY)], start=now - 86400 * NANO, end=now, step="1h", limit=100)
+            try:
+                client.query("query_range", query=HEAVY[number % len(HEAVY)], start=now - 86400 * NANO, end=now, step="1h", limit=100)
+            except (SystemExit, OSError, http.client.HTTPException) as error:
+                failures.append(error)
+                return
             ended.append(number)
 
     threads = [threading.Thread(target=search, args=(number,), daemon=True) for number in range(count)]
@@ -101,6 +105,8 @@ def measure(server, name, tenant, count, seconds, now):
     stop.set()
     for thread in threads:
         thread.join()
+    if failures:
+        sys.exit("latency: a heavy query failed: %s" % failures[0])
     took.sort()
     print("latency: %-34s p50 %5.0f ms  p95 %5.0f  p99 %5.0f  max %5.0f  of %d light queries; %d heavy ones ended" % (
         name, *(took[min(len(took) - 1, int(len(took) * share))] * 1000 for share in (0.5, 0.95, 0.99, 1)), len(took), finished), flush=True)

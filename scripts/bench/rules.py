@@ -1,6 +1,6 @@
 """What rules cost: 1,000 of them, evaluated every minute over the benchmark's data.
 
-    scripts/setup/python scripts/bench/rules.py --binaries .build/release --bench ../shared/bench/bench.py [--rules 1000] [--bytes 300M] [--minutes 3]
+    scripts/setup/python scripts/bench/rules.py --binaries .build/release [--bench FILE] [--rules 1000] [--bytes 300M] [--minutes 3]
 
 The corpus of the benchmark is made to lie around the present, 6 hours of it, and pushed. Then the server is at rest but for its rules, and its CPU
 time is read twice. Exit status 1 where rules fail or take more than a tenth of a core.
@@ -12,7 +12,9 @@ import os
 import shutil
 import sys
 import time
+from pathlib import Path
 
+from peer_programs import existing_file
 from servers import ROOT, Server
 
 CORES_MAX = 0.1
@@ -52,15 +54,15 @@ def cpu(server):
 def main():
     p = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     p.add_argument("--binaries", required=True)
-    p.add_argument("--bench", required=True, help="path of the benchmark: its corpus is beside it")
+    p.add_argument("--bench", type=existing_file, default=os.path.join(os.path.dirname(__file__), "bench.py"), help="path of the benchmark: its corpus is beside it")
     p.add_argument("--rules", type=int, default=1000)
     p.add_argument("--bytes", default="300M")
     p.add_argument("--minutes", type=int, default=3)
     a = p.parse_args()
     folder = os.path.dirname(os.path.abspath(a.bench))
-    if not os.path.isfile(os.path.join(folder, "corpus.py")):
-        print("bench-rules: SKIPPED, no corpus.py in %s; nothing was measured (make bench-rules BENCH=path/bench.py)" % folder)
-        return 0
+    is_own = os.path.samefile(folder, os.path.dirname(os.path.abspath(__file__)))
+    if not is_own and not os.path.isfile(os.path.join(folder, "corpus.py")):
+        sys.exit("bench-rules: no corpus.py in %s" % folder)
     sys.path.insert(0, folder)
     import corpus
 
@@ -69,8 +71,12 @@ def main():
     shutil.rmtree(out, ignore_errors=True)
     os.makedirs(out)
     span = 6 * 3600
-    corpus.START_NS = (int(time.time()) - span + 1200) * 10**9
-    corpus.generate(out, corpus.parse_size(a.bytes), span=span)
+    start_ns = (int(time.time()) - span + 1200) * 10**9
+    if is_own:
+        corpus.generate(Path(out), corpus.Parameters(corpus.parse_size(a.bytes), span=span, start_ns=start_ns))
+    else:
+        corpus.START_NS = start_ns
+        corpus.generate(out, corpus.parse_size(a.bytes), span=span)
 
     server = Server(os.path.join(a.binaries, "sigyn"), os.path.join(ROOT, "config", "bench.yaml"), work, "server")
     server.start()

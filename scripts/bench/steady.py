@@ -55,6 +55,8 @@ def main():
     parser.add_argument("--rate", type=float, default=80, help="MB of lines a second")
     parser.add_argument("--runs", type=int, default=3)
     args = parser.parse_args()
+    if args.runs < 1:
+        parser.error("invalid --runs %d: expected at least 1" % args.runs)
     corpora = glob.glob(os.path.join(ROOT, ".work", "bench", "corpus-%s-*" % args.bytes))
     if not corpora:
         return "steady: there is no corpus of %s; `make bench BYTES=%s` makes it" % (args.bytes, args.bytes)

@@ -100,11 +100,9 @@ def push(server, bodies, pack, numbers):
             if answer.status != 204:
                 failures.append("%d %s" % (answer.status, text[:200]))
 
-    threads = [threading.Thread(target=client) for _ in range(CLIENTS)]
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join()
+    with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
+        for done in [pool.submit(client) for _ in range(CLIENTS)]:
+            done.result()
     return failures
 
 
@@ -138,11 +136,13 @@ def warm_dashboard(servers, bodies, pack, count, generator, end):
             failures = push(server, bodies, pack, range(index, count, len(servers)))
             if failures:
                 sys.exit("bench-store: %d pushes failed %s" % (len(failures), failures[:1]))
-        servers[0].request("POST", "/flush")
+        if servers[0].request("POST", "/flush") != 204:
+            sys.exit("bench-store: the flush failed")
         times, start = [], end - 3600 + BODIES * 10
         for refresh in range(REFRESHES):
             for number in range(NEW_PUSHES):
-                push(servers[number % len(servers)], [body(generator, start)[0]], pack, [0])
+                if failures := push(servers[number % len(servers)], [body(generator, start)[0]], pack, [0]):
+                    sys.exit("bench-store: a push failed: %s" % failures[0])
                 start += 10
             times.append(dashboard(servers[0], end - 3600, end, 1 if refresh % 2 else len(PANELS)))
         return 1000 * statistics.median(times[2::2]), 1000 * statistics.median(times[3::2])

@@ -2,7 +2,7 @@
 
 The benchmark is a program that is called as
     bench.py --target COMMAND --url URL --quick --peers PEERS.json --work FOLDER --out RESULTS.json [--bytes SIZE]
-The results of other stores on the same machine (PEERS.json) lie beside it. Exits 1 when an answer was wrong or a push
+The results of other stores on the same machine (PEERS.json) are in peers/. Exits 1 when it could not measure, an answer was wrong or a push
 failed, and says of every figure whether its floor and its goal were met; a figure that was missed does not fail the
 run, since it depends on what else the machine does.
 """
@@ -14,7 +14,9 @@ import statistics
 import subprocess
 import sys
 
+from peer_programs import existing_file
 from servers import ROOT, Server, free_port
+from suite.results import problems_of
 
 # zstd -3 on the same bytes, when the bars below were set: CPU bars are scaled by what it takes in this run.
 ZSTD3_CPU_PER_GB = 5.94
@@ -112,16 +114,20 @@ def zstd3_of(runs):
 
 
 def measure_metadata(a):
-    """Runs metadata.py beside the benchmark as often as that; its results."""
-    program, runs = os.path.join(os.path.dirname(a.bench), "metadata.py"), []
-    for _ in range(a.runs if os.path.isfile(program) else 0):
+    """Runs metadata.py as often as the benchmark; its results."""
+    program, runs = os.path.join(os.path.dirname(__file__), "metadata.py"), []
+    for _ in range(a.runs):
         server = Server(os.path.join(a.binaries, "sigyn"), os.path.join(ROOT, "config", "bench.yaml"), a.work, "metadata")
         out = os.path.join(a.work, "metadata.json")
+        if os.path.exists(out):
+            os.unlink(out)
         try:
             server.start()
-            subprocess.run([sys.executable, program, server.url, str(server.process.pid), "--json", out], check=True, stdout=subprocess.DEVNULL)
+            subprocess.run([sys.executable, program, server.url, str(server.process.pid), "--json", out], stdout=subprocess.DEVNULL)
         finally:
             server.stop()
+        if not os.path.exists(out):
+            sys.exit("bench: metadata.py left no results")
         with open(out) as f:
             runs.append(json.load(f))
     return runs
@@ -137,11 +143,6 @@ def print_metadata(runs, scale):
         judged = "goal met" if measured <= goal * scale else "floor met" if measured <= floor * scale else "MISSED"
         print("  %-40s %10.2f %-9s %9.1f %9.2f %9.2f   %s" % (name, measured, "CPU ms", peer, floor * scale, goal * scale, judged))
     return ["metadata, %s: %s" % (name, query["verdict"]) for run in runs for name, query in run.items() if query.get("verdict", "right") != "right"]
-
-
-def entries_lost(kill9):
-    """Acknowledged and not found again; negative when doubled. The benchmark counts with rates, hence the rounding."""
-    return round(kill9["sent"] - kill9["found"])
 
 
 def print_figures(runs):
@@ -210,22 +211,6 @@ def usual_runs(work):
     return runs
 
 
-def problems_of(results):
-    ours = results["targets"].get(results.get("sut") or "", {})
-    problems = []
-    if "failed" in ours or not ours:
-        problems.append("the run failed: %s" % ours.get("failed", "no results"))
-    for phase in ("ingest", "highcard", "json"):
-        if ours.get(phase, {}).get("errors"):
-            problems.append("%s: %d pushes failed, the first with %s" % (phase, ours[phase]["errors"], ours[phase]["first_error"]))
-    if "kill9" in ours and entries_lost(ours["kill9"]) != 0:
-        problems.append("kill -9: %d entries acknowledged, %d found" % (ours["kill9"]["sent"], ours["kill9"]["found"]))
-    for name, query in ours.get("queries", {}).items():
-        if query.get("ok") is False:
-            problems.append("query %s: %s" % (name, query.get("note")))
-    return problems
-
-
 def verdict(paths, work=None, metadata=()):
     runs = []
     for path in paths:
@@ -247,8 +232,8 @@ def verdict(paths, work=None, metadata=()):
 def main():
     p = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     p.add_argument("--binaries", help="folder with the built programs")
-    p.add_argument("--bench", help="path of the benchmark")
-    p.add_argument("--peers", help="results of other stores [PEERS beside the benchmark]")
+    p.add_argument("--bench", type=existing_file, default=os.path.join(os.path.dirname(__file__), "bench.py"), help="path of the benchmark")
+    p.add_argument("--peers", type=existing_file, help="results of other stores")
     p.add_argument("--bytes", help="size of the corpus, e.g. 2G [the benchmark's default, which the peers had]")
     p.add_argument("--work", default=os.path.join(ROOT, ".work", "bench"), help="folder for corpus, data and results")
     p.add_argument("--runs", type=int, default=1, help="so many runs; figures are their medians [1]")
@@ -257,21 +242,22 @@ def main():
     a = p.parse_args()
     if a.judge:
         return verdict(a.judge)
-    if not os.path.isfile(a.bench):
-        print("bench: SKIPPED, no benchmark at %s; nothing was measured (make bench BENCH=path/bench.py)" % a.bench)
-        return 0
+    if a.runs < 1:
+        p.error("invalid --runs %d: expected at least 1" % a.runs)
 
     os.makedirs(a.work, exist_ok=True)
     drop_uncompressed_corpora(a.work)
-    outs = []
+    outs, status = [], 0
     for run in range(a.runs):
         size = "-" + a.bytes if a.bytes else ""
         out = os.path.join(a.work, "results%s%s.json" % (size, "" if run == 0 else "-%d" % (run + 1)))
-        status = measure(a, out)
+        status = measure(a, out) or status
         if not os.path.exists(out):
             print("bench: the benchmark ended with status %d and left no results" % status)
             return status or 1
         outs.append(out)
+    if status:
+        print("bench: the benchmark ended with status %d" % status)
     return verdict(outs, a.work, measure_metadata(a)) or status
 
 
@@ -284,7 +270,7 @@ def measure(a, out):
         os.path.join(a.binaries, "sigyn"), os.path.join(ROOT, "config", "bench.yaml"))
     command = [sys.executable, a.bench, "--target", target, "--url", "http://127.0.0.1:%d" % port, "--name", "sigyn",
                "--quick", "--work", a.work, "--out", out]
-    if a.peers and os.path.isfile(a.peers):
+    if a.peers:
         command += ["--peers", a.peers]
     if a.bytes:
         command += ["--bytes", a.bytes]

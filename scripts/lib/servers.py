@@ -1,14 +1,14 @@
 """Starts `sigyn serve` processes for the measuring scripts, and stops them whatever happens."""
-import ctypes
 import http.client
 import os
 import shutil
-import signal
 import socket
 import subprocess
 import sys
-import time
+from pathlib import Path
 from typing import NoReturn
+
+from server_process import ServerProcess, die_with_parent  # noqa: F401 - other scripts import it from here
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", ".."))
 
@@ -27,14 +27,6 @@ def free_ports(count: int) -> list[int]:
     for s in sockets:
         s.close()
     return ports
-
-
-def die_with_parent() -> None:
-    """Runs in the child: SIGTERM for it when this script is killed, so that no server is left behind (Linux)."""
-    try:
-        ctypes.CDLL(None).prctl(1, signal.SIGTERM)
-    except (OSError, AttributeError):
-        pass
 
 
 class Server:
@@ -56,22 +48,11 @@ class Server:
         open(self.log_path, "w").close()
 
     def start(self, seconds: float = 60) -> None:
-        with open(self.log_path, "ab") as log:
-            self.process = subprocess.Popen(
-                [self.binary, "serve", "--config", self.config, "--listen", f"127.0.0.1:{self.port}", "--data", self.data] + self.store,
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=dict(os.environ, **self.environment), start_new_session=True,
-                preexec_fn=die_with_parent)  # noqa: PLW1509 - it only calls prctl
-        end = time.monotonic() + seconds
-        while time.monotonic() < end:
-            if self.process.poll() is not None:
-                self.fail(f"ended with status {self.process.returncode} before it was ready")
-            try:
-                if self.request("GET", "/ready", timeout=5) == 200:
-                    return
-            except OSError:
-                pass
-            time.sleep(0.05)
-        self.fail(f"was not ready within {seconds} s")
+        command = [self.binary, "serve", "--config", self.config, "--listen", f"127.0.0.1:{self.port}", "--data", self.data] + self.store
+        started = ServerProcess(command, self.url, Path(self.log_path), dict(os.environ, **self.environment))
+        self.process = started.process
+        if problem := started.startup_problem(seconds):
+            self.fail(problem)
 
     def request(self, method: str, path: str, timeout: float = 300) -> int:
         """The status of the answer."""

@@ -14,7 +14,6 @@ import sys
 import tarfile
 from pathlib import Path
 
-from accidents.aws import item_key
 from accidents.deployment import Deployment, Layout
 from accidents.failure import DataFailure, Failure
 from accidents.ledger import SECOND, Batch, State
@@ -22,6 +21,7 @@ from accidents.node import Program
 from accidents.objects import Directory
 from accidents.runner import load_program, work_directory
 from accidents.workload import DELETE, RULES, Erasure, Workload
+from fake_aws import item_key
 
 FIXTURES = {
     "data-directory": Layout.LOCAL, "single-node-bucket": Layout.BUCKET, "catalog-in-bucket": Layout.S3,

@@ -6,5 +6,7 @@
     workload, ledger        pushes, queries and delete requests; the oracle that judges the responses
     deployment, node        the nodes and storage of one store; one server process
     runbook, objects        the commands of the manual; stored objects, read without Sigyn
-    aws, shim               an in-memory S3 and DynamoDB; a wrong clock, a full disk and failing deletions
+    shim                    a wrong clock, a full disk and failing deletions
+
+S3 and DynamoDB are those of scripts/lib/fake_aws.py.
 """

@@ -4,7 +4,8 @@ import json
 from enum import Enum
 from pathlib import Path
 
-from .aws import FakeAWS, Item, ItemKey
+from fake_aws import FakeAWS, Item, ItemKey
+
 from .failure import Failure
 from .node import Node, Program, Settings, own_host
 from .objects import Directory, Objects, Part, Prefix

@@ -6,7 +6,7 @@ from abc import ABC, abstractmethod
 from pathlib import Path
 from typing import NamedTuple
 
-from .aws import FakeAWS
+from fake_aws import FakeAWS
 
 BATCH_NAME = re.compile(rb"batch\d{5}")
 SEGMENT_MAGIC, SEGMENT_HEADER_BYTES, SEGMENT_FOOTER_BYTES = b"SIGYNSEG", 16, 32

@@ -1,15 +1,22 @@
-"""An in-memory S3 and DynamoDB on loopback, with the calls that Sigyn makes and switches for misbehaviour.
+"""An in-memory S3 and DynamoDB on loopback, with the calls that Sigyn makes, latency, a request log and switches for misbehaviour.
 
-Signatures are not verified: `scripts/lib/with-s3` covers that. Multipart uploads are not implemented.
+Signatures are not verified: `scripts/lib/with-s3` covers that.
 """
-import hashlib
 import json
+import os
 import re
-import sys
 import threading
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+import time
+import zlib
+from dataclasses import dataclass
+from http.server import BaseHTTPRequestHandler
 from typing import Any, Literal, NamedTuple
 from urllib.parse import parse_qsl, quote, unquote, urlsplit
+
+from listener import Listener
+
+# The transfer rate of one request, if there is latency.
+BYTES_PER_SECOND = 90e6
 
 Item = dict[str, dict[str, str]]
 ItemKey = tuple[str, str]
@@ -21,8 +28,27 @@ class Reply(NamedTuple):
     headers: tuple[tuple[str, str], ...] = ()
 
 
+@dataclass
+class Request:
+    operation: str  # S3: GET, HEAD, PUT, POST, DELETE, LIST; DynamoDB: GetItem, PutItem, Query, BatchWriteItem
+    name: str  # BUCKET/KEY, or BUCKET/PREFIX of a listing; empty for DynamoDB
+    client: str  # the access key
+    bytes_in: int
+    start: float  # of time.monotonic()
+    end: float = 0.0  # 0 while it is running
+    bytes_out: int = 0
+
+    @property
+    def is_table(self) -> bool:
+        return not self.operation.isupper()
+
+
 def entity_tag(content: bytes) -> str:
-    return f'"{hashlib.md5(content).hexdigest()}"'
+    return f'"{len(content):x}-{zlib.crc32(content):08x}"'
+
+
+def xml_reply(element: str, content: str) -> Reply:
+    return Reply(200, f"<{element}>{content}</{element}>".encode())
 
 
 def s3_error(status: int, code: str) -> Reply:
@@ -37,7 +63,7 @@ def item_key(item: Item) -> ItemKey:
     return item["cluster"]["S"], item["key"]["S"]
 
 
-class FakeAWS:
+class FakeAWS(Listener):
     """Every bucket and table exists. Hold `lock` to change several objects or items atomically."""
 
     def __init__(self, host: str) -> None:
@@ -47,14 +73,12 @@ class FakeAWS:
         self.changes: list[tuple[str, str]] = []  # the access key and the target of each write or deletion
         self.conditions: Literal["enforced", "ignored", "rejected"] = "enforced"
         self.denies_deletes = False
-        self._server = _Server((host, 0), _Handler)
-        self._server.aws = self
-        self.endpoint = f"http://{host}:{self._server.server_port}"
-        threading.Thread(target=self._server.serve_forever, args=(0.1,), daemon=True).start()
-
-    def close(self) -> None:
-        self._server.shutdown()
-        self._server.server_close()
+        self.requests: list[Request] = []
+        self.latency = 0.0  # seconds for an S3 request; a DynamoDB request takes a sixth
+        self._uploads: dict[str, dict[int, bytes]] = {}
+        self._tags: dict[str, tuple[bytes, str]] = {}
+        super().__init__(host, _Handler)
+        self.endpoint = f"http://{self.address}"
 
     def table(self, name: str) -> dict[ItemKey, Item]:
         return self.tables.setdefault(name, {})
@@ -64,38 +88,64 @@ class FakeAWS:
         with self.lock:
             return [target for author, target in self.changes if author == client and "/probe/" not in target]
 
-    def handle(self, method: str, target: str, headers: dict[str, str], body: bytes) -> Reply:
-        credential = re.search(r"Credential=([^/]+)", headers.get("authorization", ""))
-        client = credential[1] if credential else ""
-        with self.lock:
-            if operation := headers.get("x-amz-target"):
-                return self._table_call(client, operation.split(".")[-1], json.loads(body))
-            url = urlsplit(target)
-            name, query = unquote(url.path[1:]), dict(parse_qsl(url.query, keep_blank_values=True))
-            if "list-type" in query:
-                return self._list(name.rstrip("/") + "/", query)
-            if method in ("GET", "HEAD"):
-                return self._get(name, headers)
-            if method == "PUT" and not query:
-                return self._put(client, name, headers, body)
-            if method == "DELETE" and not query:
-                return self._delete(client, name)
-            return s3_error(501, "NotImplemented")
+    def requests_since(self, start: float, name_part: str = "") -> list[Request]:
+        return [request for request in self.requests if request.start >= start and name_part in request.name]
 
-    def _list(self, bucket: str, query: dict[str, str]) -> Reply:
-        prefix, after = bucket + query.get("prefix", ""), bucket + query.get("continuation-token", query.get("start-after", ""))
+    def handle(self, method: str, target: str, headers: dict[str, str], body: bytes, start: float) -> Reply:
+        url = urlsplit(target)
+        name, query = unquote(url.path[1:]), dict(parse_qsl(url.query, keep_blank_values=True))
+        operation = headers.get("x-amz-target", method).split(".")[-1]
+        if "list-type" in query:
+            operation, name = "LIST", f"{name.rstrip('/')}/{query.get('prefix', '')}"
+        credential = re.search(r"Credential=([^/]+)", headers.get("authorization", ""))
+        request = Request(operation, name, credential[1] if credential else "", len(body), start)
+        with self.lock:
+            self.requests.append(request)
+            if request.is_table:
+                reply = self._table_call(request.client, operation, json.loads(body))
+            else:
+                reply = self._bucket_call(request, query, headers, body)
+        request.bytes_out = 0 if method == "HEAD" else len(reply.body)
+        if self.latency:
+            time.sleep(self.latency / (6 if request.is_table else 1) + (request.bytes_in + request.bytes_out) / BYTES_PER_SECOND)
+        request.end = time.monotonic()
+        return reply
+
+    def _bucket_call(self, request: Request, query: dict[str, str], headers: dict[str, str], body: bytes) -> Reply:
+        if request.operation == "LIST":
+            return self._list(request.name, query)
+        if "uploads" in query or "uploadId" in query:
+            return self._multipart(request, query, headers, body)
+        if request.operation in ("GET", "HEAD"):
+            return self._get(request.name, headers)
+        if request.operation == "PUT" and not query:
+            return self._put(request.client, request.name, headers, body)
+        if request.operation == "DELETE" and not query:
+            return self._delete(request.client, request.name)
+        return s3_error(501, "NotImplemented")
+
+    def _tag(self, name: str) -> str:
+        """Caches the checksum, since large objects are read in many ranges. Tests replace the content in `objects` directly."""
+        content = self.objects[name]
+        if name not in self._tags or self._tags[name][0] is not content:
+            self._tags[name] = content, entity_tag(content)
+        return self._tags[name][1]
+
+    def _list(self, prefix: str, query: dict[str, str]) -> Reply:
+        bucket = prefix.partition("/")[0] + "/"
+        after = bucket + query.get("continuation-token", query.get("start-after", ""))
         names = sorted(name for name in self.objects if name.startswith(prefix) and name > after)
         page = names[:int(query.get("max-keys", 1000))]
         xml = "".join(f"<Contents><Key>{quote(name[len(bucket):])}</Key><Size>{len(self.objects[name])}</Size></Contents>" for name in page)
         if len(page) < len(names):
             xml += f"<IsTruncated>true</IsTruncated><NextContinuationToken>{page[-1][len(bucket):]}</NextContinuationToken>"
-        return Reply(200, f"<ListBucketResult><EncodingType>url</EncodingType>{xml}</ListBucketResult>".encode())
+        return xml_reply("ListBucketResult", f"<EncodingType>url</EncodingType>{xml}")
 
     def _get(self, name: str, headers: dict[str, str]) -> Reply:
         content = self.objects.get(name)
         if content is None:
             return s3_error(404, "NoSuchKey")
-        tag = entity_tag(content)
+        tag = self._tag(name)
         if headers.get("if-match", tag) != tag:
             return s3_error(412, "PreconditionFailed")
         if "range" not in headers:
@@ -112,17 +162,34 @@ class FakeAWS:
         if self.conditions == "enforced":
             if "if-match" in headers and name not in self.objects:
                 return s3_error(404, "NoSuchKey")
-            is_changed = "if-match" in headers and headers["if-match"] != entity_tag(self.objects[name])
+            is_changed = "if-match" in headers and headers["if-match"] != self._tag(name)
             if is_changed or ("if-none-match" in headers and name in self.objects):
                 return s3_error(412, "PreconditionFailed")
         self.objects[name] = body
         self.changes.append((client, name))
-        return Reply(200, headers=(("ETag", entity_tag(body)),))
+        return Reply(200, headers=(("ETag", self._tag(name)),))
+
+    def _multipart(self, request: Request, query: dict[str, str], headers: dict[str, str], body: bytes) -> Reply:
+        if "uploads" in query:
+            self._uploads[upload := os.urandom(8).hex()] = {}
+            return xml_reply("InitiateMultipartUploadResult", f"<UploadId>{upload}</UploadId>")
+        parts = self._uploads.get(query["uploadId"])
+        if parts is None:
+            return s3_error(404, "NoSuchUpload")
+        if request.operation == "PUT":
+            parts[int(query["partNumber"])] = body
+            return Reply(200, headers=(("ETag", entity_tag(body)),))
+        del self._uploads[query["uploadId"]]
+        if request.operation == "DELETE":
+            return Reply(204)
+        reply = self._put(request.client, request.name, headers, b"".join(parts[number] for number in sorted(parts)))
+        return xml_reply("CompleteMultipartUploadResult", f"<ETag>{self._tag(request.name)}</ETag>") if reply.status == 200 else reply
 
     def _delete(self, client: str, name: str) -> Reply:
         if self.denies_deletes:
             return s3_error(403, "AccessDenied")
         self.objects.pop(name, None)
+        self._tags.pop(name, None)
         self.changes.append((client, name))
         return Reply(204)
 
@@ -152,33 +219,19 @@ class FakeAWS:
         return Reply(200, json.dumps(result).encode())
 
 
-class _Server(ThreadingHTTPServer):
-    aws: FakeAWS
-    request_queue_size = 128
-
-    def server_bind(self) -> None:
-        # The inherited method looks the address up in the DNS.
-        self.socket.bind(self.server_address)
-        self.server_port = self.socket.getsockname()[1]
-
-    def handle_error(self, request: Any, client_address: Any) -> None:
-        if not isinstance(sys.exc_info()[1], ConnectionError):
-            super().handle_error(request, client_address)
-
-
 class _Handler(BaseHTTPRequestHandler):
-    server: _Server
+    server: FakeAWS
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
 
     def respond(self) -> None:
-        length = int(self.headers.get("Content-Length", 0))
+        start, length = time.monotonic(), int(self.headers.get("Content-Length", 0))
         body = self.rfile.read(length)
         if len(body) < length or "Authorization" not in self.headers:
             # The client was killed while it was sending.
             self.close_connection = True
             return
-        reply = self.server.aws.handle(self.command, self.path, {name.lower(): value for name, value in self.headers.items()}, body)
+        reply = self.server.handle(self.command, self.path, {name.lower(): value for name, value in self.headers.items()}, body, start)
         headers = "".join(f"{name}: {value}\r\n" for name, value in (("Content-Length", len(reply.body)), *reply.headers))
         self.wfile.write(f"HTTP/1.1 {reply.status} -\r\n{headers}\r\n".encode() + (b"" if self.command == "HEAD" else reply.body))
 

@@ -1,0 +1,191 @@
+"""Formats results as Markdown tables."""
+import os
+import statistics
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from corpus.parameters import ALB, APP, NGINX
+
+from .results import Json
+
+Cell = str | float | None
+
+# The files that a query without a line filter reads, by the first word of its id. Others read all.
+SCANNED_KIND = {"json": NGINX, "narrow": NGINX, "logfmt": APP, "hist": APP, "alb": ALB}
+WITHOUT_SCAN = ("labels", "label-values", "series", "dashboard")
+
+
+class Row(NamedTuple):
+    label: str
+    figure: Callable[[Json], float]
+    best: Callable[[Sequence[float]], float] = min
+
+
+INGEST_ROWS = (
+    Row("raw MB/s to last ack, more is better", lambda run: run["mb_s"], max),
+    Row("raw MB/s incl. flush, more is better", lambda run: run["raw"] / 1e6 / (run["wall"] + run["flush_s"]), max),
+    Row("server CPU s/GB to last ack", lambda run: run["cpu_ack_per_gb"]),
+    Row("server CPU s/GB, flushed, settled, stopped", lambda run: run["cpu_per_gb"]),
+    Row("push p50 ms", lambda run: run["push_p50_ms"]),
+    Row("push p99 ms", lambda run: run["push_p99_ms"]),
+    Row("peak RSS MB (VmHWM)", lambda run: run["hwm"] / 1e6),
+    Row("peak anonymous RSS MB", lambda run: run["anon_peak"] / 1e6),
+    Row("disk MB, without WAL", lambda run: run["disk"]["data"] / 1e6),
+    Row("disk MB, allocated, WAL included", lambda run: run["disk"]["alloc"] / 1e6),
+    Row("compression ratio (raw / disk without WAL), more is better", lambda run: run["ratio"], max),
+    Row("files", lambda run: run["disk"]["files"]),
+    Row("written to disk / raw", lambda run: run["written"] / run["raw"]),
+    Row("failed pushes", lambda run: run["errors"]),
+    Row("CPU of other processes (cores)", lambda run: run["others_cores"]),
+)
+PROCESS_ROWS = (
+    Row("start on the full store, ready in s", lambda target: target["restart"]["ready_s"]),
+    Row("CPU s of that start", lambda target: target["restart"]["start_cpu"]),
+    Row("stop s", lambda target: target["stop_s"]),
+    Row("idle CPU, cores", lambda target: target["idle_cpu"]),
+    Row("RSS after start MB", lambda target: target["idle_rss"] / 1e6),
+    Row("peak RSS MB in queries (VmHWM)", lambda target: target["query_hwm"] / 1e6),
+    Row("peak anonymous RSS MB in queries", lambda target: target["query_anon"] / 1e6),
+    Row("kill -9 after last ack: entries kept %, more is better", lambda target: 100 * target["kill9"]["share"], max),
+    Row("ready after kill -9, s", lambda target: target["kill9"]["ready_s"]),
+)
+
+
+def _format(cell: Cell) -> str:
+    if cell is None or isinstance(cell, str):
+        return "-" if cell is None else cell
+    decimals = 0 if abs(cell) >= 100 or cell == 0 else 1 if abs(cell) >= 10 else 2 if abs(cell) >= 0.1 else 3
+    return f"{cell:.{decimals}f}"
+
+
+def _table(title: str, header: Sequence[str], rows: Sequence[Sequence[Cell]]) -> str:
+    texts = [[_format(cell) for cell in row] for row in (header, *rows)]
+    widths = [max(map(len, column)) for column in zip(*texts)]
+    lines = ["| " + " | ".join([row[0].ljust(widths[0]), *map(str.rjust, row[1:], widths[1:])]) + " |" for row in texts]
+    return "\n".join([f"### {title}", "", lines[0], "|" + "|".join("-" * (width + 2) for width in widths) + "|", *lines[1:]])
+
+
+def _figure(row: Row, figures: Json) -> float | None:
+    try:
+        return row.figure(figures)
+    except (KeyError, ZeroDivisionError):
+        return None
+
+
+class _Report:
+    def __init__(self, results: Json) -> None:
+        self._results = results
+        self._targets: dict[str, Json] = results["targets"]
+        self._subject: str | None = results.get("sut")
+        self._baselines: Json = results.get("baselines") or {}
+        self._columns = [*self._targets, *([f"{self._subject} / best peer"] if self._subject else [])]
+        self._queries = {name: query["what"] for target in self._targets.values() for name, query in target.get("queries", {}).items()}
+
+    def sections(self) -> Iterator[str]:
+        corpus = self._results["corpus"]
+        yield (f"Corpus: {corpus['raw_bytes'] / 1e6:.0f} MB raw, {corpus['lines']} lines, {corpus['streams']} streams, "
+               f"{corpus['span'] // 3600} h, seed {corpus['seed']}, mixed-text from {corpus['mixed_source']}, "
+               f"bodies {corpus['proto']['codec']}, {corpus['proto']['bytes'] / 1e6:.0f} MB on the wire. "
+               f"Machine: {os.cpu_count()} cores, load {self._results['load']}. {self._results['when']}")
+        if self._baselines:
+            yield self._baseline_table()
+        yield from self._ingest_tables()
+        yield self._comparison("Process", PROCESS_ROWS, self._targets)
+        if not self._queries:
+            return
+        cold = "restart and" if self._results["args"].get("cold_restart") else "one restart,"
+        for key, title in (("warm_s", "warm: wall s (median)"), ("warm_cpu", "warm: server CPU s"),
+                           ("cold_s", f"cold ({cold} page cache of the store evicted before each): wall s"),
+                           ("cold_cpu", "cold: server CPU s")):
+            yield from self._query_table(key, f"Queries, {title}")
+        if self._baselines:
+            yield self._brute_force_table()
+            yield "`*` has no line filter: compared with a literal search of the same raw bytes."
+        wrong = [f"- {name}, {query}: {result['note']}" for query in self._queries
+                 for name, result in self._query_results(query).items() if result.get("ok") is False]
+        yield "\n".join(["`!` marks a wrong result:", *wrong]) if wrong else "All results are the expected ones."
+
+    def _ratio(self, values: Mapping[str, float | None], best: Callable[[Sequence[float]], float] = min) -> list[Cell]:
+        """Returns the cell that compares the server under test with the best peer, if there is such a column."""
+        if not self._subject:
+            return []
+        ours, peers = values.get(self._subject), [value for name, value in values.items() if name != self._subject and value is not None]
+        return [ours / best(peers) if ours is not None and peers and best(peers) else None]
+
+    def _comparison(self, title: str, rows: Sequence[Row], figures: Mapping[str, Json]) -> str:
+        cells: list[list[Cell]] = []
+        for row in rows:
+            values = {name: _figure(row, figures.get(name, {})) for name in self._targets}
+            if any(value is not None for value in values.values()):
+                cells.append([row.label, *values.values(), *self._ratio(values, row.best)])
+        return _table(title, ["", *self._columns], cells)
+
+    def _baseline_table(self) -> str:
+        baselines, gigabytes = self._baselines, self._baselines["raw"] / 1e9
+        rows: list[list[Cell]] = [[label, seconds, cpu, cpu / gigabytes, f"{gigabytes * 1e3 / seconds:.0f} MB/s"]
+                                  for label, (seconds, cpu) in (("cat > /dev/null", baselines["cat"]), ("wc -l", baselines["wc"]))]
+        rows += [[f"{baselines['grep_tool']} -c, {name}", run["s"], run["cpu"], run["cpu"] / gigabytes, f"{run['count']} lines"]
+                 for name, run in baselines["grep"].items()]
+        rows += [[f"zstd {level} ({run['raw'] / 1e6:.0f} MB)", run["s"], run["cpu"], run["cpu_per_gb"],
+                  f"ratio {run['ratio']:.2f}; decompression {run['d_cpu_per_gb']:.2f} CPU s/GB"]
+                 for level, run in baselines["zstd"].items()]
+        return _table("Baselines on the raw files (page cache warm)", ["", "wall s", "CPU s", "CPU s per GB of corpus", ""], rows)
+
+    def _ingest_tables(self) -> Iterator[str]:
+        zstd = self._baselines.get("zstd", {})
+        relative_rows = (
+            Row("CPU / (zstd -3 CPU)", lambda run: run["cpu_per_gb"] / zstd["-3"]["cpu_per_gb"]),
+            Row("wall / (zstd -1 wall)", lambda run: run["wall"] / zstd["-1"]["s"]),
+            Row("disk / zstd -3 size", lambda run: run["disk"]["data"] / zstd["-3"]["size"]),
+            Row("disk / zstd -19 --long size (by its ratio)", lambda run: zstd["-19 --long"]["ratio"] / run["ratio"]),
+        )
+        streams = self._results["hc"].get("streams", "?")
+        for phase, title in (("ingest", "snappy-protobuf"), ("highcard", f"high cardinality, {streams} streams"), ("json", "JSON+gzip")):
+            if runs := {name: target[phase] for name, target in self._targets.items() if phase in target}:
+                yield self._comparison(f"Ingest, {title} ({next(iter(runs.values()))['raw'] / 1e6:.0f} MB)",
+                                       INGEST_ROWS + (relative_rows if phase == "ingest" else ()), runs)
+
+    def _query_results(self, query: str) -> dict[str, Json]:
+        return {name: target.get("queries", {}).get(query, {}) for name, target in self._targets.items()}
+
+    def _query_table(self, key: str, title: str) -> Iterator[str]:
+        rows: list[list[Cell]] = []
+        complete: list[dict[str, float]] = []
+        for query, description in self._queries.items():
+            results = self._query_results(query)
+            if not any(key in result for result in results.values()):
+                continue
+            correct = {name: result[key] for name, result in results.items() if key in result and result.get("ok") is not False}
+            if len(correct) == len(results):
+                complete.append(correct)
+            cells = [_format(result.get(key)) + (" !" if result.get("ok") is False else "") for result in results.values()]
+            brute_force = self._baselines.get("grep", {}).get(query, {}).get(key.partition("_")[2])
+            rows.append([f"{query} ({description})", *cells, *self._ratio(correct), brute_force])
+        if not rows:
+            return
+        totals = {name: sum(values[name] for values in complete) or None for name in self._targets}
+        rows.append([f"sum of the {len(complete)} that all stores got right", *totals.values(), *self._ratio(totals), None])
+        noise_key = key.partition("_")[0] + "_others"
+        noise = ([run[noise_key] for run in target.get("queries", {}).values() if noise_key in run] for target in self._targets.values())
+        rows.append(["CPU of other processes (cores, mean)", *(statistics.fmean(cores) if cores else None for cores in noise),
+                     *self._ratio({}), None])
+        yield _table(title, ["query", *self._columns, self._baselines.get("grep_tool", "rg")], rows)
+
+    def _brute_force_table(self) -> str:
+        baselines, searches = self._baselines, self._baselines["grep"]
+        rows = []
+        for query in (query for query in self._queries if query not in WITHOUT_SCAN):
+            kind = None if query in searches else SCANNED_KIND.get(query.split("-")[0])
+            share = baselines["files"].get(kind, 0) / baselines["raw"] if kind else 1
+            seconds, cpu = (searches.get(query, searches["absent-sub"])[key] * share for key in ("s", "cpu"))
+            row: list[Cell] = [query if query in searches else f"{query} *"]
+            for result in self._query_results(query).values():
+                is_measured = "warm_s" in result and seconds
+                row += [result["warm_s"] / seconds, result["warm_cpu"] / max(cpu, 0.001)] if is_measured else [None, None]
+            rows.append(row)
+        return _table(f"Ratios to brute force ({baselines['grep_tool']} on the raw files = 1; below 1 is faster)",
+                      ["query, warm", *(f"{name} {unit}" for name in self._targets for unit in ("wall", "CPU"))], rows)
+
+
+def report(results: Json) -> str:
+    return "\n\n".join(_Report(results).sections())

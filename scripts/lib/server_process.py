@@ -1,0 +1,122 @@
+"""Starts, calls and stops an HTTP server: Sigyn, or another log store."""
+import contextlib
+import ctypes
+import http.client
+import os
+import signal
+import subprocess
+import time
+from collections.abc import Callable, Container, Mapping, Sequence
+from pathlib import Path
+from typing import NamedTuple
+from urllib.parse import urlsplit
+
+from processes import children_cpu_seconds
+
+LOOPBACK = "127.0.0.1"
+NO_INSTANCE_METADATA = {"AWS_EC2_METADATA_DISABLED": "true"}
+
+
+class ServerError(Exception):
+    """A server did not start, or did not respond as it must."""
+
+
+class Response(NamedTuple):
+    status: int  # 0: no response, and the body is the cause
+    body: bytes
+
+    @property
+    def is_success(self) -> bool:
+        return 200 <= self.status < 300
+
+    def __str__(self) -> str:
+        return " ".join([str(self.status), *self.body[:300].decode(errors="replace").split()])
+
+    def checked(self, request: str) -> bytes:
+        """Returns the body of a successful response."""
+        if not self.is_success:
+            raise ServerError(f"{request} failed: {self}")
+        return self.body
+
+
+class Connection:
+    """A keep-alive connection that is reopened after an error."""
+
+    def __init__(self, url: str, timeout: float = 300) -> None:
+        parts = urlsplit(url)
+        self._prefix = parts.path.rstrip("/")
+        self._http = http.client.HTTPConnection(parts.netloc, timeout=timeout)
+
+    def __enter__(self) -> "Connection":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._http.close()
+
+    def request(self, method: str, path: str, body: bytes | None = None, headers: Mapping[str, str] | None = None) -> Response:
+        try:
+            self._http.request(method, self._prefix + path, body, headers or {})
+            response = self._http.getresponse()
+            return Response(response.status, response.read())
+        except (OSError, http.client.HTTPException) as error:
+            self._http.close()
+            return Response(0, repr(error).encode())
+
+
+def request(url: str, method: str, path: str, body: bytes | None = None, headers: Mapping[str, str] | None = None,
+            timeout: float = 300) -> Response:
+    """Sends one request on a new connection."""
+    with Connection(url, timeout) as connection:
+        return connection.request(method, path, body, headers)
+
+
+def wait_for(condition: Callable[[], object], seconds: float, interval: float) -> bool:
+    """Polls a condition. Returns false after the timeout."""
+    deadline = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > deadline:
+            return False
+        time.sleep(interval)
+    return True
+
+
+def die_with_parent() -> None:
+    """Runs in the child: it receives SIGTERM when this script is killed, so that no server is left behind (Linux)."""
+    with contextlib.suppress(OSError, AttributeError):
+        ctypes.CDLL(None).prctl(1, signal.SIGTERM)
+
+
+class ServerProcess:
+    """A process that will listen at `url`. Its output is appended to `log`."""
+
+    def __init__(self, command: Sequence[str], url: str, log: Path, environment: Mapping[str, str] | None = None,
+                 directory: Path | None = None) -> None:
+        self.url, self.log = url, log
+        with log.open("ab") as output:
+            self.process = subprocess.Popen(
+                command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, cwd=directory, start_new_session=True,
+                env=os.environ | NO_INSTANCE_METADATA if environment is None else environment, preexec_fn=die_with_parent)
+        self.pid = self.process.pid
+
+    def startup_problem(self, seconds: float, path: str = "/ready", statuses: Container[int] = (200,)) -> str | None:
+        """Waits until the server is ready, or returns why it is not."""
+        if not wait_for(lambda: self.process.poll() is not None or request(self.url, "GET", path, timeout=5).status in statuses,
+                        seconds, 0.03):
+            return f"was not ready within {seconds} s"
+        return None if self.process.returncode is None else f"ended with status {self.process.returncode} before it was ready"
+
+    def await_ready(self, seconds: float, path: str = "/ready", statuses: Container[int] = (200,)) -> None:
+        if problem := self.startup_problem(seconds, path, statuses):
+            self.stop(kill=True)
+            raise ServerError(f"the server {problem}; the end of {self.log}:\n{self.log.read_text(errors='replace')[-1000:]}")
+
+    def stop(self, kill: bool = False, seconds: float = 120) -> float:
+        """Sends SIGTERM, and SIGKILL after the timeout. Returns the CPU seconds of the server's whole life, shutdown included."""
+        before = children_cpu_seconds()
+        self.process.send_signal(signal.SIGKILL if kill else signal.SIGTERM)
+        try:
+            self.process.wait(seconds)
+        except subprocess.TimeoutExpired:
+            self.process.kill()
+            self.process.wait()
+        return children_cpu_seconds() - before

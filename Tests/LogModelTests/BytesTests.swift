@@ -68,7 +68,7 @@ import Testing
         #expect(try bytes.withUnsafeBytes { try MetadataCodec.decode($0) } == [Label("a", "1"), Label("b", "2")])
         for length in 1..<bytes.count where length != bytes.count / 2 {
             Array(bytes[..<length]).withUnsafeBytes { buffer in
-                #expect(throws: FormatError.self) { try MetadataCodec.decode(buffer) }
+                _ = #expect(throws: FormatError.self) { try MetadataCodec.decode(buffer) }
             }
         }
     }

@@ -75,7 +75,7 @@ import Testing
         #expect(all.count == 200)
         for matchers in [[Matcher("app", .equal, "even")], [Matcher("stream", .matches, "[13]")], [Matcher("app", .equal, "none")]] {
             let matching = try LabelMatching(matchers)
-            for time in [(100, 201), (0, 1), (5000, 6000)].map { TimeRange(start: $0 * 1_000_000, end: $1 * 1_000_000) } + [.all] {
+            for time in [(100, 201), (0, 1), (5000, 6000)].map({ TimeRange(start: $0 * 1_000_000, end: $1 * 1_000_000) }) + [.all] {
                 let expected = all.filter { matching.matches($0.labels) && (time.contains($0.time) || time == .all) }.sorted()
                 #expect(try snapshot.rows(matchers, time).sorted() == expected)
                 #expect(try snapshot.rows(matchers, time, order: .newestFirst).sorted() == expected)

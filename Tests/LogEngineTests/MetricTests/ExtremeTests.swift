@@ -46,7 +46,7 @@ struct ExtremeTests {
                             throw UnexpectedCase()
                         }
                         #expect(series.count <= 1)
-                    } catch { #expect(error.kind == .badRequest) }
+                    } catch let error as QueryError { #expect(error.kind == .badRequest) }
                 }
             }
         }

@@ -45,7 +45,7 @@ import Testing
             let request = LogQueryRequest(
                 query: query, time: time, limit: limit, direction: isForward ? .forward : .backward, interval: interval,
                 categorizeLabels: categorize, plain: plain)
-            return lines(try await engine.runLog(request, over: snapshot).0, categorize: categorize)
+            return try lines(await engine.runLog(request, over: snapshot).0, categorize: categorize)
         case (.instant(let time), .metric(let query)):
             switch try await engine.runInstant(InstantQueryRequest(query: query, time: time, plain: plain), over: snapshot).0 {
             case .vector(let samples): return samples.map { "\($0.labels) \(Self.number($0.value))" }
@@ -65,7 +65,7 @@ import Testing
 
     private static func number(_ value: Double) -> String { value.isNaN ? "NaN" : EngineHarness.number(value) }
 
-    private static func lines(_ result: QueryResult, categorize: Bool) -> [String] {
+    private static func lines(_ result: QueryResult, categorize: Bool) throws -> [String] {
         guard case .streams(let streams) = result else { throw UnexpectedCase() }
         return streams.flatMap { stream in
             stream.entries.map { entry in

@@ -20,11 +20,9 @@ import Testing
             get { metadata[key] }
             set { metadata[key] = newValue }
         }
-        func log(
-            level: Logger.Level, message: Logger.Message, metadata more: Logger.Metadata?, source: String, file: String, function: String,
-            line: UInt
-        ) {
-            kept.lines.withLock { $0.append("\(level) \(message) \((more ?? [:]).values.map { "\($0)" }.sorted().joined(separator: " "))") }
+        func log(event: LogEvent) {
+            let values = (event.metadata ?? [:]).values.map { "\($0)" }.sorted().joined(separator: " ")
+            kept.lines.withLock { $0.append("\(event.level) \(event.message) \(values)") }
         }
     }
 
@@ -56,7 +54,7 @@ import Testing
         try table.load()
         #expect(table.limits(of: "a").limits.maxQuerySeries == 1)
         let heard = Mutex<[Int]>([])
-        try withExtendedLifetime(table) {
+        withExtendedLifetime(table) {
             table.follow { overrides in heard.withLock { $0.append(overrides.limits(of: "a").limits.maxQuerySeries) } }
             table.poll()
             replace("overrides: {a: {max_query_series: 2}}")

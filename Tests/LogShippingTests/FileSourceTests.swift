@@ -77,6 +77,25 @@ import Testing
         #expect(server.stored.map(\.text) == Self.texts(0..<110))
     }
 
+    @Test func `a copy that is found before the truncation of its original is not read twice`() throws {
+        let (folder, server, paused) = (TemporaryFolder(), PushReceiver(), Monitor(()))
+        let path = folder.write("a.log", Self.lines(0..<100))
+        let clock = WallClock { paused.withLock { _ in WallClock.system.now() } }
+        let run = try RunningAgent(Self.config(server, folder), clock: clock)
+        #expect(server.wait { $0.count == 100 })
+        // The agent stops at its next use of the clock, and then sees both changes at once.
+        paused.withLock { _ in
+            usleep(200_000)
+            File.copy(path, path + ".1")
+            File.truncate(path)
+            File.append(Self.lines(100..<110), to: path)
+        }
+        #expect(server.wait { $0.count >= 110 })
+        usleep(300_000)
+        run.stop()
+        #expect(server.stored.map(\.text) == Self.texts(0..<110))
+    }
+
     @Test func `what was written between the last look and the emptying is read from the copy`() throws {
         let (folder, server) = (TemporaryFolder(), PushReceiver())
         let path = folder.write("a.log", Self.lines(0..<50))

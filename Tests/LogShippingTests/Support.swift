@@ -47,9 +47,11 @@ final class RunningAgent {
     let agent: Agent
     let listener: Listener
 
-    init(_ config: String, disk: any Disk = SystemDisk(isPrivate: true)) throws {
+    init(_ config: String, disk: any Disk = SystemDisk(isPrivate: true), clock: WallClock = .system) throws {
         listener = Listener(disk: disk)
-        agent = try Agent(Configuration.read(config), world: listener.world)
+        var world = listener.world
+        world.clock = clock
+        agent = try Agent(Configuration.read(config), world: world)
         try agent.start()
     }
 

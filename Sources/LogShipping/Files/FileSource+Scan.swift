@@ -123,10 +123,13 @@ extension FileSource {
     /// A copy has another name than the original, which stays where it is until it is emptied, or removed once the copy is packed.
     private func mayBeCopy(_ view: FileView, _ path: String, of file: TailedFile) -> Bool {
         guard !file.isClosed, file.readOffset > 0, file.unpacker == nil, path != file.path, path != file.name,
-            view.isPacked || file.rotatedAt == nil, FileView.read(file.descriptor, view.head.count, at: 0) == view.head
+            view.isPacked || file.rotatedAt == nil
         else { return false }
         // Somebody may still be writing it.
-        if view.isPacked || Int64(view.info.st_size) < file.readOffset { return true }
+        if view.isPacked || Int64(view.info.st_size) < file.readOffset {
+            return FileView.read(file.descriptor, view.head.count, at: 0) == view.head
+        }
+        // Compared with what was read: the original may have been truncated since.
         return view.holds(file.identity, FileTail(file.last, end: file.readOffset))
     }
 

@@ -20,6 +20,7 @@ LOKI_ENCODINGS := gzip,snappy
 ROUNDS ?= 500
 # s3: segments in a bucket of a SeaweedFS that lives as long as the target runs.
 STORE  ?=
+$(if $(filter-out s3 $(if $(filter bench,$(MAKECMDGOALS)),cluster),$(STORE)),$(error invalid STORE "$(STORE)": expected s3, or cluster for make bench))
 WITH_STORE = $(if $(filter s3,$(STORE)),scripts/lib/with-s3)
 TARGET ?= logql
 SECONDS ?= 60
@@ -172,7 +173,7 @@ bench-rules: build ## cores that 1,000 rules a minute take over the benchmark's 
 	@scripts/setup/python scripts/bench/rules.py --binaries $(BINARIES) --bench $(BENCH) $(if $(BYTES),--bytes $(BYTES)) $(ARGS)
 
 man: build        ## docs/man/logq.1, from what logq says of itself
-	@scripts/generate/man-page $(BINARIES)/logq > docs/man/logq.1
+	@mkdir -p .work && scripts/generate/man-page $(BINARIES)/logq > .work/logq.1 && mv .work/logq.1 docs/man/logq.1
 
 install: build    ## programs, man page and shell completions below [PREFIX=/usr/local], or a package's [DESTDIR=]
 	install -d $(TO)/bin $(TO)/share/man/man1 $(TO)/share/bash-completion/completions $(TO)/share/zsh/site-functions \

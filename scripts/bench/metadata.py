@@ -33,7 +33,7 @@ SERVICE, POD = 3, 7
 class Query(NamedTuple):
     name: str
     logql: str
-    expected: int | None  # the number of lines, or the sum of all samples; None: not checked
+    expected: int | None  # the number of lines, or the sum of all samples; None: any positive sum
     limit: int = 0  # 0: a metric query
 
 
@@ -92,8 +92,10 @@ def verdict(query: Query, response: Response) -> str:
         return f"HTTP {response}"
     values = [value for series in json.loads(response.body)["data"]["result"] for value in series["values"]]
     found = len(values) if query.limit else sum(float(value[1]) for value in values)
-    is_right = query.expected is None or abs(found - query.expected) <= 1e-6 * max(1, query.expected)
-    return "right" if is_right else f"WRONG: {found}, expected {query.expected}"
+    if query.limit and not all(value[1].startswith("caller=handler.go:") for value in values):
+        return "WRONG: a line that was not pushed"
+    is_right = found > 0 if query.expected is None else abs(found - query.expected) <= 1e-6 * max(1, query.expected)
+    return "right" if is_right else f"WRONG: {found}, expected {'a positive sum' if query.expected is None else query.expected}"
 
 
 class Server(NamedTuple):

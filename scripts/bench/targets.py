@@ -150,7 +150,7 @@ def print_figures(runs):
     raw = median(runs, lambda t: t["ingest"]["raw"]) or RAW_BYTES
     scales = {CPU: zstd3 / ZSTD3_CPU_PER_GB, SIZE: raw / RAW_BYTES, PLAIN: 1.0,
               "highcard size": (median(runs, lambda t: t["highcard"]["raw"]) or HIGHCARD_RAW_BYTES) / HIGHCARD_RAW_BYTES}
-    print("\nfigures (median of %d; zstd -3 takes %.2f CPU s/GB here, CPU bars are scaled by %.2f)" % (len(runs), zstd3, scales[CPU]))
+    print("\nfigures (median of %d; zstd -3 takes %.2f CPU s/GB, measured if the phase baselines ran; CPU bars are scaled by %.2f)" % (len(runs), zstd3, scales[CPU]))
     print("  %-40s %10s %-9s %9s %9s %9s" % ("", "measured", "", "best peer", "floor", "goal"))
     for name, unit, scale, figure, peer, floor, goal in BARS:
         measured = median(runs, figure)
@@ -244,6 +244,9 @@ def main():
         return verdict(a.judge)
     if a.runs < 1:
         p.error("invalid --runs %d: expected at least 1" % a.runs)
+
+    if "--help" in a.rest:
+        return subprocess.call([sys.executable, a.bench, "--help"])
 
     os.makedirs(a.work, exist_ok=True)
     drop_uncompressed_corpora(a.work)

@@ -6,6 +6,7 @@ import os
 import re
 import subprocess
 import sys
+from collections import Counter
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from enum import Enum
@@ -52,10 +53,12 @@ def language_of(path: Path) -> Language | None:
     if suffix in (language.value for language in Language):
         return Language(suffix)
     with path.open("rb") as file:
-        interpreter = re.match(rb"#!.*\b(python3?|node|bash|sh)\b", file.readline(200))
+        interpreter = re.match(rb"#!.*\b(python3?|node|(?:ba|da|k)?sh)\b", file.readline(200))
     if not interpreter:
         return None
-    return {b"node": Language.JAVASCRIPT, b"bash": Language.SHELL, b"sh": Language.SHELL}.get(interpreter[1], Language.PYTHON)
+    if interpreter[1].endswith(b"sh"):
+        return Language.SHELL
+    return Language.JAVASCRIPT if interpreter[1] == b"node" else Language.PYTHON
 
 
 def git(root: Path, *arguments: str) -> list[str]:
@@ -77,6 +80,7 @@ def read_exemptions(path: Path) -> dict[str, str]:
 
 def exemption_problems(root: Path, exemptions: dict[str, str], commit: str) -> list[str]:
     problems = [f"{path} does not exist" for path in exemptions if not (root / path).is_file()]
+    problems += [f"{path} is listed {count} times" for path, count in Counter(exemptions.values()).items() if count > 1]
     if subprocess.run(["git", "cat-file", "-e", commit], cwd=root, stderr=subprocess.DEVNULL).returncode != 0:
         print(f"lint: this clone lacks commit {commit}, so the age of exempt files is not checked")
         return problems
@@ -101,6 +105,11 @@ def lint(root: Path, files: Sequence[str], exempt: Collection[str], tools: str) 
     """Returns the names of the checks that failed."""
     languages = {path: language_of(root / path) for path in files if path not in exempt}
     failed = []
+    for path, language in languages.items():
+        # Biome and tsc ignore files without a known extension, and TypeScript has no check here.
+        if language is Language.JAVASCRIPT and not path.endswith("js") or path.endswith(".ts"):
+            print(f"{path}: cannot be checked: expected JavaScript in a file named *.js or *.mjs")
+            failed.append(path)
     for check in CHECKS:
         selected = [path for path, language in languages.items()
                     if language is check.language and (check.includes_tests or not path.startswith(TEST_PREFIXES))]
@@ -126,6 +135,8 @@ def main() -> int:
     files = [os.path.relpath(path, ROOT) for path in sys.argv[1:]] or project_files(ROOT)
     if missing := [path for path in files if not (ROOT / path).is_file()]:
         sys.exit(f"lint: no such file: {', '.join(missing)}")
+    if unchecked := [path for path in files if sys.argv[1:] and (path in exemptions or language_of(ROOT / path) is None)]:
+        sys.exit(f"lint: exempt, or in a language without a linter: {', '.join(unchecked)}")
     return 1 if lint(ROOT, files, exemptions, install_tools()) or problems else 0
 
 

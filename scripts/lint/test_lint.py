@@ -40,6 +40,10 @@ class LintTests(unittest.TestCase):
         for name, files in defects.items():
             self.assertEqual(failed_checks(files), [name])
 
+    def test_no_script_escapes_through_its_name(self):
+        self.assertEqual(failed_checks({"a": "#!/bin/dash\nrm $1\n"}), ["shellcheck"])
+        self.assertIn("Tests/a", failed_checks({"Tests/a": "#!/usr/bin/env node\ndebugger;\n", "Tests/b.js": TYPED_JS}))
+
     def test_tests_need_no_types(self):
         self.assertEqual(failed_checks({"Tests/a.py": UNTYPED_PYTHON, "Tests/a.js": UNTYPED_JS, "b.js": TYPED_JS}), [])
 
@@ -61,7 +65,7 @@ class LintTests(unittest.TestCase):
             (root / "old.py").rename(root / "moved.py")
             write(root, {"new.py": ""})
             problems = lint.exemption_problems(root, {"moved.py": "old.py", "old.py": "old.py", "new.py": "new.py"}, "HEAD")
-        self.assertEqual(problems, ["old.py does not exist", "new.py did not exist at HEAD"])
+        self.assertEqual(problems, ["old.py does not exist", "old.py is listed 2 times", "new.py did not exist at HEAD"])
 
 
 if __name__ == "__main__":

@@ -119,6 +119,8 @@ def main():
         # Short-cuts and forms of pushes make no difference to rules.
         if not a.plain and a.push == "json" and not os.environ.get("SIGYN_TEST_STORE"):
             status = check_rules(a) or status
+        else:
+            print("conformance: left out the rules, which run only without PLAIN, PUSH=proto and STORE")
         return status
     finally:
         for server in servers:

@@ -192,8 +192,9 @@ def main():
     parser.add_argument("--logship", required=True)
     parser.add_argument("folder")
     arguments = parser.parse_args()
-    if not any(glob.glob(os.path.join(glob.escape(arguments.folder), kind, "*")) for kind in [*FORMATS, *PLAIN, *RAW, "events"]):
-        sys.exit("samples: cannot run: there are no samples at %s (set SAMPLES=path; see docs/testing.md)" % arguments.folder)
+    patterns = ["%s/*" % kind for kind in sorted({*FORMATS, *PLAIN, *RAW})] + ["events/*.json"]
+    if not any(glob.glob(os.path.join(glob.escape(arguments.folder), pattern)) for pattern in patterns):
+        sys.exit("samples: cannot run: there are no samples at %s (set SAMPLES=path): expected %s" % (arguments.folder, ", ".join(patterns)))
     failed = 0
     for kind in sorted(os.listdir(arguments.folder)):
         folder = os.path.join(arguments.folder, kind)

@@ -56,6 +56,8 @@ def main():
     p.add_argument("--binaries", required=True, help="folder with the built programs")
     p.add_argument("--streams", type=int, default=100_000, help="how many [100000]")
     a = p.parse_args()
+    if a.streams < 1:
+        p.error("invalid --streams %d: expected at least 1" % a.streams)
     work = os.path.join(ROOT, ".work", "streams")
     server = Server(os.path.join(a.binaries, "sigyn"), os.path.join(ROOT, "config", "test", "streams.yaml"), work, "main")
     start = time.time_ns() - 600 * 10**9

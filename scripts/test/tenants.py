@@ -55,6 +55,8 @@ def main():
     p.add_argument("--binaries", required=True, help="folder with the built programs")
     p.add_argument("--tenants", type=int, default=10_000, help="how many [10000]")
     a = p.parse_args()
+    if a.tenants < 1:
+        p.error("invalid --tenants %d: expected at least 1" % a.tenants)
     server = Server(os.path.join(a.binaries, "sigyn"), os.path.join(ROOT, "config", "test", "tenants.yaml"), os.path.join(ROOT, ".work", "tenants"), "main")
     start = time.time_ns() - 600 * 10**9
     problems = []

@@ -64,6 +64,9 @@ class Node(ServerProcess):
         seconds, body = self.timed(path, None, **parameters)
         if (found := _result_size(body)) != expected:
             raise ServerError(f"wrong result of {path} {parameters['query']}: {found}, expected {expected}")
+        needle = re.search(r'\|= "(\w+)"$', str(parameters["query"]))
+        if needle and any(needle[1] not in line for stream in json.loads(body)["data"]["result"] for _, line in stream["values"]):
+            raise ServerError(f"wrong result of {path} {parameters['query']}: a line lacks the text")
         return seconds
 
     def metric(self, name: str) -> float:

@@ -47,7 +47,7 @@ def measure(store: Store, bodies: list[bytes], megabytes: float) -> StoreResult:
     def run(query: Query, path: str, phase: str) -> None:
         row = f"{query.name} {phase}"
         if query.kind == "patterns" and figures.get("patterns first", 0) > 1000:  # too slow to repeat; the first figure is used
-            figures[row], answers[row] = figures["patterns first"], ""
+            figures[row], answers[row] = figures["patterns first"], answers["patterns first"]
             return
         for _ in range(3 if phase in ("warm", "unflushed") else 1):
             cost, result = store.run(query, path, is_plain=phase == "plain")

@@ -35,6 +35,8 @@ def is_negligible(row: str, ours: float, theirs: float) -> bool:
 
 def wrong_results(result: ShapeResult) -> Iterator[str]:
     ours = result["stores"]["sigyn"]
+    if all(answer.startswith("0:") for answer in ours["answers"].values() if "/" in answer):
+        yield "no query returns a line"
     for row, answer in ours["answers"].items():
         given = {name: peer["answers"].get(row, "failed") for name, peer in result["stores"].items() if peer is not ours}
         theirs = {name: text for name, text in given.items() if not text.startswith("failed")}

@@ -1,4 +1,5 @@
 """Compares a response with the expected result."""
+import re
 from collections import defaultdict
 from collections.abc import Sequence
 from typing import NamedTuple
@@ -50,6 +51,8 @@ def _check_values(query: MetadataQuery, values: Sequence[object]) -> Check:
 
 def _check_lines(query: LogQuery, lines: Sequence[str], compares_text: bool) -> Check:
     note = f"{len(lines)} lines"
+    if compares_text and not all(re.search(query.line_pattern, line) for line in lines):
+        return Check(False, f"{note}, not all of which match the filter")
     if query.count is None:
         return Check(bool(lines), note)
     if len(lines) != query.count:
@@ -85,4 +88,4 @@ def _check_counts(query: CountQuery, matrix: Matrix) -> Check:
     wrong = sum(not abs(expected.get(point, 0) - found.get(point, 0)) <= 1e-6 * max(1, expected.get(point, 0)) for point in points)
     if wrong:
         return Check(False, f"{wrong} of {len(points)} points differ (sum {sum(found.values()):g}, expected {sum(expected.values()):g})")
-    return Check(bool(points), f"{len(points)} points")
+    return Check(bool(points), f"{len(points)} points" if points else "no points are expected: the corpus is too small, raise BYTES")

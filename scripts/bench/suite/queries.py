@@ -1,5 +1,6 @@
 """The queries, each in LogQL and LogsQL, with its expected result."""
 import hashlib
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple
@@ -38,6 +39,7 @@ class LogQuery(Query):
     limit: int
     count: int | None = None  # None: any number but 0
     digest: str = ""
+    line_pattern: str = ""  # a regular expression that every line must match
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -73,7 +75,7 @@ class MetadataQuery(Query):
 def _server_errors(name: str, description: str, start: int, end: int, limit: int, count: int | None = None) -> LogQuery:
     return LogQuery(name, description, f"{NGINX_JOB} | json | status >= 500",
                     f"{NGINX_JOB} | unpack_json fields (status) | filter status:>=500", start, end, f"{NGINX_JOB} status:>=500",
-                    limit=limit, count=count)
+                    limit=limit, count=count, line_pattern=r'"status": ?"?5\d\d')
 
 
 def _searches(dataset: Dataset) -> list[Query]:
@@ -83,7 +85,7 @@ def _searches(dataset: Dataset) -> list[Query]:
     def search(name: str, description: str, text: str, count: int, operator: str, column: str) -> LogQuery:
         match = f'{operator}"{text}"'
         return LogQuery(name, description, f'{ALL_JOBS} |= "{text}"', match, *span, f"(_msg:{match} or {column}:{match})" if column else "",
-                        Search(text), limit=1000, count=count)
+                        Search(text), limit=1000, count=count, line_pattern=re.escape(text))
 
     absent_id = hashlib.sha256(f"absent{manifest['needle']}".encode()).hexdigest()[:32]
     common, regex, text_jobs = manifest["common"], manifest["regex"], '{job=~"app|mixed"}'
@@ -176,5 +178,5 @@ def dashboard(dataset: Dataset) -> list[Query]:
                    start, end, step=60, label="app", expected=dataset.truth["err_app_1m"]),
         LogQuery("log-err", "", logql, logsql, start, end, limit=100),
         _server_errors("log-5xx", "", start, end, 100),
-        LogQuery("log-mixed", "", f'{MIXED_JOB} |~ "{regex}"', f'{MIXED_JOB} ~"{regex}"', start, end, limit=100),
+        LogQuery("log-mixed", "", f'{MIXED_JOB} |~ "{regex}"', f'{MIXED_JOB} ~"{regex}"', start, end, limit=100, line_pattern=regex),
     ]

@@ -2,6 +2,7 @@
 // racing. scripts/test/sanitize links these functions in front of the runtime's.
 #define _GNU_SOURCE
 #include <dlfcn.h>
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -66,12 +67,43 @@ ASYNC_CALL void swift_continuation_await(void *context) {
     return runtime_await(context);
 }
 
+// Copy-on-write storage is changed in place once its other owners have released it.
+
+static void *empty_array;
+static void (*runtime_release)(void *);
+static void (*runtime_release_n)(void *, uint32_t);
+static bool (*runtime_is_unique)(const void *);
+
+static void before_release(void *object) {
+    if (!__tsan_acquire || (intptr_t)object <= 0 || object == empty_array) return;
+    (runtime_is_unique(object) ? __tsan_acquire : __tsan_release)(object);
+}
+
+void swift_release(void *object) {
+    before_release(object);
+    runtime_release(object);
+}
+
+void swift_release_n(void *object, uint32_t count) {
+    before_release(object);
+    runtime_release_n(object, count);
+}
+
+bool swift_isUniquelyReferenced_nonNull_native(const void *object) {
+    bool is_unique = runtime_is_unique(object);
+    if (is_unique && __tsan_acquire) __tsan_acquire((void *)object);
+    return is_unique;
+}
+
 __attribute__((constructor)) static void set_up(void) {
     runtime_lock = dlsym(RTLD_NEXT, LOCK_SLOW);
     runtime_unlock = dlsym(RTLD_NEXT, UNLOCK_SLOW);
     runtime_await = dlsym(RTLD_NEXT, "swift_continuation_await");
     current_task = dlsym(RTLD_NEXT, "swift_task_getCurrent");
+    runtime_release = dlsym(RTLD_NEXT, "swift_release");
+    runtime_release_n = dlsym(RTLD_NEXT, "swift_release_n");
+    runtime_is_unique = dlsym(RTLD_NEXT, "swift_isUniquelyReferenced_nonNull_native");
     // Array(unsafeUninitializedCapacity: 0) stores the count 0 in the storage that all empty arrays share.
-    void *empty_array = dlsym(RTLD_DEFAULT, "_swiftEmptyArrayStorage");
+    empty_array = dlsym(RTLD_DEFAULT, "_swiftEmptyArrayStorage");
     if (AnnotateBenignRaceSized && empty_array) AnnotateBenignRaceSized(__FILE__, __LINE__, empty_array, 32, "empty array");
 }

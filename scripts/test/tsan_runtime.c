@@ -74,7 +74,11 @@ static void (*runtime_release)(void *);
 static void (*runtime_release_n)(void *, uint32_t);
 static bool (*runtime_is_unique)(const void *);
 
+static void set_up(void);
+
 static void before_release(void *object) {
+    // The initializers of shared libraries run before ours.
+    if (!runtime_is_unique) set_up();
     if (!__tsan_acquire || (intptr_t)object <= 0 || object == empty_array) return;
     (runtime_is_unique(object) ? __tsan_acquire : __tsan_release)(object);
 }
@@ -90,6 +94,7 @@ void swift_release_n(void *object, uint32_t count) {
 }
 
 bool swift_isUniquelyReferenced_nonNull_native(const void *object) {
+    if (!runtime_is_unique) set_up();
     bool is_unique = runtime_is_unique(object);
     if (is_unique && __tsan_acquire) __tsan_acquire((void *)object);
     return is_unique;

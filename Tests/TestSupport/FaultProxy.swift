@@ -52,9 +52,10 @@ public final class FaultProxy: Sendable {
     public init(upstream: UInt16, rule: @escaping Rule = { _ in .none }) {
         let state = Monitor(State(rule: rule))
         self.state = state
-        let descriptor = listener.descriptor
-        OwnThread.start {
-            while case let connection = accept(descriptor, nil, nil), connection >= 0 {
+        // The thread keeps the socket open: with its descriptor reused, it would accept another test's connections.
+        OwnThread.start { [listener] in
+            defer { withExtendedLifetime(listener) {} }
+            while case let connection = accept(listener.descriptor, nil, nil), connection >= 0 {
                 OwnThread.start { FaultyExchange(connection: connection, upstream: upstream, state: state).run() }
             }
         }

@@ -76,9 +76,12 @@ public final class PushReceiver: Sendable {
         precondition(isListening, "cannot listen on 127.0.0.1: \(String(cString: strerror(errno)))")
         listener = descriptor
         self.port = UInt16(bigEndian: address.sin_port)
+        // The thread has its own descriptor: with a reused one, it would accept another test's connections.
+        let accepting = fcntl(descriptor, F_DUPFD_CLOEXEC, 0)
         OwnThread.start { [weak self] in
+            defer { close(accepting) }
             while true {
-                let connection = accept(descriptor, nil, nil)
+                let connection = accept(accepting, nil, nil)
                 if connection < 0 { return }
                 guard let server = self else {
                     close(connection)

@@ -23,6 +23,7 @@ import time
 import urllib.parse
 
 from cluster import Node
+from push_encoding import field, varint
 from servers import ROOT, Server
 
 SHARE_MAX, CLUSTER_SHARE_MAX, DASHBOARD_SHARE_MAX = 1.2, 1.3, 2.0
@@ -36,19 +37,6 @@ PANELS = [
 ]
 STREAMS, LINES, BODIES, CLIENTS = 20, 350, 16, 4
 REFRESHES, NEW_PUSHES = 16, 3
-
-
-def varint(value):
-    out = bytearray()
-    while value > 0x7F:
-        out.append(value & 0x7F | 0x80)
-        value >>= 7
-    out.append(value)
-    return bytes(out)
-
-
-def field(number, content):
-    return varint(number << 3 | 2) + varint(len(content)) + content
 
 
 def body(generator, start):

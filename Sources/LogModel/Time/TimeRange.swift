@@ -35,7 +35,7 @@ public struct TimeRange: Equatable, Hashable, Sendable {
     public func share(ofFirst first: Timestamp, last: Timestamp) -> Double {
         guard overlaps(first: first, last: last) else { return 0 }
         if first >= start && last < end { return 1 }
-        // As Double: the difference of two times may be more than an Int64 holds.
-        return (Double(min(end, last)) - Double(max(start, first))) / (Double(last) - Double(first))
+        // Subtracts integers: as Double, timestamps less than a microsecond apart may be equal, and the result NaN.
+        return Double(min(end, last).saturatingSubtract(max(start, first))) / Double(last.saturatingSubtract(first))
     }
 }

@@ -25,6 +25,13 @@ import Testing
         #expect(fault?.description == message)
     }
 
+    @Test func `a path has at most 256 steps`() throws {
+        let path = "a" + String(repeating: "[0]", count: 255)
+        #expect(try JSONPath(parsing: path).steps.count == 256)
+        let fault = #expect(throws: PathFault.self) { try JSONPath(parsing: path + ".b") }
+        #expect(fault?.description == "the path has more than 256 steps")
+    }
+
     @Test func `keys of logfmt`() throws {
         #expect(try LogfmtPath(parsing: "level").key == "level")
         #expect(try LogfmtPath(parsing: #""a b""#).key == "a b")

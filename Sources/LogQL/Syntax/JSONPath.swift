@@ -7,6 +7,9 @@ public struct JSONPath: Equatable, Sendable {
         case index(Int)
     }
 
+    /// The maximum number of steps; evaluation recurses once per step.
+    static let stepsMax = 256
+
     /// At least one.
     public var steps: [Step]
 
@@ -30,6 +33,7 @@ public struct JSONPath: Equatable, Sendable {
             default:
                 throw reader.unexpected(steps.isEmpty ? expected : [])
             }
+            guard steps.count <= Self.stepsMax else { throw PathFault(description: "the path has more than \(Self.stepsMax) steps") }
             // Behind the first step a bare name must follow a dot.
             expected = ["LSB", "DOT"]
         } while true

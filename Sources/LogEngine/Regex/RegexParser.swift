@@ -298,6 +298,8 @@ struct RegexParser {
             default: return node
             }
             at += 1
+            // RE2 accepts `a*\Q\E*\Q\E*…`, which nests without parentheses.
+            if case .repetition(.repetition, _, _, _) = node { throw Unknown() }
             node = .repetition(node, least: times.least, most: times.most, isGreedy: take("?") == flags.isLazy)
         }
         return node

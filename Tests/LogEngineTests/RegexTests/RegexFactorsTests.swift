@@ -65,6 +65,11 @@ struct RegexFactorsTests {
         }
     }
 
+    @Test func `repetitions that nest without parentheses do not exhaust the stack`() {
+        let factors = RegexFactors("a" + String(repeating: #"*\Q\E"#, count: 20_000))
+        #expect(factors.factors.needles.isEmpty && !factors.isExact)
+    }
+
     @Test func `patterns that multiply stay small`() {
         let deep = String(repeating: "(", count: 60) + "a" + String(repeating: "+|b)+", count: 60)
         #expect(RegexFactors(deep).factors.needles.count <= 200)

@@ -28,9 +28,16 @@ public struct LabelNameTable: Sendable {
     private var lastKey: Int32 = -1
     private var pinned = 0
     private var storedBytes = 0
+    /// Bytes that names of nested keys have copied from the names of their objects, since the last ``trim()``.
+    private var inheritedBytes = 0
 
     /// Bytes of names beyond which ``trim()`` forgets.
     static let bytesMax = 8 << 20
+    /// Each key of an object repeats the object's name, so the names of one line can be thousands of times as large as the line.
+    static let inheritedBytesMax = 32 << 20
+
+    /// Whether nested keys have exceeded ``inheritedBytesMax``, so that some were dropped.
+    var isOverfull: Bool { inheritedBytes > Self.inheritedBytesMax }
 
     public init() {}
 
@@ -81,7 +88,7 @@ public struct LabelNameTable: Sendable {
     /// Forgets all names but the pinned ones when they have grown beyond a bound, as with keys that are identifiers. Call it only
     /// where no number is kept.
     public mutating func trim() {
-        guard storedBytes + keyBytes.count > Self.bytesMax else { return }
+        guard max(storedBytes + keyBytes.count, inheritedBytes) > Self.bytesMax else { return }
         for id in pinned..<names.count { byBytes[nameBytes[id]] = nil }
         names.removeSubrange(pinned...)
         nameBytes.removeSubrange(pinned...)
@@ -93,6 +100,7 @@ public struct LabelNameTable: Sendable {
         slots = [Int32](repeating: -1, count: 256)
         lastKey = -1
         storedBytes = 0
+        inheritedBytes = 0
     }
 
     /// The number of the sanitised name of `key` inside the object named `parent` (-1: at the top); nil when nothing is left of it.
@@ -111,6 +119,10 @@ public struct LabelNameTable: Sendable {
             let index = slots[slot]
             if keys[Int(index)].hash == hash, Self.isKey(keys[Int(index)], key, parent, keyBytes) { return follow(index) }
             slot = (slot + 1) & (slots.count - 1)
+        }
+        if parent >= 0 {
+            inheritedBytes += nameBytes[parent].count
+            if isOverfull { return nil }
         }
         let full = Sanitizer.labelName(parent: parent < 0 ? nil : nameBytes[parent], key: key)
         let name = full.isEmpty ? -1 : intern(full)

@@ -27,7 +27,15 @@ struct RowStages {
         for stage in all {
             switch stage {
             case .lineFilter(let filter): if !line.withBytes({ filter.passes($0) }) { return false }
-            case .parser(let parser, let tests): if !parser.run(&line, &labels, &names, &found, tests) { return false }
+            case .parser(let parser, let tests):
+                let passes = parser.run(&line, &labels, &names, &found, tests)
+                if names.table.isOverfull {
+                    throw QueryError(
+                        .limit,
+                        "the names of nested JSON keys take more than \(LabelNameTable.inheritedBytesMax) bytes: extract only the fields "
+                            + "that the query needs, as in `json name=\"path\"`")
+                }
+                if !passes { return false }
             case .decolorize:
                 line.replace { bytes, out in if !Decolorizer.strip(bytes, into: &out) { out.append(contentsOf: bytes) } }
             case .labelFilter(let filter): if !filter.passes(&labels) { return false }

@@ -98,7 +98,7 @@ struct TemplateReader: Sendable {
             case .pattern(let text, _): (try? PatternParser(text, names: &names))?.parse(line, names: &names, into: &found) == .some(nil)
             }
         }
-        guard isRead else { return nil }
+        guard isRead, !names.isOverfull else { return nil }
         var fields: [Field] = []
         for field in found.fields where !field.isMissing {
             let inValue = slots.indices.filter { field.range.contains(slots[$0]) }

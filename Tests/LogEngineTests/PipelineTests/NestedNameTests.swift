@@ -1,0 +1,14 @@
+import LogEngine
+import Testing
+
+/// `json` repeats the name of an object in the name of each of its keys.
+@Suite struct NestedNameTests {
+    @Test func `names that are far larger than their line fail the query`() async throws {
+        let members = (0..<400).map { "\"k\($0)\":1" }.joined(separator: ",")
+        let line = "{\"\(String(repeating: "p", count: 100_000))\":{\(members)},\"a\":1}"
+        let snapshot = MemorySnapshot([(["app": "a"], [.init(1_000_000_000, line)])])
+        let error = await #expect(throws: QueryError.self) { try await EngineHarness.lines(#"{app="a"} | json"#, over: snapshot) }
+        #expect(error?.kind == .limit && error?.message.hasPrefix("the names of nested JSON keys take more than 33554432 bytes") == true)
+        #expect(try await EngineHarness.lines(#"{app="a"} | json a | a = 1"#, over: snapshot).count == 1)
+    }
+}

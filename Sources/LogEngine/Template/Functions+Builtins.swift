@@ -34,7 +34,7 @@ extension TemplateFunction {
             for key in values.dropFirst() { item = try element(item, key, context) }
             return item
         },
-        "slice": TemplateFunction([.any], rest: .any) { values, _ throws(Failure) in try slice(values) },
+        "slice": TemplateFunction([.any], rest: .any) { values, context throws(Failure) in try slice(values, &context) },
         "call": TemplateFunction([.any], rest: .any) { values, _ throws(Failure) in
             if case .null = values[0] { throw Failure("call of nil") }
             throw Failure("non-function of type \(values[0].typeName)")
@@ -75,7 +75,7 @@ extension TemplateFunction {
         return Int(value)
     }
 
-    private static func slice(_ values: [TemplateValue]) throws(Failure) -> TemplateValue {
+    private static func slice(_ values: [TemplateValue], _ context: inout TemplateContext) throws(Failure) -> TemplateValue {
         if case .null = values[0] { throw Failure("slice of untyped nil") }
         guard values.count <= 4 else { throw Failure("too many slice indexes: \(values.count - 1)") }
         let count: Int
@@ -90,7 +90,7 @@ extension TemplateFunction {
         for (position, key) in values.dropFirst().enumerated() { bounds[position] = try index(key, count, inclusive: true) }
         guard bounds[0] <= bounds[1] else { throw Failure("invalid slice index: \(bounds[0]) > \(bounds[1])") }
         guard bounds[1] <= bounds[2] else { throw Failure("invalid slice index: \(bounds[1]) > \(bounds[2])") }
-        if case .list(let list) = values[0] { return .list(Array(list[bounds[0]..<bounds[1]])) }
-        return .text(Array(bytes(values[0])[bounds[0]..<bounds[1]]))
+        if case .list(let list) = values[0] { return .list(try context.copy(list[bounds[0]..<bounds[1]])) }
+        return .text(try context.copy(bytes(values[0])[bounds[0]..<bounds[1]]))
     }
 }

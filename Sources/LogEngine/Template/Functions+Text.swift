@@ -58,38 +58,38 @@ extension TemplateFunction {
         "replace": TemplateFunction([.string, .string, .string]) { values, context throws(Failure) in
             .text(try GoText.replaced(bytes(values[2]), bytes(values[0]), bytes(values[1]), limit: -1, &context))
         },
-        "trunc": TemplateFunction([.int, .string]) { values, _ throws(Failure) in
+        "trunc": TemplateFunction([.int, .string]) { values, context throws(Failure) in
             let (wanted, text) = (count(values[0]), bytes(values[1]))
-            if wanted < 0 { return .text(wanted.magnitude < UInt(text.count) ? Array(text.suffix(Int(wanted.magnitude))) : text) }
-            return .text(Array(text.prefix(wanted)))
+            if wanted < 0 { return .text(try context.copy(text.suffix(Int(clamping: wanted.magnitude)))) }
+            return .text(try context.copy(text.prefix(wanted)))
         },
-        "substr": TemplateFunction([.int, .int, .string]) { values, _ throws(Failure) in
+        "substr": TemplateFunction([.int, .int, .string]) { values, context throws(Failure) in
             let (start, end, text) = (count(values[0]), count(values[1]), bytes(values[2]))
             if start < 0 {
                 guard end >= 0 else { throw Failure("runtime error: slice bounds out of range [:\(end)]") }
                 guard end <= text.count else {
                     throw Failure("runtime error: slice bounds out of range [:\(end)] with length \(text.count)")
                 }
-                return .text(Array(text.prefix(end)))
+                return .text(try context.copy(text.prefix(end)))
             }
             if end < 0 || end > text.count {
                 guard start <= text.count else { throw Failure("runtime error: slice bounds out of range [\(start):\(text.count)]") }
-                return .text(Array(text.dropFirst(start)))
+                return .text(try context.copy(text.dropFirst(start)))
             }
             guard start <= end else { throw Failure("runtime error: slice bounds out of range [\(start):\(end)]") }
-            return .text(Array(text[start..<end]))
+            return .text(try context.copy(text[start..<end]))
         },
         "alignLeft": TemplateFunction([.int, .string]) { values, context throws(Failure) in
             let (width, runes) = (count(values[0]), GoText.runes(bytes(values[1])))
             if width < 0 || width == runes.count { return values[1] }
-            if width < runes.count { return .text(GoText.utf8(runes.prefix(width))) }
+            if width < runes.count { return .text(GoText.utf8(try context.copy(runes.prefix(width)))) }
             try context.spend(bytes: width)
             return .text(bytes(values[1]) + [UInt8](repeating: 0x20, count: width - runes.count))
         },
         "alignRight": TemplateFunction([.int, .string]) { values, context throws(Failure) in
             let (width, runes) = (count(values[0]), GoText.runes(bytes(values[1])))
             if width < 0 || width == runes.count { return values[1] }
-            if width < runes.count { return .text(GoText.utf8(runes.suffix(width))) }
+            if width < runes.count { return .text(GoText.utf8(try context.copy(runes.suffix(width)))) }
             try context.spend(bytes: width)
             return .text([UInt8](repeating: 0x20, count: width - runes.count) + bytes(values[1]))
         },

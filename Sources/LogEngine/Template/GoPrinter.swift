@@ -31,6 +31,7 @@ struct GoPrinter {
     ) throws(TemplateFunction.Failure) -> [UInt8] {
         var printer = GoPrinter(format: format, arguments: arguments)
         try printer.run(&context)
+        try context.spend(bytes: printer.out.count)
         return printer.out
     }
 
@@ -49,6 +50,7 @@ struct GoPrinter {
             }
             try context.spend(bytes: out.count / 16)
             try directive(&context)
+            if out.count > TemplateContext.bytesMax { try context.spend(bytes: out.count) }
         }
         if !isReordered, argument < arguments.count {
             out += "%!(EXTRA ".utf8

@@ -22,7 +22,7 @@ struct GoRegexp {
         var copied = 0
         var at = 0
         while at <= text.count {
-            try context.spend(1)
+            try context.spend(1 + replacement.count / 32)
             guard let groups = text.withUnsafeBytes({ regex.captures($0, from: at) }), let match = groups[0] else { break }
             out += text[copied..<match.lowerBound]
             // No empty match right behind another match.
@@ -62,7 +62,8 @@ struct GoRegexp {
 
     private func expand(_ template: [UInt8], _ text: [UInt8], _ groups: [Range<Int>?], into out: inout [UInt8]) {
         var at = 0
-        while at < template.count {
+        // The caller rejects text that is too long.
+        while at < template.count, out.count <= TemplateContext.bytesMax {
             guard template[at] == UInt8(ascii: "$") else {
                 out.append(template[at])
                 at += 1

@@ -37,8 +37,8 @@ enum GoUnits {
 
     /// Go's time.ParseDuration, in seconds.
     static func seconds(_ text: [UInt8]) throws(TemplateFunction.Failure) -> Double {
-        let quoted = string(GoFormat.quoted(text))
-        let invalid = TemplateFunction.Failure("time: invalid duration \(quoted)")
+        var quoted: String { string(GoFormat.quoted(text)) }
+        var invalid: TemplateFunction.Failure { TemplateFunction.Failure("time: invalid duration \(quoted)") }
         var rest = text[...]
         var isNegative = false
         if let sign = rest.first, sign == UInt8(ascii: "-") || sign == UInt8(ascii: "+") {

@@ -18,6 +18,7 @@ final class GoZone: Sendable {
     private let first: Local
     private let rule: GoZoneRule?
 
+    static let nameBytesMax = 127
     static let utc = GoZone(offset: 0, name: "UTC")
     /// That of the server, which is UTC whatever the machine says: answers must not depend on it.
     static let local = GoZone(name: "Local", first: Local(offset: 0, name: "UTC"))
@@ -36,7 +37,8 @@ final class GoZone: Sendable {
     static func named(_ name: String) -> GoZone? {
         if name.isEmpty || name == "UTC" { return .utc }
         if name == "Local" { return .local }
-        guard name.utf8.count < 128, !name.hasPrefix("/"), !name.contains(".."), !name.contains("\\"), !name.utf8.contains(0) else {
+        guard name.utf8.count <= nameBytesMax, !name.hasPrefix("/"), !name.contains(".."), !name.contains("\\"), !name.utf8.contains(0)
+        else {
             return nil
         }
         return contents("/usr/share/zoneinfo/" + name).flatMap { decode($0, name) }

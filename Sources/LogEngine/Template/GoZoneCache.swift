@@ -7,7 +7,7 @@ enum GoZoneCache {
 
     /// The zone, or UTC for a name that is none.
     static func zone(_ name: String) -> GoZone {
-        if name.isEmpty || name == "UTC" { return .utc }
+        if name.isEmpty || name == "UTC" || name.utf8.count > GoZone.nameBytesMax { return .utc }
         return zones.withLock { zones in
             if let known = zones[name] { return known }
             let zone = GoZone.named(name) ?? .utc

@@ -85,6 +85,22 @@ struct TemplateContext {
         if work > Self.workMax || work < 0 { throw TemplateFunction.Failure("template takes too long: more than \(Self.workMax) steps") }
     }
 
+    /// Pays for one pass over a value, as a function makes over its arguments.
+    mutating func spend(reading value: TemplateValue) throws(TemplateFunction.Failure) {
+        switch value {
+        case .text(let bytes): try spend(bytes.count / 256)
+        case .map(let members): try spend(members.count / 32)
+        case .labels: try spend(labels.count / 32)
+        case .null, .bool, .integer, .float, .time, .location, .list: break
+        }
+    }
+
+    /// Pays for a copy of a part of another value, and returns it.
+    mutating func copy<Element>(_ part: ArraySlice<Element>) throws(TemplateFunction.Failure) -> [Element] {
+        try spend(part.count * MemoryLayout<Element>.stride / 32)
+        return Array(part)
+    }
+
     /// Checks and pays for a value of `count` bytes before it is made.
     mutating func spend(bytes count: Int) throws(TemplateFunction.Failure) {
         guard count <= Self.bytesMax else {

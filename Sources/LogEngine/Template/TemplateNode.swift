@@ -33,6 +33,8 @@ struct TemplatePipe: Sendable {
 
 struct TemplateCommand: Sendable {
     var position: Int
+    /// Bytes of its source text, which bound the number of its arguments and the length of their names.
+    var length = 0
     var arguments: [TemplateOperand] = []
 }
 

@@ -329,6 +329,7 @@ struct TemplateParser {
             }
             break
         }
+        command.length = peek().position - command.position
         guard let first = command.arguments.first else { throw error("empty command") }
         if case .identifier(_, let name) = first, command.arguments.count > 1, case .string(_, _, let pattern) = command.arguments[1],
             TemplatePatterns.functions.contains(name)

@@ -4,6 +4,8 @@ import LogModel
 struct TemplateRun {
     /// Templates that call templates: Go allows 100000.
     static let callsMax = 64
+    /// Nested blocks, counted through all calls: each takes room on the stack.
+    static let depthMax = 512
 
     private enum Flow { case next, breakLoop, continueLoop }
 
@@ -14,6 +16,7 @@ struct TemplateRun {
     /// Name of the template being executed, for errors.
     private var template: [UInt8]
     private var calls = 0
+    private var depth = 0
     /// The node being evaluated, for errors.
     private var place: (position: Int, text: () -> String) = (0, { "" })
 
@@ -57,6 +60,9 @@ struct TemplateRun {
     // MARK: statements
 
     private mutating func walk(_ nodes: [TemplateNode], _ dot: TemplateValue) throws(TemplateExecutionError) -> Flow {
+        depth += 1
+        defer { depth -= 1 }
+        guard depth <= Self.depthMax else { throw error("template nests too deeply: more than \(Self.depthMax) levels") }
         for node in nodes {
             try spend(1)
             switch node {
@@ -165,6 +171,7 @@ struct TemplateRun {
     }
 
     private mutating func set(_ variable: TemplateOperand, _ value: TemplateValue) throws(TemplateExecutionError) {
+        try spend(variables.count / 64)
         guard case .variable(_, let names) = variable, let known = variables.lastIndex(where: { $0.name == names[0] }) else {
             throw error("undefined variable: \(variable.text)")
         }
@@ -174,6 +181,7 @@ struct TemplateRun {
     private mutating func walkTemplate(
         _ position: Int, _ name: [UInt8], _ pipe: TemplatePipe?, _ dot: TemplateValue
     ) throws(TemplateExecutionError) {
+        try spend(name.count / 32)
         let quoted = GoQuote.quoted(String(decoding: name, as: UTF8.self))
         place = (position, { "{{template " + quoted + (pipe.map { " " + $0.text } ?? "") + "}}" })
         guard let body = program.definitions[name] ?? (name == Array(program.name.utf8) ? program.body : nil) else {
@@ -210,7 +218,7 @@ struct TemplateRun {
     private mutating func evaluate(
         _ command: TemplateCommand, _ dot: TemplateValue, _ final: TemplateValue?
     ) throws(TemplateExecutionError) -> TemplateValue {
-        try spend(1)
+        try spend(1 + command.length / 32)
         let first = command.arguments[0]
         switch first {
         case .field, .chain, .variable: return try path(first, dot, Array(command.arguments.dropFirst()), final)
@@ -258,6 +266,7 @@ struct TemplateRun {
             }
             (receiver, names) = (dot, fields[...])
         case .variable(_, let fields):
+            try spend(variables.count / 64)
             receiver = variables.last { $0.name == fields[0] }?.value ?? .null
             names = fields.dropFirst()
             if names.isEmpty, !arguments.isEmpty || final != nil { throw error("can't give argument to non-function \(operand.text)") }
@@ -284,6 +293,7 @@ struct TemplateRun {
         switch receiver {
         case .labels, .map:
             guard arguments.isEmpty, final == nil else { throw error("\(text) is not a method but has arguments") }
+            do throws(TemplateFunction.Failure) { try context.spend(reading: receiver) } catch { throw self.error(error.reason) }
             if case .map(let members) = receiver { return members.first { $0.name == name }?.value ?? .null }
             return .text(context.label(name))
         case .null:
@@ -320,6 +330,7 @@ struct TemplateRun {
         guard let function = TemplateFunction.table[name] else { throw error("\(GoQuote.quoted(text)) is not a defined function") }
         let values = try self.arguments(of: function, text, arguments, dot, final)
         do throws(TemplateFunction.Failure) {
+            for value in values { try context.spend(reading: value) }
             return try function.call(values, &context)
         } catch {
             at(command)

@@ -22,6 +22,26 @@ import Testing
         #expect(TemplateHarness.run(text).hasPrefix("! template: line:"))
     }
 
+    private static let large = #"{{$x := repeat 500000 "x"}}"#
+
+    @Test(
+        arguments: [
+            (#"{{$x := "ab"}}{{range 100}}{{$x = printf "% #x" $x}}{{end}}"#, "more than 1048576 bytes"),
+            (large + #"{{$y := printf "%x%x" $x $x}}"#, "more than 1048576 bytes"),
+            (large + #"{{regexReplaceAll ".+" $x (repeat 100000 "$0")}}"#, "more than 1048576 bytes"),
+            (large + #"{{range 50000}}{{$y := contains "y" $x}}{{end}}"#, "more than 400000 steps"),
+            (large + #"{{range 50000}}{{$y := trunc 499999 $x}}{{end}}"#, "more than 400000 steps"),
+            (large + #"{{range 50000}}{{$y := slice $x 1}}{{end}}"#, "more than 400000 steps"),
+            (
+                #"{{define "t"}}"# + String(repeating: "{{if 1}}", count: 60) + #"{{template "t"}}"#
+                    + String(repeating: "{{end}}", count: 61) + #"{{template "t"}}"#, "more than 512 levels"
+            ),
+        ] as [(String, String)])
+    func `a template that exceeds a limit fails with that limit`(text: String, limit: String) {
+        let result = TemplateHarness.run(text)
+        #expect(result.hasPrefix("! template: line:") && result.hasSuffix(limit), "\(result.suffix(200))")
+    }
+
     @Test func `deep nesting is refused`() {
         for (open, close) in [("(", ")"), ("{{if 1}}", "{{end}}")] {
             let inner = open == "(" ? "1" : "x"

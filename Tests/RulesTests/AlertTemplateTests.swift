@@ -97,10 +97,26 @@ import Testing
         ("{{ end }}", "unexpected {{end}}"),
         ("{{ }}", "missing value for command"), ("{{ \"a }}", "unterminated quoted string"), ("{{ 1x }}", "bad number syntax: \"1x\""),
         ("{{/* a", "unclosed comment"), ("{{ break }}", "{{break}} outside {{range}}"),
+        ("{{ if 1 }}{{ define \"a\" }}{{ foo }}", "function \"foo\" not defined"),
     ])
     func `a template that cannot be read says why`(template: String, reason: String) {
         let mistake = #expect(throws: TemplateMistake.self) { try AlertTemplate(parsing: template, alert: "A1") }
         #expect(mistake?.message == "template: __alert_A1:1: \(reason)")
+    }
+
+    @Test(
+        arguments: [
+            ("{{ $x := 1 }}{{ range 100 }}{{ $x = args $x $x }}{{ end }}{{ $x }}", "more than 256 values"),
+            (#"{{ $x := printf "%60000d" 1 }}{{ range 20000 }}{{ $y := toUpper $x }}{{ end }}"#, "more than 100000 steps"),
+            (#"{{ $x := printf "%60000d" 1 }}{{ $y := args $x $x $x }}{{ args $y $y $y }}"#, "more than 65536 bytes"),
+            (
+                #"{{ define "t" }}"# + String(repeating: "{{ if 1 }}", count: 60) + #"{{ template "t" }}"#
+                    + String(repeating: "{{ end }}", count: 61) + #"{{ template "t" }}"#, "more than 256 levels"
+            ),
+        ] as [(String, String)])
+    func `a template that exceeds a limit fails with that limit`(template: String, limit: String) throws {
+        let result = try text(template)
+        #expect(result.hasPrefix("<error expanding template") && result.contains(limit), "\(result.suffix(200))")
     }
 
     @Test func `whatever a template says, it ends`() throws {

@@ -8,7 +8,7 @@ import LogModel
 enum GoBuiltin {
     static let names = delegated.union(["not", "len", "index", "slice"])
 
-    private static let delegated: Set<String> = [
+    static let delegated: Set<String> = [
         "printf", "print", "println", "html", "js", "urlquery", "eq", "ne", "lt", "le", "gt", "ge",
     ]
 

@@ -75,7 +75,15 @@ enum TemplateFunction {
         "tableLink": (1, { values, _ throws(TemplateFailure) in .text("/graph?g0.expr=\(escaped(try string(values[0])))&g0.tab=1") }),
         "externalURL": (0, { _, data throws(TemplateFailure) in .text(data.externalURL) }),
         "pathPrefix": (0, { _, data throws(TemplateFailure) in .text(path(data.externalURL)) }),
-        "args": (nil, { values, _ throws(TemplateFailure) in .arguments(values) }),
+        "args": (
+            nil,
+            { values, _ throws(TemplateFailure) in
+                guard nestedCount(values) <= argumentsMax else {
+                    throw TemplateFailure("more than \(argumentsMax) values, nested ones included")
+                }
+                return .arguments(values)
+            }
+        ),
         "first": (
             1,
             { values, _ throws(TemplateFailure) in
@@ -159,12 +167,31 @@ enum TemplateFunction {
         case .number(let value): GoNumber.general(value)
         case .text(let text): text
         case .labels(let labels): "map[" + labels.pairs.map { "\($0.name):\($0.value)" }.joined(separator: " ") + "]"
-        case .arguments(let values): "map[" + values.enumerated().map { "arg\($0):\(text($1))" }.joined(separator: " ") + "]"
+        case .arguments(let values): "map[" + joined(values.enumerated().lazy.map { "arg\($0):\(text($1))" }) + "]"
         case .sample(let sample): "{\(text(.labels(sample.labels))) \(GoNumber.general(sample.value))}"
-        case .samples(let samples): "[" + samples.map { text(.sample($0)) }.joined(separator: " ") + "]"
+        case .samples(let samples): "[" + joined(samples.lazy.map { text(.sample($0)) }) + "]"
         case .alert: "{}"
         case .time(let time): (try? GoBuiltin.method(of: time, [], [])).map { text($0) } ?? ""
         case .duration(let value): DurationText.go(value)
+        }
+    }
+
+    /// Joins texts with spaces, and stops once the result is longer than a template may make.
+    private static func joined(_ parts: some Sequence<String>) -> String {
+        var out = ""
+        for (index, part) in parts.enumerated() {
+            out += index == 0 ? part : " " + part
+            if out.utf8.count > TemplateRun.bytesMax { break }
+        }
+        return out
+    }
+
+    /// The maximum number of values in the result of `args`. Without it `$x = args $x $x` doubles them in each round of a loop.
+    private static let argumentsMax = 256
+
+    private static func nestedCount(_ values: [TemplateValue]) -> Int {
+        values.reduce(values.count) { count, value in
+            if case .arguments(let inner) = value { count + nestedCount(inner) } else { count }
         }
     }
 }

@@ -141,8 +141,9 @@ struct TemplateParser {
         // A definition sees no variables of the text around it.
         let outer = (variables, ranges)
         (variables, ranges) = (["$"], 0)
+        // Also after an error: enclosing blocks remove their variables.
+        defer { (variables, ranges) = outer }
         let (body, stop) = try nodes()
-        (variables, ranges) = outer
         guard stop == "end" else { throw mistake(stop == nil ? "unexpected EOF" : "unexpected {{else}} in define clause") }
         tree.definitions[name] = body
     }

@@ -5,6 +5,10 @@ struct TemplateRun {
     static let stepsMax = 100_000
     static let bytesMax = 64 << 10
     private static let callsMax = 32
+    /// Nested blocks, counted through all calls: each takes room on the stack.
+    private static let depthMax = 256
+    /// Bytes of text that cost one step to read or to make.
+    private static let bytesPerStep = 64
     /// Go's templates begin with the definitions of `$labels` and its like, which count in the columns that errors name.
     private static let definitionsCount = 112
 
@@ -17,6 +21,7 @@ struct TemplateRun {
     private(set) var output = ""
     private var steps = 0
     private var calls = 0
+    private var depth = 0
     private var template: String
     private var place = TemplatePlace()
     let data: AlertData
@@ -50,6 +55,23 @@ struct TemplateRun {
         if steps > Self.stepsMax { throw failure("template takes too long: more than \(Self.stepsMax) steps") }
     }
 
+    /// Pays for passing values to a function, or to a method if `function` is nil.
+    private mutating func spend(passing values: [TemplateValue], to function: String?) throws(TemplateHalt) {
+        let takesText = function.map(GoBuiltin.delegated.contains) ?? true
+        for value in values {
+            switch value {
+            case .text(let text): try spend(text.utf8.count / Self.bytesPerStep)
+            case _ where takesText: try spend(TemplateFunction.text(value).utf8.count / Self.bytesPerStep)
+            case .samples(let samples): try spend(function == "sortByLabel" ? samples.count : samples.count / 64)
+            default: break
+            }
+        }
+        // A short pattern can compile to a large program.
+        if function == "match" || function == "reReplaceAll", case .text(let pattern) = values.first {
+            try spend(((try? Regex2(pattern))?.programSize ?? 0) / 64)
+        }
+    }
+
     private mutating func write(_ text: String) throws(TemplateHalt) {
         output += text
         if output.utf8.count > Self.bytesMax { throw failure("template makes too much text: more than \(Self.bytesMax) bytes") }
@@ -58,6 +80,9 @@ struct TemplateRun {
     // MARK: statements
 
     private mutating func walk(_ nodes: [TemplateNode], _ dot: TemplateValue) throws(TemplateHalt) -> Flow {
+        depth += 1
+        defer { depth -= 1 }
+        guard depth <= Self.depthMax else { throw failure("template nests too deeply: more than \(Self.depthMax) levels") }
         for node in nodes {
             try spend()
             switch node {
@@ -93,7 +118,7 @@ struct TemplateRun {
             let count = scope.count
             let values = pipe.variables.count == 2 ? [key, element] : [element]
             for (name, value) in zip(pipe.variables, values) {
-                if pipe.isAssignment { set(name, value) } else { scope.append((name, value)) }
+                if pipe.isAssignment { try set(name, value) } else { scope.append((name, value)) }
             }
             let flow = try walk(body, element)
             scope.removeSubrange(min(count, scope.count)...)
@@ -104,9 +129,15 @@ struct TemplateRun {
 
     private mutating func elements(of value: TemplateValue) throws(TemplateHalt) -> [(TemplateValue, TemplateValue)] {
         switch value {
-        case .labels(let labels): return labels.pairs.map { (.text($0.name), .text($0.value)) }
-        case .samples(let samples): return samples.enumerated().map { (.integer(Int64($0)), .sample($1)) }
-        case .arguments(let values): return values.enumerated().map { (.text("arg\($0)"), $1) }
+        case .labels(let labels):
+            try spend(labels.count)
+            return labels.pairs.map { (.text($0.name), .text($0.value)) }
+        case .samples(let samples):
+            try spend(samples.count)
+            return samples.enumerated().map { (.integer(Int64($0)), .sample($1)) }
+        case .arguments(let values):
+            try spend(values.count)
+            return values.enumerated().map { (.text("arg\($0)"), $1) }
         case .integer(let count):
             try spend(Int(clamping: min(max(0, count), Int64(Self.stepsMax) + 1)))
             return (0..<max(0, count)).map { (.integer($0), .integer($0)) }
@@ -115,7 +146,8 @@ struct TemplateRun {
         }
     }
 
-    private mutating func set(_ name: String, _ value: TemplateValue) {
+    private mutating func set(_ name: String, _ value: TemplateValue) throws(TemplateHalt) {
+        try spend(scope.count / 64)
         if let known = scope.lastIndex(where: { $0.name == name }) { scope[known].value = value }
     }
 
@@ -139,7 +171,7 @@ struct TemplateRun {
         var value: TemplateValue?
         for command in pipe.commands { value = try evaluate(command, dot, last: value) }
         let result = value ?? .null
-        for name in pipe.variables { if pipe.isAssignment { set(name, result) } else { scope.append((name, result)) } }
+        for name in pipe.variables { if pipe.isAssignment { try set(name, result) } else { scope.append((name, result)) } }
         place = pipe.place
         return result
     }
@@ -148,7 +180,7 @@ struct TemplateRun {
     private mutating func evaluate(
         _ command: TemplateCommand, _ dot: TemplateValue, last: TemplateValue?
     ) throws(TemplateHalt) -> TemplateValue {
-        try spend()
+        try spend(1 + command.place.text.utf8.count / Self.bytesPerStep)
         let first = command.operands[0]
         let rest = command.operands.dropFirst()
         if case .function(let name) = first.kind, first.fields.isEmpty { return try call(name, command, Array(rest), dot, last) }
@@ -172,7 +204,9 @@ struct TemplateRun {
         case .dot: value = dot
         case .null: throw failure("nil is not a command")
         case .value(let constant): value = constant
-        case .variable(let name): value = scope.last { $0.name == name }?.value ?? .null
+        case .variable(let name):
+            try spend(scope.count / 64)
+            value = scope.last { $0.name == name }?.value ?? .null
         case .pipe(let pipe): value = try evaluate(pipe, dot)
         case .function(let name): value = try call(name, TemplateCommand(place: operand.place, operands: [operand]), [], dot, nil)
         }
@@ -181,6 +215,7 @@ struct TemplateRun {
             var values: [TemplateValue] = []
             for argument in arguments { values.append(try evaluate(argument, dot)) }
             if let last { values.append(last) }
+            try spend(passing: values, to: nil)
             return try checked { () throws(TemplateFailure) in try GoBuiltin.method(of: time, operand.fields, values) }
         }
         if !arguments.isEmpty || last != nil { throw failure("can't give argument to non-function \(operand.place.text)") }
@@ -219,6 +254,7 @@ struct TemplateRun {
         }
         if let last { values.append(last) }
         place = command.place
+        try spend(passing: values, to: name)
         if name == "query" {
             guard values.count == 1, case .text(let query) = values[0] else { throw failure("query wants one text") }
             switch answers[query] {
@@ -234,11 +270,13 @@ struct TemplateRun {
     private mutating func checked(
         _ name: String? = nil, _ body: () throws(TemplateFailure) -> TemplateValue
     ) throws(TemplateHalt) -> TemplateValue {
+        let value: TemplateValue
         do throws(TemplateFailure) {
-            let value = try body()
+            value = try body()
             if case .text(let text) = value { try spendBytes(text.utf8.count) }
-            return value
         } catch { throw failure(error.isOfArguments || name == nil ? error.reason : "error calling \(name ?? ""): \(error.reason)") }
+        if case .text(let text) = value { try spend(text.utf8.count / Self.bytesPerStep) }
+        return value
     }
 
     private func spendBytes(_ count: Int) throws(TemplateFailure) {

@@ -282,6 +282,13 @@ import Testing
         #expect(offsets.count > 90)
     }
 
+    @Test func `only the latest of many missed evaluations are listed`() {
+        let slots = EvaluationSlots(interval: 1, tenant: "a", namespace: "b", group: "c")
+        let now = 1_000_000 * Self.second
+        #expect(slots.missed(after: 0, until: now, age: 3600 * Self.second) == Array(now - 1439...now))
+        #expect(slots.missed(after: .max, until: now, age: 3600 * Self.second) == [])
+    }
+
     @Test func `rules that count the same lines by different labels share one count`() async throws {
         let asked = Mutex<[String]>([])
         let evaluation = RuleEvaluation(clock: WallClock { 0 }) { query, _ in

@@ -68,6 +68,21 @@ import Testing
             found.contains { $0.contains("has the value 9, not 1") } && found.contains { $0.contains("\"north: 9 errors\", not \"x\"") })
     }
 
+    @Test(arguments: [("1678-01-01T00:00:00Z", "290y"), ("2262-04-11T00:00:00Z", "0s")])
+    func `a test may start near the ends of the time range`(start: String, offset: String) async throws {
+        let rules = "groups: [{name: g, interval: 1d, query_offset: \(offset), rules: [{alert: A, expr: vector(1), for: 10d}]}]"
+        let test = """
+            rules: [a]
+            tests:
+            - start: '\(start)'
+              lines: [{stream: '{a="b"}', values: {3d: x}}]
+              alerts: [{at: 3d, alert: A, firing: []}]
+            """
+        let file = try RuleTestFile(Array(test.utf8))
+        let groups = try RuleGroupReader().file(Array(rules.utf8)).groups
+        #expect(try await RuleTestRun(file, groups).failures(of: file.tests[0]) == [])
+    }
+
     @Test(arguments: [
         ("", "empty"), ("rules: [a]\ntests: []", "`tests` is empty"), ("rules: [a]\ntests: [{name: x}]", "expects nothing"),
         ("rules: [a]\nfoo: 1\ntests: [{alerts: [{at: 1m, alert: A}]}]", "unknown key `foo`"),

@@ -61,6 +61,6 @@ public struct Alert: Equatable, Sendable {
         guard let last = toldAt[receiver] else { return receiver == .alertmanager || state == .firing }
         if let resolvedAt, resolvedAt > last { return true }
         if receiver.chat != nil, state == .resolved { return false }
-        return time - last > resendDelay
+        return time.saturatingSubtract(last) > resendDelay
     }
 }

@@ -33,11 +33,11 @@ struct AlertBook: Equatable, Sendable {
                     alerts[labels] = nil
                     continue
                 case .resolved:
-                    if let resolvedAt = alert.resolvedAt, time - resolvedAt > Alert.resolvedAge { alerts[labels] = nil }
+                    if let resolvedAt = alert.resolvedAt, time.saturatingSubtract(resolvedAt) > Alert.resolvedAge { alerts[labels] = nil }
                     continue
                 case .firing:
                     let since = alert.missingSince ?? time
-                    if keepFiringTime > 0, time - since < keepFiringTime {
+                    if keepFiringTime > 0, time.saturatingSubtract(since) < keepFiringTime {
                         alert.missingSince = since
                     } else {
                         alert.state = .resolved
@@ -48,7 +48,7 @@ struct AlertBook: Equatable, Sendable {
                 }
             }
             active += 1
-            if alert.state == .pending, time - alert.activeAt >= pendingTime {
+            if alert.state == .pending, time.saturatingSubtract(alert.activeAt) >= pendingTime {
                 alert.state = .firing
                 alert.firedAt = time
             }
@@ -66,7 +66,7 @@ struct AlertBook: Equatable, Sendable {
 
     /// A rule that now waits longer has alerts that fire too early: they wait again, and nobody is told.
     mutating func waitAgain(at time: Timestamp, pendingTime: Int64) {
-        for (labels, alert) in alerts where alert.state == .firing && time - alert.activeAt < pendingTime {
+        for (labels, alert) in alerts where alert.state == .firing && time.saturatingSubtract(alert.activeAt) < pendingTime {
             alerts[labels]?.state = .pending
             alerts[labels]?.firedAt = nil
             alerts[labels]?.toldAt = [:]

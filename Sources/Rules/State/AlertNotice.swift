@@ -34,7 +34,7 @@ extension GroupRun {
                 notices.append(
                     AlertNotice(
                         labels: labels, annotations: alert.annotations, value: alert.value, startsAt: alert.firedAt ?? alert.activeAt,
-                        endsAt: alert.resolvedAt ?? time + validity, isResolved: alert.state == .resolved,
+                        endsAt: alert.resolvedAt ?? time.saturatingAdd(validity), isResolved: alert.state == .resolved,
                         rule: index,
                         alert: alert.labels, receiver: receiver, lastToldAt: alert.toldAt[receiver]))
                 rules[index].book.told(receiver, of: alert.labels, at: time)

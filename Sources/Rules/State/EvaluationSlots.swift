@@ -32,11 +32,12 @@ public struct EvaluationSlots: Equatable, Sendable {
     /// Times behind `last` that had come by `now`, of the last `age` only.
     public func missed(after last: Timestamp, until now: Timestamp, age: Int64) -> [Timestamp] {
         var times: [Timestamp] = []
-        var time = next(after: max(last, now - age))
+        let span = min(age, interval.saturatingMultiply(by: Int64(Self.missedMax)))
+        var time = next(after: max(min(last, now), now - span))
         while time <= now {
             times.append(time)
             time += interval
         }
-        return Array(times.suffix(Self.missedMax))
+        return times
     }
 }

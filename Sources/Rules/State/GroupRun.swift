@@ -44,7 +44,9 @@ public struct GroupRun: Sendable {
         }
         // A rule that has failed keeps its series open.
         for rule in rules where rule.health == .err { ended.subtract(rule.series) }
-        for labels in ended.subtracting(written).sorted() { samples.append(RecordedSample(endOf: labels, at: time - group.queryOffset)) }
+        for labels in ended.subtracting(written).sorted() {
+            samples.append(RecordedSample(endOf: labels, at: time.saturatingSubtract(group.queryOffset)))
+        }
         evaluatedAt = start
         seconds = Double(max(0, evaluation.clock.now() - start)) / 1e9
         lastTime = time

@@ -57,12 +57,12 @@ public struct RuleRun: Sendable {
     ) async throws(Failure) -> [RecordedSample] {
         guard case .metric(let metric) = compiled.query else { throw Failure("rule result is not a vector or scalar") }
         let found: [RuleSample]
-        switch await evaluation.query(metric, time - offset) {
+        switch await evaluation.query(metric, time.saturatingSubtract(offset)) {
         case .samples(let samples): found = samples
         case .failed(let reason): throw Failure("rule evaluation failed: " + reason)
         }
         return rule.kind == .record
-            ? try recorded(found, at: time - offset, limit: limit)
+            ? try recorded(found, at: time.saturatingSubtract(offset), limit: limit)
             : try await alerted(found, at: time, offset: offset, limit: limit, evaluation)
     }
 
@@ -90,7 +90,8 @@ public struct RuleRun: Sendable {
         var answers: [String: AlertTemplate.Answer] = [:]
         for sample in found {
             let data = AlertData(
-                labels: sample.labels, value: sample.value, time: time - offset, externalLabels: evaluation.externalLabels,
+                labels: sample.labels, value: sample.value, time: time.saturatingSubtract(offset),
+                externalLabels: evaluation.externalLabels,
                 externalURL: evaluation.externalURL)
             var labels = sample.labels
             labels["__name__"] = nil
@@ -113,7 +114,7 @@ public struct RuleRun: Sendable {
             book.clear()
             throw Failure("exceeded limit of \(limit) with \(active) alerts")
         }
-        return book.active.flatMap { stateSamples(of: $0, at: time - offset) }
+        return book.active.flatMap { stateSamples(of: $0, at: time.saturatingSubtract(offset)) }
     }
 
     /// `ALERTS` and `ALERTS_FOR_STATE`. A label that the rule's template has removed has the template's text here, as Loki writes it.

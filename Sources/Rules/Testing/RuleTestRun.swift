@@ -30,7 +30,7 @@ public struct RuleTestRun: Sendable {
         var streams: [Labels: [TestSnapshot.Entry]] = [:]
         for line in test.lines {
             streams[line.stream, default: []].append(
-                TestSnapshot.Entry(time: test.start + line.offset, line: line.text, metadata: line.metadata))
+                TestSnapshot.Entry(time: test.start.saturatingAdd(line.offset), line: line.text, metadata: line.metadata))
         }
         let snapshot = TestSnapshot(streams)
         let clock = WallClock { test.start }
@@ -66,7 +66,7 @@ public struct RuleTestRun: Sendable {
             var checked = Set<Int>()
             var offset: Int64 = 0
             while offset <= last {
-                samples = await run.evaluate(at: test.start + offset, evaluation)
+                samples = await run.evaluate(at: test.start.saturatingAdd(offset), evaluation)
                 for (index, expectation) in ours.enumerated() where expectation.at < offset + interval && checked.insert(index).inserted {
                     failures += Self.failures(of: expectation, run, samples)
                 }

@@ -43,7 +43,8 @@ struct CloudFrontParser: Sendable {
 
     private mutating func setNames(_ names: [String]) {
         self.names = names
-        roles = names.map { CloudFrontNames.role($0, isRealtime: isRealtime || names.contains("cs-host")) }
+        let isRealtime = isRealtime || names.contains("cs-host")
+        roles = names.map { CloudFrontNames.role($0, isRealtime: isRealtime) }
     }
 
     // MARK: Columns

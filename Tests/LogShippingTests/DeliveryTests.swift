@@ -92,6 +92,8 @@ import Testing
             ),
             ("1 errors like: entry for stream 'x' has timestamp too old: y; 2 more errors", 3),
             ("entry for stream '{app=\"a\"}' has 20 label names; limit 15", 4), ("something else", 4),
+            ("total ignored: 9223372036854775807 out of 1, total ignored: 1 out of 1", 4),
+            ("9223372036854775807 errors like: max entry size; 9223372036854775807 more errors", 4),
         ])
     func `a message is counted by what it says`(message: String, count: Int) {
         #expect(Rejection.entries(message, of: Self.batch(["1", "2", "3", "4"])) == count)

@@ -42,6 +42,23 @@ import Testing
         for line in lines { #expect(places.time(line.time, 0, at: line.start) == .max) }
     }
 
+    @Test func `time marks stop at the latest time`() {
+        var marks = TimeMarks()
+        marks.append(start: 0, end: 100, time: .max - 10)
+        marks.append(start: 100, end: 200, time: Self.readTime)
+        #expect([5, 50, 150].map { marks.time(of: $0) } == [.max - 5, .max, .max])
+    }
+
+    @Test func `dated prefixes start at today if the checkpoint is in the future`() {
+        // 2026-07-01
+        #expect(DatedPrefix.expand(["{MM}/{dd}"], from: .max, to: Self.readTime) == ["07/01", "07/02"])
+    }
+
+    @Test(arguments: [#"{"settled":-9223372036854775808,"newest":0}"#, #"{"settled":0,"newest":0,"way":[9223372036854775807,0]}"#])
+    func `log group progress with a time out of range is discarded`(text: String) throws {
+        #expect(LogGroupProgress(try JSONValue(parsing: Array(text.utf8))) == nil)
+    }
+
     @Test func `container lines that are centuries apart are both shipped`() throws {
         let (folder, server) = (TemporaryFolder(), PushReceiver())
         let file = folder.write("a.log", "1700-01-01T00:00:00Z stdout P one\n2262-04-11T23:47:16.854775807Z stdout F two\nthree\n")

@@ -24,6 +24,16 @@ import Testing
         #expect(String(decoding: read.bytes, as: UTF8.self) == Self.positions)
     }
 
+    @Test(arguments: [
+        (#""head_bytes":1024"#, #""head_bytes":-1"#), (#""offset":4090"#, #""offset":-1"#),
+        (#""seen":1797570000"#, #""seen":-9223372036854775808"#), ("[[0,4090,", "[[-9223372036854775808,4090,"),
+        (#""cuts":[]"#, #""cuts":[],"tail":[4090,-1,7]"#), (#""cuts":[]"#, #""cuts":[],"place":[-1,5]"#),
+    ])
+    func `positions with impossible numbers are rejected`(valid: String, invalid: String) {
+        let text = Self.positions.replacing(valid, with: invalid)
+        #expect(throws: ConfigError.self) { try Positions(Array(text.utf8), path: "p") }
+    }
+
     @Test func `what later releases add is read, and the first one steps over it`() throws {
         var positions = try Positions(Array(Self.positions.utf8), path: "p")
         positions.entries[0].tail = FileTail(end: 4090, count: 64, checksum: 7)

@@ -46,7 +46,8 @@ public final class Backfill {
         var info = stat()
         fstat(descriptor, &info)
         reader.begin(
-            key: path, time: Int64(info.st_mtim.tv_sec) * Timestamp.nanosecondsPerSecond + Int64(info.st_mtim.tv_nsec),
+            key: path,
+            time: Int64(info.st_mtim.tv_sec).saturatingMultiply(by: .nanosecondsPerSecond).saturatingAdd(Int64(info.st_mtim.tv_nsec)),
             origin: path == "-" ? nil : ("filename", Nearby.realpath(path)))
         var buffer = [UInt8](repeating: 0, count: 256 << 10)
         do {

@@ -92,6 +92,8 @@ struct LogGroupProgress: Equatable {
         if let position = value["way"]?[0]?.integer, let settles = value["way"]?[1]?.integer {
             way = Way(position: position, settles: settles)
         }
+        let times = [settled, newest, way?.position ?? 0, way?.settles ?? 0]
+        guard times.allSatisfy({ Timestamp(unixMilliseconds: $0) != nil }) else { return nil }
     }
 
     var json: JSONValue {

@@ -9,14 +9,14 @@ import LokiAPI
 ///     entry for stream '{a="b"}' has 20 label names; limit 15                  all of that stream
 enum Rejection {
     static func entries(_ message: String, of batch: Batch) -> Int {
-        var sum = 0
+        var sum: Int64 = 0
         var isKnown = false
         for part in parts(message) {
             guard let count = count(part, batch) else { continue }
-            sum += count
+            sum = sum.saturatingAdd(Int64(count))
             isKnown = true
         }
-        return isKnown ? min(sum, batch.entries) : batch.entries
+        return isKnown ? min(Int(sum), batch.entries) : batch.entries
     }
 
     /// What `; ` separates, as long as an error begins behind it: labels may hold one, too.
@@ -64,7 +64,7 @@ enum Rejection {
         var rest = text
         while let found = rest.firstRange(of: words) {
             rest = rest[found.upperBound...]
-            if let count = Int(rest.prefix { $0.isNumber }) { sum = (sum ?? 0) + count }
+            if let count = Int(rest.prefix { $0.isNumber }) { sum = Int(Int64(sum ?? 0).saturatingAdd(Int64(count))) }
         }
         return sum
     }

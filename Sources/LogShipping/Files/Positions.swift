@@ -78,6 +78,14 @@ extension Positions.Entry {
             self.place = LinePlaces.Place(start: start, time: time)
         }
         packedBytes = file["packed_bytes"]?.integer
+        guard isValid else { return nil }
+    }
+
+    /// Whether the numbers can be offsets and lengths in a file.
+    private var isValid: Bool {
+        (0...FileIdentity.headBytesMax).contains(identity.headCount) && offset >= 0 && seenAt >= 0 && place?.start ?? 0 >= 0
+            && tail.map { (0...FileTail.bytesMax).contains($0.count) && $0.end >= 0 } != false
+            && marks.marks.allSatisfy { $0.start >= 0 && $0.start <= $0.end }
     }
 
     var bytes: [UInt8] {

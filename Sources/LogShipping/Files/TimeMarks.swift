@@ -33,13 +33,13 @@ struct TimeMarks: Equatable, Sendable {
     mutating func append(start: Int64, end: Int64, time: Timestamp) {
         var time = time
         // Times of a file never go back.
-        if let last = marks.last { time = max(time, last.time + (last.end - last.start)) }
+        if let last = marks.last { time = max(time, last.time.saturatingAdd(last.end - last.start)) }
         marks.append(Mark(start: start, end: end, time: time))
     }
 
     func time(of offset: Int64) -> Timestamp? {
         guard let mark = marks.last(where: { $0.start <= offset }) else { return nil }
-        return mark.time + (offset - mark.start)
+        return mark.time.saturatingAdd(offset - mark.start)
     }
 
     func isCut(_ offset: Int64) -> Bool { cuts.contains(offset) }

@@ -59,7 +59,7 @@ public final class LambdaWorker {
     }
 
     func handle(_ body: [UInt8], deadlineMilliseconds: Int64) -> Answer {
-        deadline.set(deadlineMilliseconds * 1_000_000 - Self.marginNanoseconds)
+        deadline.set(deadlineMilliseconds.saturatingMultiply(by: 1_000_000).saturatingSubtract(Self.marginNanoseconds))
         guard let event = try? JSONValue(parsing: body) else { return .failed("the event is no JSON") }
         if let data = event["awslogs"]?["data"]?.string { return subscription(data) }
         let records = event["Records"]?.array ?? []

@@ -25,9 +25,9 @@ public final class Metrics: Sendable {
 
     /// Counts a value in a histogram.
     func observe(_ name: String, _ labels: [(String, String)], _ value: Double, buckets: [Double]) {
-        for bound in buckets.sorted() {
+        for bound in buckets.filter({ $0 < .infinity }).sorted() {
             add(
-                name + "_bucket", labels + [("le", "\(bound == bound.rounded() ? "\(Int(bound))" : "\(bound)")")],
+                name + "_bucket", labels + [("le", Int(exactly: bound).map { "\($0)" } ?? "\(bound)")],
                 number: value <= bound ? 1 : 0)
         }
         add(name + "_bucket", labels + [("le", "+Inf")], number: 1)

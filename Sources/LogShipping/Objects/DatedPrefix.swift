@@ -11,7 +11,7 @@ enum DatedPrefix {
                 out.append(prefix)
                 continue
             }
-            for day in UTCDay.number(from)...UTCDay.number(to) + 1 {
+            for day in UTCDay.number(min(from, to))...UTCDay.number(to) + 1 {
                 let date = CivilDate(dayNumber: day)
                 let filled = fill(fill(fill(prefix, "{yyyy}", date.year, 4), "{MM}", date.month, 2), "{dd}", date.day, 2)
                 if out.last != filled { out.append(filled) }

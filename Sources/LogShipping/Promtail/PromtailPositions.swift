@@ -15,7 +15,9 @@ enum PromtailPositions {
         }
         for (path, offset) in positions {
             // Journals have a cursor there.
-            if let path = path.scalar?.string, let offset = offset.scalar.flatMap({ Int64($0.string) }) { offsets[path] = offset }
+            if let path = path.scalar?.string, let offset = offset.scalar.flatMap({ Int64($0.string) }), offset >= 0 {
+                offsets[path] = offset
+            }
         }
         return offsets
     }

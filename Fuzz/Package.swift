@@ -18,11 +18,19 @@ func library(_ name: String, _ dependencies: [Target.Dependency], exclude: [Stri
 let package = Package(
     name: "fuzz",
     platforms: [.macOS(.v15)],
+    dependencies: [.package(url: "https://github.com/jpsim/Yams", from: "6.2.2")],
     targets: [
         .executableTarget(name: "fuzz", dependencies: ["FuzzTargets"], swiftSettings: house + [.unsafeFlags(["-parse-as-library"])]),
         .target(
-            name: "FuzzTargets", dependencies: ["AWS", "CShims", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogStorage", "LokiAPI"],
+            name: "FuzzTargets",
+            dependencies: [
+                "AWS", "CShims", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogStorage", "LokiAPI", "Rules",
+                "TestSupport",
+            ],
             path: "FuzzTargets", swiftSettings: house),
+        // Links to the files of Tests/TestSupport that targets use; the whole module needs Swift Testing.
+        .target(name: "TestSupport", swiftSettings: house),
+        library("Rules", ["LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", .product(name: "Yams", package: "Yams")]),
         library(
             "LogEngine", ["CShims", "LogModel", "LogQL", "LogStorage"], exclude: ["Parse/README.md", "Template/README.md"]),
         library("LokiAPI", ["CShims", "HTTPTransport", "LogModel"]),

@@ -1,4 +1,7 @@
 #include "shims.h"
+#include <limits.h>
+#include <sched.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -18,4 +21,17 @@ void shim_set_time_slice(uint64_t nanoseconds) {
     own.runtime = nanoseconds;
     own.flags |= flag_not_inherited;
     (void)syscall(SYS_sched_setattr, 0, &own, 0);
+}
+
+int shim_affinity_cores(void) {
+    cpu_set_t set;
+    return sched_getaffinity(0, sizeof set, &set) == 0 ? CPU_COUNT(&set) : (int)sysconf(_SC_NPROCESSORS_ONLN);
+}
+
+int shim_raise_open_file_limit(void) {
+    struct rlimit limit;
+    if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return 1024;
+    struct rlimit raised = {limit.rlim_max, limit.rlim_max};
+    if (setrlimit(RLIMIT_NOFILE, &raised) == 0) limit = raised;
+    return limit.rlim_cur > INT_MAX ? INT_MAX : (int)limit.rlim_cur;
 }

@@ -1,3 +1,5 @@
+import LogModel
+
 /// Why there is no answer.
 public struct HTTPFailure: Error, Equatable, Sendable, CustomStringConvertible {
     public enum Kind: Equatable, Sendable {
@@ -37,6 +39,6 @@ public struct HTTPFailure: Error, Equatable, Sendable, CustomStringConvertible {
             default: .unreachable
             }
         // A handshake that the other side cut off is a connection that broke, not a matter of trust.
-        self.init(code == 35 && !reason.contains("certificate") ? .unreachable : kind, reason)
+        self.init(code == 35 && !reason.contains("certificate") ? .unreachable : kind, Secret.redactingURLs(in: reason))
     }
 }

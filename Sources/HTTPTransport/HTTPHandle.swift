@@ -1,5 +1,6 @@
 import CShims
 import Glibc
+import LogModel
 
 /// One libcurl handle with the connections it keeps: one blocking exchange at a time, by one thread at a time.
 final class HTTPHandle {
@@ -64,7 +65,7 @@ final class HTTPHandle {
             throw HTTPFailure(.badRequest, "the header `\(bad.name)` holds bytes that cannot be sent")
         }
         guard request.url.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else {
-            throw HTTPFailure(.badRequest, "the address `\(request.url)` holds bytes that cannot be sent")
+            throw HTTPFailure(.badRequest, "the address `\(Secret(url: request.url, isWebhook: true))` holds bytes that cannot be sent")
         }
         var status = 0
         var message = [CChar](repeating: 0, count: Int(SHIM_EXCHANGE_ERROR_MAX))

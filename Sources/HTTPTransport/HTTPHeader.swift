@@ -1,3 +1,5 @@
+import LogModel
+
 /// A header of a request or an answer.
 public struct HTTPHeader: Equatable, Sendable {
     public var name: String
@@ -21,6 +23,12 @@ public struct HTTPHeader: Equatable, Sendable {
         !name.isEmpty && name.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: ":") }
             && value.utf8.allSatisfy { $0 >= 0x20 || $0 == 0x09 }
     }
+}
+
+extension HTTPHeader: CustomStringConvertible, CustomReflectable {
+    /// Any header may carry a credential.
+    public var description: String { "\(name): \(Secret(value))" }
+    public var customMirror: Mirror { Mirror(self, children: []) }
 }
 
 extension [HTTPHeader] {

@@ -28,7 +28,15 @@ public struct RecentlyUsed<Key: Hashable, Value> {
         clock += 1
         self.bytes += bytes
         entries[key] = Entry(value: value, bytes: bytes, used: clock)
-        while self.bytes > bytesMax && entries.count > 1 { remove(entries.min { $0.value.used < $1.value.used }!.key) }
+        while self.bytes > bytesMax && entries.count > 1 { removeOldest() }
+    }
+
+    /// Removes and returns the least recently used value.
+    @discardableResult
+    public mutating func removeOldest() -> Value? {
+        guard let (key, entry) = entries.min(by: { $0.value.used < $1.value.used }) else { return nil }
+        remove(key)
+        return entry.value
     }
 
     public mutating func remove(_ key: Key) {

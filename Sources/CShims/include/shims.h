@@ -43,6 +43,10 @@ int shim_re2_groups(const shim_re2 *);
 // Instructions of the compiled form: how dear the pattern was to compile, and is to hold.
 int shim_re2_program_size(const shim_re2 *);
 const char *_Nullable shim_re2_group_name(const shim_re2 *, int group);
+// Called before a match, on its thread, whenever a few milliseconds of work may have been done; `slow_bytes` is not 0 if a match over
+// so many bytes would exceed SHIM_RE2_STEPS_MAX. A match finds nothing if it returns true.
+void shim_re2_set_interrupt(bool (*should_stop)(size_t slow_bytes));
+#define SHIM_RE2_STEPS_MAX (1 << 28)
 bool shim_re2_match(const shim_re2 *, const void *_Nullable bytes, size_t count);
 // Writes start, end of each of `groups` groups (0 is the whole match), -1 for one that took no part.
 bool shim_re2_captures(const shim_re2 *, const void *_Nullable bytes, size_t count, size_t from,
@@ -186,10 +190,16 @@ bool shim_is_last_holder(int descriptor);
 // ---- threads.c
 // Of the calling thread, whose share of the CPU stays: threads with shorter slices come first when they wake. Linux before 6.12 ignores it.
 void shim_set_time_slice(uint64_t nanoseconds);
+// The number of cores in the CPU affinity mask.
+int shim_affinity_cores(void);
+// Raises the soft limit of open files to the hard limit, and returns the limit in effect.
+int shim_raise_open_file_limit(void);
 
 // ---- memory.c
 // Gives back to the system what the allocator keeps.
 void shim_malloc_trim(void);
+// Limits the allocator's arenas; with `eager`, large blocks go back to the system as soon as they are freed.
+void shim_malloc_configure(int arenas, bool eager);
 // Asks for memory that is needed soon; any address will do.
 static inline void shim_prefetch(const void *address) { __builtin_prefetch(address); }
 

@@ -11,6 +11,12 @@ public struct ByteTexts: Equatable, Sendable {
 
     public var count: Int { ends.count }
 
+    /// Makes room for a total of so many texts and bytes.
+    public mutating func reserveCapacity(texts: Int, bytes total: Int) {
+        ends.reserveCapacity(texts)
+        bytes.reserveCapacity(total)
+    }
+
     public mutating func append(_ text: some Collection<UInt8>) {
         bytes.append(contentsOf: text)
         ends.append(UInt32(bytes.count))
@@ -27,9 +33,12 @@ public struct ByteTexts: Equatable, Sendable {
     }
 
     /// Where a text stands, of texts that ascend in byte order; nil: nowhere.
-    public func position(of text: String) -> Int? {
-        let at = (0..<count).partition { bytes[range($0)].lexicographicallyPrecedes(text.utf8) }
-        return at < count && bytes[range(at)].elementsEqual(text.utf8) ? at : nil
+    ///
+    /// - Parameter among: the texts that ascend, if not all do.
+    public func position(of text: String, among: Range<Int>? = nil) -> Int? {
+        let among = among ?? 0..<count
+        let at = among.partition { bytes[range($0)].lexicographicallyPrecedes(text.utf8) }
+        return at < among.upperBound && bytes[range(at)].elementsEqual(text.utf8) ? at : nil
     }
 
     public var memoryBytes: Int { bytes.count + ends.count * 4 }

@@ -4,8 +4,9 @@ public struct PackedNumbers: Equatable, Sendable {
     private var bytes: [UInt8] = []
 
     /// - Parameter bound: above every number, at most 2^32.
-    public init(below bound: Int) {
+    public init(below bound: Int, capacity: Int = 0) {
         width = bound <= 1 << 8 ? 1 : bound <= 1 << 16 ? 2 : 4
+        bytes.reserveCapacity(capacity * width)
     }
 
     public var count: Int { bytes.count / width }

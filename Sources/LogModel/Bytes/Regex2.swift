@@ -7,18 +7,63 @@ public struct RegexError: Error, Equatable, CustomStringConvertible {
 }
 
 /// A compiled RE2 regular expression: the syntax and the answers of Go's regexp, in linear time, on bytes.
+///
+/// Once the current ``Budget`` is exhausted a match may give up and find nothing, so check the budget before using results.
 public final class Regex2: @unchecked Sendable {
     // Sendable: RE2 objects are immutable after construction and documented as safe for concurrent use.
     private let handle: OpaquePointer
+    private let memory = Budget.reservation()
     public let pattern: String
     /// Number of capture groups.
     public let groupCount: Int
     /// Instructions of the compiled form: a short pattern (`\pL{500}`) may have very many. At most about 350,000; larger ones are refused.
     public var programSize: Int { Int(shim_re2_program_size(handle)) }
 
+    /// Under a budget, the maximum of a text's length times the pattern's atoms, with counted repetitions expanded.
+    public static let stepsMax = Int(SHIM_RE2_STEPS_MAX)
+
+    /// Each `\p` class takes about 32 KiB and 0.2 ms to compile, which cannot be interrupted.
+    static let unicodeClassesMax = 1000
+
+    @TaskLocal private static var allowsSlowMatches = false
+
+    /// Runs `body` without the limit of ``stepsMax``.
+    public static func allowingSlowMatches<E>(_ body: () throws(E) -> Void) throws(E) {
+        try $allowsSlowMatches.withValue(true) { Result(catching: body) }.get()
+    }
+
+    /// Reserves the working memory of the compiler.
+    private static func admit(_ pattern: String, in scratch: Reservation) throws(RegexError) {
+        var (classes, isEscaped) = (0, false)
+        for byte in pattern.utf8 {
+            if isEscaped && byte | 0x20 == UInt8(ascii: "p") { classes += 1 }
+            isEscaped = !isEscaped && byte == UInt8(ascii: "\\")
+        }
+        if classes > unicodeClassesMax { throw RegexError(reason: "expression too large: more than \(unicodeClassesMax) Unicode classes") }
+        let bytes = classes << 15 + 64 * pattern.utf8.count
+        if bytes < 1 << 18 { return }
+        do throws(BudgetError) {
+            try Budget.check()
+            try scratch.reserve(bytes)
+        } catch {
+            Budget.current?.stop(error)
+            throw RegexError(reason: error.description)
+        }
+    }
+
+    private static let installInterrupt: Void = shim_re2_set_interrupt { slowBytes in
+        guard let budget = Budget.current, !budget.isEssential else { return false }
+        if slowBytes > 0 && !allowsSlowMatches { budget.stop(.regexTooSlow(textBytes: slowBytes)) }
+        return budget.failure != nil
+    }
+
     /// - Parameter dotMatchesNewline: as with `(?s)`; Prometheus compiles what replaces labels so.
     /// - Throws: ``RegexError``.
     public init(_ pattern: String, dotMatchesNewline: Bool = false) throws(RegexError) {
+        Self.installInterrupt
+        let scratch = Budget.reservation()
+        defer { withExtendedLifetime(scratch) {} }
+        try Self.admit(pattern, in: scratch)
         var pattern = pattern
         var message = [CChar](repeating: 0, count: 512)
         let made = pattern.withUTF8 { bytes in
@@ -30,6 +75,8 @@ public final class Regex2: @unchecked Sendable {
         handle = made
         self.pattern = pattern
         groupCount = Int(shim_re2_groups(made))
+        // The program, and the work queues of its matches.
+        do throws(BudgetError) { try memory.reserve(2048 + 64 * programSize) } catch { Budget.current?.stop(error) }
     }
 
     deinit { shim_re2_free(handle) }

@@ -36,6 +36,9 @@ public struct Labels: Hashable, Sendable {
 
     public var isEmpty: Bool { encoded.isEmpty }
 
+    /// An estimate of the memory that the set takes, with its allocation's header.
+    public var memoryBytes: Int { encoded.count + 56 }
+
     public var count: Int {
         var count = 0
         forEach { _, _ in count += 1 }

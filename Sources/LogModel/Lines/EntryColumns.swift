@@ -18,6 +18,9 @@ public struct EntryColumns: Equatable, Sendable {
     /// Bytes of lines and metadata, the size limits and flushes go by.
     public var byteCount: Int { lines.count + metadata.count }
 
+    /// The memory of all columns.
+    public var memoryBytes: Int { byteCount + 12 * count + 4 * metadataEnds.count }
+
     public func byteCount(of rows: Range<Int>) -> Int {
         if rows.isEmpty { return 0 }
         let lines = lineRange(rows.upperBound - 1).upperBound - lineRange(rows.lowerBound).lowerBound

@@ -37,6 +37,9 @@ public struct PushedEntries: Equatable, Sendable {
     public var count: Int { columns.count }
     public var byteCount: Int { columns.byteCount }
 
+    /// An estimate of the memory that rows and labels take.
+    public var memoryBytes: Int { streams.reduce(columns.memoryBytes) { $0 + $1.labels.memoryBytes + MemoryLayout<Stream>.stride } }
+
     /// Each stream with columns of its own: for tests and small tools.
     public var batches: [StreamBatch] {
         streams.map { stream in

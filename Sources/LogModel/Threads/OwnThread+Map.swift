@@ -1,11 +1,12 @@
 extension OwnThread {
-    /// `body` of each element, in their order, so many at a time. Blocks; the first error ends it.
+    /// `body` of each element, in their order, so many at a time. Blocks; the first error ends it. The threads share the caller's budget.
     public static func map<Element: Sendable, Result: Sendable, Failure: Error>(
         _ elements: [Element], threads: Int, _ body: @escaping @Sendable (Element) throws(Failure) -> Result
     ) throws(Failure) -> [Result] {
         if elements.count == 1 { return [try body(elements[0])] }
         let progress = Monitor(MapProgress<Result, Failure>(results: Array(repeating: nil, count: elements.count)))
         let workers = min(threads, elements.count)
+        let budget = Budget.current
         progress.change { $0.running = workers }
         for _ in 0..<workers {
             start {
@@ -14,10 +15,12 @@ extension OwnThread {
                     defer { progress.next += 1 }
                     return progress.next
                 }) {
-                    do throws(Failure) {
-                        let result = try body(elements[index])
-                        progress.withLock { $0.results[index] = result }
-                    } catch { progress.withLock { $0.failure = error } }
+                    Budget.$current.withValue(budget) {
+                        do throws(Failure) {
+                            let result = try body(elements[index])
+                            progress.withLock { $0.results[index] = result }
+                        } catch { progress.withLock { $0.failure = error } }
+                    }
                 }
                 progress.change { $0.running -= 1 }
             }

@@ -53,7 +53,7 @@ let package = Package(
         .target(
             name: "LogShipping",
             dependencies: [
-                "AWS", "HTTPTransport", "LogEngine", "LogModel", "LogParsing", "LogQL", "LokiAPI", "ObjectStores",
+                "AWS", "HTTPTransport", "LogEngine", "LogModel", "LogParsing", "LogQL", "LokiAPI", "ObjectStores", "YAMLInput",
                 .product(name: "Yams", package: "Yams"),
             ],
             swiftSettings: house),
@@ -73,7 +73,7 @@ let package = Package(
             name: "SigynServer",
             dependencies: [
                 "AWS", "BuildInfo", "CShims", "HTTPTransport", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI",
-                "ObjectStores", "Rules", "SharedCatalog", "WebPage",
+                "ObjectStores", "Rules", "SharedCatalog", "WebPage", "YAMLInput",
                 .product(name: "HTTPTypes", package: "swift-http-types"),
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
@@ -86,8 +86,12 @@ let package = Package(
         // Rule groups, the life of an alert, templates, what receivers get: pure.
         .target(
             name: "Rules",
-            dependencies: ["LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", .product(name: "Yams", package: "Yams")],
+            dependencies: [
+                "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "YAMLInput", .product(name: "Yams", package: "Yams"),
+            ],
             swiftSettings: house),
+        // Parses YAML within limits.
+        .target(name: "YAMLInput", dependencies: ["LogModel", .product(name: "Yams", package: "Yams")], swiftSettings: house),
         // The page for browsers: files, put into the program by #embed.
         .target(name: "WebPage", exclude: ["page"]),
         // Runs a query over a snapshot: plan, pipeline per batch, aggregation.
@@ -143,6 +147,7 @@ let package = Package(
         .testTarget(
             name: "SharedCatalogTests", dependencies: ["AWS", "LogCatalog", "LogModel", "ObjectStores", "SharedCatalog", "TestSupport"],
             swiftSettings: house),
+        .testTarget(name: "YAMLInputTests", dependencies: ["LogModel", "YAMLInput"], swiftSettings: house),
         .testTarget(name: "RulesTests", dependencies: ["LogModel", "LogQL", "LokiAPI", "Rules", "TestSupport"], swiftSettings: house),
         .testTarget(name: "LokiAPITests", dependencies: ["CShims", "LogModel", "LokiAPI", "TestSupport"], swiftSettings: house),
         .testTarget(name: "LogParsingTests", dependencies: ["CShims", "LogModel", "LogParsing", "TestSupport"], swiftSettings: house),
@@ -152,7 +157,11 @@ let package = Package(
             exclude: ["Fixtures"], swiftSettings: house),
         .testTarget(name: "AWSTests", dependencies: ["AWS", "HTTPTransport", "LogModel", "TestSupport"], swiftSettings: house),
         .testTarget(
-            name: "SigynServerTests", dependencies: ["CShims", "LogModel", "LogStorage", "LokiAPI", "SigynServer", "TestSupport"],
+            name: "SigynServerTests",
+            dependencies: [
+                "CShims", "LogModel", "LogStorage", "LokiAPI", "SigynServer", "TestSupport",
+                .product(name: "NIOEmbedded", package: "swift-nio"),
+            ],
             swiftSettings: house),
         .testTarget(
             name: "EndToEndTests", dependencies: ["LogModel", "LokiAPI", "TestSupport"], exclude: ["Fixtures"], swiftSettings: house),
@@ -172,7 +181,11 @@ let package = Package(
             ],
             swiftSettings: house),
         .target(
-            name: "FuzzTargets", dependencies: ["AWS", "CShims", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogStorage", "LokiAPI"],
+            name: "FuzzTargets",
+            dependencies: [
+                "AWS", "CShims", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogStorage", "LokiAPI", "Rules",
+                "TestSupport",
+            ],
             path: "Tests/FuzzTargets", swiftSettings: house),
         .testTarget(name: "FuzzTests", dependencies: ["FuzzTargets", "LogModel", "LogQL", "LokiAPI", "TestSupport"], swiftSettings: house),
         .testTarget(name: "TidyTests", dependencies: ["TestSupport"], swiftSettings: house),

@@ -92,7 +92,10 @@ extension LogStore {
                     if objects.isLocal { collector.collect() }
                     if state.withLock({ $0.stopping }) { return false }
                 }
-            } catch { report(StorageEvent(.error, "merge failed", ["error": "\(error)"])) }
+            } catch {
+                if state.withLock({ $0.stopping }) { return false }
+                report(StorageEvent(.error, "merge failed", ["error": "\(error)"]))
+            }
         }
         return pause()
     }

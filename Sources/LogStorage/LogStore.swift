@@ -61,7 +61,8 @@ public final class LogStore: Sendable {
         }
         do throws(StorageError) {
             return try LogStore(
-                disk: disk, directory: directory, objects: objects ?? DiskStore(disk: disk, root: directory), catalog: catalog,
+                disk: disk, directory: directory,
+                objects: objects ?? DiskStore(disk: disk, root: directory, openFilesMax: options.openSegmentsMax), catalog: catalog,
                 neighbours: neighbours, checkOwner: checkOwner, options: options, clock: clock, lock: lock, report: report)
         } catch {
             catalog.close()
@@ -81,7 +82,7 @@ public final class LogStore: Sendable {
         self.report = report
         self.lock = lock
         let logs = LogFolder(disk: disk, folder: directory + "/wal", report: report)
-        cache = SegmentCache(bytesMax: options.directoryCacheBytes, blockBytesMax: options.blockCacheBytes)
+        cache = SegmentCache(bytesMax: options.directoryCacheBytes, blockBytesMax: options.blockCacheBytes, memory: options.readMemory)
         objects = SegmentStore(stored, local: options.orphanGrace == 0 ? (disk, directory) : nil)
         var opened = try StoreOpening(disk: disk, directory: directory, catalog: source, options: options, clock: clock, report: report)
         opened.recordRun(logs)
@@ -97,8 +98,10 @@ public final class LogStore: Sendable {
         collector = GarbageCollector(
             segments: stored, walObjects: neighbours.logs, walFiles: keepsLog ? logs : nil, catalog: catalog, following: following,
             grace: options.orphanGrace, report: report)
-        flusher = Flusher(state: state, catalog: catalog, repair: repair, options: options)
-        merger = Merger(state: state, catalog: catalog, repair: repair, cache: cache, options: options, clock: clock, report: report)
+        let budgets = MaintenanceBudgets(pool: options.maintenanceMemory)
+        flusher = Flusher(state: state, catalog: catalog, repair: repair, budgets: budgets, options: options)
+        merger = Merger(
+            state: state, catalog: catalog, repair: repair, cache: cache, budgets: budgets, options: options, clock: clock, report: report)
         failover = Failover(walObjects: SegmentStore(neighbours.logs), flusher: flusher, following: following, report: report)
         peerReader = CatchUp(following, failover, ask: neighbours.ask)
         copies = LogCopies(flushedLog: known.flushedLog, pieces: opened.pieces, clock: clock, isEnabled: known.node > 0)
@@ -166,7 +169,12 @@ public final class LogStore: Sendable {
         if let failure { throw failure }
     }
 
-    /// The same, for a thread that may wait.
+    /// Starts a flush of the head unless it is nearly empty: for a server that is short of memory.
+    public func flushEarly() {
+        if state.withLock({ $0.wal.active.memoryBytes > options.headBytesMax / 8 }) { committer.seal {} }
+    }
+
+    /// ``flush()`` for a thread that may wait.
     public func flushBlocking() throws(StorageError) {
         let answer = Monitor<StorageError??>(nil)
         flush { failure in answer.change { $0 = .some(failure) } }
@@ -225,7 +233,7 @@ public final class LogStore: Sendable {
         return state.withLock { state in
             var metrics = state.metrics
             let heads = state.wal.heads
-            metrics.headBytes = heads.reduce(0) { $0 + $1.bytes }
+            metrics.headBytes = heads.reduce(0) { $0 + $1.memoryBytes }
             metrics.headEntries = heads.reduce(0) { $0 + $1.rows }
             metrics.headStreams = heads.reduce(0) { $0 + $1.tenants.values.reduce(0) { $0 + $1.streams.count } }
             metrics.sealedHeads = state.wal.sealed.count
@@ -249,6 +257,7 @@ public final class LogStore: Sendable {
     public func close() throws(StorageError) {
         committer.stop()
         state.change { $0.stopping = true }
+        merger.budgets.cancelMerges()
         _ = threads.wait { $0 == 0 ? true : nil }
         defer {
             catalog.close()

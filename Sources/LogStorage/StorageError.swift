@@ -1,4 +1,5 @@
 import LogCatalog
+import LogModel
 
 /// What storage could not do. A kind exists only where the caller acts differently on it.
 public struct StorageError: Error, Equatable, Sendable, CustomStringConvertible {
@@ -33,6 +34,16 @@ extension StorageError {
         case let error as CatalogError: self.init(error.kind == .unavailable ? .unavailable : .cannotOpen, error.message)
         default: self.init(.unavailable, "\(error)")
         }
+    }
+
+    /// Stops the current budget, so that whoever admitted the work reports the reason, however the error is wrapped on its way.
+    public init(stopping error: BudgetError) {
+        Budget.current?.stop(error)
+        self.init(.unavailable, error.description)
+    }
+
+    public static func underBudget<T>(_ body: () throws(BudgetError) -> T) throws(StorageError) -> T {
+        do { return try body() } catch { throw StorageError(stopping: error) }
     }
 
     /// - Parameter name: the object, or `ID in OBJECT`.

@@ -20,7 +20,7 @@ public enum BlockEncoding: Sendable {
 /// Settings of the store. Sizes in bytes, durations in nanoseconds.
 public struct StorageOptions: Sendable {
     public var walSync: WALSync = .always
-    /// The head is flushed to segments when it holds so many bytes of lines and metadata.
+    /// The head is flushed to segments when its entries and labels take so much memory.
     public var headBytesMax = 64 << 20
     /// … or when its oldest entry came so long ago.
     public var headAgeMax: Int64 = 15 * 60 * Timestamp.nanosecondsPerSecond
@@ -53,6 +53,12 @@ public struct StorageOptions: Sendable {
     public var directoryCacheBytes = 64 << 20
     /// Pieces of blocks, checked and unpacked, kept for the next query.
     public var blockCacheBytes = 128 << 20
+    /// Counts the directories of open segments, whether the cache or a query holds them.
+    public var readMemory = MemoryPool()
+    /// Counts flushes and merges. A merge may use the limit minus `headBytesMax`.
+    public var maintenanceMemory = MemoryPool()
+    /// The maximum number of file descriptors for segments.
+    public var openSegmentsMax = 256
     /// Pushes wait so long for a full head's flush before they are refused.
     public var roomWaitMax: Int64 = 5 * Timestamp.nanosecondsPerSecond
     /// The delay between retiring an object in a bucket and deleting it; longer than the longest query. 0 means that segments are on the local

@@ -2,8 +2,11 @@
 public struct DiskStore: DeletableStore {
     let disk: any Disk
     let root: String
+    private let openFiles: OpenFiles
 
-    public init(disk: any Disk, root: String) {
+    /// - Parameter openFilesMax: the maximum number of file descriptors that idle readers keep; beyond it they reopen their files.
+    public init(disk: any Disk, root: String, openFilesMax: Int = 256) {
+        openFiles = OpenFiles(limit: openFilesMax)
         self.disk = disk
         self.root = root
     }
@@ -19,9 +22,7 @@ public struct DiskStore: DeletableStore {
     }
 
     public func open(_ name: String) throws(ObjectStoreError) -> any ObjectReader {
-        do throws(DiskError) { return DiskObjectReader(file: try disk.open(root + "/" + name), name: name) } catch {
-            throw ObjectStoreError(error)
-        }
+        try DiskObjectReader(disk: disk, path: root + "/" + name, name: name, openFiles: openFiles)
     }
 
     public func delete(_ name: String) throws(ObjectStoreError) {
@@ -83,27 +84,5 @@ private final class DiskObjectWriter: ObjectWriter {
     func abandon() {
         // Best effort: what stays is an orphan, which the next start removes.
         try? disk.remove(path + ".part")
-    }
-}
-
-private final class DiskObjectReader: ObjectReader {
-    private let file: any DiskFile
-    private let name: String
-
-    init(file: any DiskFile, name: String) {
-        self.file = file
-        self.name = name
-    }
-
-    func size() throws(ObjectStoreError) -> Int {
-        do throws(DiskError) { return try file.size() } catch { throw ObjectStoreError(error) }
-    }
-
-    func read(at offset: Int, into buffer: UnsafeMutableRawBufferPointer) throws(ObjectStoreError) {
-        let got: Int
-        do throws(DiskError) { got = try file.read(at: offset, into: buffer) } catch { throw ObjectStoreError(error) }
-        guard got == buffer.count else {
-            throw ObjectStoreError(.notFound, "\(name) ends at byte \(offset + got), before byte \(offset + buffer.count)")
-        }
     }
 }

@@ -11,6 +11,7 @@ struct Flusher: Sendable {
     let state: Monitor<StoreState>
     let catalog: CatalogWriter
     let repair: CatalogRepair
+    let budgets: MaintenanceBudgets
     let options: StorageOptions
 
     /// Flushes the oldest sealed head and answers it: log files up to its last one may go. Nil: there was none.
@@ -45,28 +46,35 @@ struct Flusher: Sendable {
         var time: TimeRange
         /// Of all entries of the tenant.
         var bytes: Int
+        var version: UInt32
     }
 
     /// Entries of a head as segments that no catalog names yet.
     func write(_ head: Head) throws(StorageError) -> [SegmentRecord] {
         try repair.ensureStarted()
+        let hasOlderReaders = state.withLock { $0.cluster.format < .lifecycle }
         var parts = head.tenants.keys.sorted().flatMap { tenant in
             let entries = head.tenants[tenant]!
             let bytes = entries.streams.reduce(0) { $0 + $1.bytes }
-            return Self.dayGroups(entries).map { Part(tenant: tenant, time: $0, bytes: bytes) }
+            var names = NumberedTexts()
+            for stream in entries.streams { stream.labels.forEach({ name, _ in _ = names.number(of: name) }) }
+            let version = SegmentFormat.version(names: names.count, streams: entries.streams.count, hasOlderReaders: hasOlderReaders)
+            return Self.dayGroups(entries).map { Part(tenant: tenant, time: $0, bytes: bytes, version: version) }
         }
         // Small ones share objects, and stand together for it.
         let large = parts.partition { $0.bytes >= SegmentBatch.smallBytes }
         parts = parts[..<large].sorted { $0.tenant < $1.tenant } + parts[large...].sorted { $0.tenant < $1.tenant }
         let batch = SegmentBatch(catalog.objects, ids: state.withLock { $0.segments.takeIDs(parts.count) })
         do {
-            for part in parts {
-                let origin = { (id: UInt64) in SegmentOrigin.flushed(id, log: head.lastLog, logBytes: head.lastLogBytes) }
-                _ = try batch.write(tenant: part.tenant, bytes: part.bytes, options: options, origin: origin) { writer in
-                    try Self.write(head.tenants[part.tenant]!, time: part.time, to: writer)
+            return try budgets.run(.flush, memoryBytes: head.memoryBytes, rawBytes: head.bytes) {
+                for part in parts {
+                    let origin = { (id: UInt64) in SegmentOrigin.flushed(id, log: head.lastLog, logBytes: head.lastLogBytes) }
+                    _ = try batch.write(tenant: part.tenant, bytes: part.bytes, options: options, version: part.version, origin: origin) {
+                        try Self.write(head.tenants[part.tenant]!, time: part.time, to: $0)
+                    }
                 }
+                return try batch.finish()
             }
-            return try batch.finish()
         } catch {
             batch.abandon()
             throw StorageError(.unavailable, "\(error)")

@@ -17,7 +17,9 @@ enum MergePlan {
         for tenant in state.segments.unmerged.sorted() {
             let segments = state.segments[tenant]
             guard
-                let run = next(segments.map(\.record), options: options, unreadable: unreadable, isOurs: { work.isOurs("\(tenant)/\($0)") })
+                let run = next(
+                    segments.map(\.record), options: options, unreadable: unreadable, memory: state.segments.mergeMemory,
+                    isOurs: { work.isOurs("\(tenant)/\($0)") })
             else {
                 state.segments.unmerged.remove(tenant)
                 continue
@@ -38,24 +40,43 @@ enum MergePlan {
     ///
     /// - Parameters:
     ///   - segments: all of a tenant.
+    ///   - memory: by segment, what merging it needs, as far as that is known.
     ///   - isOurs: whether this server merges those of a day.
     static func next(
-        _ segments: [SegmentRecord], options: StorageOptions, unreadable: Set<UInt64> = [], isOurs: (Int64) -> Bool = { _ in true }
+        _ segments: [SegmentRecord], options: StorageOptions, unreadable: Set<UInt64> = [], memory: [UInt64: Int] = [:],
+        isOurs: (Int64) -> Bool = { _ in true }
     ) -> [SegmentRecord]? {
         for (_, sameDay) in Dictionary(grouping: segments, by: { UTCDay.number($0.firstTime) }).sorted(by: { $0.key < $1.key }) {
             for readable in sameDay.split(whereSeparator: { unreadable.contains($0.id) }) {
-                if let run = dueRun(readable, options), isSafe(run, among: segments), isOurs(UTCDay.number(run[0].firstTime)) { return run }
+                if let run = dueRun(readable, options, memory), isSafe(run, among: segments), isOurs(UTCDay.number(run[0].firstTime)) {
+                    return run
+                }
             }
         }
         return nil
     }
 
-    private static func dueRun(_ segments: ArraySlice<SegmentRecord>, _ options: StorageOptions) -> [SegmentRecord]? {
+    private static func dueRun(_ segments: ArraySlice<SegmentRecord>, _ options: StorageOptions, _ memory: [UInt64: Int])
+        -> [SegmentRecord]?
+    {
         var run: [SegmentRecord] = []
+        /// The first two or more neighbours of a due run that fit into memory together.
+        func admitted() -> [SegmentRecord]? {
+            guard run.count >= options.mergeSegmentsMin else { return nil }
+            for start in run.indices {
+                var room = options.mergeMemoryMax
+                let fitting = run[start...].prefix { segment in
+                    room -= memory[segment.id] ?? 0
+                    return room >= 0
+                }
+                if fitting.count >= 2 { return Array(fitting) }
+            }
+            return nil
+        }
         var bytes = 0
         for segment in segments {
             if let level = run.first?.level, level != segment.level || bytes + segment.rawBytes > options.mergeBytesMax {
-                if run.count >= options.mergeSegmentsMin { return run }
+                if let admitted = admitted() { return admitted }
                 run = []
                 bytes = 0
             }
@@ -63,7 +84,14 @@ enum MergePlan {
             run.append(segment)
             bytes += segment.rawBytes
         }
-        return run.count >= options.mergeSegmentsMin ? run : nil
+        return admitted()
+    }
+
+    /// An estimate of what a segment adds to a merge: its directory, its streams in the new one while that is built and encoded, and a block.
+    static func memoryBytes(of directory: SegmentDirectory) -> Int {
+        let block = directory.blocks.lazy.map { $0[.lines].rawBytes + $0[.metadata].rawBytes + 24 * $0.rows }.max() ?? 0
+        let table = directory.streams
+        return directory.memoryBytes + 3 * table.memoryBytes + 48 * (table.names.count + table.values.count + table.count) + 2 * block
     }
 
     /// A segment that arrived between two of the run and shares their time would change places with one of them: lines of one
@@ -74,5 +102,13 @@ enum MergePlan {
         let first = run.map(\.firstTime).min()!
         let last = run.map(\.lastTime).max()!
         return !all.contains { !ids.contains($0.id) && orders.contains($0.order) && $0.firstTime <= last && $0.lastTime >= first }
+    }
+}
+
+extension StorageOptions {
+    /// The memory of one merge. A merged directory must also stay far below what the format allows.
+    var mergeMemoryMax: Int {
+        let formatMax = 2 * SegmentFormat.directoryBytesMax
+        return maintenanceMemory.limit == 0 ? formatMax : min(formatMax, maintenanceMemory.limit - headBytesMax)
     }
 }

@@ -8,6 +8,7 @@ struct Merger: Sendable {
     let catalog: CatalogWriter
     let repair: CatalogRepair
     let cache: SegmentCache
+    let budgets: MaintenanceBudgets
     let options: StorageOptions
     let clock: WallClock
     let report: @Sendable (StorageEvent) -> Void
@@ -134,14 +135,15 @@ struct Merger: Sendable {
         let sources = groups.flatMap(\.sources)
         var isWritten = false
         do {
-            let merged = try merge(groups)
+            let rawBytes = sources.reduce(0) { $0 + $1.record.rawBytes }
+            guard let merged = try budgets.run(.merge, rawBytes: rawBytes, { try merge(groups) }) else { return }
             isWritten = true
             try commit(merged, replacing: sources, reason, merges: groups.count { $0.sources.count > 1 })
         } catch {
             state.withLock { $0.metrics.mergeFailures += 1 }
             if !isWritten {
                 // A failed write is an ObjectStoreError, and says nothing about the sources.
-                for source in sources where !(error is ObjectStoreError) {
+                for source in sources where !(error is ObjectStoreError) && !state.withLock({ $0.stopping }) {
                     do throws(StorageError) { try DeepCheck(objects: catalog.objects).check(source.record) } catch {
                         return try skip(source, after: error)
                     }
@@ -176,9 +178,25 @@ struct Merger: Sendable {
         }
     }
 
-    /// Segments of which nothing is kept have none in their place.
-    private func merge(_ groups: [Group]) throws -> [SegmentRecord] {
-        let retention = state.withLock { $0.retention.deletable($0.cluster, clock: clock) }
+    /// Opens the sources of a group and reserves the memory of their merge. Returns nil if several do not fit; the next plan knows their sizes.
+    private func admit(_ sources: [LiveSegment], _ memory: Reservation) throws(StorageError) -> [SegmentReader]? {
+        var readers: [SegmentReader] = []
+        for source in sources {
+            let reader = try cache.reader(source)
+            let bytes = MergePlan.memoryBytes(of: reader.directory)
+            state.withLock { $0.segments.mergeMemory[source.record.id] = bytes }
+            memory.charge(bytes)
+            if sources.count > 1 && memory.bytes > options.mergeMemoryMax { return nil }
+            readers.append(reader)
+        }
+        return readers
+    }
+
+    /// Segments of which nothing is kept have none in their place. Nil: a group needs too much memory, and nothing was written.
+    private func merge(_ groups: [Group]) throws -> [SegmentRecord]? {
+        let (retention, hasOlderReaders) = state.withLock {
+            ($0.retention.deletable($0.cluster, clock: clock), $0.cluster.format < .lifecycle)
+        }
         // Small ones share objects, and stand together for it.
         let sorted = groups.map { ($0, $0.sources.reduce(0) { $0 + $1.record.rawBytes }) }.sorted { $0.1 < $1.1 }
         let (ids, log) = state.withLock { ($0.segments.takeIDs(groups.count), $0.wal.flushedLog) }
@@ -187,7 +205,19 @@ struct Merger: Sendable {
             for (group, bytes) in sorted {
                 let tenant = group.sources[0].record.tenant
                 let horizon = retention.horizon(of: tenant)
-                let cursors = try group.sources.map { try SegmentCursor(cache.reader($0)) }
+                let memory = Budget.reservation()
+                defer { withExtendedLifetime(memory) {} }
+                guard let readers = try admit(group.sources, memory) else {
+                    batch.abandon()
+                    return nil
+                }
+                var names = NumberedTexts()
+                for texts in readers.map(\.directory.streams.names) {
+                    for name in 0..<texts.count { texts.withBytes(name) { _ = names.number(of: $0) } }
+                }
+                let streams = readers.reduce(0) { $0 + $1.directory.streams.count }
+                let version = SegmentFormat.version(names: names.count, streams: streams, hasOlderReaders: hasOlderReaders)
+                let cursors = try readers.map { try SegmentCursor($0) }
                 let parts = zip(group.sources, cursors).map { ($0.record.id, $0.record.order, $1.reader.directory.origin) }
                 let origin = SegmentOrigin(replacing: parts, level: group.level, log: log)
                 let fill = { (writer: SegmentWriter) in
@@ -196,7 +226,7 @@ struct Merger: Sendable {
                         try mergeStream(ofStream, labels, from: horizon.start(of: labels), into: writer)
                     }
                 }
-                _ = try batch.write(tenant: tenant, bytes: bytes, options: options, origin: { _ in origin }, fill: fill)
+                _ = try batch.write(tenant: tenant, bytes: bytes, options: options, version: version, origin: { _ in origin }, fill: fill)
             }
             return try batch.finish()
         } catch {

@@ -22,7 +22,7 @@ public final class SegmentRewriting {
     }
 
     /// Of the batches: `LogBatch.Run.stream` is an index into it.
-    public let streams: [Labels]
+    public let streams: StreamList
     public let blocks: Int
     private let store: LogStore
     private let live: LiveSegment
@@ -55,7 +55,7 @@ public final class SegmentRewriting {
         self.live = live
         reader = try store.cache.reader(live)
         let table = reader.directory.streams
-        streams = (0..<table.count).map { table.labels($0) }
+        streams = StreamList(count: table.count) { table.labels($0) }
         blocks = reader.directory.blocks.count
     }
 
@@ -107,7 +107,7 @@ public final class SegmentRewriting {
         do throws(ObjectStoreError) {
             let writer = try SegmentWriter(
                 store.objects, name: SegmentRecord.objectName(id), tenant: live.record.tenant,
-                options: store.options)
+                options: store.options, version: max(SegmentFormat.version, reader.directory.version))
             output = Output(id: id, log: log, writer: writer)
         } catch { throw failure(error) }
     }

@@ -29,7 +29,7 @@ struct WALBackup {
                 throw StorageError(.unavailable, "the copy of \(name) in \(repository.location) differs from what was written")
             }
             if BucketLog.isSeal(bytes) { return File(checksum: checksum, damage: [], end: 0) }
-            let contents = WALReplay.read(bytes, file: name, limit: nil, isLast: BucketLog.parse(name) == nil)
+            let contents = WALReplay.read(bytes, file: name, limit: nil, isLast: BucketLog.parse(name) == nil) { _, _ in }
             let damage = contents.damage.filter { !$0.isTornTail }.map(\.range.lowerBound)
             return File(checksum: checksum, header: WALReplay.intactHeader(bytes), damage: damage, end: contents.end)
         }

@@ -118,10 +118,10 @@ struct BucketLog: Sendable {
                     }
                 }
                 // The header holds no entries, and each record has its own checksum.
-                let file = WALReplay.read(bytes, file: name(number), limit: nil, isLast: false)
+                var records: [UInt8] = []
+                let file = WALReplay.read(bytes, file: name(number), limit: nil, isLast: false) { records += bytes[$1] }
                 let damage = bytes.count <= WALFormat.headerBytes ? [bytes.indices] : file.damage.map(\.range)
                 contents.corrupt += damage.map { (number, bytes[$0]) }
-                let records = damage.isEmpty ? Array(bytes.dropFirst(WALFormat.headerBytes)) : file.records.flatMap { $0.encoded() }
                 contents.pieces.append(LogPiece(end: LogPlace(number: number, length: bytes.count), records: records))
             }
         } catch { throw StorageError(.unavailable, "cannot read the WAL of node \(node): \(error.message)") }

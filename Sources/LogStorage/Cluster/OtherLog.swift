@@ -14,7 +14,7 @@ struct OtherLog: Sendable {
     private(set) var end = LogPlace(number: 0, length: 0)
 
     /// What it takes in memory.
-    var bytes: Int { head.bytes + pieceBytes }
+    var bytes: Int { head.memoryBytes + pieceBytes }
 
     static func records(of piece: LogPiece, node: UInt64) throws(StorageError) -> [Record] {
         do throws(FormatError) { return try WALReplay.records(piece.records) } catch {

@@ -11,6 +11,9 @@ public final class BatchFeed: Sendable {
         /// Streams and times of entries that did not fit, the first `droppedNamedMax` of them; their lines are gone.
         public var dropped: [(labels: Labels, time: Timestamp)] = []
 
+        /// Counts the pushes until the delivery is released.
+        var memory: Reservation?
+
         public init(pushes: [PushedEntries] = []) { self.pushes = pushes }
 
         var isEmpty: Bool { pushes.isEmpty && dropped.isEmpty }
@@ -28,9 +31,11 @@ public final class BatchFeed: Sendable {
 
     let tenant: String
     private let bytesMax: Int
+    private let pool: MemoryPool
     private let state = Mutex(State())
 
-    init(tenant: String, bytesMax: Int) {
+    init(tenant: String, bytesMax: Int, pool: MemoryPool = MemoryPool()) {
+        self.pool = pool
         self.tenant = tenant
         self.bytesMax = bytesMax
     }
@@ -65,11 +70,13 @@ public final class BatchFeed: Sendable {
 
     /// Takes what was committed; called under the store's lock, so that the order is that of the log. The answer is to be resumed behind it.
     func publish(_ push: PushedEntries) -> CheckedContinuation<Void, Never>? {
-        let bytes = push.byteCount
+        let bytes = push.memoryBytes
         return state.withLock { state in
             if state.isClosed { return nil }
-            // One push always fits: else a large one could never be followed.
-            if state.bytes == 0 || state.bytes + bytes <= bytesMax {
+            let memory = state.delivery.memory ?? Reservation(in: pool)
+            state.delivery.memory = memory
+            // One push may exceed the buffer: else a large one could never be followed.
+            if (state.bytes == 0 || state.bytes + bytes <= bytesMax) && memory.reserveIfPossible(bytes) {
                 state.delivery.pushes.append(push)
                 state.bytes += max(bytes, 1)
             } else {

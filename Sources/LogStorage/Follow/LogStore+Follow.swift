@@ -5,9 +5,11 @@ extension LogStore {
     ///
     /// End it with ``unfollow(_:)``.
     ///
-    /// - Parameter bytesMax: of lines and metadata that wait for the reader; what comes on top is dropped.
-    public func follow(tenant: String, bytesMax: Int) -> (snapshot: any LogSnapshot, feed: BatchFeed) {
-        let feed = BatchFeed(tenant: tenant, bytesMax: bytesMax)
+    /// - Parameters:
+    ///   - bytesMax: the memory of the pushes that wait for the reader; further ones are dropped.
+    ///   - pool: shared by all feeds; pushes for which it has no room are dropped, too.
+    public func follow(tenant: String, bytesMax: Int, pool: MemoryPool = MemoryPool()) -> (snapshot: any LogSnapshot, feed: BatchFeed) {
+        let feed = BatchFeed(tenant: tenant, bytesMax: bytesMax, pool: pool)
         return (StoreSnapshot(self, tenant: tenant, follower: feed), feed)
     }
 

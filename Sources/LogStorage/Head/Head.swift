@@ -11,7 +11,12 @@ struct Head: Sendable {
     /// When the first entry came; nil while empty.
     var since: Timestamp?
     private(set) var tenants: [String: HeadColumns] = [:]
+    /// Lines and metadata.
     private(set) var bytes = 0
+    /// With labels, timestamps and indexes.
+    private(set) var memoryBytes = 0
+    /// The size of its WAL records, which repeat the labels in every push.
+    var walBytes = 0
     private(set) var rows = 0
 
     init(generation: UInt64, lastLog: UInt64) {
@@ -21,9 +26,15 @@ struct Head: Sendable {
 
     var isEmpty: Bool { rows == 0 }
 
+    /// What `storage.head_max` is compared with. It also bounds the WAL, which a replay reads into memory.
+    var size: Int { max(memoryBytes, walBytes / 2) }
+
     mutating func insert(_ entries: PushedEntries, tenant: String, now: Timestamp) {
         if entries.isEmpty { return }
+        // A new tenant costs its dictionary entry and the headers of its arrays.
+        let before = tenants[tenant]?.memoryBytes ?? -512
         tenants[tenant, default: HeadColumns()].append(entries)
+        memoryBytes += (tenants[tenant]?.memoryBytes ?? 0) - before
         bytes += entries.byteCount
         rows += entries.count
         if since == nil { since = now }

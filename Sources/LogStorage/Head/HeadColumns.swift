@@ -38,6 +38,8 @@ struct HeadColumns: Sendable {
 
     private(set) var streams: [Stream] = []
     private(set) var chunks: [EntryColumns] = []
+    /// An estimate of the memory of rows, labels and indexes.
+    private(set) var memoryBytes = 0
     private var index = HashIndex()
     private var links: [Link] = []
     /// The chunk that takes small pushes.
@@ -49,9 +51,11 @@ struct HeadColumns: Sendable {
 
     mutating func append(_ pushed: PushedEntries) {
         let (chunk, start) = place(pushed.columns)
+        memoryBytes += pushed.columns.memoryBytes + MemoryLayout<Link>.stride * pushed.streams.count
         for stream in pushed.streams {
             let number = number(of: stream.labels, hash: stream.hash) ?? streams.count
             if number == streams.count {
+                memoryBytes += stream.labels.memoryBytes + MemoryLayout<Stream>.stride + 24
                 index.add(stream.hash)
                 streams.append(Stream(labels: stream.labels))
             }
@@ -62,11 +66,11 @@ struct HeadColumns: Sendable {
 
     /// What fills a good part of a chunk becomes a chunk as it is, the rest is copied to the open one.
     private mutating func place(_ entries: EntryColumns) -> (chunk: Int, start: Int) {
-        if entries.byteCount * 4 > Self.chunkBytesMax {
+        if max(entries.byteCount, 4 * entries.count) * 4 > Self.chunkBytesMax {
             chunks.append(entries)
             return (chunks.count - 1, 0)
         }
-        if open < 0 || chunks[open].byteCount + entries.byteCount > Self.chunkBytesMax {
+        if open < 0 || chunks[open].byteCount + entries.byteCount > Self.chunkBytesMax || chunks[open].count > Self.chunkBytesMax {
             open = chunks.count
             chunks.append(EntryColumns())
         }

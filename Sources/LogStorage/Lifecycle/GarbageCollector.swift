@@ -141,8 +141,8 @@ final class GarbageCollector: Sendable {
     private func preserveIfRestored(_ name: String, read: () throws -> [UInt8], copy: ([UInt8]) throws -> String) throws {
         guard catalog.state.withLock({ $0.segments.lifecycle.damagedWAL[name] != nil }) else { return }
         let bytes = try read()
-        let contents = WALReplay.read(bytes, file: name, limit: nil, isLast: false)
-        guard contents.damage.isEmpty && !contents.records.isEmpty else { return }
+        let contents = WALReplay.read(bytes, file: name, limit: nil, isLast: false) { _, _ in }
+        guard contents.damage.isEmpty && contents.end > WALFormat.headerBytes else { return }
         let message = "a restored WAL file cannot be replayed in place, import it: see docs/recovery.md"
         report(StorageEvent(.warning, message, ["file": name, "kept": try copy(bytes)]))
     }

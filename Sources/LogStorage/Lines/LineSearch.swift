@@ -62,6 +62,8 @@ public enum LineSearch {
         switch factors {
         case .anything: return rows
         case .needle(let needle):
+            // A query may have thousands of needles.
+            if Budget.isExhausted { return [] }
             let found = self.rows(batch, holding: needle)
             return rows.map { RowLists.intersection($0, found) } ?? found
         case .all(let factors):

@@ -119,7 +119,7 @@ struct StoreOpening {
                 StorageEvent(
                     .error, "log file header damaged, its records are read without it", ["file": logs.path(number), "error": "\(error)"]))
             // The header is synced before any record, so a crash does not explain this.
-            if WALReplay.read(bytes, file: "", limit: nil, isLast: isLast).end < bytes.count { noteDamage(number) }
+            if WALReplay.read(bytes, file: "", limit: nil, isLast: isLast, take: { _, _ in }).end < bytes.count { noteDamage(number) }
             return WALReplay.Header(number: number, previous: 0, previousLength: 0)
         }
     }
@@ -129,7 +129,15 @@ struct StoreOpening {
     ) throws -> LogPlace {
         let name = WALFormat.fileName(file.number)
         let limit = next.flatMap { $0.previous == file.number ? $0.previousLength : nil }
-        let contents = WALReplay.read(file.bytes, file: name, limit: limit, isLast: next == nil)
+        let (now, isShared) = (clock.now(), known.node > 0)
+        var (head, records) = (exchange(&state.wal.active, with: Head(generation: 0, lastLog: 0)), [UInt8]())
+        func take(_ record: WALRecord, _ range: Range<Int>) {
+            head.insert(record.entries, tenant: record.tenant, now: now)
+            head.walBytes += range.count
+            if isShared { records += file.bytes[range] }
+        }
+        let contents = WALReplay.read(file.bytes, file: name, limit: limit, isLast: next == nil, take: take)
+        state.wal.active = head
         if contents.end < limit ?? 0 { noteDamage(file.number) }
         firstLog = firstLog ?? file.number
         for damage in contents.damage {
@@ -151,14 +159,9 @@ struct StoreOpening {
                         ]))
             }
         }
-        let now = clock.now()
-        for record in contents.records { state.wal.active.insert(record.entries, tenant: record.tenant, now: now) }
-        if known.node > 0 {
-            let place = LogPlace(number: file.number, length: contents.end)
-            pieces.append(LogPiece(end: place, records: contents.records.flatMap { $0.encoded() }))
-        }
+        if isShared { pieces.append(LogPiece(end: LogPlace(number: file.number, length: contents.end), records: records)) }
         (state.wal.active.lastLog, state.wal.active.lastLogBytes) = (file.number, contents.end)
-        if state.wal.active.bytes >= headBytesMax { state.wal.seal(lastLog: file.number) }
+        if state.wal.active.size >= headBytesMax { state.wal.seal(lastLog: file.number) }
         return LogPlace(number: file.number, length: contents.end)
     }
 }

@@ -35,20 +35,21 @@ struct Contests {
     /// - Parameters:
     ///   - segments: their numbers; what comes behind them among the sources are heads.
     ///   - copies: nil: everything is looked for anew.
-    init(_ extents: [[ScanPlan.Extent]], segments: [UInt64], time: TimeRange, copies: KnownCopies?) {
+    init(_ places: StreamPlaces, segments: [UInt64], time: TimeRange, copies: KnownCopies?, meter: inout Meter) throws(BudgetError) {
         (self.segments, self.copies) = (segments, copies)
-        times.reserveCapacity(extents.count)
-        for (stream, extents) in extents.enumerated() {
-            times.append(TimeRange(start: 0, end: 0))
-            if extents.count > 1 { compare(extents, of: stream, time) }
+        times = Array(repeating: TimeRange(start: 0, end: 0), count: places.count)
+        for stream in 0..<places.count where places.hasSeveralSources(stream) {
+            let before = open.count + known.count
+            compare(places.extents(stream), of: stream, time)
+            try meter.reserve(200 * (open.count + known.count - before) + 48 * (pairs.isEmpty ? 0 : pairs[stream]?.count ?? 0))
         }
         ofPair = [:]
     }
 
-    private mutating func compare(_ extents: [ScanPlan.Extent], of stream: Int, _ time: TimeRange) {
+    private mutating func compare(_ extents: [StreamPlaces.Extent], of stream: Int, _ time: TimeRange) {
         let isCrowded = extents.count > Self.sourcesMost
         // Of those that begin earlier, the ones that are not over; in a crowd only the one that ends last.
-        var running: [ScanPlan.Extent] = []
+        var running: [StreamPlaces.Extent] = []
         for extent in extents.sorted(by: { $0.first < $1.first }) {
             running.removeAll { $0.last < extent.first }
             for other in running {
@@ -71,7 +72,7 @@ struct Contests {
         if isCrowded && !times[stream].isEmpty { open.formUnion(extents.map { Place(source: $0.source, stream: stream) }) }
     }
 
-    private mutating func isKnown(_ earlier: ScanPlan.Extent, _ later: ScanPlan.Extent, of stream: Int, _ time: TimeRange) -> Bool {
+    private mutating func isKnown(_ earlier: StreamPlaces.Extent, _ later: StreamPlaces.Extent, of stream: Int, _ time: TimeRange) -> Bool {
         guard let copies, later.source < segments.count else { return false }
         let pair = KnownCopies.Pair(earlier: segments[earlier.source], later: segments[later.source])
         if ofPair[pair] == nil { ofPair[pair] = copies.streams(pair) }

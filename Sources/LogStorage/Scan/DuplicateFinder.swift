@@ -55,23 +55,24 @@ final class DuplicateFinder: Sendable {
     ///   - time: no other rows are asked about.
     ///   - isPlain: everything is looked for anew.
     init(
-        readers: [SegmentReader], segments: [UInt64], heads: [HeadColumns], numbers: [[Int32]], extents: [[ScanPlan.Extent]],
-        time: TimeRange,
-        cache: SegmentCache, isPlain: Bool
-    ) {
-        (self.readers, self.segments, self.heads, self.numbers, scratch) = (readers, segments, heads, numbers, cache.scratch)
+        readers: [SegmentReader], segments: [UInt64], numbers: [[Int32]], places: StreamPlaces, time: TimeRange, cache: SegmentCache,
+        isPlain: Bool, meter: inout Meter
+    ) throws(BudgetError) {
+        (self.readers, self.segments, heads, self.numbers, scratch) = (readers, segments, places.heads, numbers, cache.scratch)
         known = isPlain ? nil : cache.copies
-        contests = Contests(extents, segments: segments, time: time, copies: known)
+        contests = try Contests(places, segments: segments, time: time, copies: known, meter: &meter)
         var tasks: [TimeRange] = []
         var tasksOf: [Range<Int>] = []
+        tasksOf.reserveCapacity(places.count)
         // Of the task that takes further streams.
         var rowsOpen = Int.max
-        for (extents, time) in zip(extents, contests.times) {
+        for (stream, time) in contests.times.enumerated() {
             if time.isEmpty {
                 tasksOf.append(0..<0)
                 continue
             }
-            let rows = extents.reduce(0) { $0 + Int(Double($1.rows) * time.share(ofFirst: $1.first, last: $1.last)) }
+            // A stream in a source takes as much memory as several rows.
+            let rows = places.extents(stream).reduce(0) { $0 + 4 + Int(Double($1.rows) * time.share(ofFirst: $1.first, last: $1.last)) }
             if rows > Self.rowsAtOnce {
                 let start = tasks.count
                 tasks += time.cut(into: rows / Self.rowsAtOnce + 1)
@@ -183,6 +184,7 @@ final class DuplicateFinder: Sendable {
         }!
         if let known { return known }
         do throws(StorageError) {
+            try StorageError.underBudget(Budget.check)
             let found = try find(task)
             progress.change { $0[task] = .done(found) }
             remember(found, of: task)

@@ -100,7 +100,7 @@ public struct ScanUnit: Sendable, Equatable {
 /// they can be read in any order and on several threads; each row of the answer comes in exactly one of them.
 public protocol LogScan: Sendable {
     /// Label sets of the matching streams; `LogBatch.Run.stream` is an index into it.
-    var streams: [Labels] { get }
+    var streams: StreamList { get }
     var units: [ScanUnit] { get }
     /// What making it ready has ruled out already.
     var planning: QueryStatistics { get }
@@ -166,11 +166,8 @@ public protocol LogSnapshot: Sendable {
     /// Streams whose entries span a part of `time`, sorted by their text; nil matches every stream.
     func streams(matching: LabelMatching?, in time: TimeRange) throws(StorageError) -> [Labels]
 
-    /// Names of the labels of those streams, with no values. As labels, since texts that differ in bytes only are different here.
-    func labelNames(matching: LabelMatching?, in time: TimeRange) throws(StorageError) -> Set<Label>
-
-    /// What those streams have under one name.
-    func labelValues(_ name: String, matching: LabelMatching?, in time: TimeRange) throws(StorageError) -> Set<Label>
+    /// Adds the labels of those streams.
+    func collectLabels(into found: inout DistinctLabels, matching: LabelMatching?, in time: TimeRange) throws(StorageError)
 
     func totals(matching: LabelMatching, in time: TimeRange) throws(StorageError) -> IndexTotals
 
@@ -189,11 +186,7 @@ extension LogSnapshot {
 
     public func scan(_ request: ScanRequest, _ leeway: ScanLeeway) throws(StorageError) -> any LogScan { try scan(request) }
 
-    public func labelNames(matching: LabelMatching?, in time: TimeRange) throws(StorageError) -> Set<Label> {
-        Set(try streams(matching: matching, in: time).lazy.flatMap { $0.pairs.lazy.map { Label($0.name, "") } })
-    }
-
-    public func labelValues(_ name: String, matching: LabelMatching?, in time: TimeRange) throws(StorageError) -> Set<Label> {
-        Set(try streams(matching: matching, in: time).lazy.compactMap { $0[name].map { Label(name, $0) } })
+    public func collectLabels(into found: inout DistinctLabels, matching: LabelMatching?, in time: TimeRange) throws(StorageError) {
+        try found.insert(contentsOf: streams(matching: matching, in: time))
     }
 }

@@ -6,81 +6,100 @@ import Synchronization
 ///
 /// A query asks for it more than once: to learn what it would read, then to read it.
 final class ScanPlan: Sendable {
-    /// Where rows of one stream stand: a segment or a head, by the order of arrival.
-    struct Extent: Sendable {
-        var source: Int
-        /// The number of the stream there.
-        var local: Int32
-        var first: Timestamp
-        var last: Timestamp
-        var rows: Int
-    }
-
-    let streams: [Labels]
+    let streams: StreamList
+    /// Of the segments that have a matching stream.
     let readers: [SegmentReader]
     /// Per source, readers before heads: its stream number → number in `streams`, -1 where it does not match.
     let numbers: [[Int32]]
     /// By stream: the first time that counts, all before it has expired.
     let starts: [Timestamp]
     let duplicates: DuplicateFinder
+    /// The blocks of the other segments.
+    let skips: BlockSkips
+    /// Their files must not be deleted while a reader may reopen them.
+    private let segments: [LiveSegment]
+    private let memory = Budget.reservation()
+    private let budget = Budget.current
+    private let sharedBytes: Int
+
+    /// Per stream, at the peak while arrays grow: its places, start, hash, and what the duplicate finder and the evaluator keep of it.
+    private static let streamBytes = 104
 
     /// - Parameter isPlain: nothing counts that earlier scans have found.
     init(_ snapshot: StoreSnapshot, matching: LabelMatching, time: TimeRange, isPlain: Bool) throws(StorageError) {
         try snapshot.gaps.check(time)
-        var readers: [SegmentReader] = []
-        var segments: [UInt64] = []
-        for segment in snapshot.segments where time.overlaps(first: segment.record.firstTime, last: segment.record.lastTime) {
-            readers.append(try snapshot.cache.reader(segment))
-            segments.append(segment.record.id)
-        }
-        var index = HashIndex()
-        var extents: [[Extent]] = []
-        var streams: [Labels] = []
-        var starts: [Timestamp] = []
+        var (readers, segments, skips, sharedBytes) = ([SegmentReader](), [LiveSegment](), BlockSkips(), 0)
+        var (places, index, meter) = (StreamPlaces(), HashIndex(), Meter(memory))
+        var (held, starts, numbers) = ([Labels](), [Timestamp](), [[Int32]]())
+        var heldRoom = snapshot.cache.memory.share(1.0 / 32, atMost: 64 << 20)
         /// -1 for a stream of which nothing is left here.
-        func number(_ labels: Labels, _ hash: Int, _ extent: Extent) -> Int32 {
-            let number = index.number(hash) { streams[$0] == labels } ?? streams.count
-            let start = number < streams.count ? starts[number] : snapshot.horizon.start(of: labels)
-            if extent.last < start { return -1 }
-            if number == streams.count {
+        func number(_ labels: Labels, _ hash: Int, local: Int, last: Timestamp) throws(BudgetError) -> Int32 {
+            let number = index.number(hash) { ($0 < held.count ? held[$0] : places.labels($0)) == labels } ?? places.count
+            let start = number < places.count ? starts[number] : snapshot.horizon.start(of: labels)
+            if last < start { return -1 }
+            try meter.reserve(number < places.count ? 24 : Self.streamBytes + (heldRoom > 0 ? labels.memoryBytes : 0))
+            if number == places.count {
                 starts.append(start)
                 index.add(hash)
-                streams.append(labels)
-                extents.append([])
+                if heldRoom > 0 {
+                    held.append(labels)
+                    heldRoom -= labels.memoryBytes
+                }
             }
-            extents[number].append(extent)
+            places.add(number, source: numbers.count, local: local)
             return Int32(number)
         }
-        var numbers: [[Int32]] = []
-        for (source, reader) in readers.enumerated() {
+        for segment in snapshot.segments where time.overlaps(first: segment.record.firstTime, last: segment.record.lastTime) {
+            let reader = try snapshot.cache.reader(segment)
             let table = reader.directory.streams
-            var map = [Int32](repeating: -1, count: table.count)
             let selected = table.select(matching)
-            let known = reader.streamsKnown()
-            for id in 0..<table.count where selected?[id] != false {
-                let (first, last) = (table.firsts[id], table.lasts[id])
-                guard time.overlaps(first: first, last: last) else { continue }
-                let labels = known?[id].labels ?? table.labels(id)
-                let extent = Extent(source: source, local: Int32(id), first: first, last: last, rows: Int(table.rows[id]))
-                map[id] = number(labels, known?[id].hash ?? labels.hashValue, extent)
+            try StorageError.underBudget { () throws(BudgetError) in
+                try Budget.check()
+                if selected?.contains(true) == false {
+                    for block in reader.directory.blocks {
+                        skips[time.overlaps(first: block.first, last: block.last) ? .stream : .time] += 1
+                    }
+                    return
+                }
+                let bytes = reader.memory?.bytes ?? 0
+                Budget.current?.countShared(bytes)
+                sharedBytes += bytes
+                try meter.reserve(5 * table.count + 160 * reader.directory.blocks.count)
+                places.tables.append(table)
+                var map = [Int32](repeating: -1, count: table.count)
+                let known = reader.streamsKnown()
+                for id in 0..<table.count where selected?[id] != false && time.overlaps(first: table.firsts[id], last: table.lasts[id]) {
+                    let labels = known?[id].labels ?? table.labels(id)
+                    map[id] = try number(labels, known?[id].hash ?? labels.hashValue, local: id, last: table.lasts[id])
+                }
+                numbers.append(map)
+                readers.append(reader)
+                segments.append(segment)
             }
-            numbers.append(map)
         }
-        for (offset, head) in snapshot.heads.enumerated() {
-            var map = [Int32](repeating: -1, count: head.streams.count)
-            for (id, stream) in head.streams.enumerated() {
-                guard time.overlaps(first: stream.first, last: stream.last), matching.matches(stream.labels) else { continue }
-                let extent = Extent(
-                    source: readers.count + offset, local: Int32(id), first: stream.first, last: stream.last, rows: stream.rows)
-                map[id] = number(stream.labels, stream.labels.hashValue, extent)
+        places.heads = snapshot.heads
+        duplicates = try StorageError.underBudget { () throws(BudgetError) in
+            for head in snapshot.heads {
+                var map = [Int32](repeating: -1, count: head.streams.count)
+                for (id, stream) in head.streams.enumerated() {
+                    guard time.overlaps(first: stream.first, last: stream.last), matching.matches(stream.labels) else { continue }
+                    map[id] = try number(stream.labels, stream.labels.hashValue, local: id, last: stream.last)
+                }
+                numbers.append(map)
             }
-            numbers.append(map)
+            try Budget.check()
+            index = HashIndex()
+            return try DuplicateFinder(
+                readers: readers, segments: segments.map(\.record.id), numbers: numbers, places: places, time: time, cache: snapshot.cache,
+                isPlain: isPlain, meter: &meter)
         }
-        (self.streams, self.readers, self.numbers, self.starts) = (streams, readers, numbers, starts)
-        duplicates = DuplicateFinder(
-            readers: readers, segments: segments, heads: snapshot.heads, numbers: numbers, extents: extents, time: time,
-            cache: snapshot.cache, isPlain: isPlain)
+        streams =
+            held.count == places.count ? StreamList(held) : StreamList(count: places.count, held: held) { [places] in places.labels($0) }
+        (self.readers, self.segments, self.numbers, self.starts) = (readers, segments, numbers, starts)
+        (self.skips, self.sharedBytes) = (skips, sharedBytes)
     }
+
+    deinit { budget?.countShared(-sharedBytes) }
 }
 
 /// The plan that a snapshot made last.
@@ -95,8 +114,12 @@ final class LastPlan: Sendable {
     private let last = Mutex<Made?>(nil)
 
     func plan(_ snapshot: StoreSnapshot, _ matching: LabelMatching, _ time: TimeRange, isPlain: Bool) throws(StorageError) -> ScanPlan {
-        let known = last.withLock { $0 }
-        if let known, known.time == time, known.isPlain == isPlain, known.matchers == matching.matchers { return known.plan }
+        let known = last.withLock { known in
+            // Another plan's memory is released before the new one needs its own.
+            if known?.time != time || known?.isPlain != isPlain || known?.matchers != matching.matchers { known = nil }
+            return known?.plan
+        }
+        if let known { return known }
         let plan = try ScanPlan(snapshot, matching: matching, time: time, isPlain: isPlain)
         last.withLock { $0 = Made(matchers: matching.matchers, time: time, isPlain: isPlain, plan: plan) }
         return plan

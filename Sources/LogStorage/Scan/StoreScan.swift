@@ -25,7 +25,7 @@ struct StoreScan: LogScan {
     private let plan: ScanPlan
     private(set) var parts: [Part] = []
 
-    var streams: [Labels] { plan.streams }
+    var streams: StreamList { plan.streams }
     var readers: [SegmentReader] { plan.readers }
     var numbers: [[Int32]] { plan.numbers }
     var starts: [Timestamp] { plan.starts }
@@ -45,6 +45,7 @@ struct StoreScan: LogScan {
         if let measured = leeway.measured, plan.streams.contains(where: { $0.has(measured) }) { leeway.measured = nil }
         (self.request, self.leeway, self.plan) = (request, leeway, plan)
         planning.warnings = snapshot.gaps.warnings(in: request.time)
+        planning.skips = plan.skips
         listUnits()
     }
 
@@ -144,6 +145,8 @@ struct StoreScan: LogScan {
         case .block(let source, let block): try readBlock(source, block, time, into: &batch, &statistics)
         case .head(let source, let slices): try readHead(source, slices, time, into: &batch, &statistics)
         }
+        // A search that was interrupted has an arbitrary result.
+        try StorageError.underBudget(Budget.check)
         Self.count(units[unit], readsLines: leeway.readsLines(for: request), &statistics)
     }
 
@@ -253,7 +256,7 @@ struct StoreScan: LogScan {
     func totals() throws(StorageError) -> IndexTotals {
         try duplicates.findAll()
         var totals = IndexTotals()
-        var seen = Set<Int>()
+        var seen = [Bool](repeating: false, count: streams.count)
         var repeated = numbers.map { [Bool](repeating: false, count: $0.count) }
         func take(_ source: Int, _ local: Int, first: Timestamp, last: Timestamp, rows: Int, bytes: Int, isDistinct: Bool = true) {
             let stream = Int(numbers[source][local])
@@ -263,7 +266,7 @@ struct StoreScan: LogScan {
             if !isDistinct || duplicates.mayRepeat(stream, in: source) || first < starts[stream] {
                 repeated[source][local] = true
             } else {
-                seen.insert(stream)
+                seen[stream] = true
                 let share = time(of: stream).share(ofFirst: first, last: last)
                 totals.entries += Int(Double(rows) * share)
                 // Loki's index knows sizes in KiB, and so its shares of them.
@@ -284,7 +287,7 @@ struct StoreScan: LogScan {
                 if number >= 0 && !stream.isAscending && !duplicates.mayRepeat(number, in: readers.count + offset) {
                     totals.chunks += 1
                     head.forEachSortedRun(of: id, in: time(of: number)) { run in
-                        seen.insert(number)
+                        seen[number] = true
                         totals.entries += run.rows.count
                         totals.bytes += head.chunks[run.chunk].byteCount(of: run.rows)
                     }
@@ -296,7 +299,7 @@ struct StoreScan: LogScan {
             }
         }
         try countRows(of: repeated, into: &totals, &seen)
-        totals.streams = seen.count
+        totals.streams = seen.count { $0 }
         return totals
     }
 
@@ -313,7 +316,7 @@ struct StoreScan: LogScan {
         }
     }
 
-    private func countRows(of wanted: [[Bool]], into totals: inout IndexTotals, _ seen: inout Set<Int>) throws(StorageError) {
+    private func countRows(of wanted: [[Bool]], into totals: inout IndexTotals, _ seen: inout [Bool]) throws(StorageError) {
         var batch = LogBatch()
         var statistics = QueryStatistics()
         for unit in parts.indices {
@@ -325,7 +328,7 @@ struct StoreScan: LogScan {
             let metadataBytes = batch.metadataSets.map { MetadataCodec.encode($0).count }
             for run in batch.runs where streams.contains(run.stream) {
                 for row in run.rows where selected?.contains(UInt32(row)) != false {
-                    seen.insert(run.stream)
+                    seen[run.stream] = true
                     totals.entries += 1
                     totals.bytes += batch.lineRange(row).count + metadataBytes[batch.metadataCode(row)]
                 }

@@ -1,49 +1,88 @@
 import LogCatalog
 import LogModel
 
-/// Names and values of labels out of the columns of stream tables, without making the streams.
+/// Lists of streams and labels. Segments are visited one at a time, so only the result has to fit into memory.
 extension StoreSnapshot {
-    func labelNames(matching: LabelMatching?, in time: TimeRange) throws(StorageError) -> Set<Label> {
-        guard horizon.isOff else {
-            return Set(try streams(matching: matching, in: time).lazy.flatMap { $0.pairs.lazy.map { Label($0.name, "") } })
+    func streams(matching: LabelMatching?, in time: TimeRange) throws(StorageError) -> [Labels] {
+        var found = DistinctStreams()
+        try forEachTable(matching, time) { (table, selected) throws(BudgetError) in
+            for stream in selected { try found.insert(table.labels(Int(stream))) }
         }
-        var found = Set<Label>()
-        try forEachTable(matching, time) { table, ids in
-            for column in table.columns where ids.contains(where: { column.codes[$0] > 0 }) { found.insert(Label(column.name, "")) }
-        }
-        for stream in heads(matching, time) { for pair in stream.labels.pairs { found.insert(Label(pair.name, "")) } }
-        return found
+        try forEachHeadStream(matching, time) { labels throws(BudgetError) in try found.insert(labels) }
+        return try StorageError.underBudget { () throws(BudgetError) in try found.sorted() }
     }
 
-    func labelValues(_ name: String, matching: LabelMatching?, in time: TimeRange) throws(StorageError) -> Set<Label> {
-        guard horizon.isOff else {
-            return Set(try streams(matching: matching, in: time).lazy.compactMap { $0[name].map { Label(name, $0) } })
+    func collectLabels(into found: inout DistinctLabels, matching: LabelMatching?, in time: TimeRange) throws(StorageError) {
+        try forEachTable(matching, time) { (table, selected) throws(BudgetError) in
+            var names = 0..<table.names.count
+            if case .values(let name) = found.scope {
+                guard let position = table.names.position(of: name) else { return }
+                names = position..<position + 1
+            }
+            let wantsValues = found.scope != .names
+            var isUsed = [Bool](repeating: false, count: table.values.count)
+            for column in table.dense where names.contains(column.name) {
+                let start = Int(table.valueStarts[column.name]) - 1
+                for stream in selected where column.codes[Int(stream)] > 0 {
+                    isUsed[start + Int(column.codes[Int(stream)])] = true
+                    if !wantsValues { break }
+                }
+            }
+            var next = 0
+            for label in table.rare {
+                while next < selected.count && selected[next] < label.stream { next += 1 }
+                if next < selected.count && selected[next] == label.stream {
+                    isUsed[Int(table.valueStarts[Int(label.name)] + label.code) - 1] = true
+                }
+            }
+            for name in names {
+                for value in table.valueRange(name) where isUsed[value] {
+                    try table.names.bytes.withBytes { nameBytes throws(BudgetError) in
+                        try table.values.bytes.withBytes { valueBytes throws(BudgetError) in
+                            try found.insert(
+                                name: UnsafeRawBufferPointer(rebasing: nameBytes[table.names.range(name)]),
+                                value: UnsafeRawBufferPointer(rebasing: valueBytes[table.values.range(value)]))
+                        }
+                    }
+                    if !wantsValues { break }
+                }
+            }
         }
-        var found = Set<Label>()
-        try forEachTable(matching, time) { table, ids in
-            guard let column = table.columns.first(where: { Labels.bytesEqual($0.name, name) }) else { return }
-            var seen = [Bool](repeating: false, count: column.values.count + 1)
-            for id in ids { seen[Int(column.codes[id])] = true }
-            for code in 1..<seen.count where seen[code] { found.insert(Label(name, column.values.string(code - 1))) }
-        }
-        for stream in heads(matching, time) { if let value = stream.labels[name] { found.insert(Label(name, value)) } }
-        return found
+        try forEachHeadStream(matching, time) { labels throws(BudgetError) in try found.insert(labels) }
     }
 
-    /// The tables of segments, each with the streams in it that are meant.
-    private func forEachTable(_ matching: LabelMatching?, _ time: TimeRange, _ body: (StreamTable, [Int]) -> Void) throws(StorageError) {
+    /// Calls `body` with the table of each segment and its streams that match and have not expired, ascending.
+    private func forEachTable(
+        _ matching: LabelMatching?, _ time: TimeRange, _ body: (StreamTable, [UInt32]) throws(BudgetError) -> Void
+    ) throws(StorageError) {
+        try gaps.check(time)
         for segment in segments where time.overlaps(first: segment.record.firstTime, last: segment.record.lastTime) {
-            let table = try cache.reader(segment).directory.streams
-            let selected = table.select(matching)
-            body(
-                table,
-                (0..<table.count).filter {
-                    selected?[$0] != false && time.overlaps(first: table.firsts[$0], last: table.lasts[$0])
-                })
+            let reader = try cache.reader(segment)
+            defer { withExtendedLifetime(reader) {} }
+            let table = reader.directory.streams
+            let marks = table.select(matching)
+            let keptSince = horizon.isOff ? .min : horizon.lastStart
+            let selected = (0..<UInt32(table.count)).filter { number in
+                let (stream, last) = (Int(number), table.lasts[Int(number)])
+                return marks?[stream] != false && time.overlaps(first: table.firsts[stream], last: last)
+                    && (last >= keptSince || !horizon.hasExpired(table.labels(stream), last: last))
+            }
+            try StorageError.underBudget { () throws(BudgetError) in
+                try Budget.check()
+                try body(table, selected)
+            }
         }
     }
 
-    private func heads(_ matching: LabelMatching?, _ time: TimeRange) -> [HeadColumns.Stream] {
-        heads.flatMap(\.streams).filter { time.overlaps(first: $0.first, last: $0.last) && matching?.matches($0.labels) != false }
+    private func forEachHeadStream(
+        _ matching: LabelMatching?, _ time: TimeRange, _ body: (Labels) throws(BudgetError) -> Void
+    ) throws(StorageError) {
+        try StorageError.underBudget { () throws(BudgetError) in
+            for stream in heads.lazy.flatMap(\.streams)
+            where time.overlaps(first: stream.first, last: stream.last) && matching?.matches(stream.labels) != false {
+                if !horizon.hasExpired(stream.labels, last: stream.last) { try body(stream.labels) }
+            }
+            try Budget.check()
+        }
     }
 }

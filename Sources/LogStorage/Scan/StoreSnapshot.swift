@@ -37,28 +37,6 @@ struct StoreSnapshot: LogSnapshot {
         gaps = KnownGaps()
     }
 
-    func streams(matching: LabelMatching?, in time: TimeRange) throws(StorageError) -> [Labels] {
-        try gaps.check(time)
-        var found = Set<Labels>()
-        for segment in segments where time.overlaps(first: segment.record.firstTime, last: segment.record.lastTime) {
-            let streams = try cache.reader(segment).directory.streams
-            let selected = streams.select(matching)
-            for id in 0..<streams.count
-            where selected?[id] != false && time.overlaps(first: streams.firsts[id], last: streams.lasts[id]) {
-                let labels = streams.labels(id)
-                if isKept(labels, last: streams.lasts[id]) { found.insert(labels) }
-            }
-        }
-        for stream in heads.lazy.flatMap(\.streams)
-        where time.overlaps(first: stream.first, last: stream.last) && matching?.matches(stream.labels) != false {
-            if isKept(stream.labels, last: stream.last) { found.insert(stream.labels) }
-        }
-        // The text is made once for each stream, not once for each comparison.
-        return found.map { (text: $0.description, labels: $0) }.sorted { Labels.bytesLess($0.text, $1.text) }.map(\.labels)
-    }
-
-    private func isKept(_ labels: Labels, last: Timestamp) -> Bool { horizon.isOff || !horizon.hasExpired(labels, last: last) }
-
     func totals(matching: LabelMatching, in time: TimeRange) throws(StorageError) -> IndexTotals {
         try StoreScan(self, ScanRequest(matching: matching, time: time), .none).totals()
     }

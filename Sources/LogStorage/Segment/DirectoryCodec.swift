@@ -9,7 +9,7 @@ enum DirectoryCodec {
         out.append(varint: directory.rawBytes)
         out.append(varint: Varint.zigzag(directory.first))
         out.append(varint: Varint.zigzag(directory.last))
-        StreamTableCodec.encode(directory.streams, &out)
+        StreamTableCodec.encode(directory.streams, version: directory.version, &out)
         out.append(varint: directory.blocks.count)
         for block in directory.blocks { encode(block, &out) }
         encodeCuts(directory.blocks, &out)
@@ -49,7 +49,7 @@ enum DirectoryCodec {
         out.append(uint32: column.checksum)
     }
 
-    static func decode(_ bytes: [UInt8], version: UInt32) throws(FormatError) -> SegmentDirectory {
+    static func decode(_ bytes: [UInt8], version: UInt32, memory: Reservation? = nil) throws(FormatError) -> SegmentDirectory {
         try bytes.withBytes { (buffer) throws(FormatError) -> SegmentDirectory in
             var reader = ByteReader(buffer)
             var directory = SegmentDirectory()
@@ -62,7 +62,7 @@ enum DirectoryCodec {
             if version == 1 {
                 try DirectoryVersion1.decode(&reader, into: &directory)
             } else {
-                directory.streams = try StreamTableCodec.decode(&reader)
+                directory.streams = try StreamTableCodec.decode(&reader, version: version, memory: memory)
                 try decodeBlocks(&reader, into: &directory)
             }
             if version >= 3 {

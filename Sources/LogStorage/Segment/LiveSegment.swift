@@ -19,8 +19,8 @@ final class LiveSegment: Sendable {
         }
     }
 
-    func open(_ scratch: Scratch) throws(StorageError) -> SegmentReader {
-        try SegmentReader(record, tail: record.tailOffset..<record.storedBytes, scratch: scratch, id: record.id) {
+    func open(_ scratch: Scratch, memory: Reservation? = nil) throws(StorageError) -> SegmentReader {
+        try SegmentReader(record, tail: record.tailOffset..<record.storedBytes, scratch: scratch, id: record.id, memory: memory) {
             () throws(ObjectStoreError) in
             try object.open()
         }

@@ -36,14 +36,15 @@ final class SegmentBatch {
     ///   - fill: writes the rows; nothing is left of a segment without any.
     /// - Returns: whether there is one.
     func write(
-        tenant: String, bytes: Int, options: StorageOptions, origin: (UInt64) -> SegmentOrigin, fill: (SegmentWriter) throws -> Void
+        tenant: String, bytes: Int, options: StorageOptions, version: UInt32 = SegmentFormat.version, origin: (UInt64) -> SegmentOrigin,
+        fill: (SegmentWriter) throws -> Void
     ) throws -> Bool {
         precondition(next < end, "more segments than numbers")
         let isSmall = bytes < Self.smallBytes
         if !isSmall { try close() }
         let part = PartWriter()
         let object = isSmall ? part : try store.write(SegmentRecord.objectName(next))
-        let writer = try SegmentWriter(object, tenant: tenant, options: options, zstd: zstd)
+        let writer = try SegmentWriter(object, tenant: tenant, options: options, version: version, zstd: zstd)
         do {
             try fill(writer)
             if writer.rows == 0 {

@@ -12,6 +12,8 @@ final class SegmentReader: Sendable {
     /// Nil: what is read of it is not kept.
     private let id: UInt64?
     private let object: any ObjectReader
+    /// The directory and the indexes that were loaded, for as long as a cache or a query holds the reader; nil: not counted.
+    let memory: Reservation?
     private let columnIndex = Mutex<ColumnIndex?>(nil)
     private let knownCounts = Mutex<MinuteCounts?>(nil)
     private let knownStreams = Mutex<[(labels: Labels, hash: Int)]?>(nil)
@@ -21,21 +23,26 @@ final class SegmentReader: Sendable {
     /// - Parameter tail: where directory and footer are, if the catalog says so: they are then had in one read, and the header is not looked at.
     /// - Throws: ``StorageError`` with the object's name and the byte where it does not check out; `unavailable` when it cannot be read now.
     init(
-        name: String, tail: Range<Int>? = nil, scratch: Scratch, id: UInt64? = nil, open: () throws(ObjectStoreError) -> any ObjectReader
+        name: String, tail: Range<Int>? = nil, scratch: Scratch, id: UInt64? = nil, memory: Reservation? = nil,
+        open: () throws(ObjectStoreError) -> any ObjectReader
     ) throws(StorageError) {
-        (self.name, self.id) = (name, id)
+        (self.name, self.id, self.memory) = (name, id, memory)
         var opened: (any ObjectReader)?
         do {
             let object = try open()
             opened = object
-            (directory, self.tail) = try Self.readDirectory(object, tail, scratch)
+            (directory, self.tail) = try Self.readDirectory(object, tail, scratch, memory)
             self.object = object
+        } catch let error as BudgetError {
+            throw StorageError(stopping: error)
         } catch let error as ObjectStoreError where error.kind == .unavailable {
             throw StorageError(.unavailable, "segment \(name): \(error)")
         } catch {
+            if case .unread(let reason)? = (error as? FormatError)?.problem { throw StorageError(.unavailable, reason) }
             opened?.invalidate()
             throw .corruptSegment(name, error is FormatError ? " \(error)" : ": \(error)")
         }
+        memory?.settle(at: directory.loadedBytes)
     }
 
     /// A segment that has an object for itself.
@@ -45,10 +52,10 @@ final class SegmentReader: Sendable {
 
     /// - Parameter object: gives the one that the record names.
     convenience init(
-        _ record: SegmentRecord, tail: Range<Int>? = nil, scratch: Scratch, id: UInt64? = nil,
+        _ record: SegmentRecord, tail: Range<Int>? = nil, scratch: Scratch, id: UInt64? = nil, memory: Reservation? = nil,
         object: () throws(ObjectStoreError) -> any ObjectReader
     ) throws(StorageError) {
-        try self.init(name: record.displayName, tail: tail, scratch: scratch, id: id) { () throws(ObjectStoreError) in
+        try self.init(name: record.displayName, tail: tail, scratch: scratch, id: id, memory: memory) { () throws(ObjectStoreError) in
             record.part(of: try object())
         }
         try verify(is: record)
@@ -62,7 +69,7 @@ final class SegmentReader: Sendable {
     }
 
     private static func readDirectory(
-        _ object: any ObjectReader, _ tail: Range<Int>?, _ scratch: Scratch
+        _ object: any ObjectReader, _ tail: Range<Int>?, _ scratch: Scratch, _ memory: Reservation?
     ) throws -> (SegmentDirectory, tail: Range<Int>) {
         let size = try object.size()
         guard size >= SegmentFormat.headerBytes + SegmentFormat.footerBytes else {
@@ -97,13 +104,14 @@ final class SegmentReader: Sendable {
         let packed = try known.map { Array($0.dropLast(SegmentFormat.footerBytes)) } ?? object.read(Int(offset)..<footerAt)
         let computed = CRC32C.checksum(packed)
         guard computed == checksum else { throw FormatError(.badChecksum(stored: checksum, computed: computed), at: Int(offset)) }
+        try memory?.reserve(raw)
         var unpacked = [UInt8](repeating: 0, count: raw)
         try packed.withBytes { (source) throws(FormatError) in
             try unpacked.withMutableBytes { (target) throws(FormatError) in
                 try scratch.zstd.decompress(source, into: target, offset: Int(offset))
             }
         }
-        return (try DirectoryCodec.decode(unpacked, version: version), Int(offset)..<size)
+        return (try DirectoryCodec.decode(unpacked, version: version, memory: memory), Int(offset)..<size)
     }
 
     /// Replaces what `batch` held by all rows of block `number`; runs carry this segment's stream numbers.
@@ -176,7 +184,7 @@ final class SegmentReader: Sendable {
                 let labels = directory.streams.labels(stream)
                 return (labels, labels.hashValue)
             }
-            known = made
+            if memory?.reserveIfPossible(made.reduce(0) { $0 + $1.0.memoryBytes }) != false { known = made }
             return made
         }
     }
@@ -236,11 +244,11 @@ final class SegmentReader: Sendable {
 
     func index(_ scratch: Scratch) throws(StorageError) -> ColumnIndex {
         if let index = columnIndex.withLock({ $0 }) { return index }
-        let index = try reading("index of its columns") {
+        let index = try reading("index of its columns", bytes: directory.indexBytes) {
             let filters = try Array(unpack(directory.filters, scratch))
             return try ColumnIndex(directory, heads: Array(unpack(directory.indexes, scratch)), filters: filters)
         }
-        columnIndex.withLock { $0 = index }
+        if columnIndex.withLock({ exchange(&$0, with: index) }) != nil { memory?.release(directory.indexBytes) }
         return index
     }
 
@@ -248,10 +256,10 @@ final class SegmentReader: Sendable {
     func minuteCounts(_ scratch: Scratch) throws(StorageError) -> MinuteCounts? {
         if directory.counts.rawBytes == 0 { return nil }
         if let counts = knownCounts.withLock({ $0 }) { return counts }
-        let counts = try reading("counts") {
+        let counts = try reading("counts", bytes: directory.countBytes) {
             try MinuteCounts.decode(unpack(directory.counts, scratch), streams: directory.streams.rows.map { Int($0) })
         }
-        knownCounts.withLock { $0 = counts }
+        if knownCounts.withLock({ exchange(&$0, with: counts) }) != nil { memory?.release(directory.countBytes) }
         return counts
     }
 
@@ -260,9 +268,16 @@ final class SegmentReader: Sendable {
         return .corruptSegment(name, detail)
     }
 
-    /// A part that is no block.
-    private func reading<T>(_ part: String, _ body: () throws -> T) throws(StorageError) -> T {
-        do { return try body() } catch let error as FormatError {
+    /// Loads a part that is not a block, and reserves its memory.
+    private func reading<T>(_ part: String, bytes: Int, _ body: () throws -> T) throws(StorageError) -> T {
+        try StorageError.underBudget { () throws(BudgetError) in try memory?.reserve(bytes) }
+        Budget.current?.countShared(bytes)
+        do {
+            do { return try body() } catch {
+                memory?.release(bytes)
+                throw error
+            }
+        } catch let error as FormatError {
             throw corrupt(", \(part): \(error)")
         } catch let error as ObjectStoreError where error.kind == .notFound {
             throw corrupt(", \(part): \(error)")

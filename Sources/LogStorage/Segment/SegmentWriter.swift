@@ -12,7 +12,7 @@ final class SegmentWriter {
     private let options: StorageOptions
     private let zstd: Zstd
     private var directory = SegmentDirectory()
-    private var streams: [SegmentDirectory.Stream] = []
+    private var streams = StreamTableBuilder()
     private var block = BlockBuilder()
     private var offset = 0
     private let encoder: ColumnBlockEncoder
@@ -25,24 +25,27 @@ final class SegmentWriter {
     /// Rows taken so far.
     var rows: Int { directory.rows }
 
-    convenience init(_ store: any ObjectStore, name: String, tenant: String, options: StorageOptions) throws(ObjectStoreError) {
-        try self.init(store.write(name), tenant: tenant, options: options)
+    convenience init(
+        _ store: any ObjectStore, name: String, tenant: String, options: StorageOptions, version: UInt32 = SegmentFormat.version
+    ) throws(ObjectStoreError) {
+        try self.init(store.write(name), tenant: tenant, options: options, version: version)
     }
 
-    init(_ object: any ObjectWriter, tenant: String, options: StorageOptions, zstd: Zstd = Zstd()) throws(ObjectStoreError) {
+    init(_ object: any ObjectWriter, tenant: String, options: StorageOptions, version: UInt32, zstd: Zstd = Zstd()) throws(ObjectStoreError)
+    {
         (self.object, self.zstd) = (object, zstd)
         self.options = options
         encoder = ColumnBlockEncoder(zstd: zstd, level: options.compressionLevel)
-        directory.tenant = tenant
+        (directory.tenant, directory.version) = (tenant, version)
         var header = SegmentFormat.magic
-        header.append(uint32: SegmentFormat.version)
+        header.append(uint32: version)
         header.append(uint32: 0)
         try write(header)
     }
 
     /// The stream of the rows that follow.
     func begin(_ labels: Labels) {
-        streams.append(SegmentDirectory.Stream(labels: labels, rows: 0, rawBytes: 0, first: .max, last: .min))
+        streams.begin(labels)
         counts.begin()
     }
 
@@ -73,11 +76,7 @@ final class SegmentWriter {
     }
 
     private func note(rows: Int, bytes: Int, first: Timestamp, last: Timestamp) {
-        let open = streams.count - 1
-        streams[open].rows += rows
-        streams[open].rawBytes += bytes
-        streams[open].first = min(streams[open].first, first)
-        streams[open].last = max(streams[open].last, last)
+        streams.add(rows: rows, rawBytes: bytes, first: first, last: last)
         directory.rows += rows
         directory.rawBytes += bytes
         directory.first = min(directory.first, first)
@@ -86,6 +85,7 @@ final class SegmentWriter {
 
     private func closeBlock() throws(ObjectStoreError) {
         guard block.rows > 0 else { return }
+        do throws(BudgetError) { try Budget.check() } catch { throw ObjectStoreError(.unavailable, error.description) }
         var columns = [try write(packedTimes())]
         if let encoded = try encodedColumns() {
             columns.append(try write(packed([])))
@@ -205,7 +205,7 @@ final class SegmentWriter {
     func finish(id: UInt64, origin: SegmentOrigin) throws(ObjectStoreError) -> SegmentRecord {
         directory.origin = origin
         try closeBlock()
-        directory.streams = StreamTable(streams)
+        directory.streams = streams.finish()
         if !indexes.isEmpty {
             directory.templates = encoder.templates.map(\.bytes)
             directory.filters = try write(packed(filters))
@@ -221,7 +221,7 @@ final class SegmentWriter {
         footer.append(uint32: UInt32(stored.count))
         footer.append(uint32: UInt32(raw.count))
         footer.append(uint32: CRC32C.checksum(stored))
-        footer.append(uint32: SegmentFormat.version)
+        footer.append(uint32: directory.version)
         footer.append(contentsOf: SegmentFormat.magic)
         try write(footer)
         try object.finish()

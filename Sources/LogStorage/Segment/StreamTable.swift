@@ -1,99 +1,73 @@
 import LogModel
 
-/// The streams of a segment as a table, a column for each label name: a stream costs its values' numbers, not objects.
+/// The streams of a segment. A stream costs the numbers of its values, and no object; memory is proportional to the labels that exist.
 ///
-/// Selectors are decided value by value, then looked up for each stream.
+/// A selector is decided once for each distinct value, then looked up for each stream.
 struct StreamTable: Equatable, Sendable {
-    struct Column: Equatable, Sendable {
-        var name: String
-        /// Distinct values, ascending in byte order.
-        var values: ByteTexts
-        /// For each stream 0 where it has no such label, else the value's number plus 1.
+    /// A label name that many streams have.
+    struct DenseColumn: Equatable, Sendable {
+        var name: Int
+        /// For each stream 0 if it lacks the label, else its value's number among those of the name, counted from 1.
         var codes: PackedNumbers
-        /// Whether some stream has no such label.
-        let isSparse: Bool
-
-        init(name: String, values: ByteTexts, codes: PackedNumbers) {
-            self.name = name
-            self.values = values
-            self.codes = codes
-            isSparse = (0..<codes.count).contains { codes[$0] == 0 }
-        }
-
-        /// - Parameter values: in any order.
-        fileprivate init(name: String, values: ByteTexts, codes: [UInt32]) {
-            var sorted = ByteTexts()
-            var places = [UInt32](repeating: 0, count: values.count + 1)
-            for (place, value) in values.sorted().enumerated() {
-                values.withBytes(value) { sorted.append($0) }
-                places[value + 1] = UInt32(place + 1)
-            }
-            var packed = PackedNumbers(below: values.count + 1)
-            for code in codes { packed.append(places[Int(code)]) }
-            self.init(name: name, values: sorted, codes: packed)
-        }
+        /// Whether some stream lacks the label.
+        var isPartial: Bool
     }
 
-    /// Ascending by name in byte order.
-    private(set) var columns: [Column] = []
-    private(set) var rows: [UInt32] = []
-    private(set) var rawBytes: [Int] = []
-    /// No entry of the stream lies outside of these two; read from a segment they are whole milliseconds.
-    private(set) var firsts: [Timestamp] = []
-    private(set) var lasts: [Timestamp] = []
-
-    init() {}
-
-    /// - Parameter streams: in the order of their labels.
-    init(_ streams: [SegmentDirectory.Stream]) {
-        for stream in streams { append(rows: stream.rows, rawBytes: stream.rawBytes, first: stream.first, last: stream.last) }
-        var names = NumberedTexts()
-        var values: [NumberedTexts] = []
-        /// By name and stream: the value's number plus 1, 0: there is none.
-        var codes: [[UInt32]] = []
-        // Most streams have the names of the one before.
-        var namesOfLast: [Int] = []
-        for (number, stream) in streams.enumerated() {
-            var at = 0
-            stream.labels.forEach { text, value in
-                let isKnown = at < namesOfLast.count && names.isText(namesOfLast[at], text)
-                let name = isKnown ? namesOfLast[at] : names.number(of: text).number
-                if at == namesOfLast.count { namesOfLast.append(name) } else { namesOfLast[at] = name }
-                at += 1
-                if name == values.count {
-                    values.append(NumberedTexts())
-                    codes.append(Array(repeating: 0, count: streams.count))
-                }
-                codes[name][number] = UInt32(values[name].number(ofRepeating: value) + 1)
-            }
-        }
-        for name in names.texts.sorted() {
-            columns.append(Column(name: names.texts.string(name), values: values[name].texts, codes: codes[name]))
-        }
+    /// One stream's label with a name that few streams have.
+    struct RareLabel: Equatable, Sendable {
+        var stream: UInt32
+        var name: UInt32
+        var code: UInt32
     }
 
-    mutating func append(rows: Int, rawBytes: Int, first: Timestamp, last: Timestamp) {
-        self.rows.append(UInt32(rows))
-        self.rawBytes.append(rawBytes)
-        firsts.append(first)
-        lasts.append(last)
-    }
+    /// Ascending in byte order.
+    var names = ByteTexts()
+    /// The distinct values of each name in turn, ascending in byte order.
+    var values = ByteTexts()
+    /// By name, where its values begin; then their total.
+    var valueStarts: [UInt32] = [0]
+    /// Ascending by name.
+    var dense: [DenseColumn] = []
+    /// Ascending by stream, then by name.
+    var rare: [RareLabel] = []
+    var rows: [UInt32] = []
+    var rawBytes: [Int] = []
+    /// No entry of the stream is outside of these two; read from a segment they are whole milliseconds.
+    var firsts: [Timestamp] = []
+    var lasts: [Timestamp] = []
 
-    mutating func append(_ column: Column) { columns.append(column) }
+    static func isDense(labels: Int, streams: Int) -> Bool { labels * 16 >= streams }
 
     var count: Int { rows.count }
 
-    func labels(_ stream: Int) -> Labels {
-        let size = columns.reduce(0) { size, column in
-            let code = Int(column.codes[stream])
-            return code == 0 ? size : size + column.name.utf8.count + column.values.range(code - 1).count + 4
+    /// The positions in ``values`` of a name's values.
+    func valueRange(_ name: Int) -> Range<Int> { Int(valueStarts[name])..<Int(valueStarts[name + 1]) }
+
+    /// Calls `body` with the positions in ``names`` and ``values`` of each label of a stream, ascending by name.
+    @inline(__always)
+    func forEachLabel(of stream: Int, _ body: (_ name: Int, _ value: Int) -> Void) {
+        var next = rare.isEmpty ? 0 : rare.partition { Int($0.stream) < stream }
+        func takeRare(before name: Int) {
+            while next < rare.count && Int(rare[next].stream) == stream && Int(rare[next].name) < name {
+                body(Int(rare[next].name), Int(valueStarts[Int(rare[next].name)] + rare[next].code) - 1)
+                next += 1
+            }
         }
-        var labels = Labels(reserving: size)
-        for column in columns {
-            let code = Int(column.codes[stream])
+        for index in dense.indices {
+            let (name, code) = (dense[index].name, dense[index].codes[stream])
             if code == 0 { continue }
-            var name = column.name
-            name.withUTF8 { name in column.values.withBytes(code - 1) { labels.append(name: UnsafeRawBufferPointer(name), value: $0) } }
+            takeRare(before: name)
+            body(name, Int(valueStarts[name] + code) - 1)
+        }
+        takeRare(before: .max)
+    }
+
+    func labels(_ stream: Int) -> Labels {
+        var size = 0
+        forEachLabel(of: stream) { size += names.range($0).count + values.range($1).count + 4 }
+        var labels = Labels(reserving: size)
+        forEachLabel(of: stream) { name, value in
+            names.withBytes(name) { name in values.withBytes(value) { labels.append(name: name, value: $0) } }
         }
         return labels
     }
@@ -108,37 +82,46 @@ struct StreamTable: Equatable, Sendable {
         guard let matching else { return nil }
         var selected: [Bool]?
         for (index, matcher) in matching.matchers.enumerated() {
-            guard let column = columns.first(where: { Labels.bytesEqual($0.name, matcher.name) }) else {
+            guard let name = names.position(of: matcher.name) else {
                 // A missing label counts as empty.
                 if matching.holds(index, "") { continue }
                 return [Bool](repeating: false, count: count)
             }
-            let holds = Self.verdicts(matching, index, column)
-            if holds.dropFirst().allSatisfy({ $0 }) && (holds[0] || !column.isSparse) { continue }
+            let holds = verdicts(matching, index, name)
+            let column = dense.first { $0.name == name }
+            if holds.dropFirst().allSatisfy({ $0 }) && (holds[0] || column?.isPartial == false) { continue }
             var marks = selected ?? [Bool](repeating: true, count: count)
-            column.codes.mask(&marks, holding: holds)
+            if let column {
+                column.codes.mask(&marks, holding: holds)
+            } else {
+                let before = marks
+                if !holds[0] { marks = [Bool](repeating: false, count: count) }
+                for label in rare where Int(label.name) == name {
+                    marks[Int(label.stream)] = before[Int(label.stream)] && holds[Int(label.code)]
+                }
+            }
             selected = marks
         }
         return selected
     }
 
     /// Whether a matcher holds, by code.
-    private static func verdicts(_ matching: LabelMatching, _ index: Int, _ column: Column) -> [Bool] {
-        var holds = [Bool](repeating: false, count: column.values.count + 1)
+    private func verdicts(_ matching: LabelMatching, _ index: Int, _ name: Int) -> [Bool] {
+        let range = valueRange(name)
+        var holds = [Bool](repeating: false, count: range.count + 1)
         holds[0] = matching.holds(index, "")
         let matcher = matching.matchers[index]
         if matcher.operation == .equal {
-            if let at = column.values.position(of: matcher.value) { holds[at + 1] = true }
+            if let at = values.position(of: matcher.value, among: range) { holds[at - range.lowerBound + 1] = true }
         } else {
-            for value in 0..<column.values.count {
-                holds[value + 1] = column.values.withBytes(value) { matching.holds(index, bytes: $0) }
-            }
+            for value in range { holds[value - range.lowerBound + 1] = values.withBytes(value) { matching.holds(index, bytes: $0) } }
         }
         return holds
     }
 
-    /// About what the table takes in memory.
+    /// An estimate of the table's memory.
     var memoryBytes: Int {
-        count * 28 + columns.reduce(0) { $0 + 96 + $1.values.memoryBytes + $1.codes.memoryBytes }
+        count * 28 + names.memoryBytes + values.memoryBytes + 4 * valueStarts.count + 12 * rare.count
+            + dense.reduce(0) { $0 + 64 + $1.codes.memoryBytes }
     }
 }

@@ -13,6 +13,8 @@ struct SegmentSet {
     var unmerged = Set<String>()
     /// Segments that maintenance could not read, and the monotonic time of the next attempt.
     private(set) var unreadable: [UInt64: (retry: Int64, isCorrupt: Bool)] = [:]
+    /// The memory that a segment needs as a source of a merge, once a merge has opened it.
+    var mergeMemory: [UInt64: Int] = [:]
     /// Corrupt objects that the catalog does not know; nil until the store has been reconciled.
     var unidentified: Set<UInt64>?
     /// Unknown segments that may hold erased lines, and the only copy of others.
@@ -50,7 +52,7 @@ struct SegmentSet {
             byTenant[tenant] = kept.isEmpty ? nil : kept
             unmerged.insert(tenant)
         }
-        for id in list { unreadable[id] = nil }
+        for id in list { (unreadable[id], mergeMemory[id]) = (nil, nil) }
         removed = removed.filter { $0.segment != nil } + gone.map { Reference(segment: $0) }
         return gone.map(\.record)
     }

@@ -179,13 +179,14 @@ final class LogCommitter: Sendable {
             for append in appends {
                 state.wal.active.insert(append.entries, tenant: append.tenant, now: now)
                 readers += state.subscribers.tell(append.entries, tenant: append.tenant)
+                state.wal.active.walBytes += append.record.count
                 state.metrics.appendedRecords += 1
                 state.metrics.walBytesWritten += append.record.count
                 state.metrics.appendedEntries += append.entries.count
                 state.metrics.appendedBytes += append.entries.byteCount
             }
             (state.wal.active.lastLog, state.wal.active.lastLogBytes) = (end.number, end.length)
-            return state.wal.active.bytes >= options.headBytesMax
+            return state.wal.active.size >= options.headBytesMax
         }
         for append in appends { done(append) }
         for reader in readers { reader.resume() }
@@ -197,7 +198,7 @@ final class LogCommitter: Sendable {
         func isBehind(_ state: inout StoreState) -> Bool {
             state.wal.sealed.count >= max(2, options.sealedHeadsMax) && state.wal.flushFailure == nil
         }
-        let pause = state.withLock { isBehind(&$0) ? Self.pause(headBytes: $0.wal.active.bytes, of: options.headBytesMax) : 0 }
+        let pause = state.withLock { isBehind(&$0) ? Self.pause(headBytes: $0.wal.active.size, of: options.headBytesMax) : 0 }
         if pause > 0 && options.background { _ = state.wait(nanoseconds: pause) { isBehind(&$0) ? nil : true } }
     }
 
@@ -211,7 +212,11 @@ final class LogCommitter: Sendable {
     private func waitForRoom() -> StorageError? {
         state.wait(nanoseconds: options.roomWaitMax) { state -> StorageError?? in
             if let fault = state.fault { return .some(fault) }
-            let isFull = state.wal.active.bytes >= options.headBytesMax && state.wal.sealed.count >= options.sealedHeadsMax
+            // Heads overshoot by their last commit, so their total counts too. A megabyte of it does not matter.
+            let total = state.wal.sealed.reduce(state.wal.active.memoryBytes) { $0 + $1.memoryBytes }
+            let isFull =
+                state.wal.active.size >= options.headBytesMax && state.wal.sealed.count >= options.sealedHeadsMax
+                || !state.wal.sealed.isEmpty && total >= options.headBytesMax * (1 + options.sealedHeadsMax) + 1 << 20
             if !isFull { return .some(nil) }
             if let failure = state.wal.flushFailure {
                 return .some(

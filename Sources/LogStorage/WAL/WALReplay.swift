@@ -52,7 +52,9 @@ struct WALReplay {
     /// - Parameters:
     ///   - limit: bytes that count, as the next file's header says; nil for the last file.
     ///   - isLast: only the last file may end in a torn record without being damaged.
-    static func read(_ bytes: [UInt8], file: String, limit: Int?, isLast: Bool) -> Contents {
+    ///   - take: receives each record and its position instead of ``Contents/records``. Together, decoded records can be far larger than the file.
+    static func read(_ bytes: [UInt8], file: String, limit: Int?, isLast: Bool, take: ((WALRecord, Range<Int>) -> Void)? = nil) -> Contents
+    {
         var contents = Contents()
         let end = min(bytes.count, limit ?? bytes.count)
         var at = WALFormat.headerBytes
@@ -60,7 +62,7 @@ struct WALReplay {
         while at < end {
             do {
                 let (record, next) = try self.record(bytes, at: at, end: end)
-                contents.records.append(record)
+                if let take { take(record, at..<next) } else { contents.records.append(record) }
                 at = next
                 contents.end = at
             } catch {

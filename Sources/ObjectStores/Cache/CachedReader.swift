@@ -1,3 +1,4 @@
+import LogModel
 import Synchronization
 
 /// Reads an object page by page: from the cache what it has, from the store the rest, neighbouring pages in one read.
@@ -60,7 +61,7 @@ final class CachedReader: ObjectReader {
             let keys = missing.map { PageKey(object: name, number: $0) }
             // Somebody else has fetched them meanwhile: look again.
             guard cache.claim(keys) else {
-                if ReadDeadline.nanosecondsLeft == 0 {
+                if Budget.current?.nanosecondsLeft == 0 {
                     throw ObjectStoreError(.unavailable, "\(name) did not come within the time of its reader")
                 }
                 continue

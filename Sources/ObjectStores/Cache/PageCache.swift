@@ -126,7 +126,7 @@ public final class PageCache: Sendable {
         try? disk.remove("\(folder)/\(name)")
     }
 
-    /// Claims pages to fetch. False when somebody fetches one of them: then this waits until that is over, or ``ReadDeadline`` is, and the
+    /// Claims pages to fetch. False when somebody fetches one of them: then this waits until that is over, or the deadline of the current budget has passed, and the
     /// caller looks again.
     func claim(_ pages: [PageKey]) -> Bool {
         let isMine = fetching.withLock { claimed in
@@ -135,7 +135,7 @@ public final class PageCache: Sendable {
             return true
         }
         if !isMine {
-            _ = fetching.wait(nanoseconds: ReadDeadline.nanosecondsLeft) { claimed in
+            _ = fetching.wait(nanoseconds: Budget.current?.nanosecondsLeft) { claimed in
                 pages.allSatisfy { !claimed.contains($0) } ? true : nil
             }
         }

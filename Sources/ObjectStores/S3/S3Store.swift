@@ -1,4 +1,5 @@
 import AWS
+import LogModel
 import Synchronization
 
 /// Objects below a prefix of a bucket of S3, or of any server that speaks its language.
@@ -99,7 +100,7 @@ public final class S3Store: DeletableStore {
         let (client, bucket, key) = (client, location.bucket, location.key(name))
         let wanted = Int64(range.lowerBound)..<Int64(range.upperBound)
         // Attempts run on threads of their own, which know nothing of the caller's task.
-        let deadline = ReadDeadline.instant
+        let deadline = Budget.current?.deadline
         var attempt = 0
         while true {
             let answer = hedging.run { () -> Result<S3Object, AWSError> in

@@ -35,6 +35,7 @@ import Testing
 
     @Test(arguments: SeededRandom.seeds(60)) func `a table comes back from its bytes, times as whole milliseconds`(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
+        let (version, names) = (seed % 2 == 0 ? SegmentFormat.version : SegmentFormat.sparseVersion, [5, 40, 300][Int(seed / 2 % 3)])
         var labels = Set<Labels>()
         let values = ["", "a", "b", "auth-00001", "auth-00012", "é", "e\u{301}", String(repeating: "x", count: 300)]
         for _ in 0..<Int.random(in: 0...400, using: &random) {
@@ -42,7 +43,7 @@ import Testing
                 Labels(
                     (0..<Int.random(in: 0...4, using: &random)).map { _ in
                         Label(
-                            "n\(Int.random(in: 0...300, using: &random) % 5)",
+                            "n\(Int.random(in: 0...300, using: &random) % (Bool.random(using: &random) ? 3 : names))",
                             values.randomElement(using: &random)! + "\(random.next() % 400)")
                     }))
         }
@@ -54,15 +55,22 @@ import Testing
                     first: times[0], last: times[1])
             })
         var bytes: [UInt8] = []
-        StreamTableCodec.encode(table, &bytes)
+        StreamTableCodec.encode(table, version: version, &bytes)
         let read = try bytes.withBytes { (buffer) throws(FormatError) in
             var reader = ByteReader(buffer)
-            let table = try StreamTableCodec.decode(&reader)
+            let table = try StreamTableCodec.decode(&reader, version: version)
             #expect(reader.atEnd)
             return table
         }
-        #expect(read.columns == table.columns && read.rows == table.rows && read.rawBytes == table.rawBytes)
+        #expect(
+            read.dense == table.dense && read.rare == table.rare && read.values == table.values && read.rows == table.rows
+                && read.rawBytes == table.rawBytes)
         #expect((0..<read.count).map(read.labels) == labels.sorted())
+        for operation in [Matcher.Operation.equal, .notEqual, .matches, .notMatches] {
+            let pair = labels.randomElement(using: &random)?.pairs.randomElement(using: &random) ?? Label("n0", "")
+            let matching = try LabelMatching([Matcher("n0", .notMatches, "a.*"), Matcher(pair.name, operation, pair.value)])
+            #expect(read.select(matching) ?? [Bool](repeating: true, count: read.count) == labels.sorted().map(matching.matches))
+        }
         for stream in 0..<table.count {
             #expect(read.firsts[stream] <= table.firsts[stream] && table.firsts[stream] &- read.firsts[stream] < 1_000_000)
             #expect(read.lasts[stream] >= table.lasts[stream] && read.lasts[stream] &- table.lasts[stream] < 1_000_000)
@@ -71,10 +79,18 @@ import Testing
             #expect(throws: FormatError.self) {
                 try Array(bytes[..<length]).withBytes { (buffer) throws(FormatError) in
                     var reader = ByteReader(buffer)
-                    _ = try StreamTableCodec.decode(&reader)
+                    _ = try StreamTableCodec.decode(&reader, version: version)
                 }
             }
         }
+    }
+
+    @Test func `distinct label names cost memory and bytes in proportion to their number`() {
+        let table = Self.table((0..<20_000).map { Labels([Label("app", "shop"), Label("user_\($0)", "1")]) })
+        var bytes: [UInt8] = []
+        StreamTableCodec.encode(table, version: SegmentFormat.version(names: 20_001, streams: 20_000, hasOlderReaders: true), &bytes)
+        #expect(table.memoryBytes < 20_000 * 100 && bytes.count < 20_000 * 50)
+        #expect(SegmentFormat.version(names: 40, streams: 1_000_000, hasOlderReaders: false) == 4)
     }
 
     @Test func `a stream costs some bytes of memory, not objects`() {

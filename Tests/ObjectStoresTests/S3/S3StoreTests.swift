@@ -252,7 +252,7 @@ import Testing
         let ends = Monitor<[ObjectStoreError.Kind?]>([])
         for number in 0..<6 {
             OwnThread.start {
-                ReadDeadline.$instant.withValue(.now + .milliseconds(200)) {
+                Budget.$current.withValue(Budget(timeout: 200_000_000)) {
                     let reader = try? (number % 2 == 0 ? store : cached as any ObjectStore).open("segments/a", size: 3)
                     do {
                         _ = try reader?.read(0..<3)

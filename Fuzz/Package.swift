@@ -30,7 +30,9 @@ let package = Package(
             path: "FuzzTargets", swiftSettings: house),
         // Links to the files of Tests/TestSupport that targets use; the whole module needs Swift Testing.
         .target(name: "TestSupport", swiftSettings: house),
-        library("Rules", ["LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", .product(name: "Yams", package: "Yams")]),
+        library(
+            "Rules", ["LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "YAMLInput", .product(name: "Yams", package: "Yams")]),
+        library("YAMLInput", ["LogModel", .product(name: "Yams", package: "Yams")]),
         library(
             "LogEngine", ["CShims", "LogModel", "LogQL", "LogStorage"], exclude: ["Parse/README.md", "Template/README.md"]),
         library("LokiAPI", ["CShims", "HTTPTransport", "LogModel"]),

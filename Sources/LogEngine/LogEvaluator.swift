@@ -53,7 +53,7 @@ struct LogEvaluator {
             scan,
             make: { () throws(QueryError) in
                 Worker(
-                    pipeline: try RowPipeline(request.query.stages, plain: request.plain, context: context),
+                    pipeline: try RowPipeline(request.query.stages, plain: request.plain),
                     sink: LogSink(limit: request.limit, bound: bound, categorizes: request.categorizeLabels, context: context))
             },
             body: { (worker, unit, batch) throws(QueryError) in

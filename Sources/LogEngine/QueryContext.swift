@@ -10,34 +10,24 @@ final class QueryContext: Sendable {
     let plain: Bool
     let parallelism: Int
     let parts: KeptParts?
-    private let deadline: ContinuousClock.Instant?
-    private let memory = Atomic(0)
-    private let share: MemoryShare?
+    let budget: Budget
     private let figures = Mutex(QueryStatistics())
 
-    init(
-        _ snapshot: any LogSnapshot, limits: QueryLimits, plain: Bool, parallelism: Int, parts: KeptParts? = nil, share: MemoryShare? = nil
-    ) {
+    /// Uses the current budget; without one, the query gets its own from `limits`.
+    init(_ snapshot: any LogSnapshot, limits: QueryLimits, plain: Bool, parallelism: Int, parts: KeptParts? = nil) {
         self.snapshot = snapshot
         self.limits = limits
         self.plain = plain
         self.parallelism = parallelism
         self.parts = parts
-        self.share = share
-        deadline = limits.timeout > 0 ? ContinuousClock.now + .nanoseconds(limits.timeout) : nil
+        budget = Budget.current ?? Budget(limit: (limits.memoryBytes, QueryError.memorySetting), timeout: limits.timeout)
     }
 
     /// Called once a block and every few thousand rows: a query whose client is gone, or whose time is over, ends here.
-    func check() throws(QueryError) {
-        if Task.isCancelled { throw QueryError(.cancelled, "the request was cancelled by the client") }
-        if let deadline, ContinuousClock.now > deadline { throw .timedOut }
-    }
+    func check() throws(QueryError) { try budget.checkQuery() }
 
-    /// What a read that failed is to the query: when its time is over too, that is the reason.
-    func failure(_ error: StorageError) -> QueryError {
-        do throws(QueryError) { try check() } catch { return error }
-        return QueryError(error)
-    }
+    /// What a read that failed is to the query: when its budget is exhausted too, that is the reason.
+    func failure(_ error: StorageError) -> QueryError { QueryError(error) }
 
     /// The places of the keys in their order, equal ones as they stand. It ends when the query does: the comparison looks at the clock now and then.
     @inline(__always)
@@ -58,18 +48,20 @@ final class QueryContext: Sendable {
 
     /// Counts memory that stays until the answer is made.
     func reserve(_ bytes: Int) throws(QueryError) {
-        let held = memory.wrappingAdd(bytes, ordering: .relaxed).newValue
-        if limits.memoryBytes > 0 && held > limits.memoryBytes {
-            throw QueryError(
-                .limit,
-                "the query needs more than \(limits.memoryBytes) bytes of memory: narrow the selector or the range, aggregate, "
-                    + "or raise limits.max_query_memory")
-        }
-        try share?.cover(held)
+        if bytes < 0 { return release(-bytes) }
+        try QueryError.underBudget { () throws(BudgetError) in try budget.memory.reserve(bytes) }
     }
 
     /// Gives back what was reserved for something that is not kept.
-    func release(_ bytes: Int) { memory.wrappingSubtract(bytes, ordering: .relaxed) }
+    func release(_ bytes: Int) { budget.memory.release(bytes) }
+
+    /// Runs `body`, which needs so much working memory while it runs.
+    func withScratch<T>(_ bytes: Int, _ body: () throws(QueryError) -> T) throws(QueryError) -> T {
+        let scratch = Reservation(in: budget.overhead)
+        defer { withExtendedLifetime(scratch) {} }
+        try QueryError.underBudget { () throws(BudgetError) in try scratch.reserve(bytes) }
+        return try body()
+    }
 
     /// A sentence for the user, once however often it is said.
     func warn(_ sentence: String) {
@@ -122,7 +114,8 @@ final class QueryContext: Sendable {
         let next = Atomic(0)
         let context = self
         // `pace` is told how many units are done, and how long that took.
-        let work = { @Sendable (pace: (Int, Duration) -> Void) async -> Result<Worker, QueryError> in
+        let work = { @Sendable (buffers: Reservation, pace: (Int, Duration) -> Void) async -> Result<Worker, QueryError> in
+            defer { buffers.settle(at: 0) }
             do throws(QueryError) {
                 var worker = try make()
                 var batch = LogBatch()
@@ -138,11 +131,15 @@ final class QueryContext: Sendable {
                         if reason == .counted { statistics.linesProcessed += scan.units[unit].rows }
                         continue
                     }
+                    let missing = max(context.limits.workerBytes, 2 * scan.units[unit].bytes + 48 * scan.units[unit].rows) - buffers.bytes
+                    if missing > 0 { try QueryError.underBudget { () throws(BudgetError) in try buffers.reserve(missing) } }
                     do throws(StorageError) { try scan.read(unit, within: within(), into: &batch, statistics: &statistics) } catch {
                         throw context.failure(error)
                     }
                     statistics.metadataBytesProcessed += batch.metadataByteCount
                     try body(&worker, unit, batch)
+                    // Matches that were interrupted have arbitrary results, which must not reach a cache.
+                    try context.check()
                     let now = ContinuousClock.now
                     pace(unit + 1, now - start)
                     // The thread goes to others that wait for one, if there are.
@@ -165,12 +162,15 @@ final class QueryContext: Sendable {
             func getHelp(_ done: Int, _ took: Duration) {
                 // The first units are slower than the rest, and tell little.
                 while workers < min(parallelism, units - done) && took * 8 >= alone && took * units >= alone * done {
-                    group.addTask { @Sendable in await work { _, _ in } }
+                    // Without memory for another worker the query goes on with those it has.
+                    let buffers = Reservation(in: budget.overhead)
+                    guard buffers.reserveIfPossible(limits.workerBytes) else { return }
+                    group.addTask { @Sendable in await work(buffers) { _, _ in } }
                     workers += 1
                 }
             }
             getHelp(0, .zero)
-            var all = [await work(getHelp)]
+            var all = [await work(Reservation(in: budget.overhead), getHelp)]
             for await result in group { all.append(result) }
             return all
         }

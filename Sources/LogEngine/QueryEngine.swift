@@ -12,7 +12,6 @@ public struct QueryEngine: Sendable {
     let pool: any TaskExecutor
     let parallelism: Int
     var limits: QueryLimits
-    let memory: MemoryShare?
     let parts: KeptParts?
 
     /// The same engine for a client that takes a part of the series where there are too many, with a warning.
@@ -22,16 +21,11 @@ public struct QueryEngine: Sendable {
         return engine
     }
 
-    /// - Parameters:
-    ///   - memory: what the query may hold of what all queries may; nil is bounded by its own limits only.
-    ///   - parts: of earlier answers.
-    public init(
-        pool: any TaskExecutor, parallelism: Int, limits: QueryLimits = QueryLimits(), memory: MemoryShare? = nil, parts: KeptParts? = nil
-    ) {
+    /// - Parameter parts: of earlier answers.
+    public init(pool: any TaskExecutor, parallelism: Int, limits: QueryLimits = QueryLimits(), parts: KeptParts? = nil) {
         self.pool = pool
         self.parallelism = max(1, parallelism)
         self.limits = limits
-        self.memory = memory
         self.parts = parts
     }
 
@@ -59,7 +53,12 @@ public struct QueryEngine: Sendable {
         }
         return try await run(snapshot, plain: request.plain) { (context) async throws(QueryError) in
             let value = try await MetricEvaluator(grid: grid, context: context).evaluate(request.query)
-            return .matrix(try MetricAnswer.matrix(value, grid, context: context))
+            // A point of the result has a timestamp besides its value.
+            let series = try context.withScratch(2 * value.byteCount) { () throws(QueryError) in
+                try MetricAnswer.matrix(value, grid, context: context)
+            }
+            context.budget.memory.charge(series.reduce(0) { $0 + 8 * $1.times.count })
+            return .matrix(series)
         }
     }
 
@@ -114,10 +113,16 @@ public struct QueryEngine: Sendable {
     private func run<T: Sendable>(
         _ snapshot: any LogSnapshot, plain: Bool, _ body: @Sendable @escaping (QueryContext) async throws(QueryError) -> T
     ) async throws(QueryError) -> (T, QueryStatistics) {
-        let context = QueryContext(snapshot, limits: limits, plain: plain, parallelism: parallelism, parts: parts, share: memory)
+        let context = QueryContext(snapshot, limits: limits, plain: plain, parallelism: parallelism, parts: parts)
         let start = ContinuousClock.now
         let outcome: Result<T, QueryError> = await withTaskExecutorPreference(pool) {
-            do throws(QueryError) { return .success(try await body(context)) } catch { return .failure(error) }
+            await Budget.$current.withValue(context.budget) {
+                do throws(QueryError) {
+                    let result = try await body(context)
+                    try context.check()
+                    return .success(result)
+                } catch { return .failure(context.budget.failure.map(QueryError.init) ?? error) }
+            }
         }
         let result = try outcome.get()
         var statistics = context.statistics

@@ -1,3 +1,4 @@
+import LogModel
 import LogStorage
 
 /// Why a query has no answer. The message is what the client reads, in Loki's words where Loki has them.
@@ -32,9 +33,45 @@ public struct QueryError: Error, Equatable, Sendable, CustomStringConvertible {
     public static let timedOut = QueryError(
         .timeout, "request timed out, decrease the duration of the request or add more label matchers (raise limits.query_timeout)")
 
+    /// The setting of ``QueryLimits/memoryBytes``.
+    public static let memorySetting = "limits.max_query_memory"
+
+    public init(_ error: BudgetError) {
+        let advice = "narrow the selector or the range, aggregate, or raise"
+        switch error {
+        case .cancelled: self.init(.cancelled, error.description)
+        case .timedOut: self = .timedOut
+        case .regexTooSlow: self.init(.limit, error.description)
+        case .busy(let setting):
+            self.init(
+                .overloaded, "too many outstanding requests: all queries together need more memory than \(setting) allows, try again later")
+        case .tooLarge(Self.memorySetting, let limit):
+            self.init(.limit, "the query needs more than \(limit) bytes of memory: \(advice) \(Self.memorySetting)")
+        case .tooLarge(let setting, let limit):
+            self.init(
+                .limit, "the query alone needs more than the \(limit) bytes of memory that all queries may take: \(advice) \(setting)")
+        }
+    }
+
+    /// Converts a budget's error, and stops the current budget: the other workers of the query end, too.
+    static func underBudget<T>(_ body: () throws(BudgetError) -> T) throws(QueryError) -> T {
+        do { return try body() } catch {
+            Budget.current?.stop(error)
+            throw QueryError(error)
+        }
+    }
+
     init(_ error: StorageError) {
+        if let failure = Budget.current?.failure {
+            self.init(failure)
+            return
+        }
         self.init(error.kind == .unavailable ? .unavailable : .storage, error.message)
     }
 
     public var description: String { message }
+}
+
+extension Budget {
+    func checkQuery() throws(QueryError) { if let failure { throw QueryError(failure) } }
 }

@@ -1,6 +1,8 @@
 import LogModel
 
 /// What one query may cost. Zero means no limit, but for `entries` and `memoryBytes`. The defaults are Loki's where Loki has the limit.
+///
+/// `timeout` and `memoryBytes` apply where the caller has no ``Budget`` of its own.
 public struct QueryLimits: Sendable, Equatable {
     /// `max_entries_limit_per_query`: the largest `limit` of a log query.
     public var entries = 5_000
@@ -16,6 +18,9 @@ public struct QueryLimits: Sendable, Equatable {
     public var timeout: Int64 = 60 * Timestamp.nanosecondsPerSecond
     /// Bytes that entries, samples and series of one query may take up at once, as the engine estimates them.
     public var memoryBytes = 512 << 20
+
+    /// The minimum that a worker reserves for the block it reads.
+    public var workerBytes = 0
 
     /// Where there are more series than `series`, answers the first of them and a warning in place of an error.
     public var answersPartly = false

@@ -11,14 +11,14 @@ struct RowEraser {
     }
 
     private var parts: [Part] = []
-    private let streams: [Labels]
+    private let streams: StreamList
 
-    init(_ tombstones: [Tombstone], streams: [Labels]) throws(QueryError) {
+    init(_ tombstones: [Tombstone], streams: StreamList) throws(QueryError) {
         self.streams = streams
         for tombstone in tombstones {
             let matches = streams.map { tombstone.matching.matches($0) }
             if !matches.contains(true) { continue }
-            parts.append(Part(tombstone: tombstone, matches: matches, pipeline: try RowPipeline(tombstone.stages, plain: false)))
+            parts.append(Part(tombstone: tombstone, matches: matches, pipeline: RowPipeline(tombstone.compiled)))
         }
     }
 
@@ -46,7 +46,8 @@ struct RowEraser {
             if part.runs.isEmpty { continue }
             hasSeveral = !found.isEmpty
             var sink = CoveredRows(takesFailedRows: parts[index].tombstone.takesFailedRows)
-            try parts[index].pipeline.run(part, streams: streams, into: &sink)
+            // The query's author cannot simplify the regular expressions of a delete request.
+            try Regex2.allowingSlowMatches { () throws(QueryError) in try parts[index].pipeline.run(part, streams: streams, into: &sink) }
             found += sink.rows
         }
         return hasSeveral ? Set(found).sorted() : found

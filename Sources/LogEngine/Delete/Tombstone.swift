@@ -6,6 +6,7 @@ import LogStorage
 public struct Tombstone: Sendable {
     let matching: LabelMatching
     let stages: [Stage]
+    let compiled: CompiledStages
     public let time: TimeRange
     /// A line on which a stage fails is not what somebody meant to delete, unless the query speaks of errors.
     let takesFailedRows: Bool
@@ -18,8 +19,7 @@ public struct Tombstone: Sendable {
         var names = Set<String>()
         for case .labelFilter(let filter) in query.stages { filter.collectNames(&names) }
         takesFailedRows = !names.isDisjoint(with: [RowNames.error, RowNames.errorDetails])
-        // Found out here, once, rather than in each query.
-        _ = try RowPipeline(stages, plain: false)
+        compiled = try CompiledStages(stages, plain: false)
     }
 
     /// Whether deciding needs more of a row than its stream and its time.

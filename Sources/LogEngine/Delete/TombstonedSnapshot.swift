@@ -40,6 +40,13 @@ public struct TombstonedSnapshot: LogSnapshot {
         return kept
     }
 
+    public func collectLabels(into found: inout DistinctLabels, matching: LabelMatching?, in time: TimeRange) throws(StorageError) {
+        if tombstones.allSatisfy({ $0.needsRows || $0.time.intersection(time).isEmpty }) {
+            return try inner.collectLabels(into: &found, matching: matching, in: time)
+        }
+        try found.insert(contentsOf: streams(matching: matching, in: time))
+    }
+
     public func scan(_ request: ScanRequest) throws(StorageError) -> any LogScan {
         let whole = try inner.scan(request)
         guard let (concerning, eraser) = try covering(request.time, whole.streams) else { return whole }
@@ -55,7 +62,7 @@ public struct TombstonedSnapshot: LogSnapshot {
     }
 
     /// Tombstones of that time, and what finds the rows they cover; nil where nothing that lies there is covered.
-    private func covering(_ time: TimeRange, _ streams: [Labels]) throws(StorageError) -> ([Tombstone], RowEraser)? {
+    private func covering(_ time: TimeRange, _ streams: StreamList) throws(StorageError) -> ([Tombstone], RowEraser)? {
         let concerning = tombstones.filter { !$0.time.intersection(time).isEmpty }
         if concerning.isEmpty { return nil }
         let eraser = try Self.eraser(concerning, streams)
@@ -68,7 +75,7 @@ public struct TombstonedSnapshot: LogSnapshot {
         }
     }
 
-    static func eraser(_ tombstones: [Tombstone], _ streams: [Labels]) throws(StorageError) -> RowEraser {
+    static func eraser(_ tombstones: [Tombstone], _ streams: StreamList) throws(StorageError) -> RowEraser {
         do throws(QueryError) { return try RowEraser(tombstones, streams: streams) } catch {
             throw StorageError(.unavailable, "a deletion cannot be carried out: \(error.message)")
         }
@@ -119,7 +126,7 @@ struct TombstonedScan: LogScan {
         idle.give(eraser)
     }
 
-    var streams: [Labels] { inner.streams }
+    var streams: StreamList { inner.streams }
     var units: [ScanUnit] { inner.units }
     var planning: QueryStatistics { inner.planning }
 

@@ -69,13 +69,13 @@ public struct LineSnapshot: LogSnapshot {
 
 /// A request over a ``LineSnapshot``.
 struct LineScan: LogScan {
-    let streams: [Labels]
+    let streams: StreamList
     let units: [ScanUnit]
     private let blocks: [LogBatch]
     private let time: TimeRange
 
     init(labels: Labels, blocks: [LogBatch], time: TimeRange, order: ScanRequest.Order) {
-        streams = [labels]
+        streams = StreamList([labels])
         self.time = time
         let wanted = blocks.filter { time.overlaps(first: $0.timestamps[0], last: $0.timestamps[$0.count - 1]) }
         self.blocks = order == .oldestFirst ? wanted : wanted.reversed()

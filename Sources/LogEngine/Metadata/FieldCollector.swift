@@ -17,6 +17,8 @@ struct FieldCollector {
     private let queryParsers: [String]
     private var byName: [String: Field] = [:]
     private var reader = FieldReader()
+    /// An estimate of the memory of the fields.
+    private(set) var byteCount = 0
 
     init(stages: [Stage]) {
         var parsers: [String] = []
@@ -49,11 +51,15 @@ struct FieldCollector {
     private static func isError(_ name: String) -> Bool { name == "__error__" || name == "__error_details__" }
 
     private mutating func add(_ name: String, _ value: String, isParsed: Bool) {
-        var field = byName[name] ?? Field(type: .string, isParsed: isParsed)
+        // Removed first, so that its collections are not copied.
+        var field = byName.removeValue(forKey: name) ?? Field(type: .string, isParsed: isParsed)
         // A field that lines have takes its type from them.
         if isParsed || !field.isParsed { field.type = FieldType(of: value) }
         field.isParsed = field.isParsed || isParsed
-        if field.seen.insert(Label("", value)).inserted { field.values.append(value) }
+        if field.seen.insert(Label("", value)).inserted {
+            byteCount += (field.values.isEmpty ? 400 + name.utf8.count : 0) + 96 + value.utf8.count
+            field.values.append(value)
+        }
         byName[name] = field
     }
 

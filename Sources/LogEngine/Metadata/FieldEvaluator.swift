@@ -15,9 +15,10 @@ struct FieldEvaluator {
         for stream in streams {
             for entry in stream.entries {
                 try context.check()
-                // Names and values found, which are about what the line holds.
-                try context.reserve(3 * entry.line.count)
-                collector.take(entry, of: stream.labels)
+                // In the worst case every few bytes of the line are a new field.
+                let before = collector.byteCount
+                try context.withScratch(32 * entry.line.count) { collector.take(entry, of: stream.labels) }
+                try context.reserve(collector.byteCount - before)
             }
         }
         return collector.fields

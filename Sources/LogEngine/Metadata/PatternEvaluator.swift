@@ -7,6 +7,8 @@ import LogStorage
 /// so that who filters by a pattern sees as many lines as were counted. A line that several patterns find counts for each.
 struct PatternEvaluator {
     private static let detectedLevel = "detected_level"
+    /// A miner without its templates, and its entries in the tables of a worker and of the result.
+    private static let minerBytes = 512
 
     let request: PatternRequest
     let context: QueryContext
@@ -40,11 +42,14 @@ struct PatternEvaluator {
         let workers = try await context.forEachUnit(
             scan, make: { () throws(QueryError) in Worker() },
             body: { (worker, _, batch) throws(QueryError) in
+                // Each stream has a miner of its own.
+                try context.reserve(batch.runs.count * Self.minerBytes)
+                worker.reserved += batch.runs.count * Self.minerBytes
                 Self.forEachLine(of: batch, scan.streams, sample) { (line, stream, level, _) in
                     let number = worker.number(Key(stream: stream, level: level))
                     worker.miners[number].take(line)
                 }
-                let bytes = worker.miners.reduce(0) { $0 + $1.byteCount }
+                let bytes = worker.miners.reduce(0) { $0 + Self.minerBytes + $1.byteCount }
                 try context.reserve(bytes - worker.reserved)
                 worker.reserved = bytes
             },
@@ -105,7 +110,7 @@ struct PatternEvaluator {
     }
 
     private static func forEachLine(
-        of batch: LogBatch, _ streams: [Labels], _ sample: PatternSample,
+        of batch: LogBatch, _ streams: StreamList, _ sample: PatternSample,
         _ body: (_ line: UnsafeRawBufferPointer, _ stream: Int, _ level: String, _ time: Timestamp) -> Void
     ) {
         batch.lines.withUnsafeBytes { lines in

@@ -31,10 +31,23 @@ struct VolumeEvaluator {
                 try context.reserve((worker.bytes.count - before) * 64)
             },
             isNeeded: { unit in known.rest[unit] != nil }, reason: .counted)
-        var bytes: [Place: Int] = [:]
-        for volume in known.volumes { bytes[Place(stream: volume.stream, bucket: volume.bucket), default: 0] += volume.bytes }
-        for worker in workers { bytes.merge(worker.bytes, uniquingKeysWith: +) }
-        return answer(bytes, scan.streams, buckets)
+        var groups: [Labels: [Int: Int]] = [:]
+        var last = (stream: -1, groups: [Labels]())
+        func add(_ bytes: Int, at place: Place) throws(QueryError) {
+            if place.stream != last.stream {
+                if place.stream & 0xFF == 0 { try context.check() }
+                last = (place.stream, self.groups(of: scan.streams[place.stream]))
+            }
+            for group in last.groups {
+                if groups[group]?[place.bucket] == nil { try context.reserve(groups[group] == nil ? group.memoryBytes + 256 : 48) }
+                groups[group, default: [:]][place.bucket, default: 0] += bytes
+            }
+        }
+        for volume in known.volumes { try add(volume.bytes, at: Place(stream: volume.stream, bucket: volume.bucket)) }
+        for worker in workers {
+            for (place, bytes) in worker.bytes.sorted(by: { $0.key.stream < $1.key.stream }) { try add(bytes, at: place) }
+        }
+        return answer(groups, buckets)
     }
 
     /// Adds lines and metadata, as directories count them.
@@ -67,14 +80,7 @@ struct VolumeEvaluator {
         }
     }
 
-    private func answer(_ bytes: [Place: Int], _ streams: [Labels], _ buckets: TimeBuckets) -> QueryResult {
-        var groups: [Labels: [Int: Int]] = [:]
-        var groupsOfStream: [Int: [Labels]] = [:]
-        for (place, bytes) in bytes {
-            let names = groupsOfStream[place.stream] ?? self.groups(of: streams[place.stream])
-            groupsOfStream[place.stream] = names
-            for name in names { groups[name, default: [:]][place.bucket, default: 0] += bytes }
-        }
+    private func answer(_ groups: [Labels: [Int: Int]], _ buckets: TimeBuckets) -> QueryResult {
         let totals = groups.map { (labels: $0.key, buckets: $0.value, total: $0.value.values.reduce(0, +)) }
         let sorted = totals.sorted { $0.total != $1.total ? $0.total > $1.total : $0.labels < $1.labels }.prefix(request.limit)
         // A single figure for each group is a vector, also where a step was asked for: so Loki's clients get it.
@@ -108,6 +114,6 @@ struct VolumeEvaluator {
     /// The time of a bucket's figure: a millisecond before its end, and for the last one the end of the range.
     private func point(_ bucket: Int, _ buckets: TimeBuckets) -> Timestamp {
         let bound = buckets.end(bucket)
-        return bound >= request.time.end ? bound : bound - 1_000_000
+        return bound >= request.time.end ? bound : bound.saturatingSubtract(1_000_000)
     }
 }

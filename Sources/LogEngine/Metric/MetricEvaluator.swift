@@ -11,16 +11,19 @@ struct MetricEvaluator {
         try context.check()
         switch query {
         case .literal(let number): return .number(number)
-        case .constantVector(let number): return .series([StepSeries(labels: Labels(), repeating: number, count: grid.count)])
+        case .constantVector(let number):
+            return .series(try kept([StepSeries(labels: Labels(), repeating: number, count: grid.count)], of: 0))
         case .range(let aggregation): return .series(try await range(aggregation, named: named))
         case .vector(let aggregation): return .series(try await vector(aggregation, named: named))
         case .labelReplace(let replace):
             let inner = try await series(replace.inner, named: named)
-            return .series(try kept(try LabelReplacement.run(replace, inner), of: inner.byteCount))
+            return .series(try kept(try LabelReplacement.run(replace, inner, context), of: inner.byteCount))
         case .binary(let operation):
             let left = try await evaluate(operation.left, named: named)
             let right = try await evaluate(operation.right, named: named)
-            let value = try VectorMatch(operation: operation, context: context).run(left, right)
+            let value = try context.withScratch(left.byteCount + right.byteCount) { () throws(QueryError) in
+                try VectorMatch(operation: operation, context: context).run(left, right)
+            }
             guard case .series(let result) = value else { return value }
             return .series(try kept(result, of: left.byteCount + right.byteCount))
         }
@@ -69,7 +72,8 @@ struct MetricEvaluator {
 
     private func reduced(_ aggregation: VectorAggregation, _ inner: [StepSeries]) throws(QueryError) -> [StepSeries] {
         try context.check()
-        return try kept(VectorReduction.run(aggregation, inner, grid), of: inner.byteCount)
+        let results = try context.withScratch(inner.byteCount) { VectorReduction.run(aggregation, inner, grid) }
+        return try kept(results, of: inner.byteCount)
     }
 
     private func range(_ aggregation: RangeAggregation, named: [String]) async throws(QueryError) -> [StepSeries] {

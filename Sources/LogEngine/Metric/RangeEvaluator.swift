@@ -154,7 +154,7 @@ struct RangeEvaluator {
     }
 
     private func worker(_ exact: ExactSamples? = nil) throws(QueryError) -> Worker {
-        var pipeline = try RowPipeline(aggregation.log.stages, plain: context.plain, context: context)
+        var pipeline = try RowPipeline(aggregation.log.stages, plain: context.plain)
         let measure: RangeSink.Measure
         if let unwrap = aggregation.unwrap {
             measure = .samples(try UnwrapStage(unwrap, names: &pipeline.names))
@@ -222,6 +222,7 @@ struct RangeEvaluator {
         let (function, isUnwrapped) = (function, aggregation.unwrap != nil)
         var results: [StepSeries] = []
         for one in series {
+            try context.check()
             var result = StepSeries(labels: one.labels)
             if !isUnwrapped, let value = function.ofRows {
                 result = counted(one, value)

@@ -50,6 +50,8 @@ struct RangeSink: RowSink {
     private let context: QueryContext
     private(set) var series: [Series] = []
     private var numbers = NumberedTexts()
+    /// Keys hold name numbers, so `numbers` begins again when those do; equal series are merged at the end.
+    private var keyed = (generation: 0, firstSeries: 0)
     private var keyBytes: [UInt8] = []
     private var lastKey: [UInt8] = []
     private var lastNumber = -1
@@ -222,7 +224,7 @@ struct RangeSink: RowSink {
     }
 
     /// Of each stream the number of its series, as long as rows have no labels but its own.
-    mutating func groups(of streams: [Labels], names: inout RowNames) throws(QueryError) -> [Int] {
+    mutating func groups(of streams: StreamList, names: inout RowNames) throws(QueryError) -> [Int] {
         var groups: [Int] = []
         groups.reserveCapacity(streams.count)
         var labels = RowLabels()
@@ -316,13 +318,16 @@ struct RangeSink: RowSink {
 
     /// - Parameter names: inout, as what is passed by value from a place that may change is copied each time.
     private mutating func number(_ labels: RowLabels, _ names: inout RowNames) throws(QueryError) -> Int {
+        if key.holdsParsedNames && keyed.generation != names.table.generation {
+            (numbers, lastNumber, keyed) = (NumberedTexts(), -1, (names.table.generation, series.count))
+        }
         keyBytes.removeAll(keepingCapacity: true)
         key.append(labels, except: hidden, to: &keyBytes)
         if lastNumber >= 0 && keyBytes == lastKey { return lastNumber }
         swap(&lastKey, &keyBytes)
         let (number, isNew) = lastKey.withUnsafeBytes { numbers.number(of: $0) }
-        lastNumber = number
-        if !isNew { return number }
+        lastNumber = keyed.firstSeries + number
+        if !isNew { return lastNumber }
         try reserve(256 + 3 * lastKey.count)
         if let name = key.labels(labels, except: hidden) {
             series.append(Series(labels: name))

@@ -69,6 +69,9 @@ struct SeriesKey {
         }
     }
 
+    /// Whether keys may hold the numbers of names that are not pinned.
+    var holdsParsedNames: Bool { if case .by = form { false } else { true } }
+
     /// Appends bytes that are equal for rows of one series: name number, length, value of each label that counts.
     func append(_ labels: RowLabels, except: Int32?, to key: inout [UInt8]) {
         switch form {

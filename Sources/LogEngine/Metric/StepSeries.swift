@@ -25,7 +25,7 @@ struct StepSeries: Sendable {
     init(labels: Labels, repeating value: Double, count: Int) { self.init(labels: labels, points: 0..<count) { _ in value } }
 
     /// What it takes, with some room to grow.
-    var byteCount: Int { 64 + 9 * points.count }
+    var byteCount: Int { 64 + labels.memoryBytes + 9 * points.count }
 
     var isEmpty: Bool { values.allSatisfy { $0 == Self.absent } }
 

@@ -96,10 +96,18 @@ struct VectorMatch {
         var results: [Labels: StepSeries] = [:]
         var order: [Labels] = []
         var seen: [Labels: StepSeries] = [:]
+        // `group_left` copies one series' labels into many.
+        var copied = 0
+        defer { context.release(copied) }
         for series in many {
             try context.check()
             let key = signature(series.labels)
             guard let candidates = ones[key] else { continue }
+            if !included.isEmpty {
+                let bytes = candidates.reduce(0) { sum, one in included.reduce(sum) { $0 + (one.labels.withValue(of: $1, \.count) ?? 0) } }
+                try context.reserve(bytes)
+                copied += bytes
+            }
             let made = candidates.map { resultLabels(series.labels, $0.labels, included) }
             for point in candidates.points {
                 var present: (index: Int, value: Double)?

@@ -31,6 +31,13 @@ public struct LabelNameTable: Sendable {
     /// Bytes that names of nested keys have copied from the names of their objects, since the last ``trim()``.
     private var inheritedBytes = 0
 
+    /// Changes whenever ``trim()`` forgets names, whose numbers are then used again.
+    private(set) var generation = 0
+
+    /// What a name and its key take besides their bytes.
+    private static let bytesPerName = 200
+    var memoryBytes: Int { 3 * storedBytes + keyBytes.count + Self.bytesPerName * names.count }
+
     /// Bytes of names beyond which ``trim()`` forgets.
     static let bytesMax = 8 << 20
     /// Each key of an object repeats the object's name, so the names of one line can be thousands of times as large as the line.
@@ -88,7 +95,8 @@ public struct LabelNameTable: Sendable {
     /// Forgets all names but the pinned ones when they have grown beyond a bound, as with keys that are identifiers. Call it only
     /// where no number is kept.
     public mutating func trim() {
-        guard max(storedBytes + keyBytes.count, inheritedBytes) > Self.bytesMax else { return }
+        guard max(storedBytes + keyBytes.count + Self.bytesPerName * (names.count - pinned), inheritedBytes) > Self.bytesMax else { return }
+        generation += 1
         for id in pinned..<names.count { byBytes[nameBytes[id]] = nil }
         names.removeSubrange(pinned...)
         nameBytes.removeSubrange(pinned...)

@@ -58,7 +58,9 @@ struct LabelFormatStage {
         // One template alone has no renames to see or not to see.
         let isAlone = assignments.count == 1
         var view: RowLabels?
-        for assignment in assignments {
+        for (index, assignment) in assignments.enumerated() {
+            // The caller fails the query in both cases.
+            if labels.isOverfull || index > 0 && Budget.isExhausted { return }
             switch assignment {
             case .rename(let to, let from):
                 if let value = labels.value(from) {

@@ -38,8 +38,15 @@ struct LineFilterStage: Sendable {
 
     private func matching(_ batch: LogBatch, _ rows: [UInt32]?) -> [UInt32] {
         batch.lines.withUnsafeBytes { lines in
+            var work = 0
             func matches(_ row: UInt32) -> Bool {
                 let line = UnsafeRawBufferPointer(rebasing: lines[batch.lineRange(Int(row))])
+                work += (line.count + 16) * matchers.count
+                if work > 1 << 20 {
+                    // The pipeline checks the budget before it uses the rows.
+                    if Budget.isExhausted { return false }
+                    work = 0
+                }
                 return matchers.contains { $0.matches(line) }
             }
             return rows?.filter(matches) ?? (0..<UInt32(batch.count)).filter(matches)

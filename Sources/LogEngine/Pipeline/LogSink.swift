@@ -49,6 +49,8 @@ struct LogSink: RowSink, Sendable {
         var parsed: Labels
 
         var byteCount: Int { [stream, metadata, parsed].reduce(0) { $0 + 64 + $1.encoded.count } }
+        /// With its place in a sink and in the result.
+        var reservedBytes: Int { 256 + 2 * byteCount }
     }
 
     /// What an entry takes besides its line.
@@ -84,6 +86,7 @@ struct LogSink: RowSink, Sendable {
     func needs(_ time: Timestamp) -> Bool { bound.allows(time) }
 
     mutating func take(_ rows: RunRows, _ labels: inout RunLabels, of batch: LogBatch, names: inout RowNames) throws(QueryError) {
+        dropUnusedLabels()
         var made = RowLabels()
         // By kind; nil: such rows fail.
         var known: [Int: Int?] = [:]
@@ -107,6 +110,7 @@ struct LogSink: RowSink, Sendable {
     mutating func take(_ row: Int, time: Timestamp, line: RowLine, labels: inout RowLabels, names: inout RowNames) throws(QueryError) {
         passed += 1
         guard bound.allows(time) else { return }
+        dropUnusedLabels()
         try add(time, row, line.withBytes { [UInt8]($0) }, try number(labels, &names))
     }
 
@@ -118,10 +122,28 @@ struct LogSink: RowSink, Sendable {
                 parsed: labels.labels(names, [.parsed]))
             : LabelSet(stream: labels.labels(names, [.stream, .metadata, .parsed]), metadata: Labels(), parsed: Labels())
         if let known = numbers[set] { return known }
-        try reserve(256 + 2 * set.byteCount)
+        try reserve(set.reservedBytes)
         numbers[set] = labelSets.count
         labelSets.append(set)
         return labelSets.count - 1
+    }
+
+    /// Releases the label sets of entries that were cut, once they are the majority.
+    private mutating func dropUnusedLabels() {
+        guard labelSets.count > 2 * entries.count + 256 else { return }
+        let old = exchange(&labelSets, with: [])
+        numbers = [:]
+        for index in entries.indices {
+            let set = old[entries[index].labels]
+            if numbers[set] == nil {
+                numbers[set] = labelSets.count
+                labelSets.append(set)
+            }
+            entries[index].labels = numbers[set] ?? 0
+        }
+        let freed = old.reduce(0) { $0 + $1.reservedBytes } - labelSets.reduce(0) { $0 + $1.reservedBytes }
+        context.release(freed)
+        reserved -= freed
     }
 
     private mutating func add(_ time: Timestamp, _ row: Int, _ line: [UInt8], _ set: Int) throws(QueryError) {

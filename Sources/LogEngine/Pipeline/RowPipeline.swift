@@ -4,45 +4,35 @@ import LogStorage
 
 /// The stages of a query for one worker: leading line filters run on whole blocks, what follows row by row.
 struct RowPipeline {
-    private var blockFilters: [LineFilterStage] = []
+    private let blockFilters: [LineFilterStage]
     private var stages: RowStages
     /// Whether stages may tell rows apart that have the same labels.
-    private var readsEntries = true
+    private let readsEntries: Bool
     private var workSinceCheck = 0
-    var names = RowNames()
+    var names: RowNames
+    private let nameMemory = Budget.reservation()
+    /// The first names are part of a worker's own memory.
+    private var namesReserved = 64 << 10
     private var line = RowLine()
     private var labels = RowLabels()
     /// By the number of a stream: what its rows begin with that have no metadata.
     private var bases: [(stream: Labels, base: RowLabels.Base)?] = []
 
+    private let baseMemory = Reservation(in: MemoryPool(limit: Self.baseBytesMax, parent: Budget.current?.overhead))
+
     /// Of so many streams it is kept.
     private static let basesMost = 1 << 14
+    private static var baseBytesMax: Int { Budget.current?.overhead.root.share(1.0 / 64, atMost: 16 << 20) ?? 16 << 20 }
 
     /// Work between two looks at the clock: rows, and KiB of their lines.
     private static let workPerCheck = 256
 
-    init(_ stages: [Stage], plain: Bool, context: QueryContext? = nil) throws(QueryError) {
-        self.stages = RowStages(context)
-        let stages = StageOrder.lineFiltersFirst(stages)
-        for (index, stage) in stages.enumerated() {
-            switch stage {
-            case .lineFilter(let filter):
-                let made = try LineFilterStage(filter)
-                // In plain mode every stage runs on every row, one after the other.
-                if self.stages.all.isEmpty && !plain { blockFilters.append(made) } else { self.stages.all.append(.lineFilter(made)) }
-            case .decolorize: self.stages.all.append(.decolorize)
-            case .labelFilter(let filter): self.stages.all.append(.labelFilter(try LabelFilterStage(filter, names: &names)))
-            case .lineFormat(let text): self.stages.all.append(.lineFormat(try LineFormatStage(text, names: &names)))
-            case .labelFormat(let formats): self.stages.all.append(.labelFormat(try LabelFormatStage(formats, names: &names)))
-            case .drop(let selections): self.stages.all.append(.selection(try SelectionStage(selections, keeps: false, names: &names)))
-            case .keep(let selections): self.stages.all.append(.selection(try SelectionStage(selections, keeps: true, names: &names)))
-            case .json, .logfmt, .regexp, .pattern, .unpack:
-                let tests = try ParsedTest.tests(StageOrder.testedWhenParsed(stages, behind: index), names: &names)
-                if let parser = try ParserStage(stage, names: &names) { self.stages.all.append(.parser(parser, tests)) }
-            }
-        }
+    init(_ stages: [Stage], plain: Bool) throws(QueryError) { self.init(try CompiledStages(stages, plain: plain)) }
 
-        readsEntries = plain || stages.dropFirst(blockFilters.count).contains(where: \.readsEntry)
+    init(_ compiled: CompiledStages) {
+        (blockFilters, names, readsEntries) = (compiled.blockFilters, compiled.names, compiled.readsEntries)
+        stages = RowStages(Budget.current)
+        stages.all = compiled.rowStages
     }
 
     /// Whether the stages look at the lines of all rows that count. Counting rows needs none, and those of leading line filters are a matter
@@ -54,8 +44,9 @@ struct RowPipeline {
     }
 
     /// Hands the rows of a block that pass to the sink.
-    mutating func run<Sink: RowSink>(_ batch: LogBatch, streams: [Labels], into sink: inout Sink) throws(QueryError) {
+    mutating func run<Sink: RowSink>(_ batch: LogBatch, streams: StreamList, into sink: inout Sink) throws(QueryError) {
         let rows = passingBlockFilters(batch)
+        try stages.budget?.checkQuery()
         // Where no stage tells rows apart that have the same metadata, or where lines that repeat came once.
         let isByKind = !batch.lineCodes.isEmpty || stages.all.isEmpty || !readsEntries
         let kinds = isByKind ? RowKinds(batch) : nil
@@ -72,14 +63,17 @@ struct RowPipeline {
             } else {
                 rowsOfRun = .all(run.rows)
             }
+            let stream = streams[run.stream]
+            let base = base(of: run.stream, stream, count: streams.count)
             if let kinds {
-                var labels = RunLabels(streams[run.stream], base(of: run.stream, streams), kinds)
+                var labels = RunLabels(stream, base, kinds)
                 swap(&labels.stages, &stages)
                 defer { swap(&labels.stages, &stages) }
                 try sink.take(rowsOfRun, &labels, of: batch, names: &names)
                 names.table.trim()
+                try reserveNames()
             } else {
-                try runRows(rowsOfRun, streams[run.stream], base(of: run.stream, streams), batch, &sink)
+                try runRows(rowsOfRun, stream, base, batch, &sink)
             }
         }
     }
@@ -101,13 +95,14 @@ struct RowPipeline {
         return rows
     }
 
-    private mutating func base(of stream: Int, _ streams: [Labels]) -> RowLabels.Base {
-        if stream >= Self.basesMost { return RowLabels.base(stream: streams[stream], metadata: [], names: &names) }
-        if stream >= bases.count { bases += repeatElement(nil, count: min(Self.basesMost, streams.count) - bases.count) }
+    private mutating func base(of number: Int, _ stream: Labels, count: Int) -> RowLabels.Base {
         // A tail numbers its streams anew with every batch.
-        if let known = bases[stream], known.stream == streams[stream] { return known.base }
-        let made = RowLabels.base(stream: streams[stream], metadata: [], names: &names)
-        bases[stream] = (streams[stream], made)
+        if number < bases.count, let known = bases[number], known.stream == stream { return known.base }
+        let made = RowLabels.base(stream: stream, metadata: [], names: &names)
+        guard number < Self.basesMost, baseMemory.reserveIfPossible(3 * stream.memoryBytes + 200) else { return made }
+        if number >= bases.count { bases += repeatElement(nil, count: min(Self.basesMost, count) - bases.count) }
+        if let old = bases[number] { baseMemory.release(3 * old.stream.memoryBytes + 200) }
+        bases[number] = (stream, made)
         return made
     }
 
@@ -134,10 +129,11 @@ struct RowPipeline {
                     line.reset(
                         batch.lineEnds.isEmpty
                             ? UnsafeRawBufferPointer(start: nil, count: 0) : UnsafeRawBufferPointer(rebasing: lines[batch.lineRange(row)]))
-                    workSinceCheck += 1 + line.count >> 10
+                    workSinceCheck += (1 + line.count >> 10) * (1 + stages.all.count >> 3)
                     if workSinceCheck > Self.workPerCheck {
                         workSinceCheck = 0
-                        try stages.context?.check()
+                        try stages.budget?.checkQuery()
+                        try reserveNames()
                     }
                     guard try stages.run(&line, &labels, &names, time: batch.timestamps[row]) else { return }
                     try sink.take(row, time: batch.timestamps[row], line: line, labels: &labels, names: &names)
@@ -146,6 +142,15 @@ struct RowPipeline {
         }
         if let failure { throw failure }
         names.table.trim()
+        try reserveNames()
+    }
+
+    /// Names are counted as they accumulate, a step ahead.
+    private mutating func reserveNames() throws(QueryError) {
+        guard names.table.memoryBytes > namesReserved else { return }
+        let bytes = names.table.memoryBytes - namesReserved + (64 << 10)
+        try QueryError.underBudget { [nameMemory] () throws(BudgetError) in try nameMemory.reserve(bytes) }
+        namesReserved += bytes
     }
 }
 

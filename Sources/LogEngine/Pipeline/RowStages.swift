@@ -16,10 +16,10 @@ struct RowStages {
 
     var all: [Stage] = []
     /// Asked whether to go on; nil: nothing can end the run.
-    let context: QueryContext?
+    let budget: Budget?
     private var found = ExtractedLabels()
 
-    init(_ context: QueryContext?) { self.context = context }
+    init(_ budget: Budget?) { self.budget = budget }
 
     /// False: the row fails.
     mutating func run(_ line: inout RowLine, _ labels: inout RowLabels, _ names: inout RowNames, time: Timestamp) throws(QueryError) -> Bool
@@ -41,13 +41,15 @@ struct RowStages {
             case .labelFilter(let filter): if !filter.passes(&labels) { return false }
             case .lineFormat(let format):
                 // A template may take thousands of steps, and a query may have hundreds of them.
-                try context?.check()
+                try budget?.checkQuery()
                 format.run(&line, &labels, &names, time: time)
             case .labelFormat(let format):
-                try context?.check()
+                try budget?.checkQuery()
                 format.run(line, &labels, &names, time: time)
             case .selection(let selection): selection.run(&labels)
             }
+            // Lookups are linear, so a line with thousands of labels is slow.
+            if labels.items.count > 256 { try budget?.checkQuery() }
             if labels.isOverfull {
                 throw QueryError(
                     .limit,

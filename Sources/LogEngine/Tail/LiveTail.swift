@@ -9,25 +9,31 @@ import LogStorage
 public struct LiveTail {
     private let matching: LabelMatching
     private var pipeline: RowPipeline
-    private var sink: TailSink
-    private var batch = LogBatch()
+    private let categorizeLabels: Bool
 
     /// - Throws: ``QueryError`` `.badRequest` for a query that cannot run.
     public init(_ query: LogQuery, categorizeLabels: Bool) throws(QueryError) {
         matching = try LabelMatching(refusing: query.matchers)
         pipeline = try RowPipeline(query.stages, plain: false)
-        sink = TailSink(categorizeLabels: categorizeLabels)
+        self.categorizeLabels = categorizeLabels
     }
 
     /// New lines, ascending by time.
     public mutating func lines(of delivery: BatchFeed.Delivery) throws(QueryError) -> [TailLine] {
+        let scratch = Budget.reservation()
+        defer { withExtendedLifetime(scratch) {} }
+        let matchingBytes = delivery.pushes.reduce(0) { sum, push in
+            push.streams.reduce(sum) { matching.matches($1.labels) ? $0 + push.columns.byteCount(of: $1.rows) + 24 * $1.rows.count : $0 }
+        }
+        try QueryError.underBudget { () throws(BudgetError) in try scratch.reserve(2 * matchingBytes) }
+        var batch = LogBatch()
         let streams: [Labels]
         do throws(StorageError) { streams = try delivery.read(matching: matching, into: &batch) } catch {
             throw QueryError(error)
         }
-        if streams.isEmpty { return [] }
-        sink.lines = []
-        try pipeline.run(batch, streams: streams, into: &sink)
+        var sink = TailSink(categorizeLabels: categorizeLabels)
+        try pipeline.run(batch, streams: StreamList(streams), into: &sink)
+        try Budget.current?.checkQuery()
         return TailLine.ascending(sink.lines)
     }
 

@@ -4,6 +4,7 @@ import LogModel
 struct TailSink: RowSink {
     let categorizeLabels: Bool
     var lines: [TailLine] = []
+    private var meter = Meter(Budget.reservation())
 
     init(categorizeLabels: Bool) { self.categorizeLabels = categorizeLabels }
 
@@ -19,7 +20,7 @@ struct TailSink: RowSink {
             guard var line = known[kind]! else { return }
             line.entry.time = batch.timestamps[row]
             line.entry.line = Array(batch.lines[batch.lineRange(row)])
-            lines.append(line)
+            try append(line)
         }
     }
 
@@ -27,7 +28,12 @@ struct TailSink: RowSink {
         var made = self.line(labels, names)
         made.entry.time = time
         made.entry.line = line.withBytes { [UInt8]($0) }
-        lines.append(made)
+        try append(made)
+    }
+
+    private mutating func append(_ line: TailLine) throws(QueryError) {
+        try QueryError.underBudget { () throws(BudgetError) in try meter.reserve(line.byteCount + 128) }
+        lines.append(line)
     }
 
     /// A line of these labels, its time and text to be filled in.

@@ -24,7 +24,7 @@ private struct CensoredSnapshot: LogSnapshot {
         let inner: any LogScan
         let word: [UInt8]
 
-        var streams: [Labels] { inner.streams }
+        var streams: StreamList { inner.streams }
         var units: [ScanUnit] { inner.units }
 
         func read(_ unit: Int, within time: TimeRange, into batch: inout LogBatch, statistics: inout QueryStatistics) throws(StorageError) {

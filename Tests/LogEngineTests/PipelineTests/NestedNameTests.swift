@@ -11,4 +11,14 @@ import Testing
         #expect(error?.kind == .limit && error?.message.hasPrefix("the names of nested JSON keys take more than 33554432 bytes") == true)
         #expect(try await EngineHarness.lines(#"{app="a"} | json a | a = 1"#, over: snapshot).count == 1)
     }
+
+    @Test func `series keep their own names after the name table is trimmed`() async throws {
+        // 20 MB of names, so that the table starts again twice.
+        let padding = String(repeating: "p", count: 10_000)
+        let snapshot = MemorySnapshot([(["app": "a"], (1...1000).map { .init(Int64($0) * 1_000_000, "{\"k\($0)\(padding)\":1}") })])
+        let query = #"count(count_over_time({app="a"} | json [5s]))"#
+        var limits = QueryLimits()
+        limits.series = 2000
+        #expect(try await EngineHarness.matrix(query, over: snapshot, from: 2, to: 2, step: 1, limits: limits) == ["{} 2=1000"])
+    }
 }

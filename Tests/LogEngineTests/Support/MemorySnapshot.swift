@@ -86,7 +86,7 @@ struct MemorySnapshot: LogSnapshot {
 
 /// A request over a ``MemorySnapshot``.
 struct MemoryScan: LogScan {
-    let streams: [Labels]
+    let streams: StreamList
     let units: [ScanUnit]
     private let blocks: [MemorySnapshot.Block]
     private let numbers: [Int?]
@@ -101,7 +101,7 @@ struct MemoryScan: LogScan {
             streams.append(labels)
             return streams.count - 1
         }
-        self.streams = streams
+        self.streams = StreamList(streams)
         var found: [(unit: ScanUnit, block: MemorySnapshot.Block)] = []
         for block in snapshot.blocks {
             let times = block.rows.filter { [numbers] in numbers[$0.stream] != nil }.map(\.entry.time)

@@ -29,12 +29,14 @@ server:
   # body_rate_window: 10s
   # Connections that take nothing of their answer for so long are closed; 0 keeps them. [duration, e.g. 1h]
   # write_timeout: 1m
-  # Connections at one time; further ones get 429 and are closed. 0 is no limit. [number]
+  # Maximum number of connections, lowered to fit the limit of open files; further ones get 429 and are closed. 0 leaves only that limit. [number]
   # connections_max: 10000
   # Connections at one time from one address; 0 is no limit, as all agents behind a proxy share its address. [number]
   # connections_per_address_max: 0
   # Sites whose pages may push, delete and tail here; the browser of a page of any other is refused with 403. Programs need no entry. [list of origins, e.g. https://logs.example:3000]
   # origins_allowed: []
+  # Host names under which browsers may reach a loopback server without credentials, besides localhost, IP addresses and the machine's name; others get 403 (DNS rebinding protection). `*` allows all. [list of host names, e.g. logs.example or *.example]
+  # hosts_allowed: []
   # A page for reading logs at `/`, for browsers; it asks for credentials where there are any. Off, it is 404. [true or false]
   # page: true
   # Largest read from a connection: large pushes cost fewer system calls with more. [size, e.g. 256KiB]
@@ -71,7 +73,7 @@ storage:
   # directory: "data"
   # Where segments lie: nothing for the data directory, or s3://bucket/prefix; catalog and write-ahead log stay here. [path, or nothing]
   # store: ""
-  # The head in memory is flushed to segments when its lines and metadata take so much. [size, e.g. 256KiB]
+  # The head in memory is flushed to segments when its entries and labels take this much memory. [size, e.g. 256KiB]
   # head_max: 64MiB
   # … or when its oldest entry arrived so long ago. [duration, e.g. 1h]
   # head_age_max: 15m
@@ -173,7 +175,7 @@ deletes:
   # cancel_period: 1d
 
 query:
-  # Threads that read and search blocks; 0 takes one for each core. [number, 0 to 1024]
+  # Threads that read and search blocks; 0 takes one for each available core, at most one for each 64 MiB of `memory.max`. [number, 0 to 1024]
   # threads: 0
   # Queries that run at one time; more of them wait. Heavy ones, by what they would read, leave half of the places to light ones. [number, 1 to 100000]
   # concurrent_max: 16
@@ -193,8 +195,8 @@ query:
   # tail_buffer: 8MiB
 
 memory:
-  # Memory of the whole server. The limits above must add up to less (operating.md), or it does not start; close to it pushes and queries get 429. 0 is no bound. [size, e.g. 256KiB]
-  # max: 0B
+  # Maximum memory of the server; `auto` is 85% of the cgroup's limit or of the machine's memory. Defaults are scaled down to fit, and limits that are set must add up to less (operating.md). Close to it, pushes and queries get 429. 0 disables it. [size, or auto]
+  # max: auto
 
 ruler:
   # Rules can be listed and changed over HTTP; off, these routes are 404, and rules come from `ruler.directory`. [true or false]
@@ -205,11 +207,11 @@ ruler:
   # directory: ""
   # How often that folder is looked at. Rules set over HTTP count at once, which takes Loki up to its 1m. [duration, e.g. 1h]
   # poll_interval: 10s
-  # Webhook of a chat that takes Slack's messages: alerts go there without an Alertmanager. See docs/alerting.md. [path, or nothing]
+  # Webhook of a chat that takes Slack's messages: alerts go there without an Alertmanager. See docs/alerting.md. [URL, or empty]
   # chat_url: ""
   # Chats hear again of an alert that goes on after so long. [duration, e.g. 1h]
   # chat_resend_delay: 4h
-  # Alertmanagers: each gets every alert, at `/api/v2/alerts` below its address. [list of addresses, e.g. http://127.0.0.1:9093]
+  # Alertmanagers: each gets every alert, at `/api/v2/alerts` below its address. [list of URLs, e.g. http://127.0.0.1:9093]
   # alertmanager_url: []
   # Alertmanagers hear again of an alert after so long. [duration, e.g. 1h]
   # resend_delay: 1m
@@ -219,7 +221,7 @@ ruler:
   # external_labels: []
   # Grafana's data source for these links. [path, or nothing]
   # datasource_uid: ""
-  # Where recorded series go by Prometheus' remote write, e.g. http://127.0.0.1:9090/api/v1/write. [path, or nothing]
+  # Where recorded series go by Prometheus' remote write, e.g. http://127.0.0.1:9090/api/v1/write. [URL, or empty]
   # remote_write_url: ""
   # Recorded series wait so long for company; the state of alerts is kept as often. [duration, e.g. 1h]
   # batch_send_deadline: 5s

@@ -1,8 +1,10 @@
 import BuildInfo
+import CShims
 import Glibc
 import LogModel
 import LogStorage
 import Logging
+import NIOCore
 
 /// The server: listens, opens the store, answers until it is told to stop.
 ///
@@ -23,12 +25,25 @@ public struct Server: Sendable {
     /// - Throws: ``ServerError`` when a file that the configuration names cannot be used.
     public init(_ loaded: LoadedConfig, pageFolder: String? = nil) throws(ServerError) {
         self.loaded = loaded
+        Self.fitProcess(to: loaded)
         let threshold = LogThreshold(Logger.Level(rawValue: loaded.config.server.logLevel) ?? .info)
         let log = Logger(label: "sigyn") { _ in StandardErrorLog(threshold) }
         do {
             context = try ServerContext(loaded: loaded, log: log, threshold: threshold, page: PageFiles(folder: pageFolder))
         } catch { throw ServerError(error.description) }
     }
+
+    /// The allocator and the event loops would size themselves by the host's cores. Call this before any thread starts.
+    private static func fitProcess(to loaded: LoadedConfig) {
+        let (memory, cores) = (loaded.config.memory.max > 0 ? loaded.config.memory.max : .max, loaded.resources.cores)
+        shim_malloc_configure(Int32(min(8 * cores, max(2, memory >> 27))), memory < 1 << 30)
+        _ = setEventLoops
+    }
+
+    /// NIO accepts the suggestion once per process.
+    private static let setEventLoops: Void = {
+        NIOSingletons.groupLoopCountSuggestion = min(Resources.current.cores, max(2, Resources.current.memoryBytes >> 28))
+    }()
 
     public func run() async throws(ServerError) {
         let (events, event) = AsyncStream.makeStream(of: Event.self)
@@ -38,16 +53,18 @@ public struct Server: Sendable {
         let http = try listener()
         warnOfOpenDoors()
         context.watchFiles()
-        context.memory.start()
+        for warning in [loaded.memoryWarning, context.descriptors.warning] { if let warning { context.log.warning("\(warning)") } }
+        context.memory.start(shed: context.scheduler.shedQuery) { [context] in context.services?.store.flushEarly() }
         let port = try await http.start()
         let inner = try await innerListener()
         noteLongReplay()
         Task { [context] in
-            event.yield(.opened(await Blocking.run { () throws(StorageError) in try Services(context) }))
+            event.yield(.opened(await Blocking.runDedicated { () throws(StorageError) in try Services(context) }))
         }
         for await event in events {
             switch event {
             case .opened(.success(let services)):
+                context.hosts.markDirectory()
                 services.start()
                 context.phase = .ready(services)
                 context.log.info(
@@ -55,6 +72,7 @@ public struct Server: Sendable {
                     metadata: [
                         "listen": "\(loaded.config.server.listen)", "port": "\(port)", "data": "\(loaded.config.storage.directory)",
                         "version": "\(SigynVersion.number)", "commit": "\(SigynVersion.commit)",
+                        "memory_max": "\(MemoryPlan.text(loaded.config.memory.max))", "cores": "\(loaded.resources.cores)",
                     ])
             case .opened(.failure(let error)):
                 http.abandon()
@@ -98,7 +116,10 @@ public struct Server: Sendable {
         inner.listen = config.cluster.listen
         let listener: HTTPListener
         do {
-            listener = try HTTPListener(inner, log: context.log, front: HTTPFront(answer: ClusterRoutes(context).answer))
+            let plan = context.descriptors
+            let connections = ConnectionCounts(limit: plan.peerConnections, byAddress: 0, rejectedMax: 0, isLimitedByOpenFiles: true)
+            listener = try HTTPListener(
+                inner, connections: connections, log: context.log, front: HTTPFront(answer: ClusterRoutes(context).answer))
         } catch { throw ServerError("cluster.listen: \(error)") }
         let port: Int
         do throws(ServerError) { port = try await listener.start() } catch {

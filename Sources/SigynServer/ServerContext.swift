@@ -22,6 +22,9 @@ final class ServerContext: Sendable {
     let bounds = BoundMetrics()
     let connections: ConnectionCounts
     let memory: MemoryWatch
+    let scheduler: WorkScheduler
+    let descriptors: DescriptorPlan
+    let hosts: HostCheck
     let access: AccessControl
     let page: PageFiles
     /// Nil: plain HTTP.
@@ -39,8 +42,13 @@ final class ServerContext: Sendable {
         self.page = page
         tenants = TenantTable(loaded.config, log: log)
         memory = MemoryWatch(max: loaded.config.memory.max, bounds: bounds)
+        let plan = loaded.memoryPlan
+        scheduler = WorkScheduler(loaded.config, plan: plan, bounds: bounds)
+        descriptors = DescriptorPlan(loaded.config, limit: Resources.raiseOpenFileLimit(), threads: plan.queryThreads)
         connections = ConnectionCounts(
-            limit: loaded.config.server.connectionsMax, byAddress: loaded.config.server.connectionsPerAddressMax)
+            limit: descriptors.connections, byAddress: loaded.config.server.connectionsPerAddressMax, rejectedMax: descriptors.rejected,
+            isLimitedByOpenFiles: descriptors.connections != loaded.config.server.connectionsMax)
+        hosts = HostCheck(loaded.config, log: log)
         access = try AccessControl(loaded.config, log: log)
         tls = loaded.config.tls.isOn ? try ServerTLS(loaded.config.tls, log: log) : nil
     }

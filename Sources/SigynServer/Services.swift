@@ -20,27 +20,23 @@ final class Services: Sendable {
     let deletes: DeleteRequests
     let deleteWorker: DeleteWorker
     let ruler: Ruler
-    /// Threads that may block on reads of the store.
-    private let queryPool: FairPool
 
     /// Opens the store; blocks until the write-ahead log is replayed.
     init(_ context: ServerContext) throws(StorageError) {
         config = context.loaded.config
         let log = context.log
-        (store, cluster) = try Self.openStore(config, address: context.clusterAddress, clock: clock, log: log)
+        (store, cluster) = try Self.openStore(context, clock: clock)
         tenants = context.tenants
         tenants.follow { [store] in store.setRetention($0.retention) }
         // Peers delete nothing until they know this node's policy.
         store.publishRetention()
-        deletes = try DeleteRequests(config.deletes, store: store, clock: clock, log: log)
+        deletes = try DeleteRequests(config.deletes, store: store, clock: clock, log: log, pool: context.scheduler.pools.state)
         deleteWorker = DeleteWorker(deletes, store: store, log: log) { [cluster, store] in cluster?.flushOthers(store) ?? [] }
         store.followDeletes { [deletes] in deletes.follow($0) }
         intake = PushIntake(config, tenants: tenants, store: store, clock: clock, metrics: context.metrics, bounds: context.bounds)
-        let threads = config.query.threads == 0 ? Cores.count : config.query.threads
-        queryPool = FairPool(threads: threads)
-        tails = TailService(config, store: store, deletes: deletes, clock: clock, metrics: context.metrics)
-        queryService = QueryService(
-            config, pool: queryPool, threads: threads, clock: clock, metrics: context.metrics, bounds: context.bounds)
+        let scheduler = context.scheduler
+        tails = TailService(config, store: store, deletes: deletes, scheduler: scheduler, clock: clock, metrics: context.metrics)
+        queryService = QueryService(config, scheduler: scheduler, clock: clock, metrics: context.metrics)
         let rules = RuleQueries(queryService, tenants: tenants, store: store, deletes: deletes)
         ruler = try Ruler(
             context, catalog: cluster?.session.catalog, work: { [store] in store.work }, clock: clock, query: rules.answer,
@@ -48,15 +44,17 @@ final class Services: Sendable {
         try ruler.load()
     }
 
-    private static func openStore(_ config: Config, address: String, clock: WallClock, log: Logger) throws(StorageError) -> (
-        LogStore, Cluster?
-    ) {
+    private static func openStore(_ context: ServerContext, clock: WallClock) throws(StorageError) -> (LogStore, Cluster?) {
+        let (config, address, log) = (context.loaded.config, context.clusterAddress, context.log)
+        var options = config.storageOptions
+        (options.readMemory, options.maintenanceMemory) = (context.scheduler.pools.reads, context.scheduler.pools.maintenance)
+        options.openSegmentsMax = context.descriptors.segments
         func open(
             catalog: @escaping () throws(CatalogError) -> any Catalog, checkOwner: @escaping OwnerCheck, neighbours: Neighbours
         ) throws -> LogStore {
             try LogStore.open(
                 directory: config.storage.directory, objects: config.segmentStore(), catalog: catalog, neighbours: neighbours,
-                checkOwner: checkOwner, options: config.storageOptions, clock: clock
+                checkOwner: checkOwner, options: options, clock: clock
             ) { StorageLog.write($0, to: log) }
         }
         do {
@@ -140,34 +138,12 @@ final class Services: Sendable {
         await ruler.stop()
         await deleteWorker.stop()
         await cluster?.stop()
-        let result = await Blocking.run { [store, cluster] () throws(StorageError) in
+        let result = await Blocking.runDedicated { [store, cluster] () throws(StorageError) in
             try store.close()
             // Nothing is left on this disk: any other may go on.
             cluster?.session.end()
         }
         if case .failure(let error) = result { throw error }
-    }
-
-    /// Runs a read of the store where blocking is allowed, for as long as a query may take; its errors become the client's.
-    ///
-    /// - Parameter tenants: whose turn it is, as with queries.
-    func reading<T: Sendable>(
-        for tenants: [String] = [], _ body: @escaping @Sendable () throws(StorageError) -> T
-    ) async throws(APIError) -> T {
-        let share = queryPool.share(tenant: tenants.joined(separator: "|"))
-        // A task does not keep its executor.
-        defer { withExtendedLifetime(share) {} }
-        let timeout = config.limits.queryTimeout
-        let deadline = timeout > 0 ? ContinuousClock.now + .nanoseconds(timeout) : nil
-        let task = ReadDeadline.$instant.withValue(deadline) {
-            Task(executorPreference: share) { () -> Result<T, StorageError> in
-                do throws(StorageError) { return .success(try body()) } catch { return .failure(error) }
-            }
-        }
-        switch await task.value {
-        case .success(let value): return value
-        case .failure(let error): throw Self.refusal(error, by: deadline)
-        }
     }
 
     /// All that was acknowledged before, by whichever server, is in segments when this returns.
@@ -189,12 +165,8 @@ final class Services: Sendable {
         }
     }
 
-    /// - Parameter deadline: until when reads were waited for; one that fails then has failed by it.
-    static func refusal(_ error: StorageError, by deadline: ContinuousClock.Instant? = nil) -> APIError {
-        if let deadline, error.kind == .unavailable, ContinuousClock.now + .milliseconds(20) >= deadline {
-            return APIError(504, QueryError.timedOut.message)
-        }
-        return switch error.kind {
+    static func refusal(_ error: StorageError) -> APIError {
+        switch error.kind {
         case .overloaded: APIError(429, error.message)
         case .unavailable: APIError(503, error.message)
         case .corrupt, .cannotOpen: APIError(500, error.message)

@@ -36,6 +36,22 @@ import Testing
 
     private static let query = "count_over_time({a=\"b\"}[5m])"
 
+    @Test func `a rule whose alerts outgrow their memory fails, keeps those it had, and recovers`() async throws {
+        let (world, pool) = (World(), MemoryPool(limit: 1 << 20))
+        var evaluation = world.evaluation
+        evaluation.stateMemory = pool
+        do {
+            var run = try run("name: g\nrules:\n- {alert: A, expr: '\(Self.query)'}")
+            for (count, health, alerts) in [(10, RuleRun.Health.ok, 10), (2000, .err, 10), (20, .ok, 20)] {
+                world.answer(Self.query, (0..<count).map { ("shop\($0)", 1) })
+                _ = await run.evaluate(at: Int64(count) * Self.second, evaluation)
+                #expect(run.rules[0].health == health && run.rules[0].alerts.count == alerts && pool.usedBytes > 0)
+                #expect(run.rules[0].lastError.contains("memory.max") == (health == .err))
+            }
+        }
+        #expect(pool.usedBytes == 0)
+    }
+
     @Test func `an alert waits, fires, is resolved, and begins anew`() async throws {
         let world = World()
         var run = try run("name: g\nrules:\n- {alert: A, expr: '\(Self.query)', for: 5s}")

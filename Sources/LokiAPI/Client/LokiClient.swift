@@ -10,7 +10,7 @@ import LogModel
 /// Not for sharing between threads: give each its own.
 public final class LokiClient {
     /// `http://host:port`, possibly with a path in front of the API's own; no slash at the end.
-    public let address: String
+    public let address: Secret
     let headers: [String]
     let timeoutMilliseconds: Int
     let transport: Transport
@@ -33,14 +33,15 @@ public final class LokiClient {
         let scheme = address.prefix { $0 != ":" }.lowercased()
         guard scheme == "http" || scheme == "https", address.utf8.count > scheme.utf8.count + 3,
             address.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }), !address.contains(where: { "?#".contains($0) })
-        else { throw LokiClientError(.badAddress, "`\(address)` is no address of a server, e.g. http://127.0.0.1:3100") }
+        else { throw LokiClientError(.badAddress, "`\(Secret(url: address))` is no address of a server, e.g. http://127.0.0.1:3100") }
         var lines = headers
         if let tenant { lines.append("X-Scope-OrgID: " + tenant) }
         // A line break would smuggle in a second header.
         if let bad = lines.first(where: { $0.utf8.contains { $0 < 0x20 && $0 != 0x09 } || !$0.contains(":") }) {
-            throw LokiClientError(.badAddress, "`\(bad)` is no header, e.g. `X-Scope-OrgID: team`")
+            let shown = bad.firstIndex(of: ":").map { bad[...$0] + " " + Secret.mask } ?? bad
+            throw LokiClientError(.badAddress, "`\(shown)` is no header, e.g. `X-Scope-OrgID: team`")
         }
-        self.address = address
+        self.address = Secret(url: address)
         self.headers = lines
         self.timeoutMilliseconds = timeoutSeconds.isFinite ? max(Int(min(timeoutSeconds, 1e6) * 1000), 1) : 60_000
         self.retries = retries
@@ -166,7 +167,7 @@ public final class LokiClient {
         if let contentType { lines.append("Content-Type: " + contentType) }
         let seconds = Double(timeoutMilliseconds) / 1000
         var request = HTTPRequest(
-            method, address + path, headers: lines.compactMap { HTTPHeader(line: $0) }, body: body, timeoutSeconds: seconds)
+            method, address.revealed + path, headers: lines.compactMap { HTTPHeader(line: $0) }, body: body, timeoutSeconds: seconds)
         request.connectTimeoutSeconds = seconds
         request.proxy = transport.proxy
         let answer: HTTPResponse

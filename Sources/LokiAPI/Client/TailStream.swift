@@ -55,11 +55,11 @@ extension LokiClient {
         form.append("start", "\(start)")
         form.append("limit", "\(limit)")
         if delaySeconds > 0 { form.append("delay_for", "\(delaySeconds)") }
-        let place =
-            address.firstRange(of: "://").flatMap { scheme in address[scheme.upperBound...].firstIndex(of: "/") } ?? address.endIndex
+        let url = address.revealed
+        let place = url.firstRange(of: "://").flatMap { scheme in url[scheme.upperBound...].firstIndex(of: "/") } ?? url.endIndex
         do throws(WebSocketStream.Failure) {
             let socket = try WebSocketStream(
-                address: String(address[..<place]), target: address[place...] + "/loki/api/v1/tail?" + form.encoded, headers: headers,
+                address: String(url[..<place]), target: url[place...] + "/loki/api/v1/tail?" + form.encoded, headers: headers,
                 transport: transport, timeoutMilliseconds: timeoutMilliseconds, messageMax: TailStream.messageMax)
             return TailStream(socket)
         } catch {

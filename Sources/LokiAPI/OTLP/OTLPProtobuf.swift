@@ -71,7 +71,7 @@ struct OTLPProtobuf {
             builder.metadata = ofResource
             try scopeLogs(try reader.bytes())
         }
-        builder.endStream(PushedLabels.make(labels))
+        try builder.endStream(PushedLabels.make(labels))
     }
 
     private mutating func scopeLogs(_ message: UnsafeRawBufferPointer) throws(APIError) {

@@ -32,6 +32,10 @@ public enum OTLPRequest {
         switch form {
         case .protobuf: return try decode(message: body, attributes, now, options)
         case .json:
+            // A copy of the body, and the message that is made of it.
+            let memory = Budget.reservation()
+            defer { withExtendedLifetime(memory) {} }
+            try memory.reserve(push: 2 * body.count)
             return try OTLPJSON.protobuf(body).withBytes { (message) throws(APIError) in
                 try decode(message: message, attributes, now, options)
             }

@@ -46,6 +46,8 @@ struct LabelText {
         at += 1
         var pairs: [Label] = []
         while true {
+            // Far beyond any limit on labels, which is applied later; sorting copies each pair several times.
+            if pairs.count & 0xFF == 0xFF { try Budget.current?.memory.reserve(push: 256 * 256) }
             var start = position()
             var token = try next()
             if case .close = token { break }

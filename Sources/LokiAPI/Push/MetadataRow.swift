@@ -38,6 +38,7 @@ struct MetadataRow {
 
     /// Normalises the name and drops the pair when the value is empty.
     mutating func add(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) throws(APIError) {
+        if pairs.count == pairs.capacity && pairs.count >= 1024 { try Budget.current?.memory.reserve(push: 64 * pairs.count) }
         let start = bytes.count
         try MetadataName.append(name, to: &bytes)
         if value.isEmpty { return bytes.removeLast(bytes.count - start) }

@@ -16,9 +16,24 @@ struct PushBuilder {
     /// Bytes of metadata that all entries together may take.
     var metadataBytesMax = Int.max
     private var metadataBytes = 0
+    /// The reservation becomes part of the push.
+    private var meter: Meter
+    /// Per entry: its columns, detected level and copy in the WAL record.
+    private static let rowBytes = 96
 
     /// - Parameter bodyBytes: lines take no more, and mostly not much less.
-    init(bodyBytes: Int = 0) { columns.reserve(rows: 0, bytes: bodyBytes) }
+    init(bodyBytes: Int = 0) {
+        // Untouched capacity is not resident; it is reserved as it fills.
+        columns.reserve(rows: 0, bytes: bodyBytes)
+        let memory = Budget.reservation()
+        (push.memory, meter) = (PushMemory(memory), Meter(memory))
+    }
+
+    /// Reserves memory that a decoder is about to allocate.
+    @inline(__always)
+    mutating func reserve(_ bytes: Int) throws(APIError) {
+        do throws(BudgetError) { try meter.reserve(bytes) } catch { throw APIError(push: error) }
+    }
 
     private var openRows: Range<Int> { (streams.last?.rows.upperBound ?? 0)..<columns.count }
 
@@ -28,8 +43,11 @@ struct PushBuilder {
     @inline(__always)
     mutating func append(time: Timestamp, line: UnsafeRawBufferPointer, hasMetadata: Bool) throws(APIError) {
         try room(columns.lines.count, line.count)
+        // Lines and metadata exist up to three times: decoded, in the WAL record, and compressed.
+        try reserve(Self.rowBytes + line.count * 5 / 2)
         if hasMetadata {
             metadata.encode()
+            try reserve(3 * metadata.encoded.count)
             try room(columns.metadata.count, metadata.encoded.count)
             metadataBytes += metadata.encoded.count
             if metadataBytes > metadataBytesMax { throw Self.expandsTooFar(metadataBytesMax) }
@@ -41,7 +59,7 @@ struct PushBuilder {
     }
 
     /// Ends the stream at hand.
-    mutating func endStream(_ labels: Labels) {
+    mutating func endStream(_ labels: Labels) throws(APIError) {
         streamsSeen += 1
         if openRows.isEmpty { return }
         // Some clients send a stream for each line.
@@ -49,6 +67,7 @@ struct PushBuilder {
             streams[last].rows = streams[last].rows.lowerBound..<columns.count
             return
         }
+        try reserve(3 * labels.memoryBytes + 160)
         let stream = PushedEntries.Stream(labels: labels, rows: openRows)
         let number = index.number(stream.hash) { streams[firsts[$0]].labels == labels } ?? firsts.count
         if number == firsts.count {
@@ -60,9 +79,10 @@ struct PushBuilder {
     }
 
     /// Ends the stream at hand without keeping its entries.
-    mutating func endStream(refusedFor reason: String) {
+    mutating func endStream(refusedFor reason: String) throws(APIError) {
         streamsSeen += 1
         if openRows.isEmpty { return }
+        try reserve(reason.utf8.count + 64)
         push.refusals.append(reason)
         columns.keepFirst(openRows.lowerBound)
     }

@@ -145,8 +145,9 @@ struct PushJSON: ~Copyable {
                 try skipValue()
             }
         }
-        if let duplicateLabel { return builder.endStream(refusedFor: duplicateLabel) }
-        builder.endStream(labels)
+        do throws(APIError) {
+            if let duplicateLabel { try builder.endStream(refusedFor: duplicateLabel) } else { try builder.endStream(labels) }
+        } catch { throw .whole(error) }
     }
 
     mutating func streamLabels() throws(Problem) -> Labels {
@@ -154,6 +155,8 @@ struct PushJSON: ~Copyable {
         var isFirst = true
         try open(UInt8(ascii: "{"), orSay: Self.noObject)
         while let key = try nextKey(&isFirst) {
+            // Far beyond any limit on labels, which is applied later; sorting copies each pair several times.
+            if pairs.count > 256 { do throws(APIError) { try builder.reserve(256) } catch { throw .whole(error) } }
             let name = text(key)
             skipSpace()
             if peek() == UInt8(ascii: "\"") {

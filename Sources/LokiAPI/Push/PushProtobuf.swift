@@ -69,8 +69,8 @@ struct PushProtobuf {
             }
         }
         switch try parsed(labels) {
-        case .success(let labels): builder.endStream(labels)
-        case .failure(let duplicate): builder.endStream(refusedFor: duplicate.reason)
+        case .success(let labels): try builder.endStream(labels)
+        case .failure(let duplicate): try builder.endStream(refusedFor: duplicate.reason)
         }
     }
 
@@ -143,6 +143,7 @@ struct PushProtobuf {
         if let labels = PlainLabelText.labels(text) { return .success(labels) }
         let key = Array(text)
         if let known = labelsOfText[key] { return known }
+        try builder.reserve(3 * text.count + 128)
         let pairs = try LabelText.parse(text)
         let duplicate = PushedLabels.duplicate(pairs, in: String(decoding: text, as: UTF8.self))
         let result: Result<Labels, DuplicateLabel> =

@@ -7,6 +7,7 @@ public struct DecodedPush: Sendable, Equatable {
     public var refusals: [String] = []
     /// Bytes of the body after decompression.
     public var decodedBytes = 0
+    var memory = PushMemory()
 
     public init() {}
 
@@ -100,7 +101,9 @@ public enum PushRequest {
             (push, streamsSeen) = (decoder.builder.finish(), decoder.builder.streamsSeen)
             push.decodedBytes = body.count
         } else {
-            let message = try Snappy.decode(body, limit: options.decodedBytesMax)
+            let memory = Budget.reservation()
+            defer { withExtendedLifetime(memory) {} }
+            let message = try Snappy.decode(body, limit: options.decodedBytesMax, memory: memory)
             (push, streamsSeen) = try message.withBytes { (bytes) throws(APIError) in
                 var decoder = PushProtobuf(bytes)
                 try decoder.decode()

@@ -4,10 +4,13 @@ import LogModel
 /// The snappy block format (not the framed one), as protobuf pushes use it.
 package enum Snappy {
     /// - Throws: 400 `snappy: corrupt input`; 413 when the length that the block names is above `limit`.
-    package static func decode(_ block: UnsafeRawBufferPointer, limit: Int) throws(APIError) -> [UInt8] {
+    package static func decode(_ block: UnsafeRawBufferPointer, limit: Int, memory: Reservation? = nil) throws(APIError) -> [UInt8] {
+        let size = block.count
         let corrupt = APIError(400, "snappy: corrupt input")
         guard let block = SnappyBlock(block) else { throw corrupt }
         if block.length > limit { throw PushRequest.tooLarge(block.length, limit) }
+        // A length that the block cannot produce is corrupt input, not a lack of memory.
+        try memory?.reserve(push: min(block.length, size * 64))
         guard let bytes = block.unpacked() else { throw corrupt }
         return bytes
     }

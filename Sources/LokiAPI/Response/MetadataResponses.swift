@@ -5,28 +5,15 @@ public enum MetadataResponses {
     public static let contentType = "application/json; charset=UTF-8"
     public static let buildInfoContentType = "application/json"
 
-    /// `/labels` and `/label/{name}/values`: sorted by the caller. Loki leaves `data` out when there is nothing.
-    public static func labels(_ names: [String]) -> [UInt8] {
-        var out: [UInt8] = []
-        JSONText.append("{\"status\":\"success\"", to: &out)
-        if !names.isEmpty {
-            JSONText.append(",\"data\":", to: &out)
-            JSONText.append(strings: names, to: &out)
-        }
-        JSONText.append("}\n", to: &out)
-        return out
+    /// `/labels` and `/label/{name}/values`, in byte order. Loki leaves `data` out when there is nothing.
+    public static func labels(_ texts: ByteTexts) -> ListResponse {
+        let order = texts.sorted()
+        return ListResponse(count: order.count, omitsEmptyData: true) { JSONText.append(string: texts.string(order[$0]), to: &$1) }
     }
 
     /// `/series`: one object per stream.
-    public static func series(_ streams: [Labels]) -> [UInt8] {
-        var out: [UInt8] = []
-        JSONText.append("{\"status\":\"success\",\"data\":[", to: &out)
-        for (index, labels) in streams.enumerated() {
-            if index > 0 { out.append(UInt8(ascii: ",")) }
-            JSONText.append(labels: labels, to: &out)
-        }
-        JSONText.append("]}\n", to: &out)
-        return out
+    public static func series(_ streams: [Labels]) -> ListResponse {
+        ListResponse(count: streams.count, omitsEmptyData: false) { JSONText.append(labels: streams[$0], to: &$1) }
     }
 
     /// `/index/stats`: a bare object.

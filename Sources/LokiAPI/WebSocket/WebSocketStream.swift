@@ -1,4 +1,5 @@
 import CShims
+import LogModel
 
 /// The client's end of a websocket over libcurl's connection, plain or TLS: blocking, for one thread.
 final class WebSocketStream {
@@ -124,5 +125,7 @@ final class WebSocketStream {
         return buffer[..<count]
     }
 
-    private func failure(_ code: Int32) -> Failure { .broken(String(cString: shim_stream_error(stream, code))) }
+    private func failure(_ code: Int32) -> Failure {
+        .broken(Secret.redactingURLs(in: String(cString: shim_stream_error(stream, code))))
+    }
 }

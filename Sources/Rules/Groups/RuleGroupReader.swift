@@ -1,4 +1,5 @@
 import LogModel
+import YAMLInput
 import Yams
 
 /// Reads rule groups from YAML, of which JSON is a part.
@@ -70,7 +71,12 @@ public struct RuleGroupReader: Sendable {
         let root: Node?
         do {
             // A second document is not looked at.
-            root = try Parser(yaml: text).nextRoot()
+            root = try YAMLInput.root(text, isSingle: false)
+        } catch let error as YAMLInput.LimitError {
+            throw .undecodable(error.description, line: error.line)
+        } catch let error as BudgetError {
+            Budget.current?.stop(error)
+            throw .undecodable(error.description, line: nil)
         } catch let error as YamlError {
             throw problem(error)
         } catch { throw .undecodable("this is not YAML: \(error)", line: nil) }

@@ -16,14 +16,17 @@ public struct RuleEvaluation: Sendable {
     public var externalLabels: Labels
     /// Without a slash at its end.
     public var externalURL: String
+    /// Counts the alerts and series that rules keep between evaluations.
+    public var stateMemory: MemoryPool
 
     public init(
-        clock: WallClock, externalLabels: Labels = Labels(), externalURL: String = "",
+        clock: WallClock, externalLabels: Labels = Labels(), externalURL: String = "", stateMemory: MemoryPool = MemoryPool(),
         query: @escaping @Sendable (MetricQuery, Timestamp) async -> RuleAnswer
     ) {
         self.clock = clock
         self.externalLabels = externalLabels
         self.externalURL = externalURL
+        self.stateMemory = stateMemory
         self.query = query
     }
 

@@ -17,6 +17,8 @@ public struct RuleRun: Sendable {
     var book = AlertBook()
     /// What the last evaluation without an error has written.
     var series: Set<Labels> = []
+    /// For `book` and `series`, from the first evaluation on.
+    private var stateMemory: Reservation?
 
     public var rule: Rule { compiled.rule }
     public var alerts: [Alert] { book.active }
@@ -37,7 +39,17 @@ public struct RuleRun: Sendable {
     mutating func evaluate(at time: Timestamp, offset: Int64, limit: Int, _ evaluation: RuleEvaluation) async -> [RecordedSample]? {
         let start = evaluation.clock.now()
         let outcome: Result<[RecordedSample], Failure>
-        do throws(Failure) { outcome = .success(try await samples(at: time, offset: offset, limit: limit, evaluation)) } catch {
+        do throws(Failure) {
+            let before = book
+            let samples = try await samples(at: time, offset: offset, limit: limit, evaluation)
+            guard reserveState(samples, in: evaluation.stateMemory) else {
+                book = before
+                throw Failure(
+                    "the alerts and series of all rules need more than the \(evaluation.stateMemory.limit) bytes of memory that memory.max "
+                        + "leaves for them: aggregate the result of this rule, or raise memory.max")
+            }
+            outcome = .success(samples)
+        } catch {
             outcome = .failure(error)
         }
         evaluatedAt = start
@@ -50,6 +62,17 @@ public struct RuleRun: Sendable {
             (health, lastError) = (.err, failure.reason)
             return nil
         }
+    }
+
+    /// Returns false if the state has grown and does not fit. The factor covers its copies as JSON, in the catalog and in notifications.
+    private mutating func reserveState(_ samples: [RecordedSample], in pool: MemoryPool) -> Bool {
+        let alerts = book.alerts.values.reduce(0) { $1.annotations.reduce($0 + $1.labels.memoryBytes + 128) { $0 + $1.value.utf8.count } }
+        let bytes = 8 * samples.reduce(alerts) { $0 + $1.labels.memoryBytes }
+        let memory = stateMemory ?? Reservation(in: pool)
+        stateMemory = memory
+        guard bytes <= memory.bytes || memory.reserveIfPossible(bytes - memory.bytes) else { return false }
+        memory.settle(at: bytes)
+        return true
     }
 
     private mutating func samples(
@@ -107,6 +130,10 @@ public struct RuleRun: Sendable {
             for annotation in compiled.annotations {
                 annotations.append(Label(annotation.name, await evaluation.expanded(annotation.template, data, &answers)))
             }
+            do throws(BudgetError) {
+                try Budget.current?.memory.reserve(annotations.reduce(labels.memoryBytes + 256) { $0 + $1.value.utf8.count + 64 })
+                try Budget.check()
+            } catch { throw Failure("rule evaluation failed: \(error)") }
             alerts.append(Alert(labels: labels, annotations: annotations, value: sample.value, activeAt: time))
         }
         let active = book.take(alerts, at: time, pendingTime: rule.pendingTime, keepFiringTime: rule.keepFiringTime)
@@ -133,6 +160,7 @@ public struct RuleRun: Sendable {
     mutating func inherit(_ old: RuleRun, at time: Timestamp) {
         book = old.book
         series = old.series
+        stateMemory = old.stateMemory
         health = old.health
         lastError = old.lastError
         evaluatedAt = old.evaluatedAt

@@ -39,12 +39,12 @@ struct TestSnapshot: LogSnapshot {
     }
 
     private struct Scan: LogScan {
-        let streams: [Labels]
+        let streams: StreamList
         let units: [ScanUnit]
         private let blocks: [(stream: Int, entries: [Entry])]
 
         init(_ found: [(labels: Labels, entries: [Entry])], _ request: ScanRequest) {
-            streams = found.map(\.labels)
+            streams = StreamList(found.map(\.labels))
             blocks = found.enumerated().map { ($0, $1.entries) }.sorted { a, b in
                 request.order == .oldestFirst
                     ? a.1[0].time < b.1[0].time : a.1[a.1.count - 1].time > b.1[b.1.count - 1].time

@@ -36,7 +36,7 @@ final class Cluster: Sendable {
         ) { [client] in client.isAlive($0) }
         let task = Task { [self] in
             while !isStopping.load(ordering: .relaxed) {
-                _ = await Blocking.run { [self] () throws(Never) in step(store, detector) }
+                _ = await Blocking.runDedicated { [self] () throws(Never) in step(store, detector) }
                 await follow()
                 try? await Task.sleep(for: .nanoseconds(config.heartbeatInterval))
             }

@@ -20,6 +20,14 @@ struct ClusterRoutes: Sendable {
         guard let form = try? FormValues(query: request.query, body: nil), let node = form["node"].flatMap({ UInt64($0) }),
             node == services.store.node
         else { return Reply(APIError(410, "another server runs here by now")) }
+        // Peers do not queue: their requests are bounded by their own admission, and a late response counts as a failure of this node.
+        let work = context.scheduler.work(.status, limits: context.loaded.config.limits)
+        do { return try await work.run { await answer(request, form, services, node: node) } } catch {
+            return Reply(APIError(503, "\(error)"))
+        }
+    }
+
+    private func answer(_ request: RouteRequest, _ form: FormValues, _ services: Services, node: UInt64) async -> Reply {
         switch (request.method, request.path) {
         case (.get, "/cluster/v1/alive"): return Reply(.noContent)
         case (.get, "/cluster/v1/log"):

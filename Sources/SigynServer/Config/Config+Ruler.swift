@@ -8,9 +8,9 @@ extension Config {
         public var externalURL = ""
         public var externalLabels: [String] = []
         public var datasourceUID = ""
-        public var alertmanagerURL: [String] = []
-        public var remoteWriteURL = ""
-        public var chatURL = ""
+        public var alertmanagerURL: [Secret] = []
+        public var remoteWriteURL = Secret("")
+        public var chatURL = Secret("")
         public var chatResendDelay: Int64 = 4 * 3600 * .nanosecondsPerSecond
         public var receiversFile = ""
         public var directory = ""

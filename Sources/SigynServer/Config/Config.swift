@@ -42,6 +42,7 @@ public struct Config: Sendable, Equatable {
         public var connectionsPerAddressMax = 0
         /// Sites whose pages may do what only our own may.
         public var originsAllowed: [String] = []
+        public var hostsAllowed: [String] = []
         public var page = true
         public var idleTimeout: Int64 = 300 * .nanosecondsPerSecond
         public var stopTimeout: Int64 = 5 * .nanosecondsPerSecond
@@ -146,7 +147,10 @@ public struct Config: Sendable, Equatable {
     }
 
     public struct Memory: Sendable, Equatable {
+        /// 0 is no bound.
         public var max = 0
+        /// `max` is derived from the cgroup or the machine when the configuration is loaded.
+        public var isAuto = true
     }
 
     /// Loki's names; rates are in MiB as there.

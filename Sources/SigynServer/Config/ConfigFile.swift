@@ -1,3 +1,4 @@
+import YAMLInput
 import Yams
 
 /// A YAML file taken apart into keys and texts, each with its place.
@@ -21,7 +22,7 @@ struct ConfigFile {
     /// The keys and values of a YAML text; nil when there are none.
     static func mapping(_ yaml: String, _ name: String, example: String) throws(ConfigError) -> Node.Mapping? {
         let root: Node?
-        do { root = try Yams.compose(yaml: yaml) } catch { throw problem(error, name) }
+        do { root = try YAMLInput.root(yaml) } catch { throw problem(error, name) }
         guard let root else { return nil }
         // A file of comments alone composes to an empty scalar.
         if case .scalar(let scalar) = root, scalar.string.isEmpty { return nil }
@@ -44,6 +45,9 @@ struct ConfigFile {
             } else if isSection {
                 guard case .mapping(let inner) = node else { throw ConfigError(place(node), "\(key) is a section, its keys go below it") }
                 try read(inner, prefix: key + ".")
+            } else if let colon = key.firstIndex(of: ":") {
+                // The value may be a secret.
+                throw ConfigError(place(keyNode), "`\(key[...colon])` needs a space after the colon")
             } else {
                 throw ConfigError(place(keyNode), "unknown key `\(key)`" + Self.suggestion(key))
             }
@@ -61,7 +65,7 @@ struct ConfigFile {
         switch node {
         case .scalar(let scalar): return scalar.string
         case .sequence(let sequence):
-            guard case .list = setting.kind else {
+            guard setting.isList else {
                 throw ConfigError(place(node, in: name), "\(setting.key) wants \(setting.type), not a list")
             }
             var items: [String] = []
@@ -84,6 +88,7 @@ struct ConfigFile {
     }
 
     private static func problem(_ error: any Error, _ name: String) -> ConfigError {
+        if let error = error as? YAMLInput.LimitError { return ConfigError("\(name):\(error.line)", error.description) }
         switch error as? YamlError {
         case .scanner(_, let problem, let mark, _), .parser(_, let problem, let mark, _), .composer(_, let problem, let mark, _):
             return ConfigError("\(name):\(mark.line):\(mark.column)", "this is not YAML: \(problem)")

@@ -1,3 +1,5 @@
+import LogModel
+
 extension LoadedConfig {
     /// The effective configuration as YAML that can be fed back, with the origin of each value behind it.
     ///
@@ -6,8 +8,16 @@ extension LoadedConfig {
         Self.sections(of: SettingsTable.all.filter { !onlyChanged || origins[$0.key] != nil }) { setting in
             let value = setting.yaml(in: config)
             let padding = String(repeating: " ", count: max(1, 60 - setting.yamlIndent.count - setting.yamlName.count - value.count))
-            return "\(setting.yamlIndent)\(setting.yamlName): \(value)\(padding)# \(origins[setting.key] ?? "default")\n"
+            return "\(setting.yamlIndent)\(setting.yamlName): \(value)\(padding)# \(origin(of: setting.key))\n"
         }
+    }
+
+    private func origin(of key: String) -> String {
+        if key == "memory.max" && config.memory.isAuto && config.memory.max > 0 {
+            let source = resources.isMemoryFromCgroup ? "the cgroup's limit" : "the machine's memory"
+            return "\(origins[key] ?? "default"): \(MemoryPlan.text(config.memory.max)), derived from \(source)"
+        }
+        return origins[key] ?? (scaled.contains(key) ? "default, scaled to memory.max" : "default")
     }
 
     /// A YAML file with every key, its default and what it means: config/sigyn.yaml.
@@ -39,6 +49,7 @@ extension LoadedConfig {
               (`storage.store`).
 
             Defaults are Loki's, except where the table gives a reason. A push that a limit refuses says which setting raises it.
+            With less than about 3 GiB of memory, the defaults of sizes are [scaled down](operating.md#memory).
 
 
             """
@@ -78,14 +89,16 @@ extension Setting {
     fileprivate var yamlIndent: String { section == nil ? "" : "  " }
     var yamlName: String { key.split(separator: ".").last.map(String.init) ?? key }
 
+    private static func quoted(_ text: String) -> String { "\"" + text.flatMap { $0 == "\"" || $0 == "\\" ? ["\\", $0] : [$0] } + "\"" }
+
     func yaml(in config: Config) -> String {
         switch kind {
         case .list(let path, .names): "[" + config[keyPath: path].joined(separator: ", ") + "]"
         // Their colons and brackets mean something in YAML.
         case .list(let path, _): "[" + config[keyPath: path].map { "\"\($0)\"" }.joined(separator: ", ") + "]"
         case .moment: "\"\(text(in: config))\""
-        case .text(let path), .optionalPath(let path):
-            "\"" + config[keyPath: path].flatMap { $0 == "\"" || $0 == "\\" ? ["\\", $0] : [$0] } + "\""
+        case .text, .optionalPath, .url: Self.quoted(text(in: config))
+        case .urls(let path): "[" + config[keyPath: path].map { Self.quoted($0.description) }.joined(separator: ", ") + "]"
         case .address(let path): "\"\(config[keyPath: path])\""
         case .choice(let path, _): "\"\(config[keyPath: path])\""
         default: text(in: config)

@@ -1,3 +1,4 @@
+import LogModel
 import ObjectStores
 
 /// The configuration together with where each value comes from.
@@ -7,6 +8,9 @@ public struct LoadedConfig: Sendable {
     public private(set) var config = Config()
     /// Place by key; a key that is not there has its default.
     private(set) var origins: [String: String] = [:]
+    /// The keys whose defaults were lowered to fit `memory.max`.
+    private(set) var scaled = Set<String>()
+    private(set) var resources = Resources.current
 
     /// What is in effect without file, environment and flags.
     static let defaults = LoadedConfig()
@@ -19,8 +23,10 @@ public struct LoadedConfig: Sendable {
     ///   - flags: key, value and flag of what the command line sets, such as `("server.listen", ":80", "--listen")`.
     /// - Throws: ``ConfigError`` for the first thing that is wrong.
     public init(
-        file: (text: String, name: String)?, environment: [String: String] = [:], flags: [(key: String, value: String, flag: String)] = []
+        file: (text: String, name: String)?, environment: [String: String] = [:], flags: [(key: String, value: String, flag: String)] = [],
+        resources: Resources = .current
     ) throws(ConfigError) {
+        self.resources = resources
         if let file {
             for entry in try ConfigFile(yaml: file.text, name: file.name).entries { try set(entry.setting, entry.value, entry.place) }
         }
@@ -32,14 +38,34 @@ public struct LoadedConfig: Sendable {
         try refuseUnknown(environment)
         for flag in flags { try set(flag.key, flag.value, flag.flag) }
         try checkTLS()
-        try checkMemory()
+        try fitMemory()
         try checkS3()
         if let problem = config.catalogProblem { throw ConfigError(origins["catalog.store"] ?? "catalog.store", problem) }
     }
 
-    private func checkMemory() throws(ConfigError) {
-        let plan = MemoryPlan(config)
+    var memoryPlan: MemoryPlan { MemoryPlan(config, cores: resources.cores) }
+
+    /// Set if the operator's limits add up to more memory than there is. They are maximums, so the server starts all the same.
+    var memoryWarning: String? {
+        let plan = memoryPlan
+        guard config.memory.max > 0, max(plan.bytes, config.memory.max) > resources.memoryBytes else { return nil }
+        let source = resources.isMemoryFromCgroup ? "the cgroup allows" : "the machine has"
+        return "\(source) \(MemoryPlan.text(resources.memoryBytes)) of memory, but "
+            + (config.memory.isAuto
+                ? "the limits add up to \(MemoryPlan.text(plan.bytes)): \(plan.description)"
+                : "memory.max is \(MemoryPlan.text(config.memory.max))")
+    }
+
+    private mutating func fitMemory() throws(ConfigError) {
+        // The rest is for the kernel's buffers, and a margin for what is not counted.
+        if config.memory.isAuto { config.memory.max = resources.memoryBytes / 100 * 85 }
+        scaled = ScaledDefaults.apply(to: &config, explicit: Set(origins.keys), cores: resources.cores)
+        let plan = memoryPlan
         guard config.memory.max > 0, plan.bytes > config.memory.max else { return }
+        if config.memory.isAuto {
+            config.memory.max = min(plan.bytes, resources.memoryBytes)
+            return
+        }
         throw ConfigError(
             origins["memory.max"] ?? "memory.max",
             "memory.max is \(MemoryPlan.text(config.memory.max)), and the limits add up to \(MemoryPlan.text(plan.bytes)): \(plan.description)"

@@ -14,6 +14,11 @@ struct Setting: Sendable {
         case choice(any WritableKeyPath<Config, String> & Sendable, of: [String])
         case list(any WritableKeyPath<Config, [String]> & Sendable, of: Items = .names)
         case count(any WritableKeyPath<Config, Int> & Sendable, in: ClosedRange<Int>)
+        /// A URL that may be empty. Its credentials and query are never printed, nor a webhook's path.
+        case url(any WritableKeyPath<Config, Secret> & Sendable, isWebhook: Bool = false)
+        case urls(any WritableKeyPath<Config, [Secret]> & Sendable)
+        /// A size, or `auto`.
+        case memoryMax
         /// Mebibytes with a fraction, as Loki's `…_mb` settings.
         case mebibytes(any WritableKeyPath<Config, Double> & Sendable)
         /// Bytes.
@@ -27,7 +32,7 @@ struct Setting: Sendable {
         case names
         /// Sites of pages, as browsers name them.
         case origins = "origins, e.g. https://logs.example:3000"
-        case addresses = "addresses, e.g. http://127.0.0.1:9093"
+        case hosts = "host names, e.g. logs.example or *.example"
         case labels = "labels, e.g. site=lab"
     }
 
@@ -42,6 +47,13 @@ struct Setting: Sendable {
         "SIGYN_" + String(key.uppercased().map { $0 == "." ? "_" : $0 })
     }
 
+    var isList: Bool {
+        switch kind {
+        case .list, .urls: true
+        default: false
+        }
+    }
+
     /// What the value is, in words of the table and of error messages.
     var type: String {
         switch kind {
@@ -53,6 +65,9 @@ struct Setting: Sendable {
         case .choice(_, let choices): choices.joined(separator: ", ")
         case .list(_, let items): "list of \(items.rawValue)"
         case .count(_, let range): range.upperBound == Int.max ? "number" : "number, \(range.lowerBound) to \(range.upperBound)"
+        case .url: "URL, or empty"
+        case .urls: "list of URLs, e.g. http://127.0.0.1:9093"
+        case .memoryMax: "size, or auto"
         case .mebibytes: "MiB (a second where it is a rate)"
         case .size: "size, e.g. 256KiB"
         case .duration: "duration, e.g. 1h"

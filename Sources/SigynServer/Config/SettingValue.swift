@@ -44,13 +44,31 @@ extension Setting {
             if kind == .origins, let wrong = items.first(where: { WebOrigin($0) == nil }) {
                 return wants("origins such as https://logs.example:3000, without a path", wrong)
             }
-            if kind == .addresses, let wrong = items.first(where: { !$0.hasPrefix("http://") && !$0.hasPrefix("https://") }) {
-                return wants("addresses such as http://127.0.0.1:9093", wrong)
+            if kind == .hosts,
+                let wrong = items.first(where: { $0 != "*" && WebOrigin(scheme: "http", authority: $0.trimmingPrefix("*.")) == nil })
+            {
+                return wants("host names such as logs.example, without a scheme", wrong)
             }
             if kind == .labels, let wrong = items.first(where: { ($0.firstIndex(of: "=") ?? $0.startIndex) == $0.startIndex }) {
                 return wants("labels such as site=lab", wrong)
             }
             config[keyPath: path] = items
+        case .url(let path, let isWebhook):
+            if text.contains(Secret.mask) { return redacted }
+            config[keyPath: path] = Secret(url: text, isWebhook: isWebhook)
+        case .urls(let path):
+            if text.contains(Secret.mask) { return redacted }
+            let urls = text.split(separator: ",").map(Self.trimmed).filter { !$0.isEmpty }
+            // A comma in a password splits its URL, so no item can be shown.
+            guard urls.allSatisfy({ $0.hasPrefix("http://") || $0.hasPrefix("https://") }) else {
+                return wants("addresses such as http://127.0.0.1:9093", Secret(url: text).description)
+            }
+            config[keyPath: path] = urls.map { Secret(url: $0) }
+        case .memoryMax:
+            guard let value = text.lowercased() == "auto" ? 0 : SizeText.parse(text), value >= 0 else {
+                return wants("a size such as 256MiB or 4GB, or auto", text)
+            }
+            (config.memory.max, config.memory.isAuto) = (value, text.lowercased() == "auto")
         case .count(let path, let range):
             guard let value = Int(text) else { return wants("a whole number", text) }
             guard range.contains(value) else {
@@ -80,13 +98,19 @@ extension Setting {
         return nil
     }
 
-    /// The value in the form that ``set(_:in:)`` reads.
+    /// The value in the form that ``set(_:in:)`` reads, except that secrets are redacted.
     func text(in config: Config) -> String {
         switch kind {
         case .flag(let path): "\(config[keyPath: path])"
         case .moment(let path): config[keyPath: path] == .min ? "" : TimeText.seconds(config[keyPath: path])
+        // Endpoints take no credentials, but an operator may have tried.
+        case .optionalPath(let path) where config[keyPath: path].contains("://") && config[keyPath: path].contains("@"):
+            Secret(url: config[keyPath: path]).description
         case .text(let path), .optionalPath(let path), .address(let path), .choice(let path, _): config[keyPath: path]
         case .list(let path, _): config[keyPath: path].joined(separator: ",")
+        case .url(let path, _): config[keyPath: path].description
+        case .urls(let path): config[keyPath: path].map(\.description).joined(separator: ",")
+        case .memoryMax: config.memory.isAuto ? "auto" : SizeText.print(config.memory.max)
         case .count(let path, _): "\(config[keyPath: path])"
         case .mebibytes(let path):
             config[keyPath: path].rounded() == config[keyPath: path] ? "\(Int(config[keyPath: path]))" : "\(config[keyPath: path])"
@@ -101,6 +125,8 @@ extension Setting {
         while item.last == " " { item.removeLast() }
         return String(item)
     }
+
+    private var redacted: String { "\(key) contains `\(Secret.mask)`, as `sigyn check` and /config print it: put the secret in its place" }
 
     private func wants(_ what: String, _ text: String) -> String {
         "\(key) wants \(what), not `\(text)`"

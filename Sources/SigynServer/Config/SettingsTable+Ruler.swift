@@ -13,13 +13,13 @@ extension SettingsTable {
             key: "ruler.poll_interval", kind: .duration(\.ruler.pollInterval, in: 100_000_000...Int64.max),
             meaning: "How often that folder is looked at. Rules set over HTTP count at once, which takes Loki up to its 1m."),
         Setting(
-            key: "ruler.chat_url", kind: .optionalPath(\.ruler.chatURL),
+            key: "ruler.chat_url", kind: .url(\.ruler.chatURL, isWebhook: true),
             meaning: "Webhook of a chat that takes Slack's messages: alerts go there without an Alertmanager. See docs/alerting.md."),
         Setting(
             key: "ruler.chat_resend_delay", kind: .duration(\.ruler.chatResendDelay, in: 0...Int64.max),
             meaning: "Chats hear again of an alert that goes on after so long."),
         Setting(
-            key: "ruler.alertmanager_url", kind: .list(\.ruler.alertmanagerURL, of: .addresses),
+            key: "ruler.alertmanager_url", kind: .urls(\.ruler.alertmanagerURL),
             meaning: "Alertmanagers: each gets every alert, at `/api/v2/alerts` below its address."),
         Setting(
             key: "ruler.resend_delay", kind: .duration(\.ruler.resendDelay, in: 0...Int64.max),
@@ -34,7 +34,7 @@ extension SettingsTable {
             key: "ruler.datasource_uid", kind: .optionalPath(\.ruler.datasourceUID),
             meaning: "Grafana's data source for these links."),
         Setting(
-            key: "ruler.remote_write_url", kind: .optionalPath(\.ruler.remoteWriteURL),
+            key: "ruler.remote_write_url", kind: .url(\.ruler.remoteWriteURL),
             meaning: "Where recorded series go by Prometheus' remote write, e.g. http://127.0.0.1:9090/api/v1/write."),
         Setting(
             key: "ruler.batch_send_deadline", kind: .duration(\.ruler.batchSendDeadline, in: 10_000_000...Int64.max),

@@ -55,7 +55,9 @@ enum SettingsTable {
             meaning: "Connections that take nothing of their answer for so long are closed; 0 keeps them."),
         Setting(
             key: "server.connections_max", kind: .count(\.server.connectionsMax, in: 0...Int.max),
-            meaning: "Connections at one time; further ones get 429 and are closed. 0 is no limit."),
+            meaning:
+                "Maximum number of connections, lowered to fit the limit of open files; further ones get 429 and are closed. 0 leaves only that limit."
+        ),
         Setting(
             key: "server.connections_per_address_max", kind: .count(\.server.connectionsPerAddressMax, in: 0...Int.max),
             meaning: "Connections at one time from one address; 0 is no limit, as all agents behind a proxy share its address."),
@@ -63,6 +65,11 @@ enum SettingsTable {
             key: "server.origins_allowed", kind: .list(\.server.originsAllowed, of: .origins),
             meaning:
                 "Sites whose pages may push, delete and tail here; the browser of a page of any other is refused with 403. Programs need no entry."
+        ),
+        Setting(
+            key: "server.hosts_allowed", kind: .list(\.server.hostsAllowed, of: .hosts),
+            meaning:
+                "Host names under which browsers may reach a loopback server without credentials, besides localhost, IP addresses and the machine's name; others get 403 (DNS rebinding protection). `*` allows all."
         ),
         Setting(
             key: "server.page", kind: .flag(\.server.page),
@@ -122,7 +129,7 @@ enum SettingsTable {
             meaning: "Where segments lie: nothing for the data directory, or s3://bucket/prefix; catalog and write-ahead log stay here."),
         Setting(
             key: "storage.head_max", kind: .size(\.storage.headMax, in: (64 << 10)...(4 << 30)),
-            meaning: "The head in memory is flushed to segments when its lines and metadata take so much."),
+            meaning: "The head in memory is flushed to segments when its entries and labels take this much memory."),
         Setting(
             key: "storage.head_age_max", kind: .duration(\.storage.headAgeMax, in: 1...Int64.max),
             meaning: "… or when its oldest entry arrived so long ago."),
@@ -202,7 +209,8 @@ enum SettingsTable {
     private static let query = [
         Setting(
             key: "query.threads", kind: .count(\.query.threads, in: 0...1024),
-            meaning: "Threads that read and search blocks; 0 takes one for each core."),
+            meaning:
+                "Threads that read and search blocks; 0 takes one for each available core, at most one for each 64 MiB of `memory.max`."),
         Setting(
             key: "query.concurrent_max", kind: .count(\.query.concurrentMax, in: 1...100_000),
             meaning:
@@ -240,9 +248,9 @@ enum SettingsTable {
 
     private static let memory = [
         Setting(
-            key: "memory.max", kind: .size(\.memory.max, in: 0...Int.max),
+            key: "memory.max", kind: .memoryMax,
             meaning:
-                "Memory of the whole server. The limits above must add up to less (operating.md), or it does not start; close to it pushes and queries get 429. 0 is no bound."
+                "Maximum memory of the server; `auto` is 85% of the cgroup's limit or of the machine's memory. Defaults are scaled down to fit, and limits that are set must add up to less (operating.md). Close to it, pushes and queries get 429. 0 disables it."
         )
     ]
 

@@ -20,6 +20,8 @@ final class DeleteRequests: Sendable {
         var phase = Phase.waiting
         /// The monotonic time at which this process learned of it.
         var seen: Int64
+        /// For the compiled filters of `tombstone`.
+        var memory: Reservation?
     }
 
     /// The progress of this process with a request.
@@ -43,12 +45,13 @@ final class DeleteRequests: Sendable {
     /// By tenant, in the order they came.
     private let known: Mutex<[String: [Known]]>
     private let log: Logger
+    private let pool: MemoryPool
     /// Told when there may be something to do.
     let arrivals: AsyncStream<Void>
     private let arrival: AsyncStream<Void>.Continuation
 
     init(
-        _ config: Config.Deletes, store: LogStore, clock: WallClock, log: Logger,
+        _ config: Config.Deletes, store: LogStore, clock: WallClock, log: Logger, pool: MemoryPool = MemoryPool(),
         newID: @escaping @Sendable () -> UInt32 = { .random(in: 0...(.max)) }
     ) throws(StorageError) {
         self.store = store
@@ -57,13 +60,15 @@ final class DeleteRequests: Sendable {
         self.newID = newID
         (arrivals, arrival) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         self.log = log
+        self.pool = pool
         known = Mutex(Dictionary(grouping: try store.deletes().map { Self.read($0, log, clock) }, by: \.record.tenant))
     }
 
     private static func read(_ record: DeleteRecord, _ log: Logger, _ clock: WallClock) -> Known {
         var tombstone: Tombstone?
         if record.state == .received {
-            do { tombstone = try Self.tombstone(record.query, record.start, record.end) } catch {
+            // It must take effect whatever becomes of the work during which it is read.
+            do { tombstone = try Budget.$current.withValue(nil) { try Self.tombstone(record.query, record.start, record.end) } } catch {
                 log.error("a request to delete cannot be read, it has no effect", metadata: ["id": "\(record.id)", "error": "\(error)"])
             }
         }
@@ -93,9 +98,25 @@ final class DeleteRequests: Sendable {
         do throws(QueryError) { return try Tombstone(log, time: time) } catch { throw APIError(400, error.message) }
     }
 
+    /// Compiles a new request under a budget of its own, whose size is then moved to the pool of long-lived state.
+    private func admit(_ parameters: DeleteParameters) throws(APIError) -> (Tombstone, Reservation) {
+        let budget = Budget(pool: MemoryPool(limit: pool.limit))
+        let compiled = Budget.$current.withValue(budget) {
+            Result { () throws(APIError) in try Self.tombstone(parameters.query, parameters.start, parameters.end) }
+        }
+        let memory = Reservation(in: pool)
+        guard budget.failure == nil, memory.reserveIfPossible(budget.overhead.usedBytes) else {
+            throw APIError(
+                400,
+                "the filters of the pending delete requests need more than the \(pool.limit) bytes of memory that memory.max leaves for them: "
+                    + "wait until some are processed, or raise memory.max")
+        }
+        return (try compiled.get(), memory)
+    }
+
     /// The id of the new request. Its entries are hidden when this returns, and its record is durable.
     func create(_ parameters: DeleteParameters, tenant: String) async throws(APIError) -> String {
-        let tombstone = try Self.tombstone(parameters.query, parameters.start, parameters.end)
+        let (tombstone, memory) = try admit(parameters)
         let digits = String(newID(), radix: 16)
         let record = DeleteRecord(
             id: String(repeating: "0", count: 8 - digits.count) + digits, tenant: tenant, query: parameters.query, start: parameters.start,
@@ -108,7 +129,7 @@ final class DeleteRequests: Sendable {
         known.withLock { known in
             // Another server may have brought it back to us already.
             if known[tenant]?.contains(where: { $0.record.id == record.id }) != true {
-                known[tenant, default: []].append(Known(record: record, tombstone: tombstone, seen: clock.monotonic()))
+                known[tenant, default: []].append(Known(record: record, tombstone: tombstone, seen: clock.monotonic(), memory: memory))
             }
         }
         arrival.yield()

@@ -27,7 +27,7 @@ final class DeleteWorker: Sendable {
         let work = Task { [requests, stopping, pass] in
             for await _ in requests.arrivals {
                 if stopping.isOn.load(ordering: .relaxed) { break }
-                await Blocking.run { () throws(Never) in pass.run() }.get()
+                await Blocking.runDedicated { () throws(Never) in pass.run() }.get()
             }
         }
         tasks.withLock { $0 = [clock, work] }

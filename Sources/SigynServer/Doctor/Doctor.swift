@@ -114,26 +114,15 @@ public struct Doctor {
     }
 
     private mutating func descriptors() {
-        var limit = rlimit()
-        guard getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0 else { return }
-        // One for each connection, and some hundred for segments, logs and threads.
-        let needed = config.server.connectionsMax + 500
-        if limit.rlim_cur >= UInt(needed) { return add(.fine, "\(limit.rlim_cur) files may be open") }
-        add(
-            .warning,
-            "only \(limit.rlim_cur) files may be open, and server.connections_max allows \(config.server.connectionsMax) connections: ulimit -n \(needed), or LimitNOFILE= of the service"
-        )
+        let plan = DescriptorPlan(config, limit: Resources.raiseOpenFileLimit(), threads: loaded.memoryPlan.queryThreads)
+        if let warning = plan.warning { add(.warning, warning) } else { add(.fine, "\(plan.limit) files may be open") }
     }
 
     private mutating func memory() {
-        let pages = sysconf(Int32(_SC_PHYS_PAGES))
-        let pageBytes = sysconf(Int32(_SC_PAGESIZE))
-        guard pages > 0, pageBytes > 0 else { return }
-        let all = pages * pageBytes
-        let wanted = config.memory.max > 0 ? config.memory.max : MemoryPlan(config).bytes
-        let text = "the machine has \(MemoryPlan.text(all)) of memory, and the server may take \(MemoryPlan.text(wanted))"
-        if wanted <= all { return add(.fine, text) }
-        add(.warning, "\(text): set memory.max, and lower the limits that it then names")
+        if let warning = loaded.memoryWarning { return add(.warning, warning) }
+        let (available, wanted) = (loaded.resources.memoryBytes, config.memory.max > 0 ? config.memory.max : loaded.memoryPlan.bytes)
+        let text = "\(MemoryPlan.text(available)) of memory is available, and the server may take \(MemoryPlan.text(wanted))"
+        if wanted <= available { add(.fine, text) } else { add(.warning, "\(text): set memory.max to auto") }
     }
 
     private func reason() -> String { String(cString: strerror(errno)) }

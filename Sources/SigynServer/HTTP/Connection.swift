@@ -24,11 +24,18 @@ final class Connection: Sendable {
     /// Runs `body` as a task that is cancelled when the client goes away or the caller is cancelled.
     func cancelling<T: Sendable>(_ body: @escaping @Sendable () async throws -> T) async throws -> T {
         let task = Task { try await body() }
+        // A script that closes its sending side after the request, as `nc` does, looks the same; it still gets a quick response.
+        let cancel: @Sendable () -> Void = {
+            Task {
+                try await Task.sleep(for: .milliseconds(200))
+                task.cancel()
+            }
+        }
         let isClosed = state.withLock { state in
-            state.cancel = { task.cancel() }
+            state.cancel = cancel
             return state.isClosed
         }
-        if isClosed { task.cancel() }
+        if isClosed { cancel() }
         defer { state.withLock { $0.cancel = nil } }
         return try await withTaskCancellationHandler {
             try await task.value

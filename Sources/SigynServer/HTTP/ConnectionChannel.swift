@@ -93,8 +93,14 @@ struct ConnectionChannel: Sendable {
         do {
             while let head = try await parts.nextHead() {
                 guard let request = HTTPRequest(head) else { throw HTTPParserError.invalidMethod }
-                try await front.respond(to: request, body: RequestBody(parts), writer: writer, channel: channel)
-                if request.headerFields[.connection] == "close" { return }
+                let goesOn = try await front.respond(to: request, body: RequestBody(parts), writer: writer, channel: channel)
+                if !goesOn {
+                    // What the client sends all the same is discarded for a second; unread, it would turn the response into a reset.
+                    channel.close(mode: .output, promise: nil)
+                    channel.eventLoop.scheduleTask(in: .seconds(1)) { channel.close(promise: nil) }
+                    while try await parts.nextOfBody() != nil {}
+                }
+                if !goesOn || request.headerFields[.connection] == "close" { return }
             }
         } catch is HTTPParserError {
             try await writer.write(.init(status: .badRequest, headerFields: [.connection: "close", .contentLength: "0"]))
@@ -104,8 +110,13 @@ struct ConnectionChannel: Sendable {
     /// Without a word over TLS: the handshake alone would cost more than the request.
     private func refuse(_ channel: any Channel, _ connection: Connection, _ bound: BoundMetrics.Bound) -> EventLoopFuture<Opened> {
         bounds.refused(bound)
+        // A connection that is told why holds its descriptor for another second.
+        let isTold = tls == nil && counts.beginRejection()
+        if isTold { channel.closeFuture.whenComplete { [counts] _ in counts.endRejection() } }
+        let setting =
+            bound.rawValue + (bound == .connections && counts.isLimitedByOpenFiles ? ", lowered to fit the limit of open files" : "")
         return channel.eventLoop.makeCompletedFuture {
-            try channel.pipeline.syncOperations.addHandler(TooManyHandler(setting: bound.rawValue, speaksPlainly: tls == nil))
+            try channel.pipeline.syncOperations.addHandler(TooManyHandler(setting: setting, speaksPlainly: isTold))
             return Opened(http: nil, connection: connection, channel: channel)
         }
     }

@@ -10,6 +10,7 @@ final class ConnectionCounts: Sendable {
 
     private struct State {
         var open = 0
+        var rejected = 0
         var byAddress: [String: Int] = [:]
     }
 
@@ -17,11 +18,18 @@ final class ConnectionCounts: Sendable {
     private let limit: Int
     private let limitByAddress: Int
     private let state = Mutex(State())
+    private let rejectedMax: Int
+    let isLimitedByOpenFiles: Bool
 
-    init(limit: Int, byAddress: Int) {
+    /// - Parameter rejectedMax: connections over a limit that may stay open to be told so.
+    init(limit: Int, byAddress: Int, rejectedMax: Int = 256, isLimitedByOpenFiles: Bool = false) {
+        (self.rejectedMax, self.isLimitedByOpenFiles) = (rejectedMax, isLimitedByOpenFiles)
         self.limit = limit
         limitByAddress = byAddress
     }
+
+    /// Includes a few that are closed as soon as they are accepted.
+    var socketsMax: Int { limit == 0 ? .max : limit + rejectedMax + 2 }
 
     var open: Int { state.withLock { $0.open } }
 
@@ -36,6 +44,17 @@ final class ConnectionCounts: Sendable {
             return .taken
         }
     }
+
+    /// Returns false if the connection has to be closed at once; otherwise ``endRejection()`` follows.
+    func beginRejection() -> Bool {
+        state.withLock { state in
+            guard state.rejected < rejectedMax else { return false }
+            state.rejected += 1
+            return true
+        }
+    }
+
+    func endRejection() { state.withLock { $0.rejected -= 1 } }
 
     func close(_ address: String) {
         state.withLock { state in

@@ -33,6 +33,11 @@ final class HTTPListener: Sendable {
             server = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
                 .serverChannelOption(.backlog, value: 1024)
                 .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+                .serverChannelInitializer { [socketsMax = connections.counts.socketsMax] channel in
+                    channel.eventLoop.makeCompletedFuture {
+                        try channel.pipeline.syncOperations.addHandler(AcceptGate(socketsMax: socketsMax))
+                    }
+                }
                 .childChannelOption(.allowRemoteHalfClosure, value: true)
                 .bind(host: address.host, port: address.port, childChannelInitializer: connections.setUp)
         } catch { throw ServerError("cannot listen on \(address.host):\(address.port): \(Self.reason(error))") }

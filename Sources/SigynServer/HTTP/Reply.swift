@@ -16,6 +16,8 @@ struct Reply: Sendable {
     var contentType: String?
     var headers: HTTPFields = [:]
     var body: Body
+    /// Keeps the memory of the response reserved until it is sent; long responses are encoded on its threads.
+    var work: Work?
 
     init(_ status: HTTPResponse.Status, contentType: String? = nil, headers: HTTPFields = [:], body: Body = .empty) {
         self.status = status
@@ -37,8 +39,8 @@ struct Reply: Sendable {
     }
 
     /// Short answers in one piece with their length, long ones piece by piece as the client takes them.
-    static func pieces(_ held: HeldResponse) -> Reply {
-        var pieces = held.response
+    static func pieces(_ response: some IteratorProtocol<[UInt8]> & Sendable) -> Reply {
+        var pieces = response
         let first = pieces.next() ?? []
         guard let second = pieces.next() else { return .json(first) }
         let rest = pieces
@@ -47,10 +49,15 @@ struct Reply: Sendable {
             body: .stream { body in
                 try await body.write(first)
                 try await body.write(second)
-                defer { withExtendedLifetime(held.memory) {} }
                 var rest = rest
                 while let piece = rest.next() { try await body.write(piece) }
             })
+    }
+
+    static func pieces(_ list: ListResponse, warnings: ResponseWarnings) -> Reply {
+        var list = list
+        list.warnings = warnings.take()
+        return pieces(list)
     }
 
     /// What Go's mux says, and what Grafana looks for to see that a route is not there.

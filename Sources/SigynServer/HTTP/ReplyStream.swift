@@ -9,6 +9,7 @@ struct ReplyStream {
     private var pending = ByteBuffer()
     private let compression: Compression?
     private(set) var written = 0
+    private var chunks = 0
 
     init(_ writer: AnswerWriter, compression: Compression? = nil) {
         self.writer = writer
@@ -19,7 +20,11 @@ struct ReplyStream {
     mutating func write(_ bytes: [UInt8]) async throws {
         pending.writeBytes(bytes)
         written += bytes.count
-        if pending.readableBytes >= Self.chunkBytes { try await flush() }
+        guard pending.readableBytes >= Self.chunkBytes else { return }
+        try await flush()
+        // A client that reads fast never makes a write wait.
+        chunks += 1
+        if chunks % 16 == 0 { await Task.yield() }
     }
 
     mutating func flush() async throws {

@@ -1,5 +1,7 @@
+import HTTPTypes
 import NIOCore
 import NIOHTTP1
+import Synchronization
 
 /// The requests of one connection, part by part.
 final class RequestParts: @unchecked Sendable {
@@ -39,23 +41,47 @@ struct RequestBody: AsyncSequence, Sendable {
         case coming(RequestParts)
     }
 
+    /// The `100 Continue` that a client waits for before it sends the body.
+    final class Invitation: Sendable {
+        private let writer: AnswerWriter
+        private let sent = Atomic(false)
+
+        init(_ writer: AnswerWriter) { self.writer = writer }
+
+        var isSent: Bool { sent.load(ordering: .relaxed) }
+
+        fileprivate func send() async throws {
+            if !sent.exchange(true, ordering: .relaxed) { try await writer.begin(HTTPResponse(status: .continue)) }
+        }
+    }
+
     private let source: Source
+    private var invitation: Invitation?
+
+    func inviting(_ invitation: Invitation?) -> RequestBody {
+        var body = self
+        body.invitation = invitation
+        return body
+    }
 
     init(buffer: ByteBuffer) { source = .held(buffer) }
 
     init(_ parts: RequestParts) { source = .coming(parts) }
 
-    func makeAsyncIterator() -> AsyncIterator { AsyncIterator(source: source) }
+    func makeAsyncIterator() -> AsyncIterator { AsyncIterator(source: source, invitation: invitation) }
 
     struct AsyncIterator: AsyncIteratorProtocol {
         fileprivate var source: Source?
+        fileprivate let invitation: Invitation?
 
         mutating func next() async throws -> ByteBuffer? {
             switch source {
             case .held(let buffer):
                 source = nil
                 return buffer
-            case .coming(let parts): return try await parts.nextOfBody()
+            case .coming(let parts):
+                try await invitation?.send()
+                return try await parts.nextOfBody()
             case nil: return nil
             }
         }

@@ -62,7 +62,7 @@ struct RouteRequest: Sendable {
         upTo limit: Int, setting: BoundMetrics.Bound = .formBody, bounds: BoundMetrics? = nil,
         reserve: (Int) throws(APIError) -> Void = { _ in }
     ) async throws -> ByteBuffer {
-        let announced = headers[.contentLength].flatMap { Int($0) }
+        let announced = headers[.contentLength].flatMap { UInt64($0) }.map { Int(clamping: $0) }
         if let announced, announced > limit { throw Self.tooLarge(limit, setting, bounds) }
         var collected = ByteBuffer()
         // Reserved as announced, but not on the word of the client alone.
@@ -94,12 +94,6 @@ struct RouteRequest: Sendable {
         return APIError(413, "request body too large: the limit is \(limit) bytes (\(setting.rawValue)); send smaller ones")
     }
 
-    /// Parameters of URL and form; a form's come first, as in Go's ParseForm.
-    func form(bodyMax: Int, bounds: BoundMetrics? = nil) async throws -> FormValues {
-        var body: [UInt8]?
-        if method != .get && FormValues.isForm(contentType: headers[.contentType]) {
-            body = Array(try await collect(upTo: bodyMax, setting: .formBody, bounds: bounds).readableBytesView)
-        }
-        return try FormValues(query: query, body: body)
-    }
+    /// Whether the body holds parameters.
+    var hasForm: Bool { method != .get && FormValues.isForm(contentType: headers[.contentType]) }
 }

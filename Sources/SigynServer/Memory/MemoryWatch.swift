@@ -28,21 +28,30 @@ final class MemoryWatch: Sendable {
         self.resident = resident
     }
 
-    /// Looks ten times a second for ever, on a thread of its own.
-    func start() {
+    /// Polls for ever on a thread of its own: ten times a second, and more often close to the bound.
+    ///
+    /// - Parameters:
+    ///   - shed: stops a query; called while the process is above the bound even after a trim.
+    ///   - relieve: frees memory in the background; called once a second while new work is rejected.
+    func start(shed: @escaping @Sendable () -> Void, relieve: @escaping @Sendable () -> Void) {
         guard max > 0 else { return }
         OwnThread.start { [self] in
-            var sinceTrim = 0
+            var (lastTrim, lastRelief) = (ContinuousClock.now, ContinuousClock.now)
             while true {
-                let now = look()
-                sinceTrim += 1
-                // It takes milliseconds of a lock that all threads want: once a second at most.
-                if now > Double(max) * Self.trims && sinceTrim >= 10 {
+                let share = look() / Double(max)
+                let now = ContinuousClock.now
+                // A trim holds a lock that all threads want for milliseconds.
+                if share > Self.trims && now - lastTrim >= (share > Self.resumes ? .milliseconds(100) : .seconds(1)) {
                     shim_malloc_trim()
                     trimmed.add(1, ordering: .relaxed)
-                    sinceTrim = 0
+                    lastTrim = .now
+                    if look() > Double(max) { shed() }
                 }
-                usleep(100_000)
+                if isShort.load(ordering: .relaxed) && now - lastRelief >= .seconds(1) {
+                    relieve()
+                    lastRelief = now
+                }
+                usleep(share > Self.trims ? 20_000 : 100_000)
             }
         }
     }

@@ -1,4 +1,5 @@
 import Glibc
+import LogModel
 
 /// What the kernel says of this process, under the names that Prometheus' client libraries use.
 enum ProcessMetrics {
@@ -14,13 +15,7 @@ enum ProcessMetrics {
 
     /// Second number of /proc/self/statm, in pages.
     static func residentBytes() -> Int? {
-        let descriptor = open("/proc/self/statm", O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { return nil }
-        defer { close(descriptor) }
-        var bytes = [UInt8](repeating: 0, count: 128)
-        let count = read(descriptor, &bytes, bytes.count)
-        guard count > 0 else { return nil }
-        let words = String(decoding: bytes[..<count], as: UTF8.self).split(separator: " ")
+        let words = Resources.contents(of: "/proc/self/statm")?.split(separator: " ") ?? []
         guard words.count > 1, let pages = Int(words[1]) else { return nil }
         return pages * Int(sysconf(Int32(_SC_PAGESIZE)))
     }

@@ -4,16 +4,10 @@ import LokiAPI
 
 /// The limits of a push that depend on what came before it: rates and the number of streams.
 final class PushAdmission: Sendable {
+    /// Labels are not kept: a bucket may outlive its stream's push. Their hash has 64 bits and is keyed per process.
     private struct StreamKey: Hashable {
         var tenant: String
-        var labels: Labels
-        /// Of the labels.
         var hash: Int
-
-        func hash(into hasher: inout Hasher) {
-            hasher.combine(tenant)
-            hasher.combine(hash)
-        }
     }
 
     private let tenantRates = RateLimits<String>()
@@ -54,7 +48,7 @@ final class PushAdmission: Sendable {
         push.entries.removeAll { stream in
             var refusal: APIError?
             let bytes = columns.byteCount(of: stream.rows)
-            if !streamRates.take(bytes, StreamKey(tenant: tenant, labels: stream.labels, hash: stream.hash), rate, now: now) {
+            if !streamRates.take(bytes, StreamKey(tenant: tenant, hash: stream.hash), rate, now: now) {
                 refusal = PushRefusal.perStreamRate(stream: stream.labels, bytesPerSecond: Int(rate.rate), bytes: bytes)
             } else if let left = free, !store.hasActiveStream(stream.labels, tenant: tenant) {
                 if left <= 0 { refusal = PushRefusal.streamLimit(stream: stream.labels, tenant: tenant) }

@@ -19,9 +19,6 @@ final class PushIntake: Sendable {
     private let admission = PushAdmission()
     private let metrics: ServerMetrics
     private let bounds: BoundMetrics
-    /// Decoding is work for a core, kept away from the threads that move bytes.
-    private let pool: WorkerPool
-    let budget: ByteBudget
 
     init(
         _ config: Config, tenants: TenantTable, store: LogStore, clock: WallClock, metrics: ServerMetrics, bounds: BoundMetrics
@@ -36,31 +33,22 @@ final class PushIntake: Sendable {
         options.decodedBytesMax = config.server.pushDecodedMax
         options.decompressionRatioMax = config.server.decompressionRatioMax
         self.options = options
-        pool = WorkerPool(threads: Cores.count)
-        budget = ByteBudget(limit: config.server.pushInFlightMax)
     }
 
     /// Durable and queryable when it returns.
     ///
     /// - Throws: ``APIError`` when nothing was stored, and 429 when some streams have to wait: the client sends all of it again, and what
     ///   is there already counts once.
-    func push(_ request: RouteRequest, tenant: String, format: PushFormat) async throws -> PartialRefusal? {
+    func push(_ request: RouteRequest, body: ByteBuffer, tenant: String, format: PushFormat) async throws -> PartialRefusal? {
         let tenantLimits = tenants.limits(of: tenant)
         let limits = tenantLimits.limits
-        var held = 0
-        defer { budget.giveBack(held) }
-        func reserve(_ bytes: Int) throws(APIError) {
-            guard budget.take(bytes, holding: held) else {
-                bounds.refused(.pushesInFlight)
-                throw APIError(429, "too many pushes are under way (server.push_in_flight_max), try again later")
-            }
-            held += bytes
-        }
-        let body = try await request.collect(upTo: options.bodyBytesMax, setting: .pushBody, bounds: bounds, reserve: reserve)
         let bodyBytes = body.readableBytes
-        let (decoded, verdict) = try await decode(body, request, format, tenantLimits)
+        let (decoded, verdict) = try decode(body, request, format, tenantLimits)
+        defer { withExtendedLifetime(decoded) {} }
+        // A regular expression of the OTLP rules may have been interrupted.
+        do throws(BudgetError) { try Budget.check() } catch { throw APIError(push: error) }
         // Lines lie in memory once more until they are in the head.
-        try reserve(decoded.decodedBytes)
+        try Budget.current?.memory.reserve(push: decoded.decodedBytes)
         metrics.refusedEntries(verdict.refusedLines, reason: "invalid")
         if let refusal = admission.blocked(limits, tenant: tenant, now: clock.now()) {
             metrics.refusedEntries(verdict.lines, reason: "blocked")
@@ -75,32 +63,27 @@ final class PushIntake: Sendable {
 
     private func decode(
         _ body: ByteBuffer, _ request: RouteRequest, _ format: PushFormat, _ limits: TenantLimits
-    ) async throws -> (DecodedPush, PushVerdict) {
+    ) throws -> (DecodedPush, PushVerdict) {
         var options = options
         options.isLegacy = format == .legacy
-        let wanted = options
-        let contentType = request.headers[.contentType]
-        let contentEncoding = request.headers[.contentEncoding]
-        return try await Task(executorPreference: pool) { [clock, bounds] in
-            let now = clock.now()
-            var push: DecodedPush
-            do {
-                push = try body.withUnsafeReadableBytes { bytes in
-                    format == .otlp
-                        ? try OTLPRequest.decode(
-                            body: bytes, contentType: contentType, contentEncoding: contentEncoding, attributes: limits.attributes,
-                            now: now,
-                            options: wanted)
-                        : try PushRequest.decode(body: bytes, contentType: contentType, contentEncoding: contentEncoding, options: wanted)
-                }
-            } catch let error as APIError where error.status == 413 {
-                let isRatio = error.message.contains(BoundMetrics.Bound.decompressionRatio.rawValue)
-                bounds.refused(isRatio ? .decompressionRatio : .pushDecoded)
-                throw error
+        let (contentType, contentEncoding) = (request.headers[.contentType], request.headers[.contentEncoding])
+        let now = clock.now()
+        var push: DecodedPush
+        do {
+            push = try body.withUnsafeReadableBytes { bytes in
+                format == .otlp
+                    ? try OTLPRequest.decode(
+                        body: bytes, contentType: contentType, contentEncoding: contentEncoding, attributes: limits.attributes, now: now,
+                        options: options)
+                    : try PushRequest.decode(body: bytes, contentType: contentType, contentEncoding: contentEncoding, options: options)
             }
-            let verdict = limits.validator.validate(&push, now: now)
-            return (push, verdict)
-        }.value
+        } catch let error as APIError where error.status == 413 {
+            let named = [BoundMetrics.Bound.decompressionRatio, .memory].first { error.message.contains($0.rawValue) }
+            bounds.refused(named ?? .pushDecoded)
+            throw error
+        }
+        let verdict = limits.validator.validate(&push, now: now)
+        return (push, verdict)
     }
 
     /// - Returns: why some streams were not stored, if so.

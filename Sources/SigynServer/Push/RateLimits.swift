@@ -22,6 +22,7 @@ final class RateLimits<Key: Hashable & Sendable>: Sendable {
         var buckets: [Key: Kept] = [:]
         /// Full buckets are swept out when there are so many.
         var sweepAt = 1024
+        var swept = Timestamp.min
     }
 
     private let state = Mutex(State())
@@ -33,7 +34,11 @@ final class RateLimits<Key: Hashable & Sendable>: Sendable {
     func take(_ bytes: Int, _ key: Key, _ rate: Rate, now: Timestamp) -> Bool {
         if rate.isOff { return true }
         return state.withLock { state in
-            if state.buckets.count >= state.sweepAt {
+            // The streams of one large push are all in use at that moment, and would otherwise stay until there are twice as many.
+            if state.buckets.count >= state.sweepAt
+                || state.buckets.count >= 1024 && now.saturatingSubtract(state.swept) > .nanosecondsPerSecond
+            {
+                state.swept = now
                 state.buckets = state.buckets.filter { bucket in
                     var bucket = bucket.value.bucket
                     return !bucket.isFull(now: now)

@@ -47,11 +47,7 @@ struct AdmissionLine {
         (isHeavy ? waiting[tenant]?.heavy.count : waiting[tenant]?.light.count) ?? 0
     }
 
-    /// Whether a tenant has so many light ones waiting that nothing else of it is looked at.
-    func isFull(_ tenant: String) -> Bool {
-        let count = waitingCount(tenant, isHeavy: false)
-        return count > 0 && count >= limits.waitingMax
-    }
+    func isHeavy(_ id: ID) -> Bool { running[id]?.isHeavy == true }
 
     func isWaiting(_ id: ID) -> Bool {
         waiting.values.contains { line in line.light.contains { $0.id == id } || line.heavy.contains { $0.id == id } }
@@ -100,6 +96,17 @@ struct AdmissionLine {
         return nil
     }
 
+    /// Counts a running light query as what it has turned out to be. False: it is heavy and has to wait its turn among the heavy ones.
+    mutating func reclassify(_ id: ID, bytes: Int) -> Bool {
+        guard bytes > limits.lightBytesMax, running[id]?.isHeavy == false else { return true }
+        let ask = Ask(id: id, bytes: min(bytes, max(1, limits.bytesMax / 4)), isHeavy: true)
+        guard fitsAmongHeavy(ask), waiting.values.allSatisfy(\.heavy.isEmpty) else { return false }
+        running[id] = ask
+        heavyRunning += 1
+        heavyBytes += ask.bytes
+        return true
+    }
+
     /// A query is over, or does not want to wait any longer.
     mutating func leave(_ id: ID) {
         if let ask = running.removeValue(forKey: id) {
@@ -121,8 +128,10 @@ struct AdmissionLine {
     }
 
     private func fits(_ ask: Ask) -> Bool {
-        guard running.count < limits.runningMax else { return false }
-        if !ask.isHeavy { return true }
-        return heavyRunning < limits.heavyRunningMax && (heavyRunning == 0 || heavyBytes + ask.bytes <= limits.bytesMax)
+        running.count < limits.runningMax && (!ask.isHeavy || fitsAmongHeavy(ask))
+    }
+
+    private func fitsAmongHeavy(_ ask: Ask) -> Bool {
+        heavyRunning < limits.heavyRunningMax && (heavyRunning == 0 || heavyBytes + ask.bytes <= limits.bytesMax)
     }
 }

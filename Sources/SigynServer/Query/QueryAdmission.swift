@@ -26,23 +26,48 @@ final class QueryAdmission: Sendable {
     /// Words of Loki's, which its clients take as "later".
     static let tooMany = APIError(429, "too many outstanding requests")
 
-    /// Refuses before anything is done for the query, when its tenant's line is full already.
-    func knock(_ tenant: String) throws(APIError) {
-        let isFull = state.withLock { $0.line.isFull(tenant) }
-        if isFull {
-            bounds.refused(.queryQueue)
-            throw Self.tooMany
+    /// The right to run; ``leave()`` gives it back.
+    final class Ticket: Sendable {
+        private let admission: QueryAdmission
+        private let tenant: String
+        private let id: Mutex<AdmissionLine.ID?>
+
+        fileprivate init(_ admission: QueryAdmission, _ tenant: String, _ id: AdmissionLine.ID) {
+            (self.admission, self.tenant) = (admission, tenant)
+            self.id = Mutex(id)
         }
+
+        /// Tells the queue what the query would read, once that is known. False: it has to ``requeue(bytes:patience:)``.
+        func reclassify(bytes: Int) -> Bool {
+            guard let id = id.withLock({ $0 }) else { return false }
+            return admission.state.withLock { $0.line.reclassify(id, bytes: bytes) }
+        }
+
+        /// Gives up the slot and waits among the heavy queries.
+        func requeue(bytes: Int, patience: Duration?) async throws(APIError) {
+            let old = id.withLock { $0.take() }
+            let new = try await admission.wait(tenant, bytes: bytes, patience: patience, leaving: old)
+            id.withLock { $0 = new }
+        }
+
+        func leave() { if let id = id.withLock({ $0.take() }) { admission.leave(id) } }
     }
 
-    /// Runs `body` when it is this query's turn.
+    /// Returns when it is this query's turn.
     ///
     /// - Parameters:
-    ///   - bytes: what the query would read.
+    ///   - bytes: what the query would read, if that is known.
     ///   - patience: waits for so long; nil for ever.
     /// - Throws: ``APIError`` 429 when too many wait, 499 when the client went away, 504 when the turn did not come in time.
-    func run<T>(_ tenant: String, bytes: Int, patience: Duration?, _ body: () async throws(APIError) -> T) async throws(APIError) -> T {
+    func enter(_ tenant: String, bytes: Int = 0, patience: Duration?) async throws(APIError) -> Ticket {
+        Ticket(self, tenant, try await wait(tenant, bytes: bytes, patience: patience))
+    }
+
+    private func wait(_ tenant: String, bytes: Int, patience: Duration?, leaving old: AdmissionLine.ID? = nil) async throws(APIError)
+        -> AdmissionLine.ID
+    {
         let (id, starts) = state.withLock { state in
+            if let old { state.line.leave(old) }
             let id = state.line.ask(tenant, bytes: bytes)
             return (id, state.startAll())
         }
@@ -51,12 +76,14 @@ final class QueryAdmission: Sendable {
             bounds.refused(.queryQueue)
             throw Self.tooMany
         }
-        defer { leave(id) }
-        switch await turn(id, patience) {
-        case .runs: return try await body()
-        case .cancelled: throw APIError(499, "the request was cancelled by the client")
-        case .late: throw APIError(504, APIError.queryTimedOut.message + "; it waited for other queries (query.concurrent_max)")
-        }
+        // Most queries run at once, and need no timer.
+        let decided = state.withLock { $0.decided.removeValue(forKey: id) }
+        let end = if let decided { decided } else { await turn(id, patience) }
+        if end == .runs { return id }
+        leave(id)
+        throw end == .cancelled
+            ? APIError(499, "the request was cancelled by the client")
+            : APIError(504, APIError.queryTimedOut.message + "; it waited for other queries (query.concurrent_max)")
     }
 
     private func turn(_ id: AdmissionLine.ID, _ patience: Duration?) async -> End {
@@ -123,7 +150,8 @@ extension QueryAdmission.State {
     fileprivate mutating func startAll() -> [CheckedContinuation<QueryAdmission.End, Never>] {
         var starts: [CheckedContinuation<QueryAdmission.End, Never>] = []
         while let id = line.start() {
-            admitted += 1
+            // A heavy query has been admitted as a light one before.
+            if !line.isHeavy(id) { admitted += 1 }
             if let waiter = waiters.removeValue(forKey: id) { starts.append(waiter) } else { decided[id] = .runs }
         }
         return starts

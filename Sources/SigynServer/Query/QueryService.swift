@@ -3,40 +3,33 @@ import LogModel
 import LogQL
 import LogStorage
 import LokiAPI
-import ObjectStores
 
-/// Runs the queries of requests: limits before the engine, slots around it, figures after it.
+/// Runs queries inside of admitted ``Work``: limits before the engine, metrics after it.
 struct QueryService: Sendable {
-    private let pool: FairPool
-    private let threads: Int
+    /// Takes a snapshot. It is called after admission, so that a waiting query holds no data.
+    typealias Source = @Sendable () async throws(APIError) -> any LogSnapshot
+
+    private let scheduler: WorkScheduler
     private var limits: QueryLimits
     private var checks: QueryChecks
-    private let admission: QueryAdmission
-    /// Of all queries.
-    let memory: MemoryPool
     private let parts: KeptParts
     private let metrics: ServerMetrics
-    private let bounds: BoundMetrics
     private let clock: WallClock
-    /// What a query holds whatever it asks: blocks that are being read.
-    private let memoryBase: Int
+    /// A block, compressed and decoded.
+    private let workerBytes: Int
 
-    init(_ config: Config, pool: FairPool, threads: Int, clock: WallClock, metrics: ServerMetrics, bounds: BoundMetrics) {
-        self.pool = pool
-        self.threads = threads
+    init(_ config: Config, scheduler: WorkScheduler, clock: WallClock, metrics: ServerMetrics) {
+        self.scheduler = scheduler
         limits = config.limits.query
         checks = QueryChecks(limits: config.limits)
-        admission = QueryAdmission(
-            AdmissionLine.Limits(
-                runningMax: config.query.concurrentMax, bytesMax: config.query.bytesInFlightMax, waitingMax: config.query.queueMax),
-            bounds: bounds)
-        memory = MemoryPool(limit: config.query.memoryMax)
         parts = KeptParts(bytesMax: config.query.partsCache)
-        memoryBase = 2 * config.storage.blockSize * threads
+        workerBytes = 2 * config.storage.blockSize
         self.metrics = metrics
-        self.bounds = bounds
         self.clock = clock
     }
+
+    /// Returns work within the limits of this service, for queries that are not a request of their own.
+    func work(_ kind: WorkClass, tenant: String) -> Work { scheduler.work(kind, tenant: tenant, limits: checks.limits) }
 
     /// The same service with other limits.
     func within(_ limits: Config.Limits) -> QueryService {
@@ -47,17 +40,13 @@ struct QueryService: Sendable {
     }
 
     func write(to page: inout MetricsPage) {
-        admission.write(to: &page)
-        page.gauge(
-            "sigyn_query_memory_bytes", "Memory of queries and of answers that are being sent, as counted.", Double(memory.usedBytes))
         page.gauge("sigyn_query_parts_bytes", "Memory of what aggregations came to in the past.", Double(parts.byteCount))
     }
 
     /// `/query_range`: lines, or numbers on the grid of the step.
     func range(
-        _ parameters: RangeQueryParameters, flags: EncodingFlags, tags: QueryTags, plain: Bool, over snapshot: any LogSnapshot,
-        for tenants: [String]
-    ) async throws(APIError) -> HeldResponse {
+        _ parameters: RangeQueryParameters, flags: EncodingFlags, tags: QueryTags, plain: Bool, over source: Source, in work: Work
+    ) async throws(APIError) -> QueryResponse {
         let query = try parse(parameters.query, limit: parameters.limit)
         let start = try checks.start(parameters.range, now: clock.now())
         switch query {
@@ -68,13 +57,13 @@ struct QueryService: Sendable {
                 categorizeLabels: flags.categorizeLabels, plain: plain)
             let order = request.direction == .forward ? ScanRequest.Order.oldestFirst : .newestFirst
             let reach = QueryReach(log, request.time, lines: request.endsAtLimit ? request.limit : nil, order: order)
-            return try await run(flags, reach, snapshot, tenants) { (engine) async throws(QueryError) in
+            return try await run(flags, reach, source, work) { (engine, snapshot) async throws(QueryError) in
                 try await engine.runLog(request, over: snapshot)
             }
         case .metric(let metric):
             let request = MetricQueryRequest(query: metric, start: start, end: parameters.end, step: parameters.step, plain: plain)
             let reach = QueryReach(metric, start: start, end: parameters.end)
-            return try await run(EncodingFlags(), reach, snapshot, tenants) { (engine) async throws(QueryError) in
+            return try await run(EncodingFlags(), reach, source, work) { (engine, snapshot) async throws(QueryError) in
                 try await Self.engine(engine, for: tags).runRange(request, over: snapshot)
             }
         }
@@ -82,34 +71,34 @@ struct QueryService: Sendable {
 
     /// `/query`: numbers at one time.
     func instant(
-        _ parameters: InstantQueryParameters, tags: QueryTags, plain: Bool, over snapshot: any LogSnapshot, for tenants: [String]
-    ) async throws(APIError) -> HeldResponse {
+        _ parameters: InstantQueryParameters, tags: QueryTags, plain: Bool, over source: Source, in work: Work
+    ) async throws(APIError) -> QueryResponse {
         guard case .metric(let metric) = try parse(parameters.query, limit: nil) else { throw APIError.instantLogQuery }
         let request = InstantQueryRequest(query: metric, time: parameters.time, plain: plain)
         let reach = QueryReach(metric, start: parameters.time, end: parameters.time)
-        return try await run(EncodingFlags(), reach, snapshot, tenants) { (engine) async throws(QueryError) in
+        return try await run(EncodingFlags(), reach, source, work) { (engine, snapshot) async throws(QueryError) in
             try await Self.engine(engine, for: tags).runInstant(request, over: snapshot)
         }
     }
 
     /// The query of a rule, in its tenant's line for rules: numbers at one time.
     func evaluate(
-        _ metric: MetricQuery, at time: Timestamp, over snapshot: any LogSnapshot, for line: String
+        _ metric: MetricQuery, at time: Timestamp, over source: Source, in work: Work
     ) async throws(APIError) -> (QueryResult, QueryStatistics) {
         try checks.check(.metric(metric), limit: nil)
         let reach = QueryReach(metric, start: time, end: time)
-        let (result, statistics, _) = try await measured(reach, snapshot, [line]) { (engine) async throws(QueryError) in
+        let (result, statistics) = try await measured(reach, source, work) { (engine, snapshot) async throws(QueryError) in
             try await engine.runInstant(InstantQueryRequest(query: metric, time: time), over: snapshot)
         }
         return (result, statistics)
     }
 
     /// The newest line of a query.
-    func newestLine(_ log: LogQuery, in time: TimeRange, over snapshot: any LogSnapshot, for line: String) async throws(APIError)
+    func newestLine(_ log: LogQuery, in time: TimeRange, over source: Source, in work: Work) async throws(APIError)
         -> [UInt8]?
     {
         let request = LogQueryRequest(query: log, time: time, limit: 1, direction: .backward)
-        let (result, _, _) = try await measured(QueryReach(log, time, lines: 1), snapshot, [line]) { (engine) async throws(QueryError) in
+        let (result, _) = try await measured(QueryReach(log, time, lines: 1), source, work) { (engine, snapshot) async throws(QueryError) in
             try await engine.runLog(request, over: snapshot)
         }
         guard case .streams(let streams) = result else { return nil }
@@ -124,7 +113,7 @@ struct QueryService: Sendable {
     ///
     /// - Parameter pattern: a line has to match it, as with `|~`.
     func streams(
-        _ parameters: RangeQueryParameters, matching pattern: String?, over snapshot: any LogSnapshot, for tenants: [String]
+        _ parameters: RangeQueryParameters, matching pattern: String?, over source: Source, in work: Work
     ) async throws(APIError) -> ([ResultStream], QueryStatistics) {
         guard case .log(var log) = try parse(parameters.query, limit: parameters.limit) else {
             throw APIError(400, "legacy endpoints only support streams result type")
@@ -137,7 +126,7 @@ struct QueryService: Sendable {
             query: log, time: time, limit: parameters.limit, direction: parameters.direction == .forward ? .forward : .backward)
         let order = request.direction == .forward ? ScanRequest.Order.oldestFirst : .newestFirst
         let reach = QueryReach(log, time, lines: request.limit, order: order)
-        let (result, statistics, _) = try await measured(reach, snapshot, tenants) { (engine) async throws(QueryError) in
+        let (result, statistics) = try await measured(reach, source, work) { (engine, snapshot) async throws(QueryError) in
             try await engine.runLog(request, over: snapshot)
         }
         guard case .streams(let streams) = result else { return ([], statistics) }
@@ -151,19 +140,19 @@ struct QueryService: Sendable {
         }
         // What only the engine refuses, such as a template, is refused now.
         do throws(QueryError) { _ = try LiveTail(query, categorizeLabels: false) } catch {
-            throw APIError(Self.status(error.kind), error.message)
+            throw APIError(error)
         }
         return query
     }
 
     /// What a tail begins with.
     func history(
-        _ query: LogQuery, _ parameters: TailParameters, flags: EncodingFlags, over snapshot: any LogSnapshot, for tenant: String
+        _ query: LogQuery, _ parameters: TailParameters, flags: EncodingFlags, over source: Source, in work: Work
     ) async throws(APIError) -> [TailLine] {
         let now = clock.now()
         let start = checks.oldest(now: now).map { max($0, parameters.start) } ?? parameters.start
         let reach = QueryReach(query, TimeRange(start: start, end: .max), lines: parameters.limit)
-        return try await measured(reach, snapshot, [tenant]) { (engine) async throws(QueryError) in
+        return try await measured(reach, source, work) { (engine, snapshot) async throws(QueryError) in
             try await engine.tailHistory(
                 query, since: start, limit: parameters.limit, categorizeLabels: flags.categorizeLabels, over: snapshot)
         }.0
@@ -178,8 +167,8 @@ struct QueryService: Sendable {
 
     /// `/index/volume` and `/index/volume_range`: bytes by groups of streams.
     func volume(
-        _ parameters: VolumeParameters, matchers: [Matcher], plain: Bool, over snapshot: any LogSnapshot, for tenants: [String]
-    ) async throws(APIError) -> HeldResponse {
+        _ parameters: VolumeParameters, matchers: [Matcher], plain: Bool, over source: Source, in work: Work
+    ) async throws(APIError) -> QueryResponse {
         var request = VolumeRequest(
             matchers: matchers, time: parameters.range, step: parameters.step, targetLabels: parameters.targetLabels)
         try checks.check(.log(LogQuery(matchers: matchers)), limit: nil)
@@ -190,14 +179,14 @@ struct QueryService: Sendable {
         let asked = request
         // Directories know most of it.
         let reach = QueryReach(matchers, asked.time, lines: 1)
-        return try await run(EncodingFlags(), reach, snapshot, tenants) { (engine) async throws(QueryError) in
+        return try await run(EncodingFlags(), reach, source, work) { (engine, snapshot) async throws(QueryError) in
             try await engine.runVolume(asked, over: snapshot)
         }
     }
 
     /// `/detected_fields`: fields of the newest lines of a log query.
     func fields(
-        _ parameters: DetectedFieldsParameters, plain: Bool, over snapshot: any LogSnapshot, for tenants: [String]
+        _ parameters: DetectedFieldsParameters, plain: Bool, over source: Source, in work: Work
     ) async throws(APIError) -> [LogEngine.DetectedField] {
         guard case .log(let log) = try parse(parameters.query, limit: parameters.lineLimit) else {
             throw APIError(400, "only log selector is supported")
@@ -205,26 +194,26 @@ struct QueryService: Sendable {
         let time = TimeRange(start: try checks.start(parameters.range, now: clock.now()), end: parameters.range.end)
         let request = FieldRequest(query: log, time: time, lineLimit: parameters.lineLimit, plain: plain)
         let reach = QueryReach(log, time, lines: parameters.lineLimit)
-        return try await measured(reach, snapshot, tenants) { (engine) async throws(QueryError) in
+        return try await measured(reach, source, work) { (engine, snapshot) async throws(QueryError) in
             try await engine.detectFields(request, over: snapshot)
         }.0
     }
 
     /// `/patterns`: patterns of lines, counted by step.
     func patterns(
-        _ parameters: PatternParameters, matchers: [Matcher], plain: Bool, over snapshot: any LogSnapshot, for tenants: [String]
+        _ parameters: PatternParameters, matchers: [Matcher], plain: Bool, over source: Source, in work: Work
     ) async throws(APIError) -> [LinePatternSeries] {
         let time = TimeRange(start: try checks.start(parameters.range, now: clock.now()), end: parameters.range.end)
         try checks.check(.log(LogQuery(matchers: matchers)), limit: nil)
         let request = PatternRequest(matchers: matchers, time: time, step: parameters.step, plain: plain)
-        return try await measured(QueryReach(matchers, time), snapshot, tenants) { (engine) async throws(QueryError) in
+        return try await measured(QueryReach(matchers, time), source, work) { (engine, snapshot) async throws(QueryError) in
             try await engine.minePatterns(request, over: snapshot)
         }.0
     }
 
     /// `/compare`: what more of some lines have than of others.
     func changes(
-        _ parameters: CompareParameters, plain: Bool, over snapshot: any LogSnapshot, for tenants: [String]
+        _ parameters: CompareParameters, plain: Bool, over source: Source, in work: Work
     ) async throws(APIError) -> LineChanges {
         func side(_ text: String, _ range: TimeRange) throws(APIError) -> ChangeRequest.Side {
             guard case .log(let log) = try parse(text, limit: nil) else {
@@ -241,95 +230,51 @@ struct QueryService: Sendable {
             limit: parameters.limit, plain: plain)
         var reach = QueryReach(request.lines.query, request.lines.time, lines: ChangeRequest.linesMax)
         reach.parts += QueryReach(request.base.query, request.base.time, lines: ChangeRequest.linesMax).parts
-        return try await measured(reach, snapshot, tenants) { (engine) async throws(QueryError) in
+        return try await measured(reach, source, work) { (engine, snapshot) async throws(QueryError) in
             try await engine.findChanges(request, over: snapshot)
         }.0
     }
 
     private func run(
-        _ flags: EncodingFlags, _ reach: QueryReach, _ snapshot: any LogSnapshot, _ tenants: [String],
-        _ body: (QueryEngine) async throws(QueryError) -> (QueryResult, QueryStatistics)
-    ) async throws(APIError) -> HeldResponse {
-        let (result, statistics, memory) = try await measured(reach, snapshot, tenants, body)
+        _ flags: EncodingFlags, _ reach: QueryReach, _ source: Source, _ work: Work,
+        _ body: (QueryEngine, any LogSnapshot) async throws(QueryError) -> (QueryResult, QueryStatistics)
+    ) async throws(APIError) -> QueryResponse {
+        let (result, statistics) = try await measured(reach, source, work, body)
         // Several scans of one query say the same.
         let warnings = statistics.warnings.reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
-        let response = QueryResponse(result, statistics: statistics, encodingFlags: flags, warnings: warnings)
-        return HeldResponse(response: response, memory: memory)
+        return QueryResponse(result, statistics: statistics, encodingFlags: flags, warnings: warnings)
     }
 
-    /// Asks for a turn by what the query would read, runs it, counts it; a store that does not answer is waited for as long as the query may take.
+    /// Estimates what the query would read, waits among the heavy queries if it has to, runs it and counts it.
     private func measured<T>(
-        _ reach: QueryReach, _ snapshot: any LogSnapshot, _ tenants: [String],
-        _ body: (QueryEngine) async throws(QueryError) -> (T, QueryStatistics)
-    ) async throws(APIError) -> (T, QueryStatistics, MemoryShare) {
-        let start = ContinuousClock.now
-        // A moment more than the query has, so that it is the query that says why it ends.
-        let readsEnd = limits.timeout > 0 ? start + .nanoseconds(limits.timeout) + .milliseconds(10) : nil
-        return try await ReadDeadline.$instant.withValue(readsEnd) { () async -> Result<(T, QueryStatistics, MemoryShare), APIError> in
-            do throws(APIError) { return .success(try await admitted(reach, snapshot, tenants, since: start, body)) } catch {
-                return .failure(error)
-            }
-        }.get()
+        _ reach: QueryReach, _ source: Source, _ work: Work,
+        _ body: (QueryEngine, any LogSnapshot) async throws(QueryError) -> (T, QueryStatistics)
+    ) async throws(APIError) -> (T, QueryStatistics) {
+        guard let ticket = Work.ticket, let executor = work.executor else { preconditionFailure("a query runs without admission") }
+        let (planned, bytes) = try await plan(reach, source, ticket)
+        if planned == nil { try await ticket.requeue(bytes: bytes, patience: work.budget.nanosecondsLeft.map { .nanoseconds($0) }) }
+        let snapshot = if let planned { planned } else { try await source() }
+        let waited = work.budget.elapsed
+        var limits = limits
+        limits.workerBytes = workerBytes
+        do throws(QueryError) {
+            var (result, statistics) = try await body(
+                QueryEngine(pool: executor, parallelism: scheduler.queryThreads, limits: limits, parts: parts), snapshot)
+            statistics.queueSeconds = Double(waited) / 1e9
+            metrics.queried(statistics)
+            return (result, statistics)
+        } catch { throw APIError(error) }
     }
 
-    private func admitted<T>(
-        _ reach: QueryReach, _ snapshot: any LogSnapshot, _ tenants: [String], since start: ContinuousClock.Instant,
-        _ body: (QueryEngine) async throws(QueryError) -> (T, QueryStatistics)
-    ) async throws(APIError) -> (T, QueryStatistics, MemoryShare) {
-        let tenant = tenants.joined(separator: "|")
-        try admission.knock(tenant)
-        let share = pool.share(tenant: tenant)
-        // Tasks do not keep their executor.
-        defer { withExtendedLifetime(share) {} }
-        let bytes = try await bytes(of: reach, in: snapshot, on: share)
-        let timeout = limits.timeout > 0 ? Duration.nanoseconds(limits.timeout) : nil
-        return try await admission.run(tenant, bytes: bytes, patience: timeout) { () async throws(APIError) in
-            let waited = ContinuousClock.now - start
-            let memory = MemoryShare(memory, base: memoryBase)
-            if let refusal = memory.refusal { throw refused(refusal) }
-            // The wait counts: who asks sees one time.
-            var limits = limits
-            if let timeout {
-                let left = timeout - (ContinuousClock.now - start)
-                limits.timeout = max(1, left.components.seconds * 1_000_000_000 + left.components.attoseconds / 1_000_000_000)
-            }
-            let engine = QueryEngine(pool: share, parallelism: threads, limits: limits, memory: memory, parts: parts)
-            do throws(QueryError) {
-                var (result, statistics) = try await body(engine)
-                statistics.queueSeconds = waited / .seconds(1)
-                metrics.queried(statistics)
-                return (result, statistics, memory)
-            } catch {
-                throw refused(error)
-            }
-        }
-    }
-
-    private func bytes(of reach: QueryReach, in snapshot: any LogSnapshot, on share: QueryShare) async throws(APIError) -> Int {
-        let threads = threads
-        let task = Task(executorPreference: share) { () -> Result<Int, StorageError> in
-            do throws(StorageError) { return .success(try reach.bytes(in: snapshot, workers: threads)) } catch { return .failure(error) }
-        }
-        switch await task.value {
-        case .success(let bytes): return bytes
-        case .failure(let error): throw Services.refusal(error, by: ReadDeadline.instant)
-        }
-    }
-
-    private func refused(_ error: QueryError) -> APIError {
-        if error.kind == .overloaded { bounds.refused(.queryMemory) }
-        return APIError(Self.status(error.kind), error.message)
-    }
-
-    private static func status(_ kind: QueryError.Kind) -> Int {
-        switch kind {
-        case .badRequest, .limit: 400
-        case .overloaded: 429
-        case .unavailable: 503
-        case .timeout: 504
-        case .cancelled: 499
-        default: 500
-        }
+    /// Returns the bytes that the query would read, and its snapshot if it may run at once.
+    private func plan(_ reach: QueryReach, _ source: Source, _ ticket: QueryAdmission.Ticket) async throws(APIError) -> (
+        (any LogSnapshot)?, Int
+    ) {
+        let snapshot = try await source()
+        do throws(StorageError) {
+            let bytes = try reach.bytes(in: snapshot, workers: scheduler.queryThreads)
+            return (ticket.reclassify(bytes: bytes) ? snapshot : nil, bytes)
+        } catch { throw Services.refusal(error) }
     }
 }
 
@@ -343,8 +288,6 @@ extension Config.Limits {
         limits.queryLength = maxQueryLength
         limits.rangeMax = maxQueryRange
         limits.bytesRead = maxQueryBytesRead
-        limits.timeout = queryTimeout
-        limits.memoryBytes = maxQueryMemory == 0 ? .max : maxQueryMemory
         return limits
     }
 }

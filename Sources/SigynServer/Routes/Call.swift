@@ -1,6 +1,7 @@
 import LogModel
 import LogStorage
 import LokiAPI
+import NIOCore
 
 /// What a route has to answer with: the request, and the server around it.
 struct Call: Sendable {
@@ -12,6 +13,9 @@ struct Call: Sendable {
     let server: ServerContext
     /// There from the moment the store is open.
     let services: Services?
+    let work: Work
+    /// Empty where the route's class takes none.
+    let body: ByteBuffer
     let warnings = ResponseWarnings()
 
     /// The last of the names; "" where the route has none.
@@ -43,13 +47,24 @@ struct Call: Sendable {
     /// - Throws: ``APIError`` 400 where several tenants are named.
     func tenantLimits() throws(APIError) -> TenantLimits { server.tenants.limits(of: try tenant()) }
 
-    func form() async throws -> FormValues {
-        try await request.form(bodyMax: server.loaded.config.server.formBodyMax, bounds: server.bounds)
+    /// ``snapshot(in:isLabelled:)`` for a query, which takes it when it is about to run.
+    func source(in time: TimeRange, isLabelled: Bool = true) -> QueryService.Source {
+        { () async throws(APIError) in try await snapshot(in: time, isLabelled: isLabelled) }
     }
 
-    /// Runs a query that ends when the client goes away: then its answer is of no use to anybody.
-    func cancelling<T: Sendable>(_ body: @escaping @Sendable () async throws -> T) async throws -> T {
-        guard let connection = Connection.current else { return try await body() }
-        return try await connection.cancelling(body)
+    /// The same for a query that reports known gaps itself.
+    func source(isLabelled: Bool = true, takesParts: Bool = false) -> QueryService.Source {
+        { () async throws(APIError) in try await ready().snapshot(of: tenants, isLabelled: isLabelled, takesParts: takesParts) }
+    }
+
+    /// Runs queries within the limits of the tenants.
+    func queries() throws(APIError) -> QueryService { try ready().queries(of: tenants) }
+
+    /// Parameters of URL and form; a form's come first, as in Go's ParseForm.
+    func form() throws -> FormValues {
+        guard request.hasForm else { return try FormValues(query: request.query) }
+        // A copy, the decoded values, and their pairs.
+        try work.budget.memory.reserve(2 * body.readableBytes + 64 * body.readableBytesView.count { $0 == UInt8(ascii: "&") })
+        return try FormValues(query: request.query, body: Array(body.readableBytesView))
     }
 }

@@ -4,7 +4,7 @@ import LokiAPI
 
 /// Deleting entries: asked for, listed, cancelled.
 enum DeleteRoutes {
-    static let all = [Route("/loki/api/v1/delete", [.get, .post, .put, .delete]) { try await answer($0) }]
+    static let all = [Route("/loki/api/v1/delete", [.get, .post, .put, .delete], .admin) { try await answer($0) }]
 
     private static let idHeader = HTTPField.Name("X-Delete-Request-Id")!
 
@@ -17,10 +17,10 @@ enum DeleteRoutes {
         case .get:
             return Reply(.ok, contentType: DeleteResponses.contentType, body: .bytes(DeleteResponses.list(services.deletes.list(tenant))))
         case .delete:
-            try await services.deletes.cancel(try DeleteCancelParameters(try await call.form()), tenant: tenant)
+            try await services.deletes.cancel(try DeleteCancelParameters(try call.form()), tenant: tenant)
             return Reply(.noContent)
         default:
-            let parameters = try DeleteParameters(try await call.form(), now: services.clock.now())
+            let parameters = try DeleteParameters(try call.form(), now: services.clock.now())
             let id = try await services.deletes.create(parameters, tenant: tenant)
             return Reply(.noContent, headers: [idHeader: id])
         }

@@ -6,15 +6,26 @@ enum DetectedLabels {
     private static let alwaysShown: Set<String> = ["cluster", "namespace", "instance", "pod"]
 
     /// Without labels whose values are all numbers or UUIDs: those tell requests apart, not sources. Sorted by name.
-    static func of(_ streams: [Labels]) -> [(name: String, cardinality: Int)] {
-        var values: [String: Set<Label>] = [:]
-        for pair in streams.lazy.flatMap(\.pairs) { values[pair.name, default: []].insert(Label("", pair.value)) }
-        return values.compactMap { name, values in
-            let isShown =
-                alwaysShown.contains(name) || values.allSatisfy { isFlag($0.value) } || !values.allSatisfy { isIdentifier($0.value) }
-            return isShown ? (name, values.count) : nil
+    ///
+    /// - Parameter pairs: distinct, each a name, a zero byte and a value.
+    static func of(_ pairs: ByteTexts) throws(BudgetError) -> [(name: String, cardinality: Int)] {
+        var names: [String: (values: Int, areFlags: Bool, areIdentifiers: Bool)] = [:]
+        var meter = Meter()
+        for index in 0..<pairs.count {
+            let pair = pairs.bytes[pairs.range(index)]
+            let text = pair.prefix { $0 != 0 }
+            let name = String(decoding: text, as: UTF8.self)
+            if names[name] == nil { try meter.reserve(256 + 3 * text.count) }
+            var known = names[name] ?? (0, true, true)
+            known.values += 1
+            if known.areFlags || known.areIdentifiers {
+                let value = String(decoding: pair.dropFirst(text.count + 1), as: UTF8.self)
+                (known.areFlags, known.areIdentifiers) = (known.areFlags && isFlag(value), known.areIdentifiers && isIdentifier(value))
+            }
+            names[name] = known
         }
-        .sorted { Labels.bytesLess($0.name, $1.name) }
+        return names.compactMap { alwaysShown.contains($0) || $1.areFlags || !$1.areIdentifiers ? ($0, $1.values) : nil }
+            .sorted { Labels.bytesLess($0.name, $1.name) }
     }
 
     private static func isFlag(_ value: String) -> Bool { ["0", "1", "true", "false"].contains(value) }

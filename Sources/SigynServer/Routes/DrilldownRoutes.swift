@@ -9,27 +9,25 @@ import LokiAPI
 /// What Grafana's log explorer asks: which labels and fields there are, what lines look like, and what it may ask.
 enum DrilldownRoutes {
     static let all = [
-        Route("/loki/api/v1/detected_labels", [.get, .post]) { try await labels($0) },
-        Route("/loki/api/v1/detected_fields", [.get, .post]) { try await fields($0) },
-        Route("/loki/api/v1/detected_field/*/values", [.get, .post]) { try await values($0) },
-        Route("/loki/api/v1/patterns", [.get, .post]) { try await patterns($0) },
-        Route("/loki/api/v1/compare", [.get, .post]) { try await compare($0) },
-        Route("/loki/api/v1/drilldown-limits", [.get]) { limits($0) },
-        Route("/config/tenant/v1/limits", [.get]) { call in .text(try call.tenantLimits().yaml()) },
+        Route("/loki/api/v1/detected_labels", [.get, .post], .query) { try await labels($0) },
+        Route("/loki/api/v1/detected_fields", [.get, .post], .query) { try await fields($0) },
+        Route("/loki/api/v1/detected_field/*/values", [.get, .post], .query) { try await values($0) },
+        Route("/loki/api/v1/patterns", [.get, .post], .query) { try await patterns($0) },
+        Route("/loki/api/v1/compare", [.get, .post], .query) { try await compare($0) },
+        Route("/loki/api/v1/drilldown-limits", [.get], .status) { limits($0) },
+        Route("/config/tenant/v1/limits", [.get], .status) { call in .text(try call.tenantLimits().yaml()) },
     ]
 
     private static func labels(_ call: Call) async throws -> Reply {
         let services = try call.ready()
-        let parameters = try DetectedLabelsParameters(try await call.form(), now: services.clock.now())
+        let parameters = try DetectedLabelsParameters(try call.form(), now: services.clock.now())
         let matchers = try Selector.anyMatchers(parameters.query ?? "{}")
         let matching: LabelMatching
         do throws(RegexError) { matching = try LabelMatching(matchers) } catch { throw APIError(400, "parse error : \(error.description)") }
         let snapshot = try await call.snapshot(in: parameters.range, isLabelled: false)
-        let days = parameters.range.wholeDays
-        let streams = try await services.reading(for: call.tenants) { () throws(StorageError) in
-            try snapshot.streams(matching: matching, in: days)
-        }
-        return .json(DrilldownResponses.labels(DetectedLabels.of(streams)))
+        var found = DistinctLabels(.pairs)
+        try snapshot.collectLabels(into: &found, matching: matching, in: parameters.range.wholeDays)
+        return .json(DrilldownResponses.labels(try DetectedLabels.of(found.texts)))
     }
 
     private static func fields(_ call: Call) async throws -> Reply {
@@ -50,25 +48,17 @@ enum DrilldownRoutes {
 
     private static func detected(_ call: Call) async throws -> (fields: [DetectedField], limit: Int) {
         let services = try call.ready()
-        let parameters = try DetectedFieldsParameters(try await call.form(), now: services.clock.now())
-        let snapshot = try await call.snapshot(in: parameters.range, isLabelled: false)
-        return (
-            try await call.cancelling {
-                try await services.queries(of: call.tenants).fields(parameters, plain: call.isPlain, over: snapshot, for: call.tenants)
-            },
-            parameters.limit
-        )
+        let parameters = try DetectedFieldsParameters(try call.form(), now: services.clock.now())
+        let source = call.source(in: parameters.range, isLabelled: false)
+        return (try await call.queries().fields(parameters, plain: call.isPlain, over: source, in: call.work), parameters.limit)
     }
 
     private static func patterns(_ call: Call) async throws -> Reply {
         let services = try call.ready()
-        let parameters = try PatternParameters(try await call.form(), now: services.clock.now())
+        let parameters = try PatternParameters(try call.form(), now: services.clock.now())
         let matchers = try Selector.matchers(parameters.query)
-        let snapshot = try await call.snapshot(in: parameters.range, isLabelled: false)
-        let found = try await call.cancelling {
-            try await services.queries(of: call.tenants).patterns(
-                parameters, matchers: matchers, plain: call.isPlain, over: snapshot, for: call.tenants)
-        }
+        let source = call.source(in: parameters.range, isLabelled: false)
+        let found = try await call.queries().patterns(parameters, matchers: matchers, plain: call.isPlain, over: source, in: call.work)
         return .json(
             DrilldownResponses.patterns(
                 found.map { DrilldownResponses.Pattern(text: $0.pattern, level: $0.level, times: $0.times, counts: $0.counts) }))
@@ -76,13 +66,10 @@ enum DrilldownRoutes {
 
     private static func compare(_ call: Call) async throws -> Reply {
         let services = try call.ready()
-        let parameters = try CompareParameters(try await call.form(), now: services.clock.now())
+        let parameters = try CompareParameters(try call.form(), now: services.clock.now())
         let (range, base) = (parameters.range, parameters.baseRange)
-        let snapshot = try await call.snapshot(
-            in: TimeRange(start: min(range.start, base.start), end: max(range.end, base.end)), isLabelled: false)
-        let found = try await call.cancelling {
-            try await services.queries(of: call.tenants).changes(parameters, plain: call.isPlain, over: snapshot, for: call.tenants)
-        }
+        let source = call.source(in: TimeRange(start: min(range.start, base.start), end: max(range.end, base.end)), isLabelled: false)
+        let found = try await call.queries().changes(parameters, plain: call.isPlain, over: source, in: call.work)
         let changes = found.changes.map { change in
             DrilldownResponses.Change(
                 kind: change.kind.rawValue, name: change.name, value: change.value, parser: change.parser, share: change.share,

@@ -7,72 +7,52 @@ import LokiAPI
 /// What streams there are: their labels, and how much they hold.
 enum LabelRoutes {
     static let all = [
-        Route("/loki/api/v1/labels", [.get, .post]) { try await labels($0) },
-        Route("/loki/api/v1/label", [.get, .post]) { try await labels($0) },
-        Route("/api/prom/label", [.get, .post]) { try await labels($0) },
-        Route("/loki/api/v1/label/*/values", [.get, .post]) { try await values($0) },
-        Route("/api/prom/label/*/values", [.get, .post]) { try await values($0) },
-        Route("/loki/api/v1/series", [.get, .post]) { try await series($0) },
-        Route("/api/prom/series", [.get, .post]) { try await series($0) },
-        Route("/loki/api/v1/index/stats", [.get, .post]) { try await stats($0) },
+        Route("/loki/api/v1/labels", [.get, .post], .query) { try await labels($0, .names) },
+        Route("/loki/api/v1/label", [.get, .post], .query) { try await labels($0, .names) },
+        Route("/api/prom/label", [.get, .post], .query) { try await labels($0, .names) },
+        Route("/loki/api/v1/label/*/values", [.get, .post], .query) { try await labels($0, .values(of: $0.name)) },
+        Route("/api/prom/label/*/values", [.get, .post], .query) { try await labels($0, .values(of: $0.name)) },
+        Route("/loki/api/v1/series", [.get, .post], .query) { try await series($0) },
+        Route("/api/prom/series", [.get, .post], .query) { try await series($0) },
+        Route("/loki/api/v1/index/stats", [.get, .post], .query) { try await stats($0) },
     ]
 
-    private static func labels(_ call: Call) async throws -> Reply {
-        let names = try await read(call) { (snapshot, matching, days) throws(StorageError) in
-            try snapshot.labelNames(matching: matching, in: days)
-        }
-        return .json(MetadataResponses.labels(names.sorted().map(\.name)))
-    }
-
-    private static func values(_ call: Call) async throws -> Reply {
-        let name = call.name
-        let values = try await read(call) { (snapshot, matching, days) throws(StorageError) in
-            try snapshot.labelValues(name, matching: matching, in: days)
-        }
-        return .json(MetadataResponses.labels(values.sorted().map(\.value)))
-    }
-
-    /// What the streams that the parameters of a label route pick have.
-    private static func read(
-        _ call: Call, _ body: @escaping @Sendable (any LogSnapshot, LabelMatching?, TimeRange) throws(StorageError) -> Set<Label>
-    ) async throws -> Set<Label> {
-        let services = try call.ready()
-        let parameters = try LabelParameters(try await call.form(), now: services.clock.now())
-        var matching: LabelMatching?
-        if let query = parameters.query { matching = try Selector.matching(query) }
-        let wanted = matching
-        let snapshot = try await call.snapshot(in: parameters.range)
-        let days = parameters.range.wholeDays
-        return try await services.reading(for: call.tenants) { () throws(StorageError) in try body(snapshot, wanted, days) }
+    private static func labels(_ call: Call, _ scope: DistinctLabels.Scope) async throws -> Reply {
+        let parameters = try LabelParameters(try call.form(), now: call.ready().clock.now())
+        let matching = try parameters.query.map { try Selector.matching($0) }
+        var found = DistinctLabels(scope)
+        try await call.snapshot(in: parameters.range).collectLabels(into: &found, matching: matching, in: parameters.range.wholeDays)
+        return .pieces(MetadataResponses.labels(found.texts), warnings: call.warnings)
     }
 
     private static func series(_ call: Call) async throws -> Reply {
-        let services = try call.ready()
-        let parameters = try SeriesParameters(try await call.form(), now: services.clock.now())
-        let selectors = try parameters.selectors.map { try Selector.matching($0) }
-        let snapshot = try await call.snapshot(in: parameters.range)
-        let found = try await services.reading(for: call.tenants) { () throws(StorageError) -> [Labels] in
-            if selectors.isEmpty { return try snapshot.streams(matching: nil, in: parameters.range) }
-            var seen: Set<Labels> = []
-            var found: [Labels] = []
-            for selector in selectors {
-                for labels in try snapshot.streams(matching: selector, in: parameters.range) where seen.insert(labels).inserted {
-                    found.append(labels)
-                }
-            }
-            return found
+        let parameters = try SeriesParameters(try call.form(), now: call.ready().clock.now())
+        // Compiled again one at a time below: a form may hold thousands.
+        for selector in parameters.selectors {
+            try Budget.check()
+            _ = try Selector.matching(selector)
         }
-        return .json(MetadataResponses.series(found))
+        let snapshot = try await call.snapshot(in: parameters.range)
+        guard parameters.selectors.count > 1 else {
+            let matching = try parameters.selectors.first.map { try Selector.matching($0) }
+            return .pieces(
+                MetadataResponses.series(try snapshot.streams(matching: matching, in: parameters.range)), warnings: call.warnings)
+        }
+        var found = DistinctStreams()
+        for selector in parameters.selectors {
+            let before = call.work.budget.memory.bytes
+            let streams = try snapshot.streams(matching: try Selector.matching(selector), in: parameters.range)
+            let reserved = call.work.budget.memory.bytes - before
+            for labels in streams { try found.insert(labels) }
+            call.work.budget.memory.release(reserved)
+        }
+        return .pieces(MetadataResponses.series(found.streams), warnings: call.warnings)
     }
 
     private static func stats(_ call: Call) async throws -> Reply {
-        let services = try call.ready()
-        let parameters = try IndexStatsParameters(try await call.form(), now: services.clock.now())
+        let parameters = try IndexStatsParameters(try call.form(), now: call.ready().clock.now())
         let matching = try Selector.matching(parameters.query)
-        let snapshot = try await call.snapshot(in: parameters.range)
-        let totals = try await services.reading(for: call.tenants) { () throws(StorageError) in
-            try snapshot.totals(matching: matching, in: parameters.range)
-        }
+        let totals = try await call.snapshot(in: parameters.range).totals(matching: matching, in: parameters.range)
         return .json(
             MetadataResponses.indexStats(streams: totals.streams, chunks: totals.chunks, bytes: totals.bytes, entries: totals.entries))
     }

@@ -3,8 +3,8 @@ import HTTPTypes
 /// The page for browsers. Nothing in its files is secret: whoever may read logs is asked when the page asks for them.
 enum PageRoutes {
     static let all = [
-        Route("/", [.get, .head], .always) { await file("index.html", $0) },
-        Route("/ui/*", [.get, .head], .always) { await file($0.name, $0) },
+        Route("/", [.get, .head], .status, .always) { await file("index.html", $0) },
+        Route("/ui/*", [.get, .head], .status, .always) { await file($0.name, $0) },
     ]
 
     /// Whatever a log line says, the page runs no script but its own, and speaks with nobody but this server.

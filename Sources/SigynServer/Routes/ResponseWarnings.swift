@@ -9,6 +9,9 @@ final class ResponseWarnings: Sendable {
         texts.withLock { texts in for warning in warnings where !texts.contains(warning) { texts.append(warning) } }
     }
 
+    /// Removes and returns them, for a response that writes them itself.
+    func take() -> [String] { texts.withLock { exchange(&$0, with: []) } }
+
     /// Appends the member `warnings` to a JSON object.
     func added(to reply: Reply) -> Reply {
         let texts = texts.withLock { $0 }

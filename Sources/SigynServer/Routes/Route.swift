@@ -1,7 +1,7 @@
 import HTTPTypes
 import LokiAPI
 
-/// One line of the route table: who may come, and who answers.
+/// One line of the route table: who may come, under which budget, and who answers.
 struct Route: Sendable {
     enum Access: Sendable {
         /// Answered even while the write-ahead log is replayed.
@@ -16,6 +16,7 @@ struct Route: Sendable {
     /// Parts of the path; `*` stands for any one part, which becomes one of the request's `names`.
     let parts: [Substring]
     let path: String
+    let work: WorkClass
     let access: Access
     /// What a credential must allow, where credentials are asked for: nil is the administrator's.
     private(set) var requirement: Requirement?
@@ -24,14 +25,18 @@ struct Route: Sendable {
     let answer: @Sendable (Call) async throws -> Reply
     /// What is said of a tenant that is none, where Loki has words of its own for it.
     fileprivate(set) var tenantRefusal: (@Sendable (APIError) -> APIError)?
+    /// The response to an error of the body, the budget or the handler, where the route's clients expect another form.
+    private(set) var errorReply: (@Sendable (APIError, RouteRequest) -> Reply)?
 
     init(
-        _ path: String, _ methods: [HTTPRequest.Method], _ access: Access = .tenant, needs requirement: Requirement? = nil,
+        _ path: String, _ methods: [HTTPRequest.Method], _ work: WorkClass, _ access: Access = .tenant,
+        needs requirement: Requirement? = nil,
         toChange changing: Requirement? = nil,
         _ answer: @escaping @Sendable (Call) async throws -> Reply
     ) {
         self.path = path
         self.methods = methods
+        self.work = work
         self.access = access
         self.requirement = requirement
         self.changing = changing
@@ -40,6 +45,12 @@ struct Route: Sendable {
     }
 
     func requirement(of method: HTTPRequest.Method) -> Requirement { (method == .get ? nil : changing) ?? requirement ?? .admin }
+
+    func reportingErrors(as reply: @escaping @Sendable (APIError, RouteRequest) -> Reply) -> Route {
+        var route = self
+        route.errorReply = reply
+        return route
+    }
 
     fileprivate mutating func fill(_ requirement: Requirement) { self.requirement = self.requirement ?? requirement }
 

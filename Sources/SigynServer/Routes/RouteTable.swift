@@ -1,6 +1,9 @@
 import HTTPTypes
+import LogModel
+import LogStorage
 import Logging
 import LokiAPI
+import NIOCore
 
 /// Finds the route of a request and answers it.
 struct RouteTable: Sendable {
@@ -34,7 +37,7 @@ struct RouteTable: Sendable {
         do throws(APIError) { parts = try request.pathParts() } catch { return (nil, Reply(error)) }
         let found = find(parts)
         // Before any route, so that none can forget it.
-        if let refusal = foreignPages.refusal(request) { return (found?.route, Reply(refusal)) }
+        if let refusal = foreignPages.refusal(request) ?? server.hosts.rejection(request) { return (found?.route, Reply(refusal)) }
         guard let (route, names) = found else {
             return (nil, Self.cleaned(request).map { Self.moved(to: $0) } ?? .notFound)
         }
@@ -70,25 +73,67 @@ struct RouteTable: Sendable {
                 let isServerWide = route.access != .tenant && route.requirement ?? .admin == .admin
                 try await server.access.check(credential, tenants: tenants, isServerWide: isServerWide)
             }
-            let call = Call(request: request, names: names, tenants: tenants, server: server, services: server.services)
-            return call.warnings.added(to: try await route.answer(call))
+            return await run(request, by: route, names: names, tenants: tenants)
+        } catch let refusal as AccessRefusal {
+            return Reply(refusal, isForPage: request.header("X-Sigyn-Page") == "1")
         } catch {
-            return failure(error, request)
+            return Reply(failure(error, request))
+        }
+    }
+
+    /// Runs a route as ``Work`` of its class: no handler can be reached any other way.
+    private func run(_ request: RouteRequest, by route: Route, names: [String], tenants: [String]) async -> Reply {
+        let limits = route.work == .query && !tenants.isEmpty ? server.tenants.limits(of: tenants) : server.loaded.config.limits
+        let work = server.scheduler.work(route.work, tenant: tenants.joined(separator: "|"), limits: limits)
+        do {
+            // Before admission, so that a slow upload holds no slot.
+            let body = try await body(of: request, for: work)
+            let call = Call(
+                request: request, names: names, tenants: tenants, server: server, services: server.services, work: work, body: body)
+            let admitted: @Sendable () async throws -> Reply = {
+                try await work.run {
+                    do { return call.warnings.added(to: try await route.answer(call)) } catch let error as StorageError {
+                        throw Services.refusal(error)
+                    }
+                }
+            }
+            var reply =
+                if route.work == .query, let connection = Connection.current { try await connection.cancelling(admitted) } else {
+                    try await admitted()
+                }
+            // The client's next push must find the memory of this one free.
+            if route.work == .push { return reply }
+            if case .bytes(let bytes) = reply.body { work.budget.memory.charge(bytes.count) }
+            reply.work = work
+            return reply
+        } catch {
+            let error = failure(error, request)
+            return route.errorReply?(error, request) ?? Reply(error)
+        }
+    }
+
+    /// Reads the body, if the class of work takes one, into reserved memory.
+    private func body(of request: RouteRequest, for work: Work) async throws -> ByteBuffer {
+        let config = server.loaded.config.server
+        switch work.kind {
+        case .push:
+            defer { work.budget.setTimeout(WorkScheduler.pushTimeout) }
+            return try await request.collect(upTo: config.pushBodyMax, setting: .pushBody, bounds: server.bounds, reserve: work.reserve)
+        case .status where request.hasForm: return try await request.collect(upTo: min(config.formBodyMax, 64 << 10), bounds: server.bounds)
+        case .query where request.hasForm, .admin where request.method != .get:
+            return try await request.collect(upTo: config.formBodyMax, bounds: server.bounds, reserve: work.reserve)
+        case .status, .query, .admin, .tail, .rule: return ByteBuffer()
         }
     }
 
     /// What went wrong, for the client; what is our fault, also for the operator.
-    private func failure(_ error: any Error, _ request: RouteRequest) -> Reply {
+    private func failure(_ error: any Error, _ request: RouteRequest) -> APIError {
         switch error {
-        case let error as APIError:
-            return Reply(error)
-        case let refusal as AccessRefusal:
-            return Reply(refusal, isForPage: request.header("X-Sigyn-Page") == "1")
-        case is CancellationError:
-            return Reply(APIError(499, "the request was cancelled by the client"))
+        case let error as APIError: return error
+        case is CancellationError: return APIError(499, "the request was cancelled by the client")
         default:
             server.log.error("request failed", metadata: ["path": "\(request.path)", "error": "\(error)"])
-            return Reply(APIError(500, "\(error)"))
+            return APIError(500, "\(error)")
         }
     }
 

@@ -30,8 +30,8 @@ enum RuleRoutes {
 
     private static func management(_ prefix: String) -> [Route] {
         [
-            Route(prefix, [.get]) { call in try await groups(call, tenant(call), namespace: nil) },
-            Route(prefix + "/*", [.get, .post, .delete], toChange: .rules) { call in
+            Route(prefix, [.get], .admin) { call in try await groups(call, tenant(call), namespace: nil) },
+            Route(prefix + "/*", [.get, .post, .delete], .admin, toChange: .rules) { call in
                 let names = try names(call)
                 // A slash in a name cannot be told from one between two.
                 if names.count == 2 { return call.request.method == .post ? .methodNotAllowed : try await group(call, names) }
@@ -47,7 +47,7 @@ enum RuleRoutes {
                 default: return try await groups(call, tenant, namespace: names[0])
                 }
             },
-            Route(prefix + "/*/*", [.get, .delete], toChange: .rules) { call in
+            Route(prefix + "/*/*", [.get, .delete], .admin, toChange: .rules) { call in
                 let names = try names(call)
                 return names.count == 2 ? try await group(call, names) : .notFound
             },
@@ -103,9 +103,8 @@ enum RuleRoutes {
         if FormValues.isForm(contentType: call.request.headers[.contentType]) {
             throw APIError(400, "group 0: Groupname must not be empty; send the group as application/yaml, not as a form\n")
         }
-        let body = try await call.request.collect(upTo: call.server.loaded.config.server.formBodyMax, bounds: call.server.bounds)
         let group: RuleGroup
-        do throws(RuleMistake) { group = try RuleGroupReader().group(Array(body.readableBytesView)).group } catch {
+        do throws(RuleMistake) { group = try RuleGroupReader().group(Array(call.body.readableBytesView)).group } catch {
             throw APIError(400, "\(error)\n")
         }
         try await ruler(call).set(group, tenant: tenant, namespace: namespace)
@@ -115,9 +114,9 @@ enum RuleRoutes {
     /// What Prometheus answers: an envelope of JSON, also around errors.
     private static func state(_ prefix: String) -> [Route] {
         [
-            Route(prefix + "/api/v1/rules", [.get]) { call in
+            Route(prefix + "/api/v1/rules", [.get], .admin) { call in
                 if let refusal = refusal(call) { return refusal }
-                let form = try await call.form()
+                let form = try call.form()
                 var filter = RuleFilter()
                 if let type = form["type"], !type.isEmpty {
                     guard let kind = Rule.Kind(rawValue: type.lowercased()) else {
@@ -128,7 +127,7 @@ enum RuleRoutes {
                 (filter.files, filter.groups, filter.names) = (form.all("file"), form.all("rule_group"), form.all("rule_name"))
                 return json(RuleResponses.success("groups", try await ruler(call).states(call.tenants[0], filter)))
             },
-            Route(prefix + "/api/v1/alerts", [.get]) { call in
+            Route(prefix + "/api/v1/alerts", [.get], .admin) { call in
                 if let refusal = refusal(call) { return refusal }
                 return json(RuleResponses.success("alerts", try await ruler(call).alerts(call.tenants[0])))
             },

@@ -6,13 +6,13 @@ import LokiAPI
 /// What operators and Grafana ask about the server itself.
 enum StatusRoutes {
     static let all = [
-        Route("/ready", [.get, .head], .always, needs: .ready, ready),
-        Route("/metrics", [.get], .always, needs: .metrics, metrics),
-        Route("/config", [.get], .always, config),
-        Route("/loki/api/v1/status/buildinfo", [.get], .always, needs: .credential, buildInfo),
-        Route("/flush", [.post], .open, flush),
-        Route("/services", [.get], .always, services),
-        Route("/log_level", [.get, .post], .always, logLevel),
+        Route("/ready", [.get, .head], .status, .always, needs: .ready, ready),
+        Route("/metrics", [.get], .status, .always, needs: .metrics, metrics),
+        Route("/config", [.get], .status, .always, config),
+        Route("/loki/api/v1/status/buildinfo", [.get], .status, .always, needs: .credential, buildInfo),
+        Route("/flush", [.post], .admin, .open, flush),
+        Route("/services", [.get], .status, .always, services),
+        Route("/log_level", [.get, .post], .status, .always, logLevel),
     ]
 
     /// What runs, in the form of Loki's page.
@@ -27,12 +27,12 @@ enum StatusRoutes {
     }
 
     /// Shows, or with POST sets, the least grave of the log lines that are written; until the next start.
-    private static func logLevel(_ call: Call) async throws -> Reply {
+    private static func logLevel(_ call: Call) throws -> Reply {
         let threshold = call.server.threshold
         guard call.request.method == .post else {
             return Reply(.ok, contentType: Reply.json, body: .bytes(StatusResponses.logLevel("\(threshold.level)")))
         }
-        let name = try await call.form()["log_level"] ?? ""
+        let name = try call.form()["log_level"] ?? ""
         guard let level = LogThreshold.level(named: name) else {
             return .json(StatusResponses.logLevelRefused(name), .badRequest)
         }
@@ -57,6 +57,7 @@ enum StatusRoutes {
         call.server.memory.write(to: &page)
         call.server.access.write(to: &page)
         call.server.tls?.write(to: &page)
+        call.server.scheduler.write(to: &page)
         call.services?.writeQueries(to: &page)
         call.services?.ruler.write(to: &page)
         call.services?.store.metrics.write(to: &page)
@@ -65,8 +66,8 @@ enum StatusRoutes {
         return Reply(.ok, contentType: "text/plain; version=0.0.4; charset=utf-8", body: .bytes(Array(page.text.utf8)))
     }
 
-    private static func config(_ call: Call) async throws -> Reply {
-        let form = try await call.form()
+    private static func config(_ call: Call) throws -> Reply {
+        let form = try call.form()
         switch form["mode"] {
         case "defaults": return .text(LoadedConfig.defaults.yaml())
         case "diff": return .text(call.server.loaded.yaml(onlyChanged: true))

@@ -6,14 +6,14 @@ import LokiAPI
 /// Log lines as they come, over a websocket.
 enum TailRoutes {
     static let all = ["/loki/api/v1/tail", "/api/prom/tail"].map { path in
-        Route(path, [.get]) { try await tail($0) }
+        Route(path, [.get], .query) { try tail($0) }
     }
 
-    private static func tail(_ call: Call) async throws -> Reply {
+    private static func tail(_ call: Call) throws -> Reply {
         let services = try call.ready()
         if let fault = services.store.fault { throw Services.refusal(fault) }
         let tenant = try call.tenant()
-        let parameters = try TailParameters(try await call.form(), now: services.clock.now())
+        let parameters = try TailParameters(try call.form(), now: services.clock.now())
         let flags = EncodingFlags(call.request.header(EncodingFlags.header))
         // The query is judged before the handshake: an error in it is text that a plain GET shows as well.
         let tail = try services.tails.admit(parameters, tenant: tenant, flags: flags, queries: services.queries(of: call.tenants))

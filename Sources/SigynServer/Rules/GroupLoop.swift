@@ -8,6 +8,8 @@ final class GroupLoop: Sendable {
     /// What a loop works with.
     struct Surroundings: Sendable {
         var evaluation: RuleEvaluation
+        /// Returns the work for one evaluation.
+        var work: @Sendable () -> Work
         var outbox: RuleOutbox
         var sender: AlertSender
         var metrics: RulerMetrics
@@ -155,10 +157,13 @@ final class GroupLoop: Sendable {
     }
 
     private func evaluate(at time: Timestamp, isLate: Bool) async {
-        var run = run
-        let samples = await run.evaluate(at: time, around.evaluation)
+        let evaluated = try? await around.work().run { [self] in
+            var run = self.run
+            let samples = await run.evaluate(at: time, around.evaluation)
+            return (run, samples)
+        }
         // Queries that were cancelled have said nothing.
-        if Task.isCancelled { return }
+        guard !Task.isCancelled, case (var run, let samples)? = evaluated else { return }
         var notices: [(AlertReceiver, [AlertNotice])] = []
         state.withLock { state in
             for mark in state.marks {

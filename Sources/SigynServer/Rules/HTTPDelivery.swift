@@ -30,7 +30,8 @@ final class HTTPDelivery: Sendable {
 
     func post(_ body: [UInt8], to receiver: Receiver, path: String = "", tenant: String, headers: [HTTPHeader]) async -> Outcome {
         guard let client = clients[receiver.name] else { return .refused("there is no receiver `\(receiver.name)`") }
-        let url = receiver.url.hasSuffix("/") && !path.isEmpty ? String(receiver.url.dropLast()) : receiver.url
+        let base = receiver.url.revealed
+        let url = base.hasSuffix("/") && !path.isEmpty ? String(base.dropLast()) : base
         var all = headers + receiver.headers.filter { $0.name.lowercased() != "x-scope-orgid" }
         all.append(HTTPHeader("X-Scope-OrgID", tenant))
         all.append(HTTPHeader("User-Agent", "sigyn/" + SigynVersion.number))

@@ -7,7 +7,7 @@ import Rules
 struct Receiver: Sendable {
     /// For the folder of its queue, and for metrics.
     var name: String
-    var url: String
+    var url: Secret
     var headers: [HTTPHeader] = []
     var tls = TLSOptions()
     var timeoutSeconds = 10.0
@@ -20,11 +20,12 @@ struct Receiver: Sendable {
 
     /// An address with `user:pass@` in it becomes one without, and a header.
     mutating func takeCredentials() {
-        guard let scheme = url.firstRange(of: "://") else { return }
-        let rest = url[scheme.upperBound...]
+        let text = url.revealed
+        guard let scheme = text.firstRange(of: "://") else { return }
+        let rest = text[scheme.upperBound...]
         guard let at = rest.prefix(while: { $0 != "/" }).lastIndex(of: "@") else { return }
         let words = rest[..<at].split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map { Self.unescaped($0) }
-        url = String(url[..<scheme.upperBound]) + String(rest[rest.index(after: at)...])
+        url = Secret(url: String(text[..<scheme.upperBound] + rest[rest.index(after: at)...]), isWebhook: true)
         headers.append(Self.basic(words[0], words.count > 1 ? words[1] : ""))
     }
 
@@ -68,7 +69,7 @@ struct Receivers: Sendable {
         for index in chats.indices { chats[index].receiver.takeCredentials() }
         for index in writers.indices { writers[index].takeCredentials() }
         let all = alertmanagers + chats.map(\.receiver) + writers
-        if let wrong = all.first(where: { !$0.url.hasPrefix("http://") && !$0.url.hasPrefix("https://") }) {
+        if let wrong = all.first(where: { !$0.url.revealed.hasPrefix("http://") && !$0.url.revealed.hasPrefix("https://") }) {
             throw ConfigError("ruler", "the address of `\(wrong.name)` must begin with http:// or https://")
         }
         if let twice = all.map(\.name).first(where: { name in all.count { $0.name == name } > 1 }) {

@@ -39,7 +39,7 @@ struct ReceiversFile {
                 }
             case "chats":
                 for (index, node) in try list(node).enumerated() {
-                    var chat = ChatReceiver(receiver: Receiver(name: "", url: ""))
+                    var chat = ChatReceiver(receiver: Receiver(name: "", url: Secret("")))
                     chat.receiver = try receiver(node, "chat-\(index + 1)") { key, node throws(ConfigError) in
                         switch key {
                         case "form":
@@ -63,15 +63,15 @@ struct ReceiversFile {
     private func receiver(
         _ node: Node, _ standardName: String, _ more: (String, Node) throws(ConfigError) -> Bool
     ) throws(ConfigError) -> Receiver {
-        var receiver = Receiver(name: standardName, url: "")
+        var receiver = Receiver(name: standardName, url: Secret(""))
         for (key, value) in try mapping(node, "a receiver has keys, such as url") {
             switch key.string ?? "" {
             case "name":
                 receiver.name = try text(value)
                 let isFolder = !receiver.name.isEmpty && receiver.name.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "/") }
                 guard isFolder, !receiver.name.hasPrefix(".") else { throw error(value, "name also names a folder: letters, digits and -") }
-            case "url": receiver.url = try text(value)
-            case "url_file": receiver.url = try secret(value)
+            case "url": receiver.url = Secret(url: try text(value), isWebhook: true)
+            case "url_file": receiver.url = Secret(url: try secret(value), isWebhook: true)
             case "tenants": for item in try list(value) { receiver.tenants.append(try text(item)) }
             case "timeout":
                 guard let duration = DurationText.parse(try text(value)), duration > 0 else {

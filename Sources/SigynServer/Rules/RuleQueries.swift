@@ -23,21 +23,27 @@ struct RuleQueries: Sendable {
     /// No tenant's name has a slash.
     private static func line(_ tenant: String) -> String { tenant + "/rules" }
 
+    private func source(_ tenant: String) -> QueryService.Source {
+        { () async throws(APIError) in try await Services.snapshot(of: tenant, in: store, deletes) }
+    }
+
     @Sendable func answer(_ metric: MetricQuery, at time: Timestamp, for tenant: String) async -> RuleAnswer {
-        do throws(APIError) {
-            let (result, _) = try await queries.within(tenants.limits(of: [tenant])).evaluate(
-                metric, at: time, over: try await Services.snapshot(of: tenant, in: store, deletes), for: Self.line(tenant))
+        let queries = queries.within(tenants.limits(of: [tenant]))
+        let work = queries.work(.query, tenant: Self.line(tenant))
+        do {
+            let (result, _) = try await work.run { try await queries.evaluate(metric, at: time, over: source(tenant), in: work) }
             switch result {
             case .vector(let samples): return .samples(samples.map { RuleSample($0.labels, $0.value) })
             case .scalar(_, let value): return .samples([RuleSample(Labels(), value)])
             case .streams, .matrix: return .failed("rule result is not a vector or scalar")
             }
-        } catch { return .failed(error.message) }
+        } catch { return .failed((error as? APIError)?.message ?? "\(error)") }
     }
 
     @Sendable func newestLine(_ log: LogQuery, in time: TimeRange, for tenant: String) async -> String? {
-        let line = try? await queries.within(tenants.limits(of: [tenant])).newestLine(
-            log, in: time, over: try await Services.snapshot(of: tenant, in: store, deletes), for: Self.line(tenant))
+        let queries = queries.within(tenants.limits(of: [tenant]))
+        let work = queries.work(.query, tenant: Self.line(tenant))
+        let line = try? await work.run { try await queries.newestLine(log, in: time, over: source(tenant), in: work) }
         return line.map { String(decoding: $0, as: UTF8.self) }
     }
 }

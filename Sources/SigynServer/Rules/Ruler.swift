@@ -23,6 +23,7 @@ final class Ruler: Sendable {
 
     private let config: Config
     private let tenants: TenantTable
+    private let scheduler: WorkScheduler
     private let clock: WallClock
     private let log: Logger
     private let store: RuleStore
@@ -53,7 +54,7 @@ final class Ruler: Sendable {
         newestLine: @escaping @Sendable (LogQuery, TimeRange, String) async -> String?
     ) throws(StorageError) {
         config = context.loaded.config
-        tenants = context.tenants
+        (tenants, scheduler) = (context.tenants, context.scheduler)
         self.clock = clock
         self.work = work
         isShared = catalog != nil
@@ -160,8 +161,10 @@ final class Ruler: Sendable {
     private func install(_ run: GroupRun, _ key: Key, file: String?, body: String? = nil, isRestart: Bool = false) {
         let surroundings = GroupLoop.Surroundings(
             evaluation: RuleEvaluation(
-                clock: clock, externalLabels: externalLabels, externalURL: AlertSender.withoutSlash(config.ruler.externalURL)
+                clock: clock, externalLabels: externalLabels, externalURL: AlertSender.withoutSlash(config.ruler.externalURL),
+                stateMemory: scheduler.pools.state
             ) { [query] metric, time in await query(metric, time, key.tenant) },
+            work: { [scheduler, tenants] in scheduler.work(.rule, tenant: key.tenant, limits: tenants.limits(of: [key.tenant])) },
             outbox: outbox, sender: sender, metrics: metrics, clock: clock, catchUpMax: config.ruler.catchUpMax,
             catchUpDelay: config.ruler.catchUpDelay, isOurs: { [work] key in Self.isOurs(key, work()) },
             memory: { [store] key in await store.memory(of: key) })

@@ -23,13 +23,15 @@ struct TailBacklog {
 
     private let bytesMax: Int
     private let delay: Int64
+    private let memory: Reservation
     private var waiting: [Waiting] = []
     private var bytes = 0
     private var dropped: [TailResponse.DroppedEntry] = []
     private(set) var droppedCount = 0
 
     /// - Parameter delay: nanoseconds for which an entry waits for older ones that come later.
-    init(bytesMax: Int, delay: Int64) {
+    init(bytesMax: Int, delay: Int64, pool: MemoryPool = MemoryPool()) {
+        memory = Reservation(in: pool)
         self.bytesMax = bytesMax
         self.delay = delay
     }
@@ -40,7 +42,7 @@ struct TailBacklog {
     mutating func add(_ lines: [TailLine], now: Timestamp) {
         for line in lines {
             let size = line.byteCount + Self.lineBytes
-            guard bytes == 0 || bytes + size <= bytesMax else {
+            guard bytes == 0 || bytes + size <= bytesMax, memory.reserveIfPossible(size) else {
                 drop(line.labels, line.entry.time)
                 continue
             }
@@ -72,6 +74,7 @@ struct TailBacklog {
         var lines = waiting[..<count].map(\.line)
         waiting.removeFirst(count)
         bytes -= size
+        memory.release(size)
         if delay > 0 { lines = TailLine.ascending(lines) }
         defer { dropped = [] }
         return TailResponse(lines, dropped: dropped)

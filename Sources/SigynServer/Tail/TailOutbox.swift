@@ -13,8 +13,8 @@ final class TailOutbox: Sendable {
     private let signals: AsyncStream<Void>
     private let signal: AsyncStream<Void>.Continuation
 
-    init(bytesMax: Int, delay: Int64, clock: WallClock) {
-        backlog = Mutex(TailBacklog(bytesMax: bytesMax, delay: delay))
+    init(bytesMax: Int, delay: Int64, clock: WallClock, memory: MemoryPool = MemoryPool()) {
+        backlog = Mutex(TailBacklog(bytesMax: bytesMax, delay: delay, pool: memory))
         self.clock = clock
         (signals, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     }

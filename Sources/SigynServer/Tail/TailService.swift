@@ -32,10 +32,12 @@ final class TailService: Sendable {
     private let metrics: ServerMetrics
     private let durationMax: Int64
     private let bufferBytes: Int
-    /// One thread for all tails: however much they have to search, pushes and queries have the other cores.
-    private let pool = WorkerPool(threads: 1)
+    private let memory: MemoryPool
+    /// Nanoseconds for the pipeline of one delivery: all tails share a thread.
+    private static let deliveryTimeout = 10 * Int64.nanosecondsPerSecond
 
-    init(_ config: Config, store: LogStore, deletes: DeleteRequests, clock: WallClock, metrics: ServerMetrics) {
+    init(_ config: Config, store: LogStore, deletes: DeleteRequests, scheduler: WorkScheduler, clock: WallClock, metrics: ServerMetrics) {
+        memory = scheduler.pools.tails
         self.store = store
         self.deletes = deletes
         self.clock = clock
@@ -59,31 +61,30 @@ final class TailService: Sendable {
         metrics.tailBegan()
         // Without the others' last lines a tail is still worth more than none.
         try? await Services.catchUp(store)
-        let tombstones = deletes.tombstones(tail.tenant)
-        let (snapshot, feed) = store.follow(tenant: tail.tenant, bytesMax: bufferBytes)
-        let outbox = TailOutbox(bytesMax: bufferBytes, delay: tail.parameters.delay, clock: clock)
-        await withTaskExecutorPreference(pool) {
-            await withTaskGroup(of: End.self) { group in
-                group.addTask { await self.follow(feed, tail, into: outbox) }
-                group.addTask { await self.send(tail, from: TombstonedSnapshot(snapshot, without: tombstones), outbox, to: socket) }
-                group.addTask {
-                    await socket.untilClosed()
-                    return .clientGone
+        let (snapshot, feed) = subscribe(tail.tenant)
+        let outbox = TailOutbox(bytesMax: bufferBytes, delay: tail.parameters.delay, clock: clock, memory: memory)
+        let work = tail.queries.work(.tail, tenant: tail.tenant)
+        await withTaskGroup(of: End.self) { group in
+            group.addTask { await self.follow(feed, tail, into: outbox, work) }
+            group.addTask(executorPreference: work.executor) { await self.send(tail, from: snapshot, outbox, to: socket) }
+            // Not on the tails' thread, which a slow pipeline may occupy.
+            group.addTask {
+                await socket.untilClosed()
+                return .clientGone
+            }
+            if durationMax > 0 {
+                group.addTask { [durationMax] in
+                    try? await Task.sleep(for: .nanoseconds(durationMax))
+                    return .timeIsOver
                 }
-                if durationMax > 0 {
-                    group.addTask { [durationMax] in
-                        try? await Task.sleep(for: .nanoseconds(durationMax))
-                        return .timeIsOver
-                    }
-                }
-                let end = await group.next()
-                group.cancelAll()
-                // The group waits for every task, and who sends or waits for the socket goes on only when it is closed.
-                switch end {
-                case .clientGone, nil: socket.drop()
-                case .timeIsOver: await socket.close(.unexpectedServerError, "reached tail max duration limit")
-                case .failed(let reason): await socket.close(.unexpectedServerError, reason)
-                }
+            }
+            let end = await group.next()
+            group.cancelAll()
+            // The group waits for every task, and who sends or waits for the socket goes on only when it is closed.
+            switch end {
+            case .clientGone, nil: socket.drop()
+            case .timeIsOver: await socket.close(.unexpectedServerError, "reached tail max duration limit")
+            case .failed(let reason): await socket.close(.unexpectedServerError, reason)
             }
         }
         store.unfollow(feed)
@@ -94,28 +95,59 @@ final class TailService: Sendable {
     /// Drops every tail without a close frame: Grafana and logcli come back only after 1006. No new ones are let in.
     func stop() { places.close() }
 
-    private func follow(_ feed: BatchFeed, _ tail: Tail, into outbox: TailOutbox) async -> End {
-        do throws(QueryError) {
-            var live = try LiveTail(tail.query, categorizeLabels: tail.flags.categorizeLabels)
-            while let delivery = await feed.next() {
-                outbox.add(try live.lines(of: delivery), dropped: live.dropped(of: delivery))
-            }
-            return .clientGone
-        } catch { return .failed(error.message) }
+    /// A snapshot that is released after the history, or the tail would keep its heads and segments for an hour.
+    private final class HistorySnapshot: Sendable {
+        let snapshot: Mutex<(any LogSnapshot)?>
+
+        init(_ snapshot: any LogSnapshot) { self.snapshot = Mutex(snapshot) }
     }
 
-    private func send(_ tail: Tail, from snapshot: any LogSnapshot, _ outbox: TailOutbox, to socket: WebSocketConnection) async -> End {
-        let history: [TailLine]
-        do throws(APIError) {
-            history = try await tail.queries.history(tail.query, tail.parameters, flags: tail.flags, over: snapshot, for: tail.tenant)
-        } catch { return .failed(error.message) }
+    private func subscribe(_ tenant: String) -> (HistorySnapshot, BatchFeed) {
+        let tombstones = deletes.tombstones(tenant)
+        let (snapshot, feed) = store.follow(tenant: tenant, bytesMax: bufferBytes, pool: memory)
+        return (HistorySnapshot(TombstonedSnapshot(snapshot, without: tombstones)), feed)
+    }
+
+    private static func failed(_ error: any Error) -> End { .failed((error as? APIError)?.message ?? "\(error)") }
+
+    private func follow(_ feed: BatchFeed, _ tail: Tail, into outbox: TailOutbox, _ work: Work) async -> End {
         do {
-            for start in stride(from: 0, to: history.count, by: TailBacklog.messageLinesMax) {
-                let lines = history[start..<min(start + TailBacklog.messageLinesMax, history.count)]
-                try await socket.send(TailResponse(lines).json(tail.flags))
+            return try await work.run {
+                var live = try LiveTail(tail.query, categorizeLabels: tail.flags.categorizeLabels)
+                while let delivery = await feed.next() {
+                    work.budget.setTimeout(Self.deliveryTimeout)
+                    outbox.add(try live.lines(of: delivery), dropped: live.dropped(of: delivery))
+                    work.budget.setTimeout(0)
+                    await Task.yield()
+                }
+                return .clientGone
             }
+        } catch { return Self.failed(error) }
+    }
+
+    private func send(_ tail: Tail, from snapshot: HistorySnapshot, _ outbox: TailOutbox, to socket: WebSocketConnection) async -> End {
+        do {
+            if let failure = try await sendHistory(tail, from: snapshot, to: socket) { return failure }
             try await outbox.drain { try await socket.send($0.json(tail.flags)) }
         } catch {}
         return .clientGone
+    }
+
+    /// Returns why the history cannot be read, and throws when the client is gone.
+    private func sendHistory(_ tail: Tail, from held: HistorySnapshot, to socket: WebSocketConnection) async throws -> End? {
+        let work = tail.queries.work(.query, tenant: tail.tenant)
+        defer { withExtendedLifetime(work) {} }
+        let history: [TailLine]
+        do {
+            history = try await work.run {
+                guard let snapshot = held.snapshot.withLock({ $0.take() }) else { return [] }
+                return try await tail.queries.history(tail.query, tail.parameters, flags: tail.flags, over: { snapshot }, in: work)
+            }
+        } catch { return Self.failed(error) }
+        for start in stride(from: 0, to: history.count, by: TailBacklog.messageLinesMax) {
+            let lines = history[start..<min(start + TailBacklog.messageLinesMax, history.count)]
+            try await socket.send(TailResponse(lines).json(tail.flags))
+        }
+        return nil
     }
 }

@@ -14,11 +14,24 @@ struct TenantUnion: LogSnapshot {
     var isLabelled = true
 
     func streams(matching: LabelMatching?, in time: TimeRange) throws(StorageError) -> [Labels] {
-        var all: [Labels] = []
+        var all = DistinctStreams()
         for part in try picked(by: matching) {
-            all += try part.snapshot.streams(matching: part.matching, in: time).map { isLabelled ? Self.labelled($0, part.tenant) : $0 }
+            let streams = try part.snapshot.streams(matching: part.matching, in: time)
+            try StorageError.underBudget { () throws(BudgetError) in
+                for labels in streams { try all.insert(isLabelled ? Self.labelled(labels, part.tenant) : labels) }
+            }
         }
-        return all.sorted { Labels.bytesLess($0.description, $1.description) }
+        return try StorageError.underBudget(all.sorted)
+    }
+
+    func collectLabels(into found: inout DistinctLabels, matching: LabelMatching?, in time: TimeRange) throws(StorageError) {
+        let isAffected: Bool =
+            switch found.scope {
+            case .values(let name): name == Self.label || name == Self.originalLabel
+            case .names, .pairs: true
+            }
+        if isLabelled && isAffected { return try found.insert(contentsOf: streams(matching: matching, in: time)) }
+        for part in try picked(by: matching) { try part.snapshot.collectLabels(into: &found, matching: part.matching, in: time) }
     }
 
     func totals(matching: LabelMatching, in time: TimeRange) throws(StorageError) -> IndexTotals {
@@ -73,7 +86,7 @@ struct TenantUnion: LogSnapshot {
 
 /// The scans of several tenants behind one another.
 private struct TenantUnionScan: LogScan {
-    let streams: [Labels]
+    let streams: StreamList
     let units: [ScanUnit]
     private let scans: [any LogScan]
     var planning: QueryStatistics {
@@ -85,17 +98,21 @@ private struct TenantUnionScan: LogScan {
     private let sources: [(scan: Int, unit: Int, firstStream: Int)]
 
     init(_ parts: [(tenant: String, scan: any LogScan)], order: ScanRequest.Order, isLabelled: Bool) {
-        var streams: [Labels] = []
+        var starts = [0]
         var found: [(unit: ScanUnit, scan: Int, number: Int, firstStream: Int)] = []
         for (index, part) in parts.enumerated() {
-            for (number, unit) in part.scan.units.enumerated() { found.append((unit, index, number, streams.count)) }
-            streams += isLabelled ? part.scan.streams.map { TenantUnion.labelled($0, part.tenant) } : part.scan.streams
+            for (number, unit) in part.scan.units.enumerated() { found.append((unit, index, number, starts[index])) }
+            starts.append(starts[index] + part.scan.streams.count)
         }
         switch order {
         case .oldestFirst: found.sort { $0.unit.first < $1.unit.first }
         case .newestFirst: found.sort { $0.unit.last > $1.unit.last }
         }
-        self.streams = streams
+        streams = StreamList(count: starts[parts.count]) { [starts] stream in
+            let part = starts.partition { $0 <= stream } - 1
+            let labels = parts[part].scan.streams[stream - starts[part]]
+            return isLabelled ? TenantUnion.labelled(labels, parts[part].tenant) : labels
+        }
         units = found.map(\.unit)
         scans = parts.map(\.scan)
         sources = found.map { ($0.scan, $0.number, $0.firstStream) }

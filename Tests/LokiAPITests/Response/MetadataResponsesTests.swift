@@ -5,10 +5,20 @@ import Testing
 
 @Suite struct MetadataResponsesTests {
     private func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
+    private func text(_ list: ListResponse) -> String { text(Array(list.joined())) }
+
+    @Test func `a long list is one JSON document in several pieces, with its warnings`() throws {
+        let values = (0..<30_000).map { "value-\($0)" }
+        var list = MetadataResponses.labels(ByteTexts(values))
+        list.warnings = ["a \"gap\""]
+        #expect(Array(list).count > 3)
+        let json = try JSONValue(parsing: text(list))
+        #expect(json["data"]?.array == values.sorted().map { .text($0) } && json["warnings"]?.array == [.text("a \"gap\"")])
+    }
 
     @Test func `labels, or no data at all`() {
-        #expect(text(MetadataResponses.labels(["app", "a\"b"])) == "{\"status\":\"success\",\"data\":[\"app\",\"a\\\"b\"]}\n")
-        #expect(text(MetadataResponses.labels([])) == "{\"status\":\"success\"}\n")
+        #expect(text(MetadataResponses.labels(ByteTexts(["app", "a\"b"]))) == "{\"status\":\"success\",\"data\":[\"a\\\"b\",\"app\"]}\n")
+        #expect(text(MetadataResponses.labels(ByteTexts())) == "{\"status\":\"success\"}\n")
     }
 
     @Test func `series, or an empty list`() {

@@ -93,7 +93,7 @@ import Testing
     }
 
     @Test func `a form on a page elsewhere deletes nothing`() async throws {
-        let harness = try RouteHarness()
+        let harness = try RouteHarness("server: {hosts_allowed: [x]}")
         #expect(await harness.push([["app": "x"]]).status == 204)
         var form = ["Content-Type": "application/x-www-form-urlencoded", "Origin": "http://evil.example"]
         let body = "start=1000000001&query=" + percentEncoded(#"{app="x"}"#)
@@ -105,7 +105,7 @@ import Testing
     }
 
     @Test func `a page elsewhere cannot read the tail, one that is listed can`() async throws {
-        let harness = try await TailHarness("server: {origins_allowed: ['https://grafana.example']}")
+        let harness = try await TailHarness("server: {origins_allowed: ['https://grafana.example'], hosts_allowed: [x]}")
         let tail = "/loki/api/v1/tail?query=" + percentEncoded(#"{app="a"}"#)
         let refused = try await harness.peer(tail, headers: ["Origin: http://evil.example"]).socket.answer
         #expect(refused.hasPrefix("HTTP/1.1 403 ") && refused.contains("server.origins_allowed"), "\(refused)")

@@ -9,7 +9,7 @@ import Testing
 
     @Test func `an empty file and a file of comments leave the defaults`() throws {
         for yaml in ["", "# nothing\n", "limits:\n", "limits:\n  # max_line_size: 1\nwal: ~\n"] {
-            #expect(try load(yaml) == Config(), "\(yaml)")
+            #expect(try load(yaml) == LoadedConfig(file: nil).config, "\(yaml)")
         }
     }
 
@@ -18,7 +18,7 @@ import Testing
         let yaml = sections.map { section, keys in
             "\(section):\n" + keys.map { "  \($0.dropFirst(section.count + 1)):\n" }.joined()
         }
-        #expect(try load("auth_enabled:\n" + yaml.joined()) == Config())
+        #expect(try load("auth_enabled:\n" + yaml.joined()) == LoadedConfig(file: nil).config)
         #expect(try load("limits: {discover_service_name: ''}").limits.discoverServiceName == [])
     }
 

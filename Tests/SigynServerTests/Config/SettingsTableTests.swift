@@ -1,3 +1,4 @@
+import LogModel
 import LogStorage
 import Testing
 
@@ -50,7 +51,7 @@ import Testing
     func `the files we ship are right`(path: String) throws {
         let text = try #require(repositoryText(path))
         let config = try LoadedConfig(file: (text, path)).config
-        if path == "config/sigyn.yaml" { #expect(config == Config()) }
+        if path == "config/sigyn.yaml" { #expect(config == (try LoadedConfig(file: nil).config)) }
     }
 
     @Test func `the template holds every key, and each can be switched on`() throws {
@@ -62,8 +63,9 @@ import Testing
             else { return String(line) }
             return String(line[..<hash]) + String(line[hash...].dropFirst(2))
         }
-        let loaded = try LoadedConfig(file: (active.joined(separator: "\n"), "t.yaml"))
-        #expect(loaded.config == Config())
+        let resources = Resources(cores: 2, memoryBytes: 16 << 30)
+        let loaded = try LoadedConfig(file: (active.joined(separator: "\n"), "t.yaml"), resources: resources)
+        #expect(loaded.config == (try LoadedConfig(file: nil, resources: resources).config))
         #expect(Set(loaded.origins.keys) == Set(SettingsTable.all.map(\.key)))
     }
 

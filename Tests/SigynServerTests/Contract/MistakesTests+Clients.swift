@@ -9,7 +9,8 @@ import Testing
 extension MistakesTests {
     static let clients = [
         Mistake(12, "a tail that refuses a client without an Origin or with our own, or sends nothing until the history is drained") { _ in
-            let harness = try await TailHarness("limits: {reject_old_samples: false, max_entries_limit_per_query: 20000}")
+            let harness = try await TailHarness(
+                "limits: {reject_old_samples: false, max_entries_limit_per_query: 20000}\nserver: {hosts_allowed: [x]}")
             try await harness.push("a", (0..<20_000).map { ($0, "old \($0) " + String(repeating: "x", count: 500)) })
             let tail = "/loki/api/v1/tail?start=0&limit=20000&query=" + percentEncoded(#"{app="a"}"#)
             // The peer calls the server `x`.

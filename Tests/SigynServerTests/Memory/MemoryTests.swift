@@ -1,18 +1,18 @@
+import LogModel
 import Synchronization
 import Testing
 
-@testable import LogEngine
 @testable import SigynServer
 
 @Suite struct MemoryTests {
     @Test func `limits that add up to more than the bound are refused, part by part`() throws {
-        let settings = "query: {memory_max: 512MB}\nmemory: {max: 1GB}\n"
+        let settings = "query: {memory_max: 1000MB, concurrent_max: 16}\nmemory: {max: 1GB}\nlimits: {max_query_memory: 256MB}\n"
         do {
             _ = try LoadedConfig(file: (settings, "m.yaml"))
             Issue.record("taken")
         } catch {
             #expect(error.place == "m.yaml:2:15")
-            for part in ["512MiB query.memory_max", "storage.head_max", "server.push_in_flight_max"] {
+            for part in ["1000MiB query.memory_max", "storage.head_max", "server.push_in_flight_max"] {
                 #expect(error.problem.contains(part), "\(error)")
             }
         }
@@ -56,37 +56,48 @@ import Testing
         try unbounded.admit()
     }
 
-    /// Nil: it may hold so much.
-    private static func refusal(_ share: MemoryShare, _ bytes: Int) -> QueryError.Kind? {
-        do throws(QueryError) { try share.cover(bytes) } catch { return error.kind }
-        return nil
+    private static func load(_ yaml: String = "", cores: Int = 64, memory: Int) throws -> LoadedConfig {
+        try LoadedConfig(file: (yaml, "m.yaml"), resources: Resources(cores: cores, memoryBytes: memory))
     }
 
-    @Test func `a share is given back when nobody refers to it`() {
-        let pool = MemoryPool(limit: 10 << 20)
-        do {
-            let first = MemoryShare(pool, base: 1 << 20)
-            #expect(first.refusal == nil && Self.refusal(first, 5 << 20) == nil)
-            let second = MemoryShare(pool, base: 1 << 20)
-            #expect(Self.refusal(second, 3 << 20) == nil && Self.refusal(second, 4 << 20) == .overloaded)
-            #expect(pool.usedBytes == 10 << 20)
-            #expect(MemoryShare(pool, base: 1).refusal?.kind == .overloaded)
-            withExtendedLifetime(first) {}
+    @Test(arguments: [128, 200, 256, 512, 1024, 2048, 3000, 8192, 65_536], [1, 2, 64])
+    func `without settings the defaults fit into the available memory`(mebibytes: Int, cores: Int) throws {
+        for yaml in ["", "storage: {store: 's3://b/p'}\ncatalog: {store: s3}"] {
+            let loaded = try Self.load(yaml, cores: cores, memory: mebibytes << 20)
+            #expect(loaded.config.memory.max < mebibytes << 20 && loaded.memoryPlan.bytes <= loaded.config.memory.max)
+            #expect(loaded.memoryWarning == nil)
+            // What is printed can be loaded again, whatever machine it was scaled for.
+            #expect(try Self.load(loaded.yaml(), cores: cores, memory: mebibytes << 20).config == loaded.config)
+            if mebibytes >= 8192 { #expect(loaded.scaled.isEmpty) }
         }
-        #expect(pool.usedBytes == 0)
-        #expect(Self.refusal(MemoryShare(MemoryPool(limit: 0), base: 1 << 40), 1 << 40) == nil)
     }
 
-    @Test func `who cannot fit alone is not told to come back`() {
-        let pool = MemoryPool(limit: (10 << 20) + 7)
-        do {
-            let share = MemoryShare(pool, base: 1 << 20)
-            // To the last byte, which is less than a piece.
-            #expect(Self.refusal(share, (9 << 20) + 7) == nil && Self.refusal(share, (9 << 20) + 8) == .limit)
-            #expect(MemoryShare(pool, base: 11 << 20).refusal?.kind == .limit)
-            #expect(MemoryShare(pool, base: 10 << 20).refusal?.kind == .overloaded)
-            withExtendedLifetime(share) {}
-        }
-        #expect(pool.usedBytes == 0)
+    @Test func `a small container on a large host takes the batches that agents send`() throws {
+        let loaded = try Self.load(memory: 256 << 20)
+        #expect(loaded.memoryPlan.queryThreads <= 4 && loaded.memoryPlan.decodingThreads == 2)
+        #expect(loaded.config.server.pushDecodedMax >= 5 << 20 && loaded.config.server.connectionsMax >= 300)
+        #expect(loaded.yaml().contains("default, scaled to memory.max"))
+    }
+
+    @Test func `limits that exceed a derived bound are kept, with a warning`() throws {
+        let loaded = try Self.load("storage: {block_cache: 9GB}\nserver: {connections_max: 1000000}", memory: 8 << 30)
+        #expect(loaded.config.storage.blockCache == 9 << 30 && loaded.config.storage.headMax == Config().storage.headMax)
+        #expect(loaded.config.memory.max == 8 << 30 && loaded.memoryWarning?.contains("storage.block_cache") == true)
+        #expect(try Self.load("memory: {max: 0}", memory: 256 << 20).config.storage == Config().storage)
+    }
+
+    @Test func `an explicit bound scales only what is not set`() throws {
+        let loaded = try Self.load("memory: {max: 256MB}\nstorage: {head_max: 12MB}", memory: 8 << 30)
+        #expect(loaded.config.storage.headMax == 12 << 20 && loaded.memoryPlan.bytes <= 256 << 20)
+    }
+
+    @Test(arguments: [64, 128, 1024, 20_000, 1 << 20], [0, 100, 10_000])
+    func `connections and segments leave descriptors for the WAL`(limit: Int, connections: Int) {
+        var config = Config()
+        config.server.connectionsMax = connections
+        let plan = DescriptorPlan(config, limit: limit, threads: 8)
+        #expect(limit - plan.connections - plan.segments - plan.rejected >= min(128, limit / 3))
+        #expect(plan.connections > 0 && (plan.warning != nil) == (connections > plan.connections))
+        if limit >= 20_000 && connections > 0 { #expect(plan.connections == connections) }
     }
 }

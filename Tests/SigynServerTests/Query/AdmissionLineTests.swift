@@ -57,7 +57,6 @@ import Testing
         _ = (0..<5).map { _ in line.ask("a", bytes: 1_000_000) }
         let light = line.ask("a", bytes: 100)
         #expect(light != nil && startAll(&line) == [light])
-        #expect(!line.isFull("a"))
     }
 
     @Test func `without a line queries run or are refused`() {

@@ -35,18 +35,8 @@ import Testing
         let holder = await hold(admission, release)
         async let waits: Int = admission.run("a", bytes: 1, patience: nil) { () async throws(APIError) in 7 }
         while waitingCount(admission) == 0 { await Task.yield() }
-        for attempt in 0..<2 {
-            do throws(APIError) {
-                if attempt == 0 {
-                    try admission.knock("a")
-                } else {
-                    _ = try await admission.run("a", bytes: 1, patience: nil) { () async throws(APIError) in 0 }
-                }
-                Issue.record("taken")
-            } catch { #expect(error == APIError(429, "too many outstanding requests")) }
-        }
-        try admission.knock("b")
-        #expect(bounds.count(.queryQueue) == 2)
+        await #expect(throws: APIError(429, "too many outstanding requests")) { try await admission.enter("a", patience: nil) }
+        #expect(bounds.count(.queryQueue) == 1)
         released.yield()
         #expect(try await waits == 7)
         await holder.value
@@ -99,5 +89,15 @@ import Testing
             return await group.reduce(0, +)
         }
         #expect(sum == 500)
+    }
+}
+
+extension QueryAdmission {
+    fileprivate func run<T>(_ tenant: String, bytes: Int, patience: Duration?, _ body: () async throws(APIError) -> T)
+        async throws(APIError) -> T
+    {
+        let ticket = try await enter(tenant, bytes: bytes, patience: patience)
+        defer { ticket.leave() }
+        return try await body()
     }
 }

@@ -1,4 +1,5 @@
 import HTTPTypes
+import LogModel
 import Testing
 
 @testable import SigynServer
@@ -66,16 +67,6 @@ import Testing
         #expect(await harness.get("/loki/api/v1/label/app/values").text.contains("[\"a\",\"b\"]"))
     }
 
-    @Test func `a budget lets one through, however large, and the next only when there is room`() {
-        let budget = ByteBudget(limit: 100)
-        #expect(budget.take(1000))
-        #expect(!budget.take(1))
-        budget.giveBack(1000)
-        #expect(budget.take(60))
-        #expect(!budget.take(41))
-        #expect(budget.take(40))
-    }
-
     @Test func `a flush is 204 and what was pushed stays`() async throws {
         let harness = try RouteHarness()
         #expect(await harness.push([["app": "x"]]).status == 204)
@@ -84,27 +75,18 @@ import Testing
         #expect(await harness.get("/loki/api/v1/label/app/values").text.contains("[\"x\"]"))
     }
 
-    @Test func `pushes under way are bounded together, what was received and what was decoded`() {
-        let budget = ByteBudget(limit: 100)
-        // One alone may have what it needs.
-        #expect(budget.take(80) && budget.take(400, holding: 80))
-        #expect(!budget.take(1))
-        budget.giveBack(480)
-        #expect(budget.take(60) && budget.take(40) && !budget.take(1) && !budget.take(1, holding: 60))
-        #expect(budget.usedBytes == 100)
-    }
-
     @Test func `beyond the pushes under way it is 429 with the setting`() async throws {
         let harness = try RouteHarness("server: {push_in_flight_max: 1B}")
-        let intake = try #require(harness.context.services?.intake)
+        let pools = harness.context.scheduler.pools
         // One byte of another push.
-        #expect(intake.budget.take(1))
+        let other = Reservation(in: pools.pushes)
+        other.charge(1)
         let refused = await harness.push([["app": "x"]])
         #expect(refused.status == 429 && refused.text.contains("server.push_in_flight_max"))
         #expect(refused.headers[.retryAfter] == "1")
         #expect(harness.context.bounds.count(.pushesInFlight) == 1)
-        intake.budget.giveBack(1)
+        other.release(1)
         #expect(await harness.push([["app": "x"]]).status == 204)
-        #expect(intake.budget.usedBytes == 0)
+        #expect(pools.ingestion.usedBytes == 0)
     }
 }

@@ -79,8 +79,9 @@ import Testing
         #expect(await harness.push([["app": "a"]]).status == 204)
         let target = "/loki/api/v1/query_range?query=" + percentEncoded(#"{app="a"}"#)
         do {
-            let memory = harness.services.queries(of: ["fake"]).memory
-            let other = MemoryShare(memory, base: memory.limit)
+            let memory = harness.context.scheduler.pools.queries
+            let other = Reservation(in: memory)
+            other.charge(memory.limit)
             let answer = await harness.get(target)
             #expect(answer.status == 429 && answer.text.hasPrefix("too many outstanding requests: "), "\(answer.status) \(answer.text)")
             #expect(answer.headers[.retryAfter] == "1")

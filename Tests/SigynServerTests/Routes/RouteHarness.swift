@@ -63,7 +63,7 @@ final class RouteHarness: Sendable {
         for (name, value) in headers {
             if let name = HTTPField.Name(name) { fields[name] = value }
         }
-        let head = HTTPRequest(method: method, scheme: "http", authority: "x", path: target, headerFields: fields)
+        let head = HTTPRequest(method: method, scheme: "http", authority: headers["Host"] ?? "x", path: target, headerFields: fields)
         let reply = await routes.answer(RouteRequest(head, body: RequestBody(buffer: ByteBuffer(bytes: bytes))))
         var text = ""
         switch reply.body {

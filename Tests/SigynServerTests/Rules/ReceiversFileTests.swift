@@ -29,15 +29,16 @@ import Testing
         #expect(writer.name == "far" && writer.timeoutSeconds == 3)
         #expect(writer.headers == [HTTPHeader("Authorization", "Bearer s3cret"), HTTPHeader("X-Team", "logs")])
         #expect(Relabeling.apply(writer.relabeling, to: Labels([Label("pod", "x")])) == Labels())
-        #expect(receivers.chats[0].receiver.url == "s3cret" && receivers.chats[0].form == .json && !receivers.chats[0].tellsResolved)
+        #expect(
+            receivers.chats[0].receiver.url.revealed == "s3cret" && receivers.chats[0].form == .json && !receivers.chats[0].tellsResolved)
         #expect(Relabeling.apply(receivers.alertRelabeling, to: Labels([Label("severity", "debug")])) == nil)
     }
 
     @Test func `an address with a user becomes a header`() throws {
         var config = Config.Ruler()
-        config.alertmanagerURL = ["http://us%20er:p%40ss@host:1/pre/fix/", "http://plain"]
+        config.alertmanagerURL = ["http://us%20er:p%40ss@host:1/pre/fix/", "http://plain"].map { Secret(url: $0) }
         let receivers = try Receivers(config)
-        #expect(receivers.alertmanagers.map(\.url) == ["http://host:1/pre/fix/", "http://plain"])
+        #expect(receivers.alertmanagers.map(\.url.revealed) == ["http://host:1/pre/fix/", "http://plain"])
         #expect(receivers.alertmanagers[0].headers == [Receiver.basic("us er", "p@ss")] && receivers.alertmanagers[1].headers.isEmpty)
     }
 

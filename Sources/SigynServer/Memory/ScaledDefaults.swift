@@ -1,0 +1,71 @@
+import LogModel
+
+/// Lowers the defaults that take memory until their ``MemoryPlan`` fits into `memory.max`. A value that the operator has set never changes.
+enum ScaledDefaults {
+    private struct Scaled: Sendable {
+        var key: String
+        var minimum: Int
+        /// A balanced value for 256 MiB.
+        var compact: Int
+    }
+
+    private static let settings: [Scaled] =
+        [
+            ("server.push_body_max", 2048, 8192), ("server.push_decoded_max", 2048, 8192), ("server.push_in_flight_max", 4096, 16_384),
+            ("server.form_body_max", 512, 2048), ("server.read_buffer", 32, 64), ("storage.head_max", 2048, 7168),
+            ("storage.push_queue_max", 1024, 4096), ("storage.block_size", 256, 512), ("storage.directory_cache", 4096, 20_480),
+            ("storage.block_cache", 1024, 6144), ("s3.part_size", 5120, 5120), ("cluster.heads_max", 8192, 24_576),
+            ("query.memory_max", 12_288, 45_056), ("query.parts_cache", 1024, 2048), ("query.tail_buffer", 256, 1024),
+            ("limits.max_query_memory", 12_288, 36_864),
+        ].map { (key: String, minimumKiB: Int, compactKiB: Int) in Scaled(key: key, minimum: minimumKiB << 10, compact: compactKiB << 10) }
+        + [
+            Scaled(key: "server.connections_max", minimum: 100, compact: 500), Scaled(key: "query.concurrent_max", minimum: 2, compact: 4),
+        ]
+
+    /// Levels go from the minimums over the compact values, at `steps`, to the defaults.
+    private static let steps = 256
+
+    /// Returns the keys that were lowered.
+    ///
+    /// - Parameter explicit: the keys that the operator has set.
+    static func apply(to config: inout Config, explicit: Set<String>, cores: Int) -> Set<String> {
+        // A derived bound says nothing about the operator's values: a generous one must not squeeze all the others.
+        var model = config
+        if config.memory.isAuto {
+            model = Config()
+            (model.memory, model.catalog) = (config.memory, config.catalog)
+        }
+        let fixed = config.memory.isAuto ? [] : explicit
+        if config.memory.max == 0 || MemoryPlan(model, cores: cores).bytes <= config.memory.max { return [] }
+        // What is left over goes to merges and scans.
+        let target = config.memory.max - max(0, config.memory.max - 256 << 20) / 5
+        let fitting = (0..<2 * steps).partition { MemoryPlan(scaled(model, to: $0, except: fixed), cores: cores).bytes <= target }
+        config = scaled(config, to: max(0, fitting - 1), except: explicit)
+        return Set(settings.map(\.key)).subtracting(explicit)
+    }
+
+    private static func scaled(_ config: Config, to level: Int, except explicit: Set<String>) -> Config {
+        var config = config
+        for setting in settings where !explicit.contains(setting.key) {
+            guard let (path, granule) = SettingsTable.byKey[setting.key]?.number else {
+                preconditionFailure("\(setting.key) is not a number")
+            }
+            let (low, high) = level < steps ? (setting.minimum, setting.compact) : (setting.compact, Config()[keyPath: path])
+            let value = low + (high - low) * (level % steps) / steps
+            let unit = granule > 1 && value >= 4 << 20 ? 1 << 20 : granule
+            config[keyPath: path] = value / unit * unit
+        }
+        return config
+    }
+}
+
+extension Setting {
+    /// Where a size or count is stored, and what its scaled values are multiples of.
+    fileprivate var number: (path: any WritableKeyPath<Config, Int> & Sendable, granule: Int)? {
+        switch kind {
+        case .size(let path, _): (path, 32 << 10)
+        case .count(let path, _): (path, 1)
+        default: nil
+        }
+    }
+}

@@ -1,0 +1,34 @@
+/// Divides the limit of open files, so that neither connections nor segments can take the descriptors that the WAL and the catalog need.
+struct DescriptorPlan: Equatable {
+    let limit: Int
+    /// Segment files that stay open between reads.
+    let segments: Int
+    let connections: Int
+    /// For the cluster's listener.
+    let peerConnections: Int
+    /// Connections over the limit that are kept open to be told so.
+    let rejected: Int
+    /// Whether the limit of open files allows fewer connections than `server.connections_max`.
+    let limitsConnections: Bool
+
+    init(_ config: Config, limit: Int, threads: Int) {
+        self.limit = limit
+        // The WAL, the catalog, segments being written, event loops, each thread's current read, and connections to AWS and receivers.
+        let reserved = min(max(40, limit / 3), 128 + 6 * threads + 4 * config.s3.connectionsMax)
+        segments = max(4, min(4096, (limit - reserved) / 4))
+        let rest = max(0, limit - reserved - segments)
+        rejected = min(256, rest / 8)
+        peerConnections = config.catalog.store.isEmpty ? 0 : max(1, min(4096, rest / 8))
+        let available = max(4, rest - rejected - peerConnections)
+        let wanted = config.server.connectionsMax
+        limitsConnections = wanted > available
+        connections = wanted == 0 ? available : min(wanted, available)
+    }
+
+    var warning: String? {
+        guard limitsConnections else { return nil }
+        return
+            "the limit of \(limit) open files leaves room for \(connections) connections, fewer than server.connections_max: raise the hard limit "
+            + "(ulimit -Hn, LimitNOFILE= or --ulimit nofile=)"
+    }
+}

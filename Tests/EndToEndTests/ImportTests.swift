@@ -67,9 +67,8 @@ extension EndToEnd {
                 let process = try ChildProcess(
                     Programs.sigyn,
                     [
-                        "import", "--from", old.url, "--to", "http://127.0.0.1:\(new.port)", "--since", "20d", "--batch", "50", "--rate",
-                        "0",
-                        "--state", "\(folder.path)/state",
+                        "import", "--from", old.url, "--to", "http://user:planted@127.0.0.1:\(new.port)", "--since", "20d", "--batch", "50",
+                        "--rate", "0", "--state", "\(folder.path)/state",
                     ], output: "\(folder.path)/import.out", error: "\(folder.path)/import.err")
                 return process
             }
@@ -80,7 +79,7 @@ extension EndToEnd {
             #expect(refused.wait(seconds: 60) == .status(1))
             #expect(refused.error.contains("reject_old_samples: false"), "\(refused.error)")
             let known = try #require(textOfFile("\(folder.path)/state"))
-            #expect(known.contains("labels job pod"), "\(known)")
+            #expect(known.contains("labels job pod") && !known.contains("planted"), "\(known)")
 
             let new = ServerProcess(in: folder, data: "new", configuration: plain + "reject_old_samples: false}")
             try new.start()
@@ -88,7 +87,8 @@ extension EndToEnd {
             let foreign = try run(new)
             #expect(foreign.wait(seconds: 60) == .status(1))
             #expect(foreign.error.contains("another import"), "\(foreign.error)")
-            _ = folder.write("state", known.replacing("http://127.0.0.1:\(strict.port)", with: new.url))
+            // As af7b7e8 wrote it, with the password.
+            _ = folder.write("state", known.replacing("********@127.0.0.1:\(strict.port)", with: "planted@127.0.0.1:\(new.port)"))
             let done = try run(new)
             #expect(done.wait(seconds: 120) == .status(0), "\(done.error)")
             #expect(done.output.hasPrefix("pushed "), "\(done.output)")

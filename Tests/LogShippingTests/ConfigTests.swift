@@ -22,10 +22,10 @@ import Testing
                 buffer: {bytes: 1MiB}
             sources: [{type: stdin}]
             """, variables: ["HOST": "web-1"], files: ["/secret": "pass\n"])
-        #expect(config.targets[0].url == "http://h:3100/loki/api/v1/push")
+        #expect(config.targets[0].url.revealed == "http://h:3100/loki/api/v1/push")
         #expect(config.targets[0].headers == [HTTPHeader("X-Scope-OrgID", "t"), HTTPHeader("Authorization", "Basic dTpwYXNz")])
         #expect(config.targets[0].tls == TLSOptions(caFile: "ca.pem", certificateFile: "c.pem", keyFile: "k.pem"))
-        #expect(config.targets[1].url == "https://other/loki/api/v1/push")
+        #expect(config.targets[1].url.revealed == "https://other/loki/api/v1/push")
         #expect(config.targets[1].headers == [HTTPHeader("Authorization", "Bearer abc")])
         #expect(config.targets[1].bufferBytes == 1 << 20)
         #expect(Labels(config.sources[0].labels).description == #"{env="dev", host="web-1", literal="${HOST}"}"#)
@@ -51,6 +51,10 @@ import Testing
         arguments: [("500ms", 0.5), ("1h30m", 5400), ("2d", 172_800), ("0", 0), ("1", nil), ("", nil), ("x", nil), ("1y", nil)]
             as [(String, Double?)])
     func `durations`(text: String, seconds: Double?) { #expect(Units.seconds(text) == seconds) }
+
+    @Test func `the longest duration fits into 64 bits of nanoseconds`() throws {
+        #expect(Int64(exactly: try #require(Units.seconds("99999999999999999999d")) * 1e9) != nil)
+    }
 
     @Test(
         arguments: [("1", 1), ("256KiB", 262_144), ("1MB", 1_048_576), ("8kb", 8192), ("1.5 GiB", 1_610_612_736), ("x", nil), ("1zb", nil)]
@@ -117,7 +121,7 @@ import Testing
             "BATCH_SIZE": "131072",
         ]
         let config = try Configuration.read(LambdaEnvironment.yaml { variables[$0] }, variables: variables)
-        #expect(config.targets[0].url == "https://h/loki/api/v1/push")
+        #expect(config.targets[0].url.revealed == "https://h/loki/api/v1/push")
         #expect(config.batch.bytes == 131_072)
         #expect(throws: ConfigError.self) { try LambdaEnvironment.yaml { _ in nil } }
     }

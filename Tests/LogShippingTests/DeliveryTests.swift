@@ -191,7 +191,7 @@ import Testing
         }
         #expect(stored.value == 3)
         let server = PushReceiver()
-        options.url = server.url
+        options.url = Secret(url: server.url)
         let second = try Target(options, world: Listener().world, metrics: Metrics())
         OwnThread.start { second.run() }
         #expect(server.wait { $0.count == 3 })

@@ -4,7 +4,7 @@ import LogModel
 public struct ConfigError: Error, Equatable, CustomStringConvertible {
     public var description: String
 
-    init(_ description: String) { self.description = description }
+    init(_ description: String) { self.description = Secret.redactingURLs(in: description) }
 
     /// The text of a configuration file.
     static func text(of bytes: [UInt8]) throws(ConfigError) -> String {

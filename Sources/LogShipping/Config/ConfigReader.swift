@@ -1,3 +1,4 @@
+import YAMLInput
 import Yams
 
 /// Reads the YAML file into ``ShipConfig``, by the tables of settings.
@@ -17,7 +18,7 @@ public struct ConfigReader {
     /// - Throws: ``ConfigError``.
     public func read(_ text: String) throws(ConfigError) -> ShipConfig {
         let root: Node?
-        do { root = try Yams.compose(yaml: text) } catch { throw ConfigError("this is no YAML: \(error)") }
+        do { root = try YAMLInput.root(text) } catch { throw ConfigError("this is no YAML: \(error)") }
         guard let root else { throw ConfigError("the file is empty; it needs `targets` and `sources`") }
         if root.mapping?["scrape_configs"] != nil {
             throw ConfigError("this is a configuration of Promtail; make ours of it: logship convert FILE > logship.yaml")

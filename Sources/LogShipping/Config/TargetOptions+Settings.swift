@@ -16,8 +16,8 @@ extension TargetOptions {
             standard: "required"
         ) {
             (section, target) throws(ConfigError) in
-            target.url = pushURL(try section.required("url"))
-            guard target.url.hasPrefix("http://") || target.url.hasPrefix("https://") else {
+            target.url = Secret(url: pushURL(try section.required("url")))
+            guard target.url.revealed.hasPrefix("http://") || target.url.revealed.hasPrefix("https://") else {
                 throw section.error("url", "must begin with http:// or https://, not be `\(target.url)`")
             }
         },

@@ -17,7 +17,8 @@ enum Units {
             sum += value * unit.1
             rest = rest.dropFirst(unit.0.count)
         }
-        return text.isEmpty ? nil : sum
+        // A century is as good as for ever, and its nanoseconds fit into 64 bits.
+        return text.isEmpty ? nil : min(sum, 100 * 365 * 86_400)
     }
 
     /// `8KB` → 8192: as in Loki's and Promtail's settings, KB, MB and GB are multiples of 1024, like KiB, MiB and GiB.

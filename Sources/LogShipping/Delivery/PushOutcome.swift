@@ -27,7 +27,8 @@ enum PushOutcome: Equatable {
                 reason: isPage ? "\(answer.status) with a web page: is this the address of a Loki?" : reason, retryAfterSeconds: pause)
         case 300..<400:
             self = .later(
-                reason: "\(answer.status) to \(answer.headers["location"] ?? "elsewhere"): write that into `url`", retryAfterSeconds: pause)
+                reason: "\(answer.status) to \(Secret(url: answer.headers["location"] ?? "elsewhere")): write that into `url`",
+                retryAfterSeconds: pause)
         case 429: self = .limited(reason: reason, retryAfterSeconds: pause)
         case 413: self = .tooLarge(reason: reason)
         case 400 where !isPage && !Self.isAboutTLS(text), 422 where !isPage:

@@ -223,7 +223,7 @@ final class Target: Sendable {
             headers.append(HTTPHeader("X-Scope-OrgID", batch.tenant))
         }
         var request = HTTPRequest(
-            .post, options.url, headers: headers,
+            .post, options.url.revealed, headers: headers,
             body: batch.body, timeoutSeconds: options.timeoutSeconds)
         request.connectTimeoutSeconds = min(10, options.timeoutSeconds)
         do throws(HTTPFailure) {

@@ -5,7 +5,7 @@ import LogModel
 public struct TargetOptions: Sendable, Equatable {
     public var name: String
     /// `http://host:3100/loki/api/v1/push`.
-    public var url: String
+    public var url: Secret
     public var headers: [HTTPHeader] = []
     public var tls = TLSOptions()
     public var timeoutSeconds: Double = 30
@@ -19,7 +19,7 @@ public struct TargetOptions: Sendable, Equatable {
 
     public init(name: String, url: String) {
         self.name = name
-        self.url = url
+        self.url = Secret(url: url)
     }
 
     /// Completes `http://host:3100` to the address of pushes; one with a path stays.

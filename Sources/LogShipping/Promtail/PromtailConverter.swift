@@ -1,4 +1,5 @@
 import LogModel
+import YAMLInput
 import Yams
 
 /// Makes a configuration of logship out of one of Promtail.
@@ -15,7 +16,7 @@ public struct PromtailConverter {
     /// - Throws: ``ConfigError`` when the text is no configuration of Promtail.
     public init(_ text: String) throws(ConfigError) {
         let root: Node?
-        do { root = try Yams.compose(yaml: text) } catch { throw ConfigError("this is no YAML: \(error)") }
+        do { root = try YAMLInput.root(text) } catch { throw ConfigError("this is no YAML: \(error)") }
         guard let root, root.mapping?["scrape_configs"] != nil || root.mapping?["clients"] != nil else {
             throw ConfigError("this is no configuration of Promtail: it has neither `scrape_configs` nor `clients`")
         }

@@ -1,3 +1,4 @@
+import YAMLInput
 import Yams
 
 /// Where Promtail was in each file: `positions: {/var/log/a.log: "4090"}`.
@@ -10,7 +11,7 @@ enum PromtailPositions {
             throw ConfigError("positions_from: \(path): \(error.text)")
         }
         var offsets: [String: Int64] = [:]
-        guard let root = try? Yams.compose(yaml: text), let positions = root.mapping?["positions"]?.mapping else {
+        guard let root = try? YAMLInput.root(text), let positions = root.mapping?["positions"]?.mapping else {
             throw ConfigError("positions_from: \(path) is no file of positions of Promtail")
         }
         for (path, offset) in positions {

@@ -9,6 +9,12 @@ enum PageLink {
     static func text(_ settings: ServerSettings.Source, query: String, range: TimeRange?) -> String {
         var address = settings["addr"]?.text ?? "http://127.0.0.1:3100"
         while address.hasSuffix("/") { address.removeLast() }
+        // A link is meant to be shared.
+        if let scheme = address.firstRange(of: "://"),
+            let at = address[scheme.upperBound...].prefix(while: { $0 != "/" }).lastIndex(of: "@")
+        {
+            address.removeSubrange(scheme.upperBound...at)
+        }
         let utc = TimeOutput(zone: .utc)
         var parts = ["q=" + URLEscape.escaped(query)]
         if let range {

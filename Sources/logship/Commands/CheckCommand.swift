@@ -1,4 +1,5 @@
 import ArgumentParser
+import LogModel
 import LogShipping
 
 struct CheckCommand: ParsableCommand {

@@ -47,7 +47,7 @@ struct RunCommand: ParsableCommand {
 
     func run() throws {
         Signals.block(hangup: true)
-        Descriptors.raiseLimit()
+        Resources.raiseOpenFileLimit()
         var config = try read()
         defer { if dryRun { rmdir(config.stateFolder) } }
         let (metrics, running, handover) = (Metrics(), Running(), Handover())

@@ -52,7 +52,9 @@ struct ImportCommand: ParsableCommand {
         }
         let source = try client(from, fromHeaders)
         let target = try client(to, toHeaders)
-        let path = state ?? Self.statePath(from, tenant)
+        // af7b7e8 put the URL's password into the default name. An import that it started continues with that file.
+        let legacyPath = Self.statePath(from, tenant)
+        let path = state ?? (access(legacyPath, F_OK) == 0 ? legacyPath : Self.statePath(Secret(url: from).description, tenant))
         let journey = "\(source.address) \(target.address) \(tenant ?? "-")"
         var progress: ImportProgress
         if let known = try ImportProgress.read(path, journey) {

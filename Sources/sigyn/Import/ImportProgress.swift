@@ -51,7 +51,9 @@ struct ImportProgress: Equatable {
         guard text.hasPrefix(heading + "\n"), text.hasSuffix("\n"), lines.count == 5, numbers[2].count == 2, numbers[4].count == 3,
             numbers[2][0] <= numbers[2][1], numbers[4][0] >= 0, numbers[4][0] <= lines[3].count - 1
         else { throw CommandFailure(sentence: "\(path) is no state of an import, or damaged: move it away, and the import begins anew") }
-        guard lines[1].dropFirst().joined(separator: " ") == journey else {
+        // Files written by af7b7e8 contain the passwords of both URLs.
+        let stored = lines[1].dropFirst().enumerated().map { $0 < 2 ? Secret(url: $1).description : $1 }
+        guard stored.joined(separator: " ") == journey else {
             throw CommandFailure(sentence: "\(path) belongs to another import; name another file with --state")
         }
         var known = ImportProgress(

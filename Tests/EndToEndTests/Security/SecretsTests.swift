@@ -75,6 +75,25 @@ extension EndToEnd {
             }
         }
 
+        @Test func `no program prints the password of a URL`() throws {
+            let url = "http://user:planted@127.0.0.1:1"
+            let shipping = "{state_dir: \(folder.path), sources: [{name: a, type: file, paths: [\(folder.path)/a.log], labels: {job: a}}], "
+            let commands = [
+                [Programs.sigyn, "check", "--config", folder.write("a.yaml", "ruler: {remote_write_url: '\(url)'}")],
+                [Programs.sigyn, "check", "--config", folder.write("b.yaml", "storage: {store: 's3://user:planted@bucket'}")],
+                [Programs.logship, "check", "--config", folder.write("c.yaml", shipping + "targets: [{url: '\(url)'}]}")],
+                [Programs.logq, "labels", "--addr", url],
+                [Programs.logq, "labels", "--addr", "http://127.0.0.1:1", "--proxy-url", "ftp://user:planted@127.0.0.1:1"],
+            ]
+            for (number, command) in commands.enumerated() {
+                let child = try ChildProcess(
+                    command[0], Array(command.dropFirst()), output: "\(folder.path)/\(number).out", error: "\(folder.path)/\(number).err")
+                try #require(child.wait(seconds: 30) != nil)
+                let printed = child.output + child.error
+                #expect(printed.contains("user:********@") && !printed.contains("planted"), "\(command): \(printed)")
+            }
+        }
+
         @Test func `a password is hashed from standard input, and its hash is good`() throws {
             let hashed = try hash("from a pipe")
             #expect(hashed.hasPrefix("$2y$10$") && hashed.count == 60)

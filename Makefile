@@ -193,8 +193,9 @@ package-test: package ## installs them in a fresh Debian 12, upgrades, removes; 
 dashboards:       ## writes dashboards/*.json
 	@scripts/setup/python scripts/generate/dashboards.py
 
-soak: build       ## overload [MINUTES=30 SEED=1]: bounded memory, only orderly answers, nothing acknowledged lost
-	@$(TIMED) soak scripts/setup/python scripts/test/soak.py --binaries $(BINARIES) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))
+soak: build       ## every route over 300,000 streams in 256 MB, then overload [MINUTES=30 SEED=1 STREAMS=]: bounded memory, only orderly answers, nothing acknowledged lost
+	@$(TIMED) soak scripts/setup/python scripts/test/soak.py --binaries $(BINARIES) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED)) \
+	  $(if $(STREAMS),--streams $(STREAMS))
 
 streams: build    ## 100,000 streams with ten lines each: memory, files, and every line back [STREAMS=100000]
 	@$(TIMED) streams scripts/setup/python scripts/test/streams.py --binaries $(BINARIES) $(if $(STREAMS),--streams $(STREAMS))

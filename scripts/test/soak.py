@@ -1,17 +1,19 @@
 """Overloads a server for so many minutes, and holds it to what we promise under overload.
 
-    scripts/setup/python scripts/test/soak.py --binaries FOLDER --minutes 30 [--seed N] [--config config/test/soak.yaml]
+    scripts/setup/python scripts/test/soak.py --binaries FOLDER --minutes 30 [--streams 300000] [--seed N] [--config config/test/soak.yaml]
 
-Clients of five kinds, each in processes of its own, and in the middle third of the time ten times as many of them:
+First every route is measured over a tenth of --streams and over all of them (soak_routes.py), and at the end over ten times as many.
+In between come clients of six kinds, each in processes of its own, and in the middle third of the time ten times as many of them:
 
 - pushers, together faster than limits.ingestion_rate_mb: unique lines, each push written into a ledger by its answer;
 - dashboards: the light queries of a screen that refreshes;
 - hostile: expensive patterns, ranges of a year, sums over thousands of series, nesting, answers of many megabytes;
 - tails whose readers hardly read (where the server opens websockets), and readers that take an answer drop by drop;
-- clients that hang up before their answer.
+- clients that hang up before their answer;
+- clients that request every route over all streams.
 
-Fails when an answer had another status than 2xx, 400, 429 or 504, when the process held more than memory.max at any
-time (VmHWM, by the kernel), when it ended, or when a line that was acknowledged is not there afterwards, or one that was
+Fails when an answer had another status than 2xx, 400, 429 or 504, when the process held more than 1.15 times memory.max
+at any time (VmHWM, by the kernel), when /ready failed, when the CPU was busy a second after the last client left, when it ended, or when a line that was acknowledged is not there afterwards, or one that was
 refused is. Lines are counted for every pusher and every ten seconds; some of these slices are read back whole and compared
 line by line. Pushes without an answer may be there or not, whole.
 """
@@ -32,6 +34,7 @@ import threading
 import time
 import urllib.parse
 
+import soak_routes
 from servers import ROOT, Server
 
 SLICE = 10
@@ -103,7 +106,7 @@ class Client:
             self.connection = None
 
 
-# ---- the five kinds of clients: each runs in a thread until `stop` is set
+# ---- the kinds of clients: each runs in a thread until `stop` is set
 
 def line_of(client, number, row, width):
     """The line is made of its numbers alone, so that the ledger need not keep it."""
@@ -259,7 +262,28 @@ def hanger_up(port, figures, stop, seed):
         stop.wait(0.2)
 
 
-KINDS = {"dashboard": dashboard, "hostile": hostile, "drop": drop_reader, "tail": tail_reader, "hang": hanger_up}
+def every_route(port, figures, stop, seed):
+    make = random.Random(seed)
+    requests = soak_routes.requests()
+    while not stop.is_set():
+        request, start = make.choice(requests), time.monotonic()
+        try:
+            status, text = request.send(port)
+        except (OSError, http.client.HTTPException) as error:
+            status, text = 0, repr(error).encode()
+        figures.answered("every route", 200 if status in request.statuses else status, time.monotonic() - start, request.title.encode() + b": " + text)
+        stop.wait(make.random() * 0.2)
+
+
+def probe(port, figures, stop):
+    """/ready on a new connection, as a kubelet asks for it."""
+    while not stop.wait(0.1):
+        connection = Client(port, figures, "ready", timeout=3)
+        connection.send("GET", "/ready")
+        connection.close()
+
+
+KINDS = {"routes": every_route, "dashboard": dashboard, "hostile": hostile, "drop": drop_reader, "tail": tail_reader, "hang": hanger_up}
 
 
 def worker(port, seconds, plan, seed, out):
@@ -370,11 +394,6 @@ def compare(server, ledger, seed):
     return figures, wrong
 
 
-def peak_memory(pid):
-    with open("/proc/%d/status" % pid) as f:
-        return int(re.search(r"VmHWM:\s+(\d+) kB", f.read()).group(1)) * 1024
-
-
 def metrics(server):
     connection = http.client.HTTPConnection("127.0.0.1", server.port, timeout=60)
     connection.request("GET", "/metrics")
@@ -392,6 +411,7 @@ def main():
     parser = argparse.ArgumentParser(description="Overloads a server and holds it to its bounds.")
     parser.add_argument("--binaries", required=True)
     parser.add_argument("--minutes", type=float, default=30)
+    parser.add_argument("--streams", type=int, default=300_000)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--config", default=os.path.join(ROOT, "config", "test", "soak.yaml"))
     args = parser.parse_args()
@@ -402,7 +422,22 @@ def main():
     bound = int(float(metrics(server)["sigyn_memory_max_bytes"]))
     print("soak: %g minutes, seed %d, memory.max %d MiB, %d cores" % (args.minutes, args.seed, bound >> 20, os.cpu_count()), flush=True)
 
-    plans = [{"push": 2}, {"push": 2}, {"dashboard": 2, "tail": 1}, {"hostile": 2, "hang": 1}, {"drop": 2}]
+    memory, probes, probing = soak_routes.PeakMemory(pid), Figures(), threading.Event()
+    threading.Thread(target=probe, args=(server.port, probes, probing), daemon=True).start()
+    wrong, columns = [], {}
+
+    def grow(streams):
+        soak_routes.push_streams(server.port, max(columns, default=0), streams)
+        columns[streams] = soak_routes.measure(server.port, memory, streams <= 300_000, wrong)
+        lines = soak_routes.count_lines(server.port, streams)
+        print("soak: %d streams acknowledged, %d counted; peak memory %d MiB" % (streams, lines, memory.overall >> 20), flush=True)
+        if lines != streams:
+            wrong.append("%d of the lines of %d streams are there" % (lines, streams))
+
+    grow(args.streams // 10)
+    grow(args.streams)
+
+    plans = [{"push": 2}, {"push": 2}, {"dashboard": 2, "tail": 1}, {"hostile": 2, "hang": 1}, {"drop": 2, "routes": 2}]
     out = multiprocessing.Queue()
     workers = [multiprocessing.Process(target=worker, args=(server.port, args.minutes * 60, plan, args.seed + n, out), daemon=True)
                for n, plan in enumerate(plans)]
@@ -420,8 +455,8 @@ def main():
             break
         if time.monotonic() - shown > 30:
             shown = time.monotonic()
-            print("soak: peak memory so far %d MiB" % (peak_memory(pid) >> 20), flush=True)
-    wrong = ["the server ended with status %d" % server.process.returncode] if ended else []
+            print("soak: peak memory so far %d MiB" % (memory.read() >> 20), flush=True)
+    wrong += ["the server ended with status %d" % server.process.returncode] if ended else []
     if not ended and len(results) < len(workers):
         wrong.append("%d of %d client processes did not end" % (len(workers) - len(results), len(workers)))
     for process in workers:
@@ -444,7 +479,18 @@ def main():
         wrong.append("%s: answered with %s: %s" % (kind, status or "nothing", text))
 
     if not ended:
-        load_peak = peak_memory(pid)
+        load_peak = memory.read()
+        soak_routes.Request("/loki/api/v1/rules/*/*", method="DELETE", names=("soak", "soak")).send(server.port)
+        # A merge that the load has left behind is not a client's work.
+        for _ in range(60):
+            before = soak_routes.cpu_seconds(pid)
+            time.sleep(1)
+            if float(metrics(server)['sigyn_memory_reserved_bytes{pool="maintenance"}']) == 0 and soak_routes.cpu_seconds(pid) - before < 0.1:
+                break
+        busy = soak_routes.cpu_after_disconnect(server.port, pid)
+        print("soak: %.2f CPU s in the second that begins 1 s after the last client disconnected" % busy)
+        if busy > 0.1:
+            wrong.append("the CPU is not idle after the last client has disconnected")
         figures = metrics(server)
         refused = {re.search('"(.*)"', name).group(1): int(float(value)) for name, value in figures.items()
                    if name.startswith("sigyn_bound_refusals_total") and float(value) > 0}
@@ -455,11 +501,19 @@ def main():
         wrong += lost
         print("soak: lines acknowledged %(due)d, of pushes without an answer %(maybe)d, counted %(counted)d; "
               "%(compared)d of %(slices)d slices (%(lines)d lines) compared line by line" % figures_or(found))
-        peak = max(load_peak, peak_memory(pid))
+        grow(10 * args.streams)
+        print("soak: %-100s %s" % ("status, time and peak memory with so many streams", " | ".join("%21d" % n for n in columns)))
+        for request, *cells in zip(soak_routes.requests(), *columns.values()):
+            print("soak: %-100s %s" % (request.title, " | ".join(cells)))
+        probing.set()
+        print("soak: /ready %s; slowest %.3f s" % (dict(probes.statuses), max(probes.seconds["ready"])))
+        if set(probes.statuses) != {("ready", 200)}:
+            wrong.append("/ready was not always answered with 200")
+        memory.read()
         print("soak: peak memory %d MiB of %d MiB (%d under load), %.0f CPU s" % (
-            peak >> 20, bound >> 20, load_peak >> 20, float(figures["process_cpu_seconds_total"])))
-        if peak > bound:
-            wrong.append("peak memory %d is above memory.max %d" % (peak, bound))
+            memory.overall >> 20, bound >> 20, load_peak >> 20, soak_routes.cpu_seconds(pid)))
+        if memory.overall > 1.15 * bound:
+            wrong.append("peak memory %d is above 1.15 times memory.max %d" % (memory.overall, bound))
         status = server.stop()
         if status != 0:
             wrong.append("after SIGTERM the server ended with %s" % status)

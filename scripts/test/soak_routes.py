@@ -1,0 +1,215 @@
+"""The high-cardinality part of the soak test: a fleet of streams, and one request for every route over it."""
+
+import gzip
+import http.client
+import json
+import re
+import time
+import urllib.parse
+from dataclasses import dataclass, field
+
+NANO = 1_000_000_000
+SHARD = 50_000
+BATCH = 2000
+JSON = {"Content-Type": "application/json"}
+WEBSOCKET = {
+    "Upgrade": "websocket",
+    "Connection": "Upgrade",
+    "Sec-WebSocket-Version": "13",
+    "Sec-WebSocket-Key": "MDEyMzQ1Njc4OWFiY2RlZg==",
+}
+ALL = '{job="fleet"}'
+ONE_APP = '{job="fleet", app="service-7"}'
+RULES = f"name: soak\ninterval: 5s\nrules:\n- alert: Busy\n  expr: sum by (namespace) (count_over_time({ALL}[1h])) > 0\n"
+
+
+@dataclass(frozen=True)
+class Request:
+    """`route` is the pattern in the server's route table; each `*` is replaced with one of `names`."""
+
+    route: str
+    parameters: dict[str, str] = field(default_factory=dict)
+    method: str = "GET"
+    names: tuple[str, ...] = ()
+    body: str = ""
+    headers: dict[str, str] = field(default_factory=dict)
+    # Statuses that are right for this request, besides success and the limits.
+    statuses: tuple[int, ...] = ()
+    # It has to succeed on an idle server with 300,000 streams.
+    must_fit: bool = True
+
+    @property
+    def path(self) -> str:
+        return self.route.replace("*", "{}").format(*self.names)
+
+    @property
+    def title(self) -> str:
+        query = self.parameters.get("query", self.parameters.get("match[]", ""))
+        return f"{self.method} {self.path.removeprefix('/loki/api/v1/')} {query}"[:100]
+
+    def send(self, port: int) -> tuple[int, bytes]:
+        """Returns the status and the start of the body."""
+        now = time.time_ns()
+        times = {"start": str(now - 3600 * NANO), "end": str(now)} if self.method == "GET" else {}
+        connection = http.client.HTTPConnection("127.0.0.1", port, timeout=120)
+        try:
+            target = f"{self.path}?{urllib.parse.urlencode({**times, **self.parameters})}"
+            connection.request(self.method, target, self.body.replace("NOW", str(now)) or None, self.headers)
+            response = connection.getresponse()
+            start = response.read(300)
+            while response.read(1 << 16):
+                pass
+            return response.status, start
+        finally:
+            connection.close()
+
+
+def requests() -> list[Request]:
+    """Returns at least one request for every route; a unit test compares this file with the route table."""
+    api, step = "/loki/api/v1/", {"step": "60s"}
+    push = '{"streams":[{"stream":{"job":"probe"},"values":[["NOW","line"]]}]}'
+    otlp = '{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"timeUnixNano":"NOW","body":{"stringValue":"line"}}]}]}]}'
+    yaml = {"Content-Type": "application/yaml"}
+    found = [
+        Request(api + "push", method="POST", body=push, headers=JSON),
+        Request("/api/prom/push", method="POST", body='{"streams":[{"labels":"{job=\\"probe\\"}","entries":[]}]}', headers=JSON),
+        Request("/otlp/v1/logs", method="POST", body=otlp, headers=JSON),
+        Request(api + "query_range", {"query": ALL, "limit": "1000"}),
+        Request(api + "query_range", {"query": ALL + ' |= "absent"'}),
+        Request(api + "query_range", {"query": f"sum by (namespace) (rate({ALL} | logfmt | status >= 500 [5m]))", **step}),
+        Request(api + "query_range", {"query": f"topk(5, rate({ALL}[5m]))", **step}, must_fit=False),
+        Request(api + "query", {"query": f"sum(count_over_time({ALL}[1h]))"}),
+        Request(api + "format_query", {"query": ALL}),
+        Request("/api/prom/query", {"query": ALL}),
+        Request(api + "labels"),
+        Request(api + "label"),
+        Request("/api/prom/label"),
+        Request(api + "label/*/values", names=("pod",)),
+        Request("/api/prom/label/*/values", names=("app",)),
+        Request(api + "series", {"match[]": ALL}, must_fit=False),
+        Request("/api/prom/series", {"match[]": ONE_APP}),
+        Request(api + "index/stats", {"query": ALL}),
+        Request(api + "index/volume", {"query": ALL, "targetLabels": "app"}),
+        Request(api + "index/volume_range", {"query": ALL, "targetLabels": "pod", **step}, must_fit=False),
+        Request(api + "detected_labels", {"query": ALL}),
+        Request(api + "detected_fields", {"query": ALL}),
+        Request(api + "detected_field/*/values", {"query": ALL}, names=("status",)),
+        Request(api + "patterns", {"query": ONE_APP, **step}),
+        Request(api + "patterns", {"query": ALL, **step}, must_fit=False),
+        Request(api + "compare", {"query": ALL}),
+        Request(api + "tail", {"query": ALL}, headers=WEBSOCKET, statuses=(101,)),
+        Request("/api/prom/tail", {"query": ONE_APP}, headers=WEBSOCKET, statuses=(101,)),
+        Request(api + "delete"),
+        Request("/flush", method="POST"),
+        Request("/ui/*", names=("app.js",)),
+    ]
+    # Another client may have removed the group.
+    for rules in (api + "rules", "/api/prom/rules"):
+        found += [
+            Request(rules + "/*", method="POST", names=("soak",), body=RULES, headers=yaml, statuses=(202,)),
+            Request(rules, statuses=(404,)),
+            Request(rules + "/*/*", method="DELETE", names=("soak", "soak"), statuses=(202,)),
+        ]
+    plain = (
+        "/ /ready /metrics /config /services /log_level /memberlist /ring /distributor/ring /ingester/ring /compactor/ring /ruler/ring "
+        "/scheduler/ring /indexgateway/ring /config/tenant/v1/limits /prometheus/api/v1/rules /prometheus/api/v1/alerts "
+        "/loki/api/v1/status/buildinfo /loki/api/v1/drilldown-limits /loki/api/v1/cache/generation_numbers"
+    )
+    return found + [Request(route) for route in plain.split()]
+
+
+def push_streams(port: int, first: int, last: int) -> None:
+    """Pushes one line for each stream of the range, as Kubernetes pods would; retries as an agent does."""
+    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=120)
+    for start in range(first, last, BATCH):
+        now = time.time_ns() - NANO
+        streams = ",".join(
+            f'{{"stream":{{"job":"fleet","shard":"{n // SHARD}","namespace":"team-{n % 50}","app":"service-{n % 500}",'
+            f'"pod":"service-{n % 500}-{n * 2654435761 % 2**32:08x}"}},'
+            f'"values":[["{now + n}","level=info status={500 if n % 20 == 0 else 200} took={n % 900}ms"]]}}'
+            for n in range(start, min(last, start + BATCH))
+        )
+        body = gzip.compress(f'{{"streams":[{streams}]}}'.encode(), 1)
+        for _ in range(600):
+            connection.request("POST", "/loki/api/v1/push", body, {**JSON, "Content-Encoding": "gzip"})
+            response = connection.getresponse()
+            text = response.read()
+            if response.status not in (429, 503):
+                break
+            time.sleep(0.1)
+        if response.status != 204:
+            raise SystemExit(f"soak: cannot push streams: {response.status} {text[:300]!r}")
+    connection.close()
+
+
+def count_lines(port: int, streams: int) -> int:
+    """Returns the number of the fleet's lines, counted shard by shard."""
+    total = 0
+    for shard in range((streams + SHARD - 1) // SHARD):
+        query = urllib.parse.urlencode({"query": f'sum(count_over_time({{job="fleet", shard="{shard}"}}[1d]))'})
+        connection = http.client.HTTPConnection("127.0.0.1", port, timeout=120)
+        connection.request("GET", f"/loki/api/v1/query?{query}")
+        response = connection.getresponse()
+        text = response.read()
+        connection.close()
+        if response.status != 200:
+            raise SystemExit(f"soak: cannot count shard {shard}: {response.status} {text[:300]!r}")
+        total += sum(int(sample["value"][1]) for sample in json.loads(text)["data"]["result"])
+    return total
+
+
+class PeakMemory:
+    """The kernel's high-water mark of a process: overall, and since the last `restart`."""
+
+    def __init__(self, pid: int) -> None:
+        self.pid = pid
+        self.overall = 0
+
+    def read(self) -> int:
+        with open(f"/proc/{self.pid}/status") as status:
+            peak = int(re.findall(r"VmHWM:\s+(\d+) kB", status.read())[0]) << 10
+        self.overall = max(self.overall, peak)
+        return peak
+
+    def restart(self) -> None:
+        self.read()
+        with open(f"/proc/{self.pid}/clear_refs", "w") as refs:
+            refs.write("5")
+
+
+def measure(port: int, memory: PeakMemory, must_fit: bool, wrong: list[str]) -> list[str]:
+    """Sends every request once and returns its status, time and peak memory; adds unexpected responses to `wrong`."""
+    cells = []
+    for request in requests():
+        memory.restart()
+        start = time.monotonic()
+        status, text = request.send(port)
+        cells.append(f"{status} {time.monotonic() - start:6.2f} s {memory.read() >> 20:4} MiB")
+        names_limit = status in (400, 429, 504) and re.search(rb"memory|timeout|maximum number", text)
+        if status not in (200, 204, *request.statuses) and (must_fit and request.must_fit or not names_limit):
+            wrong.append(f"{request.title}: {status} {text.decode(errors='replace')}")
+    return cells
+
+
+def cpu_seconds(pid: int) -> float:
+    with open(f"/proc/{pid}/stat") as stat:
+        return sum(map(int, stat.read().rsplit(")", 1)[1].split()[11:13])) / 100
+
+
+def cpu_after_disconnect(port: int, pid: int) -> float:
+    """Abandons heavy requests, and returns the CPU seconds that the server uses in the second after the next one."""
+    now = time.time_ns()
+    slow = "[a-z0-9 =]*" + "[a-z0-9 =]?" * 300 + "x"
+    queries = [f'sum(rate({{job=~".+"}} |~ "{slow}" [1m]))', 'sum by (id) (rate({job="soak"} | logfmt | line_format "{{.msg}}" [1m]))']
+    connections = []
+    for query in queries * 8:
+        connections.append(http.client.HTTPConnection("127.0.0.1", port, timeout=10))
+        parameters = urllib.parse.urlencode({"query": query, "start": now - 3600 * NANO, "end": now, "step": "15s"})
+        connections[-1].request("GET", f"/loki/api/v1/query_range?{parameters}")
+    time.sleep(0.3)
+    for connection in connections:
+        connection.close()
+    time.sleep(1)
+    before = cpu_seconds(pid)
+    time.sleep(1)
+    return cpu_seconds(pid) - before

@@ -83,6 +83,9 @@ extension LogStore {
         if isOld { committer.seal {} }
     }
 
+    /// Runs the merges that are due, on the calling thread.
+    public func mergeNow() throws(StorageError) { while try merger.mergeSome() {} }
+
     /// Drops what has expired, merges what is due. Answers false when the store stops.
     func mergePass() -> Bool {
         dropExpired()

@@ -64,8 +64,8 @@ private struct StoreQueryRun: Sendable {
             results.append(("segments", try await values(engine, store.snapshot(tenant: "segments"))))
         }
 
-        // A store starts with a merge pass, and closing waits for the first merge.
         let merged = try open(folder, catalog, merges: true)
+        try merged.mergeNow()
         try merged.close()
         if merged.metrics.mergeFailures > 0 { return "a merge failed" }
         let (engine, snapshot) = (FuzzEngine.engine(), merged.snapshot(tenant: "segments"))

@@ -299,7 +299,9 @@ struct RegexParser {
             }
             at += 1
             // RE2 accepts `a*\Q\E*\Q\E*…`, which nests without parentheses.
-            if case .repetition(.repetition, _, _, _) = node { throw Unknown() }
+            var (inner, stacked) = (node, 0)
+            while case .repetition(let repeated, _, _, _) = inner { (inner, stacked) = (repeated, stacked + 1) }
+            if stacked > 4 { throw Unknown() }
             node = .repetition(node, least: times.least, most: times.most, isGreedy: take("?") == flags.isLazy)
         }
         return node

@@ -140,7 +140,7 @@ struct Merger: Sendable {
             isWritten = true
             try commit(merged, replacing: sources, reason, merges: groups.count { $0.sources.count > 1 })
         } catch {
-            state.withLock { $0.metrics.mergeFailures += 1 }
+            state.withLock { if !$0.stopping { $0.metrics.mergeFailures += 1 } }
             if !isWritten {
                 // A failed write is an ObjectStoreError, and says nothing about the sources.
                 for source in sources where !(error is ObjectStoreError) && !state.withLock({ $0.stopping }) {

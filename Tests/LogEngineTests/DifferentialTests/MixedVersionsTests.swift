@@ -51,7 +51,7 @@ struct MixedVersionsTests {
             matchers: [Matcher("app", .equal, "1")],
             stages: [.lineFilter(LineFilter(operation: .contains, alternatives: [.text(Array("404".utf8))]))])
         let tombstones = random.oneIn(2) ? [try Tombstone(deleted, time: .all)] : []
-        #expect(try versions() == Set(SegmentFormat.versions))
+        #expect(try versions() == [1, 2, 3, SegmentFormat.version])
         let mixed = TombstonedSnapshot(store.snapshot(tenant: "t"), without: tombstones)
         while try store.merger.mergeSome() {}
         #expect(try versions() == [SegmentFormat.version])

@@ -13,7 +13,8 @@ import Testing
         let folder = TemporaryFolder()
         var options = StoreTests.options()
         options.background = false
-        options.mergeSegmentsMin = 2
+        // Only the test seals heads.
+        (options.mergeSegmentsMin, options.headBytesMax) = (2, 1 << 20)
         options.blockEncoding = random.oneIn(2) ? .columns : .smaller
         options.blockBytes = [200, 3000, 1 << 20].randomElement(using: &random)!
         let store = try StoreTests.open(folder, options)

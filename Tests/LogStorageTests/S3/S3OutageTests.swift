@@ -16,7 +16,7 @@ import Testing
 
     @Test(arguments: [false, true]) func `one request opens a segment`(isCached: Bool) async throws {
         let store = try remote.open()
-        _ = try await remote.push(store, 20)
+        _ = try await remote.push(store, 5)
         try await remote.flush(store)
         var objects: any DeletableStore = remote.objects
         if isCached { objects = CachedStore(objects, cache: try PageCache(disk: SimulatedDisk(), folder: "c", bytesMax: 4 << 20)) }

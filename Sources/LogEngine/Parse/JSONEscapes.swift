@@ -1,3 +1,5 @@
+import LogModel
+
 /// Decodes the escapes of a JSON string.
 enum JSONEscapes {
     /// Appends the decoded text of `bytes[range]`, which is without quotes, to `out`.
@@ -8,7 +10,9 @@ enum JSONEscapes {
     static func decode(_ bytes: UnsafeRawBufferPointer, _ range: Range<Int>, into out: inout [UInt8]) -> Bool {
         var at = range.lowerBound
         let end = range.upperBound
-        while at < end {
+        while true {
+            at = JSONUnescape.append(UnsafeRawBufferPointer(rebasing: bytes[..<end]), from: at, to: &out)
+            if at == end { return true }
             let byte = bytes[at]
             guard byte == UInt8(ascii: "\\") else {
                 out.append(byte)
@@ -30,25 +34,12 @@ enum JSONEscapes {
                 GoRune.append(value, to: &out)
                 continue
             }
-            guard let plain = simple(bytes[at + 1]) else { return false }
-            out.append(plain)
-            at += 2
+            return false
         }
-        return true
     }
 
     /// The byte that `\c` stands for.
-    static func simple(_ c: UInt8) -> UInt8? {
-        switch c {
-        case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): c
-        case UInt8(ascii: "b"): 0x08
-        case UInt8(ascii: "f"): 0x0C
-        case UInt8(ascii: "n"): 0x0A
-        case UInt8(ascii: "r"): 0x0D
-        case UInt8(ascii: "t"): 0x09
-        default: nil
-        }
-    }
+    static func simple(_ c: UInt8) -> UInt8? { JSONUnescape.simple[Int(c)] == 0 ? nil : JSONUnescape.simple[Int(c)] }
 
     /// Four hexadecimal digits at `at`.
     static func hex4(_ bytes: UnsafeRawBufferPointer, _ at: Int, _ end: Int) -> UInt32? {

@@ -13,7 +13,7 @@ public struct ByteReader {
         at = 0
     }
 
-    public var atEnd: Bool { offset >= base.count }
+    @inlinable public var atEnd: Bool { at >= base.count }
     public var left: Int { base.count - offset }
 
     public mutating func uint8() throws(FormatError) -> UInt8 {
@@ -77,17 +77,26 @@ public struct ByteReader {
     }
 
     /// A varint that counts bytes or rows still to come: never more than an `Int` holds.
+    @inlinable @inline(__always)
     public mutating func varintCount() throws(FormatError) -> Int {
+        guard at < base.count, base[at] < 0x80 else { return try longCount() }
+        at &+= 1
+        return Int(base[at &- 1])
+    }
+
+    @usableFromInline
+    mutating func longCount() throws(FormatError) -> Int {
         let start = offset
         let value = try varint()
         guard value <= UInt64(Int32.max) else { throw FormatError(.invalid("count \(value) is too large"), at: start) }
         return Int(value)
     }
 
+    @inlinable @inline(__always)
     public mutating func bytes(count: Int) throws(FormatError) -> UnsafeRawBufferPointer {
-        try need(count)
-        defer { offset += count }
-        return UnsafeRawBufferPointer(rebasing: base[offset..<offset + count])
+        if count < 0 || count > base.count &- at { try need(count) }
+        at &+= count
+        return UnsafeRawBufferPointer(start: base.baseAddress?.advanced(by: at &- count), count: count)
     }
 
     public mutating func string() throws(FormatError) -> String {
@@ -99,7 +108,8 @@ public struct ByteReader {
         offset += count
     }
 
-    private func need(_ count: Int) throws(FormatError) {
+    @usableFromInline
+    func need(_ count: Int) throws(FormatError) {
         guard count >= 0 && left >= count else { throw FormatError(.truncated(needed: count, left: left), at: offset) }
     }
 }

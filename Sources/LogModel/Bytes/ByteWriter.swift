@@ -42,3 +42,39 @@ extension ArraySlice<UInt8> {
         try withUnsafeBufferPointer { (buffer) throws(E) -> T in try body(UnsafeRawBufferPointer(buffer)) }
     }
 }
+
+extension Array where Element == UInt8 {
+    /// Appends many small pieces with one check of the capacity: `body` writes at most `limit` bytes and returns how many it has written.
+    @inlinable @inline(__always)
+    public mutating func append(atMost limit: Int, _ body: (UnsafeMutablePointer<UInt8>) -> Int) {
+        append(addingCapacity: limit) { span in
+            span.withUnsafeMutableBufferPointer { buffer, count in
+                guard let start = buffer.baseAddress else { return }
+                count = body(start)
+                precondition(count <= limit)
+            }
+        }
+    }
+
+    /// Appends both texts, each after its length as a varint.
+    @inlinable
+    public mutating func append(counted first: UnsafeRawBufferPointer, and second: UnsafeRawBufferPointer) {
+        func lengthBytes(_ count: Int) -> Int { count < 0x80 ? 1 : (Int.bitWidth - count.leadingZeroBitCount + 6) / 7 }
+        append(atMost: lengthBytes(first.count) + first.count + lengthBytes(second.count) + second.count) { out in
+            var count = 0
+            @inline(__always) func write(_ text: UnsafeRawBufferPointer) {
+                var length = text.count
+                while length > 0x7F {
+                    out[count] = UInt8(truncatingIfNeeded: length) | 0x80
+                    (length, count) = (length >> 7, count &+ 1)
+                }
+                out[count] = UInt8(truncatingIfNeeded: length)
+                if let start = text.baseAddress { UnsafeMutableRawPointer(out + count + 1).copyMemory(from: start, byteCount: text.count) }
+                count &+= 1 &+ text.count
+            }
+            write(first)
+            write(second)
+            return count
+        }
+    }
+}

@@ -109,10 +109,7 @@ public struct Labels: Hashable, Sendable {
     ///
     /// - Precondition: the name comes behind all others in byte order; both are UTF-8.
     public mutating func append(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) {
-        encoded.append(varint: name.count)
-        encoded.append(contentsOf: name)
-        encoded.append(varint: value.count)
-        encoded.append(contentsOf: value)
+        encoded.append(counted: name, and: value)
     }
 
     public static func == (a: Labels, b: Labels) -> Bool {
@@ -120,7 +117,7 @@ public struct Labels: Hashable, Sendable {
     }
 
     public func hash(into hasher: inout Hasher) {
-        encoded.withUnsafeBytes { hasher.combine(bytes: $0) }
+        encoded.withUnsafeBytes { hasher.combine(KeyedHash.of($0)) }
     }
 
     public static func bytesEqual(_ a: String, _ b: String) -> Bool {

@@ -30,27 +30,27 @@ enum MetadataName {
         let isReserved =
             name.count > 4 && name[0] == underscore && name[1] == underscore && name[name.count - 1] == underscore
             && name[name.count - 2] == underscore
-        var normal: [UInt8] = []
-        var inRun = false
-        for byte in isReserved ? name[2..<(name.count - 2)] : name[...] {
-            if isLetterOrDigit(byte) {
-                normal.append(byte)
-                inRun = false
-            } else if !inRun {
-                normal.append(underscore)
-                inRun = true
+        let start = out.count
+        out.append(contentsOf: isReserved ? UnsafeRawBufferPointer(rebasing: name[2..<(name.count - 2)]) : name)
+        let end = out.withUnsafeMutableBufferPointer { out in
+            var end = start
+            for at in start..<out.count where isLetterOrDigit(out[at]) || end == start || out[end - 1] != underscore {
+                out[end] = isLetterOrDigit(out[at]) ? out[at] : underscore
+                end += 1
             }
+            return end
         }
-        if !normal.contains(where: { $0 != underscore }) {
+        out.removeLast(out.count - end)
+        if end == start + 1 && out[start] == underscore {
+            out.removeLast()
             let text = String(decoding: name, as: UTF8.self)
             throw APIError(
                 500,
-                "normalization for label name \(GoQuoted.text(text)) resulted in invalid name \"\(String(decoding: normal, as: UTF8.self))\""
+                "normalization for label name \(GoQuoted.text(text)) resulted in invalid name \"_\""
             )
         }
-        if isReserved { normal = [underscore, underscore] + normal + [underscore, underscore] }
-        if normal[0] >= UInt8(ascii: "0") && normal[0] <= UInt8(ascii: "9") { out += "key_".utf8 }
-        out += normal
+        if isReserved { out[start...] = [underscore, underscore] + out[start...] + [underscore, underscore] }
+        if out[start] &- UInt8(ascii: "0") < 10 { out.insert(contentsOf: "key_".utf8, at: start) }
     }
 
     @inline(__always)

@@ -3,75 +3,111 @@ import LogModel
 /// The structured metadata of one entry while it is read; its buffers are reused from entry to entry.
 struct MetadataRow {
     private struct Pair {
-        var nameStart: Int
-        var nameEnd: Int
-        var valueEnd: Int
+        /// The first eight bytes of the name, which decide most comparisons.
+        var prefix: UInt64
+        var range: Range<Int>
+        var name: Range<Int>
+
+        @inline(__always)
+        func compare(_ other: Pair, in bytes: UnsafeRawBufferPointer) -> Int {
+            if prefix != other.prefix { return prefix < other.prefix ? -1 : 1 }
+            return ByteOrder.compare(UnsafeRawBufferPointer(rebasing: bytes[name]), UnsafeRawBufferPointer(rebasing: bytes[other.name]))
+        }
+
+        /// Returns its length.
+        func copy(from bytes: UnsafeRawBufferPointer, to out: UnsafeMutablePointer<UInt8>) -> Int {
+            UnsafeMutableRawBufferPointer(start: out, count: range.count).copyMemory(from: UnsafeRawBufferPointer(rebasing: bytes[range]))
+            return range.count
+        }
     }
 
+    /// The pairs as they were added, each in the form of ``MetadataCodec``.
     private var bytes: [UInt8] = []
+    private var normalName: [UInt8] = []
     private var pairs: [Pair] = []
-    /// Pairs that every row has: those of an OTLP resource and scope.
+    /// Pairs that every row has, sorted: those of an OTLP resource and scope.
     private var basePairs: [Pair] = []
-    private var baseBytes = 0
+    private var base = (end: 0, byteCount: 0)
     /// The last row in the form of ``MetadataCodec``.
     private(set) var encoded: [UInt8] = []
 
     /// Bytes of names and values.
-    var byteCount: Int { bytes.count }
+    private(set) var byteCount = 0
 
     /// Whether there is nothing to encode.
-    var isEmpty: Bool { pairs.isEmpty }
+    var isEmpty: Bool { pairs.isEmpty && basePairs.isEmpty }
 
     /// Ends a row; the next one begins with the base.
     mutating func clear() {
-        bytes.removeLast(bytes.count - baseBytes)
+        bytes.removeLast(bytes.count - base.end)
+        byteCount = base.byteCount
         pairs.removeAll(keepingCapacity: true)
-        if !basePairs.isEmpty { pairs.append(contentsOf: basePairs) }
         encoded.removeAll(keepingCapacity: true)
     }
 
     /// Makes what is there the beginning of every row to come. A pair added later replaces one of the same name.
     mutating func setBase() {
-        basePairs = pairs
-        baseBytes = bytes.count
+        pairs = basePairs + pairs
+        sort()
+        (basePairs, pairs, base) = (pairs, [], (bytes.count, byteCount))
     }
 
     /// Normalises the name and drops the pair when the value is empty.
     mutating func add(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) throws(APIError) {
-        if pairs.count == pairs.capacity && pairs.count >= 1024 { try Budget.current?.memory.reserve(push: 64 * pairs.count) }
-        let start = bytes.count
-        try MetadataName.append(name, to: &bytes)
-        if value.isEmpty { return bytes.removeLast(bytes.count - start) }
-        let nameEnd = bytes.count
-        bytes.append(contentsOf: value)
-        pairs.append(Pair(nameStart: start, nameEnd: nameEnd, valueEnd: bytes.count))
+        if pairs.count == pairs.capacity && pairs.count >= 1024 { try Budget.current?.memory.reserve(push: 100 * pairs.count) }
+        if MetadataName.isNormal(name) { return add(normal: name, value: value) }
+        var normal = exchange(&normalName, with: [])
+        normal.removeAll(keepingCapacity: true)
+        try MetadataName.append(name, to: &normal)
+        normal.withUnsafeBytes { add(normal: $0, value: value) }
+        normalName = normal
     }
 
-    /// Sorts by name and writes `encoded`; of a name given twice the last value stays.
+    private mutating func add(normal name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) {
+        if value.isEmpty { return }
+        let start = bytes.count
+        bytes.append(counted: name, and: value)
+        var nameStart = start + 1
+        while bytes[nameStart - 1] >= 0x80 { nameStart += 1 }
+        let prefix =
+            name.count >= 8
+            ? UInt64(bigEndian: name.loadUnaligned(as: UInt64.self)) : name.reduce(0) { $0 << 8 | UInt64($1) } << (64 - 8 * name.count)
+        pairs.append(Pair(prefix: prefix, range: start..<bytes.count, name: nameStart..<nameStart + name.count))
+        byteCount += name.count + value.count
+    }
+
+    /// Writes `encoded`, sorted by name; of a name given twice the last value stays.
     mutating func encode() {
-        if pairs.isEmpty { return }
-        bytes.withUnsafeBytes { bytes in
-            func order(_ a: Pair, _ b: Pair) -> Int {
-                let left = bytes[a.nameStart..<a.nameEnd]
-                let right = bytes[b.nameStart..<b.nameEnd]
-                if left.elementsEqual(right) { return a.nameStart < b.nameStart ? -1 : 1 }
-                return left.lexicographicallyPrecedes(right) ? -1 : 1
-            }
-            if pairs.count > 1 {
-                var isSorted = true
-                for index in 1..<pairs.count where order(pairs[index - 1], pairs[index]) > 0 { isSorted = false }
-                if !isSorted { pairs.sort { order($0, $1) < 0 } }
-            }
-            for (index, pair) in pairs.enumerated() {
-                if index + 1 < pairs.count {
-                    let next = pairs[index + 1]
-                    if bytes[pair.nameStart..<pair.nameEnd].elementsEqual(bytes[next.nameStart..<next.nameEnd]) { continue }
+        if isEmpty { return }
+        sort()
+        bytes.withUnsafeBytes { [pairs, basePairs] bytes in
+            encoded.append(atMost: bytes.count) { out in
+                var (next, count) = (0, 0)
+                for pair in pairs {
+                    while next < basePairs.count, case let order = basePairs[next].compare(pair, in: bytes), order <= 0 {
+                        if order < 0 { count += basePairs[next].copy(from: bytes, to: out + count) }
+                        next += 1
+                    }
+                    count += pair.copy(from: bytes, to: out + count)
                 }
-                Varint.append(UInt64(pair.nameEnd - pair.nameStart), to: &encoded)
-                encoded.append(contentsOf: UnsafeRawBufferPointer(rebasing: bytes[pair.nameStart..<pair.nameEnd]))
-                Varint.append(UInt64(pair.valueEnd - pair.nameEnd), to: &encoded)
-                encoded.append(contentsOf: UnsafeRawBufferPointer(rebasing: bytes[pair.nameEnd..<pair.valueEnd]))
+                for pair in basePairs[next...] { count += pair.copy(from: bytes, to: out + count) }
+                return count
             }
+        }
+    }
+
+    /// Sorts `pairs` by name and keeps the last of each name.
+    private mutating func sort() {
+        bytes.withUnsafeBytes { bytes in
+            if pairs.indices.dropFirst().allSatisfy({ pairs[$0 - 1].compare(pairs[$0], in: bytes) < 0 }) { return }
+            // The sort is stable.
+            pairs.sort { $0.compare($1, in: bytes) < 0 }
+            var kept = 0
+            for index in pairs.indices where index + 1 == pairs.count || pairs[index].compare(pairs[index + 1], in: bytes) != 0 {
+                pairs[kept] = pairs[index]
+                kept += 1
+            }
+            pairs.removeLast(pairs.count - kept)
         }
     }
 }

@@ -94,10 +94,13 @@ extension PushJSON {
         let begin = decoded.count
         at = start
         while true {
-            let end = shim_json_string_end(bytes.baseAddress, bytes.count, at)
-            let run = UnsafeRawBufferPointer(rebasing: bytes[at..<end])
-            if isUTF8 { decoded.append(contentsOf: run) } else { UTF8Text.appendRepaired(run, to: &decoded) }
-            at = end
+            if isUTF8 {
+                at = JSONUnescape.append(bytes, from: at, to: &decoded)
+            } else {
+                let end = shim_json_string_end(bytes.baseAddress, bytes.count, at)
+                UTF8Text.appendRepaired(UnsafeRawBufferPointer(rebasing: bytes[at..<end]), to: &decoded)
+                at = end
+            }
             guard at < bytes.count else { throw .inStream(Self.noString) }
             let byte = bytes[at]
             at += 1
@@ -114,12 +117,7 @@ extension PushJSON {
         let byte = bytes[at]
         at += 1
         switch byte {
-        case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): decoded.append(byte)
-        case UInt8(ascii: "b"): decoded.append(0x08)
-        case UInt8(ascii: "f"): decoded.append(0x0C)
-        case UInt8(ascii: "n"): decoded.append(0x0A)
-        case UInt8(ascii: "r"): decoded.append(0x0D)
-        case UInt8(ascii: "t"): decoded.append(0x09)
+        case _ where JSONUnescape.simple[Int(byte)] != 0: decoded.append(JSONUnescape.simple[Int(byte)])
         case UInt8(ascii: "u"):
             var scalar = try fourHex()
             if scalar & 0xFC00 == 0xD800, bytes.count - at >= 6, bytes[at] == UInt8(ascii: "\\"), bytes[at + 1] == UInt8(ascii: "u") {

@@ -7,9 +7,7 @@ enum JSONText {
         out.append(UInt8(ascii: "\""))
         var at = 0
         while at < bytes.count {
-            let end = plainEnd(bytes, from: at)
-            if end > at { out.append(contentsOf: UnsafeRawBufferPointer(rebasing: bytes[at..<end])) }
-            at = end
+            at = appendCommon(bytes, from: at, to: &out)
             if at == bytes.count { break }
             let byte = bytes[at]
             if byte < 0x80 {
@@ -25,8 +23,13 @@ enum JSONText {
                     out += bytes[at + 2] == 0xA8 ? lineSeparator : paragraphSeparator
                     at += 3
                 } else {
-                    out.append(contentsOf: UnsafeRawBufferPointer(rebasing: bytes[at..<at + length]))
-                    at += length
+                    // With the characters that follow, unless they begin like the two above.
+                    var end = at + length
+                    while end < bytes.count, bytes[end] > 0xE2 || bytes[end] >= 0xC2 && bytes[end] < 0xE2,
+                        case let next = UTF8Text.scalarLength(bytes, end), next > 0
+                    { end += next }
+                    out.append(contentsOf: UnsafeRawBufferPointer(rebasing: bytes[at..<end]))
+                    at = end
                 }
             }
         }
@@ -79,20 +82,31 @@ enum JSONText {
         out.append(contentsOf: UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
     }
 
-    /// First byte at or after `start` that cannot stand in a string as it is, or the end.
-    private static func plainEnd(_ bytes: UnsafeRawBufferPointer, from start: Int) -> Int {
-        var at = start
-        while bytes.count - at >= 8 {
-            // The loop condition is the bounds check.
-            let word = UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: at, as: UInt64.self))
-            let marks = specialBytes(word)
-            if marks != 0 { return at + marks.trailingZeroBitCount / 8 }
-            at += 8
-        }
-        while at < bytes.count {
-            // Filled up with a plain byte, one byte is a word of eight.
-            if specialBytes(UInt64(bytes[at]) | 0x6161_6161_6161_6100) != 0 { return at }
-            at += 1
+    /// Appends ASCII text, with quotes, backslashes and newlines escaped. Returns the first byte that needs more, or the end.
+    private static func appendCommon(_ bytes: UnsafeRawBufferPointer, from start: Int, to out: inout [UInt8]) -> Int {
+        var (at, isStopped) = (start, false)
+        while at < bytes.count && !isStopped {
+            let end = min(bytes.count, at + 256)
+            out.append(atMost: 2 * (end - at) + 8) { out in
+                var count = 0
+                while at < end {
+                    // The last bytes are followed by plain ones.
+                    let word =
+                        bytes.count &- at >= 8
+                        ? UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: at, as: UInt64.self))
+                        : bytes[at...].reversed().reduce(0x6161_6161_6161_6161) { $0 << 8 | UInt64($1) }
+                    UnsafeMutableRawPointer(out + count).storeBytes(of: word.littleEndian, as: UInt64.self)
+                    let plain = min(specialBytes(word).trailingZeroBitCount >> 3, end &- at)
+                    (at, count) = (at &+ plain, count &+ plain)
+                    if plain == 8 || at == end { continue }
+                    let byte = bytes[at]
+                    isStopped = byte != 0x22 && byte != 0x5C && byte != 0x0A
+                    if isStopped { break }
+                    (out[count], out[count &+ 1]) = (0x5C, byte == 0x0A ? UInt8(ascii: "n") : byte)
+                    (at, count) = (at &+ 1, count &+ 2)
+                }
+                return count
+            }
         }
         return at
     }

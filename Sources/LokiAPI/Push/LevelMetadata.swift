@@ -68,7 +68,7 @@ struct LevelMetadata {
             let start = reader.offset
             guard let name = try? reader.bytes(count: reader.varintCount()), let value = try? reader.bytes(count: reader.varintCount())
             else { break }
-            if name.elementsEqual(Self.name) {
+            if name.count == Self.name.count && name.elementsEqual(Self.name) {
                 guard let level = LogLevel.named(value) else { return out.append(contentsOf: pairs) }
                 place = start..<reader.offset
                 ours = encoded[Int(level.rawValue)]
@@ -79,7 +79,7 @@ struct LevelMetadata {
             if let rank = detector.rank(name), rank < bestRank {
                 bestRank = rank
                 named = value
-            } else if name.elementsEqual(Self.severityNumber) {
+            } else if name.count == Self.severityNumber.count && name.elementsEqual(Self.severityNumber) {
                 numbered = Self.level(severityNumber: value)
             }
         }

@@ -43,19 +43,24 @@ enum LevelWords {
         /// The byte so many places before the word, or behind it; a space where the line ends.
         func before(_ places: Int) -> UInt8 { start >= places ? line[start - places] : 0x20 }
         func behind(_ places: Int) -> UInt8 { end + places <= line.count ? line[end + places - 1] : 0x20 }
+        if !isLoud {
+            // Loki's boundaries, and `[core:error]` of Apache. `Cause:error(nil)` is a field of a printed struct.
+            if before(1) == UInt8(ascii: ":") { return behind(1) == UInt8(ascii: "]") && before(2) != UInt8(ascii: ":") }
+            let isAbbreviation = end - start == 3 && line[start] | 0x20 != UInt8(ascii: "e")
+            guard !isAbbreviation, " \t\n\"(=[{".utf8.contains(before(1)), " \t\n!\"(),:=[]{}".utf8.contains(behind(1)) else {
+                return false
+            }
+            if behind(1) == UInt8(ascii: ":") && behind(2) == UInt8(ascii: ":") { return false }
+        }
         switch before(1) {
         case UInt8(ascii: "/"), UInt8(ascii: "\\"), UInt8(ascii: "@"), UInt8(ascii: "?"), UInt8(ascii: "&"), UInt8(ascii: "$"): return false
-        case UInt8(ascii: "."): if before(2) != UInt8(ascii: ".") { return false }  // `loading...error` is no name.
-        case UInt8(ascii: ":"): if before(2) == UInt8(ascii: ":"), !isLoud { return false }
-        case UInt8(ascii: "-"): if !isLoud { return false }
+        case UInt8(ascii: "."): if before(2) != UInt8(ascii: ".") { return false }  // `loading...ERROR` is no name.
         case UInt8(ascii: "="): if address.holds(line, start) { return false }
         default: break
         }
         switch behind(1) {
         // At the end of a sentence they stand before a space.
         case UInt8(ascii: "."), UInt8(ascii: "@"), UInt8(ascii: "?"), UInt8(ascii: "&"): return !isWordByte(behind(2))
-        case UInt8(ascii: "/"), UInt8(ascii: "-"): return isLoud || !isWordByte(behind(2))
-        case UInt8(ascii: ":"): return isLoud || behind(2) != UInt8(ascii: ":")
         default: return true
         }
     }

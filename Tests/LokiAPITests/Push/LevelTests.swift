@@ -37,7 +37,9 @@ import Testing
         "GET /warn/1 HTTP/1.1 200", #"del C:\logs\debug"#, "see error.log and info.d/x", "from trace@host to x@fatal.org",
         "GET /?a=1&b=warn HTTP/1.1", "GET /x?level=warn", #"url="http://h/?x=error" n=1"#, "pod debug-7f9 of info-service",
         "my.app.error said so",
-        "run with --debug", "log::error called", "info::Page is gone", "$error is set",
+        "run with --debug", "log::error called", "info::Page is gone", "$error is set", "state: Result{Done:3, Cause:error(nil)}",
+        "got &Reply{Ready:true,Error:,}", "func() <error> failed", "[]*Error", "the limit is inf", "a;error;b", "no error.",
+        "what 'error' means",
     ])
     func `a piece of a path, a file name, an address or another name is no level`(line: String) {
         #expect(Array(line.utf8).withUnsafeBytes { detector.level(of: $0) } == .unknown)
@@ -45,8 +47,8 @@ import Testing
 
     @Test(arguments: [
         ("12:00:00-INFO-main ready", LogLevel.info), ("[10:00:00: WARNING/MainProcess] x", .warn), ("WARN::disk", .warn),
-        ("loading...error", .error),
-        ("an error.", .error), ("what error? none", .error), ("main.c:10:5:error: expected `;`", .error), ("ERROR:root:gone", .error),
+        ("loading...ERROR", .error), ("[core:error] [pid 7] x", .error), ("Cause: error(nil)", .error),
+        ("an ERROR.", .error), ("main.c:10:5: error: expected `;`", .error), ("ERROR:root:gone", .error),
         ("a|INFO|b", .info), ("open /tmp/info: error, gone", .error), ("result=error", .error), ("(debug)", .debug),
     ])
     func `a word that stands for itself is one`(line: String, level: LogLevel) {

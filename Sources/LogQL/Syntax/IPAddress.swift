@@ -8,11 +8,6 @@ public struct IPAddress: Equatable, Sendable {
         self.bits = bits
     }
 
-    /// `10.0.0.1` of `::ffff:10.0.0.1`, as sockets of both families write it; any other address as it is.
-    public var unmapped: IPAddress {
-        isVersion4 || bits >> 32 != 0xFFFF ? self : IPAddress(isVersion4: true, bits: bits & 0xFFFF_FFFF)
-    }
-
     /// `10.0.0.1`, `fe80::1`, `::ffff:1.2.3.4`; nil if `text` is no address.
     public init?(parsing text: some Collection<UInt8>) {
         let text = Array(text)

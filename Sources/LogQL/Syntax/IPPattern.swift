@@ -31,16 +31,13 @@ public struct IPPattern: Equatable, Sendable {
             guard let address = IPAddress(parsing: bytes) else { return nil }
             (lowest, highest) = (address, address)
         }
-        // `::ffff:10.0.0.0/104` is `10.0.0.0/8`; a network that holds more than mapped addresses stays one of version 6.
-        if lowest.unmapped.isVersion4, highest.unmapped.isVersion4 { (lowest, highest) = (lowest.unmapped, highest.unmapped) }
         isVersion4 = lowest.isVersion4
         self.lowest = lowest.bits
         self.highest = highest.bits
     }
 
     public func contains(_ address: IPAddress) -> Bool {
-        let address = isVersion4 ? address.unmapped : address
-        return address.isVersion4 == isVersion4 && address.bits >= lowest && address.bits <= highest
+        address.isVersion4 == isVersion4 && address.bits >= lowest && address.bits <= highest
     }
 }
 

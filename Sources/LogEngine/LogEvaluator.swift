@@ -5,21 +5,19 @@ import LogStorage
 /// Runs a log query: the newest or oldest `limit` entries of all streams together.
 struct LogEvaluator {
     let request: LogQueryRequest
+    let plan: PipelinePlan
     let context: QueryContext
 
     func run() async throws(QueryError) -> QueryResult {
+        context.beginPipeline()
         guard request.limit > 0, !request.time.isEmpty else { return .streams([]) }
-        let asked = ScanRequest(
-            matching: try LabelMatching(refusing: request.query.matchers), time: request.time,
-            order: request.direction == .forward ? .oldestFirst : .newestFirst)
-        let rowsMax = !request.plain && StageOrder.keepsRows(request.query.stages) ? request.limit : nil
-        let scan = try context.scan(asked, ScanLeeway(rowsMax: rowsMax), filtering: request.query.stages)
         var answer = LogAnswer()
         if request.interval > 0 {
+            let scan = try context.scan(plan.request(request.time, order: request.order), plan.leeway)
             var thinning = LogThinning(request)
             while !thinning.rest.isEmpty {
                 try context.check()
-                let found = try await entries(of: scan, in: thinning.rest, rowsMax: rowsMax)
+                let found = try await entries(of: scan, in: thinning.rest, limit: request.limit, isWholeScan: thinning.rest == request.time)
                 for index in thinning.choose(from: found.entries.map(\.entry.time)) {
                     try context.reserve(found.byteCount(index))
                     answer.add(index, of: found)
@@ -28,8 +26,14 @@ struct LogEvaluator {
                 context.release(found.sinks.reduce(0) { $0 + $1.reserved })
             }
         } else {
-            let found = try await entries(of: scan, in: request.time, rowsMax: rowsMax)
-            for index in found.entries.indices { answer.add(index, of: found) }
+            let slices = context.slices(of: request.time)
+            var left = request.limit
+            for slice in request.direction == .forward ? slices : slices.reversed() where left > 0 {
+                let scan = try context.scan(plan.request(slice, order: request.order), plan.leeway)
+                let found = try await entries(of: scan, in: slice, limit: left, isWholeScan: true)
+                for index in found.entries.indices { answer.add(index, of: found) }
+                left -= found.entries.count
+            }
         }
         let streams = answer.streams
         var statistics = QueryStatistics()
@@ -40,29 +44,29 @@ struct LogEvaluator {
     }
 
     /// The first `limit` entries of a time, in the order of the answer.
-    ///
-    /// - Parameter rowsMax: that limit, where every row is an entry.
-    private func entries(of scan: any LogScan, in time: TimeRange, rowsMax: Int?) async throws(QueryError) -> LogFindings {
+    private func entries(of scan: any LogScan, in time: TimeRange, limit: Int, isWholeScan: Bool) async throws(QueryError) -> LogFindings {
         let bound = LogBound(isForward: request.direction == .forward, in: time)
-        if let rowsMax, time == request.time {
+        let pushesLimit = plan.passes.contains(.pushLimit)
+        if plan.leeway.rowsMax != nil, isWholeScan {
             // Which rows it will be is told by times alone: lines of no other are put together.
-            do throws(StorageError) { try scan.time(ofRow: rowsMax).map(bound.tighten) } catch { throw context.failure(error) }
+            do throws(StorageError) { try scan.time(ofRow: limit).map(bound.tighten) } catch { throw context.failure(error) }
         }
-        let (request, context) = (request, context)
+        let (plan, context, categorizes) = (plan, context, request.categorizeLabels)
         let workers = try await context.forEachUnit(
             scan,
-            make: { () throws(QueryError) in
+            make: { (isFirst) throws(QueryError) in
                 Worker(
-                    pipeline: try RowPipeline(request.query.stages, plain: request.plain),
-                    sink: LogSink(limit: request.limit, bound: bound, categorizes: request.categorizeLabels, context: context))
+                    pipeline: RowPipeline(isFirst ? plan : try plan.recompiled()),
+                    sink: LogSink(limit: limit, bound: bound, categorizes: categorizes, context: context))
             },
             body: { (worker, unit, batch) throws(QueryError) in
                 worker.sink.arrival = scan.units[unit].arrival
                 try worker.pipeline.run(batch, streams: scan.streams, into: &worker.sink)
             },
             isNeeded: { unit in bound.time.overlaps(first: scan.units[unit].first, last: scan.units[unit].last) },
-            within: { request.plain ? .all : bound.time })
-        return findings(workers.map(\.sink))
+            within: { pushesLimit ? bound.time : .all })
+        for worker in workers { context.add(worker.pipeline, passed: worker.sink.passed) }
+        return findings(workers.map(\.sink), limit: limit)
     }
 
     private struct Worker: @unchecked Sendable {
@@ -71,24 +75,21 @@ struct LogEvaluator {
         var sink: LogSink
     }
 
-    private func findings(_ sinks: [LogSink]) -> LogFindings {
+    private func findings(_ sinks: [LogSink], limit: Int) -> LogFindings {
         var merged: [(entry: LogSink.Entry, sink: Int)] = []
         for (number, sink) in sinks.enumerated() {
             for entry in sink.entries { merged.append((entry, number)) }
         }
         let isForward = request.direction == .forward
         merged.sort { isForward ? LogSink.comesBefore($0.entry, $1.entry) : LogSink.comesBefore($1.entry, $0.entry) }
-        merged.removeLast(max(0, merged.count - request.limit))
-        var statistics = QueryStatistics()
-        statistics.linesAfterFilters = sinks.reduce(0) { $0 + $1.passed }
-        context.add(statistics)
+        merged.removeLast(max(0, merged.count - limit))
         return LogFindings(sinks: sinks, entries: merged)
     }
 }
 
-extension LabelMatching {
-    /// A pattern that RE2 refuses is the query's fault.
-    init(refusing matchers: [Matcher]) throws(QueryError) {
-        do throws(RegexError) { try self.init(matchers) } catch { throw QueryError(.badRequest, "parse error : \(error)") }
+extension LogEvaluator {
+    /// For a sample of lines that another kind of request takes.
+    init(_ request: LogQueryRequest, context: QueryContext) throws(QueryError) {
+        self.init(request: request, plan: try PipelinePlan(request, passes: context.passes), context: context)
     }
 }

@@ -7,17 +7,19 @@ import Synchronization
 final class QueryContext: Sendable {
     let snapshot: any LogSnapshot
     let limits: QueryLimits
-    let plain: Bool
+    let passes: Set<PlanPass>
     let parallelism: Int
     let parts: KeptParts?
     let budget: Budget
     private let figures = Mutex(QueryStatistics())
+    private let pipelines = Mutex<[PipelineTrace]>([])
+    private let bytesScanned = Atomic(0)
 
     /// Uses the current budget; without one, the query gets its own from `limits`.
-    init(_ snapshot: any LogSnapshot, limits: QueryLimits, plain: Bool, parallelism: Int, parts: KeptParts? = nil) {
+    init(_ snapshot: any LogSnapshot, limits: QueryLimits, passes: Set<PlanPass>, parallelism: Int, parts: KeptParts? = nil) {
         self.snapshot = snapshot
         self.limits = limits
-        self.plain = plain
+        self.passes = passes
         self.parallelism = parallelism
         self.parts = parts
         budget = Budget.current ?? Budget(limit: (limits.memoryBytes, QueryError.memorySetting), timeout: limits.timeout)
@@ -68,24 +70,52 @@ final class QueryContext: Sendable {
         figures.withLock { if !$0.warnings.contains(sentence) { $0.warnings.append(sentence) } }
     }
 
-    func add(_ statistics: QueryStatistics) { figures.withLock { $0.add(statistics) } }
+    func add(_ statistics: QueryStatistics) {
+        figures.withLock { $0.add(statistics) }
+        trace { $0.statistics.add(statistics) }
+    }
+
+    /// Adds the counters of a worker that has finished.
+    func add(_ pipeline: RowPipeline, passed: Int) {
+        var statistics = QueryStatistics()
+        (statistics.linesAfterFilters, statistics.evaluations) = (passed, pipeline.counts.evaluations)
+        statistics.pruned.byLines = pipeline.rowsFiltered
+        add(statistics)
+        trace { [counts = pipeline.counts] in $0.stages.add(counts) }
+    }
 
     var statistics: QueryStatistics { figures.withLock { $0 } }
 
-    /// - Parameter stages: of the query, whose line filters storage may decide.
-    func scan(_ asked: ScanRequest, _ leeway: ScanLeeway = .none, filtering stages: [Stage] = []) throws(QueryError) -> any LogScan {
-        var request = asked
-        request.isPlain = plain
-        if !plain {
-            request.conditions = LineConditions.make(stages)
-            request.valueFilters = ParsedValueFilter.make(stages)
-            request.metadataFilters = MetadataConditions.make(stages)
+    /// Pipelines run one after the other; what is counted from now on belongs to the next one.
+    func beginPipeline() {
+        pipelines.withLock { $0.append(PipelineTrace()) }
+        bytesScanned.store(0, ordering: .relaxed)
+    }
+
+    func trace(_ change: (inout PipelineTrace) -> Void) { pipelines.withLock { if !$0.isEmpty { change(&$0[$0.count - 1]) } } }
+
+    var traces: [PipelineTrace] { pipelines.withLock { $0 } }
+
+    /// Cuts `time` between days, into ascending slices of at least `limits.sliceBytes`.
+    func slices(of time: TimeRange) -> [TimeRange] {
+        var (slices, start, bytes) = ([TimeRange](), time.start, 0)
+        for extent in snapshot.extents(in: time).sorted(by: { $0.start < $1.start }) {
+            if bytes >= limits.sliceBytes && extent.start > start && extent.start < time.end {
+                slices.append(TimeRange(start: start, end: extent.start))
+                (start, bytes) = (extent.start, 0)
+            }
+            bytes += extent.bytes
         }
+        return slices + [TimeRange(start: start, end: time.end)]
+    }
+
+    func scan(_ request: ScanRequest, _ leeway: ScanLeeway) throws(QueryError) -> any LogScan {
+        trace { $0.slices += 1 }
         let scan: any LogScan
         do throws(StorageError) { scan = try snapshot.scan(request, leeway) } catch { throw failure(error) }
         add(scan.planning)
         if limits.bytesRead > 0 && leeway.readsLines(for: request) {
-            let bytes = scan.units.reduce(0) { $0 + $1.bytes }
+            let bytes = bytesScanned.wrappingAdd(scan.units.reduce(0) { $0 + $1.bytes }, ordering: .relaxed).newValue
             if bytes > limits.bytesRead {
                 throw QueryError(
                     .limit,
@@ -106,7 +136,7 @@ final class QueryContext: Sendable {
     ///   - reason: why those are passed over that do not.
     ///   - within: rows outside it matter no more.
     func forEachUnit<Worker: Sendable>(
-        _ scan: any LogScan, make: @Sendable @escaping () throws(QueryError) -> Worker,
+        _ scan: any LogScan, make: @Sendable @escaping (_ isFirst: Bool) throws(QueryError) -> Worker,
         body: @Sendable @escaping (inout Worker, _ unit: Int, _ batch: LogBatch) throws(QueryError) -> Void,
         isNeeded: @Sendable @escaping (_ unit: Int) -> Bool = { _ in true }, reason: BlockSkips.Reason = .limit,
         within: @Sendable @escaping () -> TimeRange = { .all }
@@ -114,10 +144,10 @@ final class QueryContext: Sendable {
         let next = Atomic(0)
         let context = self
         // `pace` is told how many units are done, and how long that took.
-        let work = { @Sendable (buffers: Reservation, pace: (Int, Duration) -> Void) async -> Result<Worker, QueryError> in
+        let work = { @Sendable (isFirst: Bool, buffers: Reservation, pace: (Int, Duration) -> Void) async -> Result<Worker, QueryError> in
             defer { buffers.settle(at: 0) }
             do throws(QueryError) {
-                var worker = try make()
+                var worker = try make(isFirst)
                 var batch = LogBatch()
                 var statistics = QueryStatistics()
                 let start = ContinuousClock.now
@@ -165,12 +195,12 @@ final class QueryContext: Sendable {
                     // Without memory for another worker the query goes on with those it has.
                     let buffers = Reservation(in: budget.overhead)
                     guard buffers.reserveIfPossible(limits.workerBytes) else { return }
-                    group.addTask { @Sendable in await work(buffers) { _, _ in } }
+                    group.addTask { @Sendable in await work(false, buffers) { _, _ in } }
                     workers += 1
                 }
             }
             getHelp(0, .zero)
-            var all = [await work(Reservation(in: budget.overhead), getHelp)]
+            var all = [await work(true, Reservation(in: budget.overhead), getHelp)]
             for await result in group { all.append(result) }
             return all
         }

@@ -34,51 +34,60 @@ public struct QueryEngine: Sendable {
         self.init(pool: WorkerPool(threads: threads), parallelism: threads, limits: limits)
     }
 
-    /// Lines: `.streams`, sorted by label text.
-    public func runLog(
-        _ request: LogQueryRequest, over snapshot: any LogSnapshot
+    /// Returns `.streams` for a log query, `.matrix` for a range query, and `.vector` or `.scalar` for an instant query.
+    ///
+    /// - Parameter explains: the statistics get an `explanation`.
+    public func run(
+        _ plan: QueryPlan, over snapshot: any LogSnapshot, explains: Bool = false
     ) async throws(QueryError) -> (QueryResult, QueryStatistics) {
-        try await run(snapshot, plain: request.plain) { (context) async throws(QueryError) in
-            try await LogEvaluator(request: request, context: context).run()
+        let ((result, traces), total) = try await run(snapshot, passes: plan.passes) { (context) async throws(QueryError) in
+            (try await Self.evaluate(plan, context), context.traces)
         }
+        var statistics = total
+        if explains { statistics.explanation = PlanText(plan, traces: traces, total: statistics).lines }
+        return (result, statistics)
     }
 
-    /// Numbers over time: `.matrix`.
-    public func runRange(
-        _ request: MetricQueryRequest, over snapshot: any LogSnapshot
-    ) async throws(QueryError) -> (QueryResult, QueryStatistics) {
-        guard let grid = StepGrid(start: request.start, end: request.end, step: request.step) else {
-            throw QueryError(
-                .badRequest, "exceeded maximum resolution of 11,000 points per time series. Try increasing the value of the step parameter")
-        }
-        return try await run(snapshot, plain: request.plain) { (context) async throws(QueryError) in
-            let value = try await MetricEvaluator(grid: grid, context: context).evaluate(request.query)
+    private static func evaluate(_ plan: QueryPlan, _ context: QueryContext) async throws(QueryError) -> QueryResult {
+        switch plan.root {
+        case .log(let request, let pipeline): return try await LogEvaluator(request: request, plan: pipeline, context: context).run()
+        case .range(let metric, let grid):
+            let value = try await MetricEvaluator(grid: grid, context: context).evaluate(metric)
             // A point of the result has a timestamp besides its value.
             let series = try context.withScratch(2 * value.byteCount) { () throws(QueryError) in
                 try MetricAnswer.matrix(value, grid, context: context)
             }
             context.budget.memory.charge(series.reduce(0) { $0 + 8 * $1.times.count })
             return .matrix(series)
+        case .instant(.literal(let number), let grid): return .scalar(time: grid.start, value: number)
+        case .instant(let metric, let grid):
+            let value = try await MetricEvaluator(grid: grid, context: context).evaluate(metric)
+            return .vector(try MetricAnswer.vector(value, grid, metric, context: context))
         }
     }
 
-    /// Numbers at one time: `.vector`, or `.scalar` for a literal.
+    /// Plans and runs a log query.
+    public func runLog(_ request: LogQueryRequest, over snapshot: any LogSnapshot) async throws(QueryError) -> (
+        QueryResult, QueryStatistics
+    ) {
+        try await run(try QueryPlan(request), over: snapshot)
+    }
+
+    /// Plans and runs a range query.
+    public func runRange(
+        _ request: MetricQueryRequest, over snapshot: any LogSnapshot
+    ) async throws(QueryError) -> (QueryResult, QueryStatistics) { try await run(try QueryPlan(request), over: snapshot) }
+
+    /// Plans and runs an instant query.
     public func runInstant(
         _ request: InstantQueryRequest, over snapshot: any LogSnapshot
-    ) async throws(QueryError) -> (QueryResult, QueryStatistics) {
-        if case .literal(let number) = request.query { return (.scalar(time: request.time, value: number), QueryStatistics()) }
-        return try await run(snapshot, plain: request.plain) { (context) async throws(QueryError) in
-            let grid = StepGrid(at: request.time)
-            let value = try await MetricEvaluator(grid: grid, context: context).evaluate(request.query)
-            return .vector(try MetricAnswer.vector(value, grid, request.query, context: context))
-        }
-    }
+    ) async throws(QueryError) -> (QueryResult, QueryStatistics) { try await run(try QueryPlan(request), over: snapshot) }
 
     /// Bytes of streams: `.vector`, or `.matrix` with a step.
     public func runVolume(
         _ request: VolumeRequest, over snapshot: any LogSnapshot
     ) async throws(QueryError) -> (QueryResult, QueryStatistics) {
-        try await run(snapshot, plain: request.plain) { (context) async throws(QueryError) in
+        try await run(snapshot, passes: PlanPass.passes(plain: request.plain)) { (context) async throws(QueryError) in
             try await VolumeEvaluator(request: request, context: context).run()
         }
     }
@@ -87,7 +96,7 @@ public struct QueryEngine: Sendable {
     public func detectFields(
         _ request: FieldRequest, over snapshot: any LogSnapshot
     ) async throws(QueryError) -> ([DetectedField], QueryStatistics) {
-        try await run(snapshot, plain: request.plain) { (context) async throws(QueryError) in
+        try await run(snapshot, passes: PlanPass.passes(plain: request.plain)) { (context) async throws(QueryError) in
             try await FieldEvaluator(request: request, context: context).run()
         }
     }
@@ -96,7 +105,7 @@ public struct QueryEngine: Sendable {
     public func minePatterns(
         _ request: PatternRequest, over snapshot: any LogSnapshot
     ) async throws(QueryError) -> ([LinePatternSeries], QueryStatistics) {
-        try await run(snapshot, plain: request.plain) { (context) async throws(QueryError) in
+        try await run(snapshot, passes: PlanPass.passes(plain: request.plain)) { (context) async throws(QueryError) in
             try await PatternEvaluator(request: request, context: context).run()
         }
     }
@@ -105,15 +114,15 @@ public struct QueryEngine: Sendable {
     public func findChanges(
         _ request: ChangeRequest, over snapshot: any LogSnapshot
     ) async throws(QueryError) -> (LineChanges, QueryStatistics) {
-        try await run(snapshot, plain: request.plain) { (context) async throws(QueryError) in
+        try await run(snapshot, passes: PlanPass.passes(plain: request.plain)) { (context) async throws(QueryError) in
             try await ChangeEvaluator(request: request, context: context).run()
         }
     }
 
     private func run<T: Sendable>(
-        _ snapshot: any LogSnapshot, plain: Bool, _ body: @Sendable @escaping (QueryContext) async throws(QueryError) -> T
+        _ snapshot: any LogSnapshot, passes: Set<PlanPass>, _ body: @Sendable @escaping (QueryContext) async throws(QueryError) -> T
     ) async throws(QueryError) -> (T, QueryStatistics) {
-        let context = QueryContext(snapshot, limits: limits, plain: plain, parallelism: parallelism, parts: parts)
+        let context = QueryContext(snapshot, limits: limits, passes: passes, parallelism: parallelism, parts: parts)
         let start = ContinuousClock.now
         let outcome: Result<T, QueryError> = await withTaskExecutorPreference(pool) {
             await Budget.$current.withValue(context.budget) {

@@ -19,6 +19,9 @@ public struct QueryLimits: Sendable, Equatable {
     /// Bytes that entries, samples and series of one query may take up at once, as the engine estimates them.
     public var memoryBytes = 512 << 20
 
+    /// The raw bytes after which a query is cut into another time slice, at the next start of a day.
+    public var sliceBytes = 4 << 30
+
     /// The minimum that a worker reserves for the block it reads.
     public var workerBytes = 0
 

@@ -6,15 +6,18 @@ import Synchronization
 extension LogStore {
     /// Flushes what is sealed, or seals a head that has grown old. Answers false when the store stops.
     func flushPass() -> Bool {
-        enum Work { case stop, flush }
+        enum Work { case stop, flush, index }
         let work = state.wait(nanoseconds: min(options.maintenanceInterval, Timestamp.nanosecondsPerSecond)) { state -> Work? in
             // A flush whose outcome was not known may have come through meanwhile: somebody may wait for it.
             let isDone = state.wal.flushWaiters.contains { $0.generation <= state.wal.flushedGeneration }
-            return state.stopping ? .stop : state.wal.sealed.isEmpty && !isDone ? nil : .flush
+            return state.stopping ? .stop : !state.wal.sealed.isEmpty || isDone ? .flush : state.wal.queriedTenants.isEmpty ? nil : .index
         }
         switch work {
         case .stop: return false
         case .flush: flushSealed()
+        case .index:
+            do { try indexer.indexNext() } catch { report(StorageEvent(.warning, "cannot index unflushed entries", ["error": "\(error)"])) }
+            sealIfOld()
         case nil: sealIfOld()
         }
         return true

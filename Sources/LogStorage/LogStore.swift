@@ -14,6 +14,7 @@ public final class LogStore: Sendable {
     let state: Monitor<StoreState>
     let committer: LogCommitter
     let flusher: Flusher
+    let indexer: HeadIndexer
     let merger: Merger
     let cache: SegmentCache
     /// For records of the log.
@@ -100,6 +101,7 @@ public final class LogStore: Sendable {
             grace: options.orphanGrace, report: report)
         let budgets = MaintenanceBudgets(pool: options.maintenanceMemory)
         flusher = Flusher(state: state, catalog: catalog, repair: repair, budgets: budgets, options: options)
+        indexer = HeadIndexer(state, cache: cache, budgets: budgets, options: options, clock: clock)
         merger = Merger(
             state: state, catalog: catalog, repair: repair, cache: cache, budgets: budgets, options: options, clock: clock, report: report)
         failover = Failover(walObjects: SegmentStore(neighbours.logs), flusher: flusher, following: following, report: report)

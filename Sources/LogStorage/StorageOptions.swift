@@ -12,7 +12,7 @@ public enum WALSync: Equatable, Sendable {
 
 /// How the lines of a block are stored.
 public enum BlockEncoding: Sendable {
-    /// As columns, or as rows where these come to less.
+    /// As columns, unless the block is tiny or whole lines come to much less.
     case smaller
     case rows, columns
 }
@@ -37,6 +37,10 @@ public struct StorageOptions: Sendable {
     /// Raw bytes of a block: the unit of compression and of reading.
     public var blockBytes = 2 << 20
     public var blockRowsMax = 65_536
+    /// The threads that encode the blocks of a flush.
+    public var flushThreads = 1
+    /// A queried tenant's unflushed entries are indexed whenever so many bytes of them are new.
+    public var headIndexBytesMin = 512 << 10
     /// zstd level of segments (decision 0007).
     public var compressionLevel: Int32 = 1
     /// How blocks store their lines; for tests and measurements, the rest has no reason to ask for anything but the smaller.

@@ -30,7 +30,7 @@ struct ChangeEvaluator {
             if time.isEmpty { continue }
             let some = LogQueryRequest(
                 query: side.query, time: time, limit: Self.linesOfSlice, categorizeLabels: true, plain: request.plain)
-            guard case .streams(let streams) = try await LogEvaluator(request: some, context: context).run() else { continue }
+            guard case .streams(let streams) = try await LogEvaluator(some, context: context).run() else { continue }
             for stream in streams {
                 for entry in stream.entries {
                     try context.check()

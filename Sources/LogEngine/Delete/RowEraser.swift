@@ -18,7 +18,7 @@ struct RowEraser {
         for tombstone in tombstones {
             let matches = streams.map { tombstone.matching.matches($0) }
             if !matches.contains(true) { continue }
-            parts.append(Part(tombstone: tombstone, matches: matches, pipeline: RowPipeline(tombstone.compiled)))
+            parts.append(Part(tombstone: tombstone, matches: matches, pipeline: RowPipeline(tombstone.plan)))
         }
     }
 

@@ -1,27 +1,30 @@
 import LogModel
 import LogQL
 import LogStorage
+import Synchronization
 
 /// What counts as deleted: the entries of a log query in a range of time.
 public struct Tombstone: Sendable {
-    let matching: LabelMatching
-    let stages: [Stage]
-    let compiled: CompiledStages
+    private static let ids = Atomic(0)
+
+    /// Unique within the process.
+    let id = Self.ids.wrappingAdd(1, ordering: .relaxed).newValue
+    let plan: PipelinePlan
     public let time: TimeRange
     /// A line on which a stage fails is not what somebody meant to delete, unless the query speaks of errors.
     let takesFailedRows: Bool
 
-    /// - Throws: ``QueryError`` when a stage cannot be made ready.
+    /// - Throws: ``QueryError`` when a stage does not compile.
     public init(_ query: LogQuery, time: TimeRange) throws(QueryError) {
-        matching = try LabelMatching(refusing: query.matchers)
-        stages = query.stages
+        plan = try PipelinePlan(query, for: PipelinePlan.Demand(labels: .error, readsLine: false), passes: PlanPass.passes(plain: false))
         self.time = time
-        var names = Set<String>()
-        for case .labelFilter(let filter) in query.stages { filter.collectNames(&names) }
-        takesFailedRows = !names.isDisjoint(with: [RowNames.error, RowNames.errorDetails])
-        compiled = try CompiledStages(stages, plain: false)
+        takesFailedRows = query.stages.contains { stage in
+            if case .labelFilter(let filter) = stage { NameSet(filter.names).withError.overlaps(.error) } else { false }
+        }
     }
 
+    var matching: LabelMatching { plan.matching }
+
     /// Whether deciding needs more of a row than its stream and its time.
-    var needsRows: Bool { !stages.isEmpty }
+    var needsRows: Bool { !plan.blockFilters.isEmpty || !plan.steps.isEmpty }
 }

@@ -47,11 +47,10 @@ public struct TombstonedSnapshot: LogSnapshot {
         try found.insert(contentsOf: streams(matching: matching, in: time))
     }
 
-    public func scan(_ request: ScanRequest) throws(StorageError) -> any LogScan {
-        let whole = try inner.scan(request)
-        guard let (concerning, eraser) = try covering(request.time, whole.streams) else { return whole }
-        return TombstonedScan(whole, concerning, eraser)
-    }
+    /// A cached result holds for the same tombstones only.
+    public var history: SnapshotHistory? { inner.history?.variant(tombstones.map(\.id)) }
+
+    public func extents(in time: TimeRange) -> [StoredExtent] { inner.extents(in: time) }
 
     public func scan(_ request: ScanRequest, _ leeway: ScanLeeway) throws(StorageError) -> any LogScan {
         let plain = try inner.scan(request, leeway)
@@ -130,7 +129,8 @@ struct TombstonedScan: LogScan {
     var units: [ScanUnit] { inner.units }
     var planning: QueryStatistics { inner.planning }
 
-    func name(of unit: Int) -> String { inner.name(of: unit) }
+    /// Covered rows would be counted.
+    func time(ofRow rows: Int) -> Timestamp? { nil }
 
     func read(_ unit: Int, within time: TimeRange, into batch: inout LogBatch, statistics: inout QueryStatistics) throws(StorageError) {
         try inner.read(unit, within: time, into: &batch, statistics: &statistics)

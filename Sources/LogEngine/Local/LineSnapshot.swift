@@ -8,7 +8,7 @@ import LogStorage
 ///     try await engine.runLog(LogQueryRequest(query: query, time: snapshot.time), over: snapshot)
 ///
 /// The lines' times are `start` and one nanosecond more for each. Selectors are not asked: every line is of the one stream.
-public struct LineSnapshot: LogSnapshot {
+public struct LineSnapshot: WholeRowSnapshot {
     /// Rows of one batch; a block bounds what one worker holds, and how often a query is asked whether it should end.
     static let blockRowsMax = 4096
     /// Line ends are 32 bits.
@@ -68,7 +68,7 @@ public struct LineSnapshot: LogSnapshot {
 }
 
 /// A request over a ``LineSnapshot``.
-struct LineScan: LogScan {
+struct LineScan: UnindexedScan {
     let streams: StreamList
     let units: [ScanUnit]
     private let blocks: [LogBatch]

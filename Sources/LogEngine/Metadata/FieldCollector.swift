@@ -79,17 +79,3 @@ struct FieldCollector {
         }
     }
 }
-
-extension Stage {
-    /// `json`; nil for stages that find no labels in lines.
-    fileprivate var parserName: String? {
-        switch self {
-        case .json: "json"
-        case .logfmt: "logfmt"
-        case .regexp: "regexp"
-        case .pattern: "pattern"
-        case .unpack: "unpack"
-        case .lineFilter, .decolorize, .labelFilter, .lineFormat, .labelFormat, .drop, .keep: nil
-        }
-    }
-}

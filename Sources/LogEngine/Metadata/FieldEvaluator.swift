@@ -10,7 +10,7 @@ struct FieldEvaluator {
     func run() async throws(QueryError) -> [DetectedField] {
         let sample = LogQueryRequest(
             query: request.query, time: request.time, limit: request.lineLimit, categorizeLabels: true, plain: request.plain)
-        guard case .streams(let streams) = try await LogEvaluator(request: sample, context: context).run() else { return [] }
+        guard case .streams(let streams) = try await LogEvaluator(sample, context: context).run() else { return [] }
         var collector = FieldCollector(stages: request.query.stages)
         for stream in streams {
             for entry in stream.entries {

@@ -17,7 +17,7 @@ public enum FieldType: String, Sendable {
             self = .boolean
         } else if DurationText.parseGo(value) != nil {
             self = .duration
-        } else if let last = value.utf8.last, last | 0x20 == UInt8(ascii: "b"), (try? ByteSizeText.parse(value)) != nil {
+        } else if (try? ByteSizeText.parse(value)) != nil {
             self = .bytes
         } else {
             self = .string

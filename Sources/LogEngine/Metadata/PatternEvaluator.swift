@@ -1,4 +1,5 @@
 import LogModel
+import LogQL
 import LogStorage
 
 /// Mines the patterns of the lines in a range, apart for each level, and counts by step the lines that each pattern finds.
@@ -36,11 +37,12 @@ struct PatternEvaluator {
     func run() async throws(QueryError) -> [LinePatternSeries] {
         var leeway = ScanLeeway()
         leeway.metadataNames = [Self.detectedLevel]
-        let scan = try context.scan(ScanRequest(matching: try LabelMatching(refusing: request.matchers), time: request.time), leeway)
+        let plan = try PipelinePlan(LogQuery(matchers: request.matchers), passes: context.passes)
+        let scan = try context.scan(plan.request(request.time), leeway)
         let context = context
         let sample = PatternSample(scan.units, unitsMax: request.unitsMax, rowsMax: request.rowsMax)
         let workers = try await context.forEachUnit(
-            scan, make: { () throws(QueryError) in Worker() },
+            scan, make: { (_) throws(QueryError) in Worker() },
             body: { (worker, _, batch) throws(QueryError) in
                 // Each stream has a miner of its own.
                 try context.reserve(batch.runs.count * Self.minerBytes)
@@ -84,7 +86,7 @@ struct PatternEvaluator {
         let step = max(request.step / Timestamp.nanosecondsPerSecond, 1) * Timestamp.nanosecondsPerSecond
         let context = context
         let counters = try await context.forEachUnit(
-            scan, make: { () throws(QueryError) in PatternCounter(patterns) },
+            scan, make: { (_) throws(QueryError) in PatternCounter(patterns) },
             body: { (counter, _, batch) throws(QueryError) in
                 Self.forEachLine(of: batch, scan.streams, sample) { (line, _, level, time) in
                     counter.take(line, level: level, step: time.floorDivided(by: step))

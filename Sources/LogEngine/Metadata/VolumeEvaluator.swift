@@ -1,4 +1,5 @@
 import LogModel
+import LogQL
 import LogStorage
 
 /// Adds up bytes of lines by group and bucket: from directories where they know, else from the lengths of lines and
@@ -21,10 +22,10 @@ struct VolumeEvaluator {
         let buckets = TimeBuckets(request.time, step: request.step)
         // What lacks one of the target labels belongs to none of their groups.
         let matchers = request.matchers + request.targetLabels.map { Matcher($0, .notEqual, "") }
-        let scan = try context.scan(ScanRequest(matching: try LabelMatching(refusing: matchers), time: request.time))
+        let scan = try context.scan(try PipelinePlan(LogQuery(matchers: matchers), passes: context.passes).request(request.time), .none)
         let known = scan.knownVolumes(buckets)
         let workers = try await context.forEachUnit(
-            scan, make: { () throws(QueryError) in Worker() },
+            scan, make: { (_) throws(QueryError) in Worker() },
             body: { [context] (worker, unit, batch) throws(QueryError) in
                 let before = worker.bytes.count
                 Self.count(batch, wanted: known.rest[unit] ?? [], buckets, into: &worker)

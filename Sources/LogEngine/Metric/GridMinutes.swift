@@ -14,7 +14,7 @@ struct GridMinutes: Sendable {
 
     /// - Parameters:
     ///   - split: where rows with an empty line do not count.
-    ///   - time: of the entries that the windows hold.
+    ///   - time: of the entries that are counted: those of the windows, or a slice of them.
     /// - Returns: nil: they are too many.
     init?(_ grid: StepGrid, range: Int64, offset: Int64, split: InstantSplit?, time: TimeRange) {
         let first = time.start.floorDivided(by: Self.nanoseconds)
@@ -26,10 +26,11 @@ struct GridMinutes: Sendable {
             let start = ((minute - 1) * Self.nanoseconds + 1).saturatingAdd(offset)
             let window = grid.windows(holding: start, range: range)
             points.append(window.points)
-            if window.sameTo < end {
-                uses.append(.cut)
-            } else if window.points.isEmpty {
+            let (oldest, newest) = ((minute - 1) * Self.nanoseconds + 1, minute * Self.nanoseconds)
+            if !time.overlaps(first: oldest, last: newest) || window.sameTo >= end && window.points.isEmpty {
                 uses.append(.none)
+            } else if window.sameTo < end || !time.contains(oldest) || !time.contains(newest) {
+                uses.append(.cut)
             } else {
                 uses.append(split?.isCut(from: start, to: end) == true ? .wholeUnlessEmpty : .whole)
             }

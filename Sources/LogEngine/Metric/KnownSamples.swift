@@ -9,28 +9,35 @@ struct KnownSamples {
     private var key = [UInt8](repeating: 0, count: keyBytesMax)
     /// Nil: nothing is known of rows of this stream.
     private var streamBytes: Int?
+    private var lastStream: [UInt8] = []
     private var numbers = NumberedTexts()
     private var samples: [Sample?] = []
     private let names: [String]?
 
     /// Long lines hardly repeat.
     private static let keyBytesMax = 256
-    private static let countMax = 1 << 13
+    private static let bytesMax = 4 << 20
 
     /// - Parameter names: the only ones that the query reads; nil: it may read any.
     init(names: Set<String>?) { self.names = names.map { Array($0) } }
 
-    mutating func begin(_ stream: Labels) {
-        guard let names else { return }
+    mutating func removeAll() { (numbers, samples) = (NumberedTexts(), []) }
+
+    /// Returns whether the query cannot tell the stream from the one before.
+    mutating func begin(_ stream: Labels) -> Bool {
+        guard let names else { return false }
         var count: Int? = 0
         for (place, name) in names.enumerated() {
             _ = stream.withValue(of: name) { value in
-                withUnsafeBytes(of: place) { append($0, at: &count) }
+                withUnsafeBytes(of: UInt16(truncatingIfNeeded: place)) { append($0, at: &count) }
                 append(value, at: &count)
             }
         }
         append(UnsafeRawBufferPointer(start: nil, count: 0), at: &count)
         streamBytes = count
+        let isSame = count.map { lastStream.elementsEqual(key[..<$0]) } ?? false
+        if !isSame { lastStream = Array(key[..<(count ?? 0)]) }
+        return isSame
     }
 
     /// Under which what is known of such rows is kept, until the next call; nil: nothing is.
@@ -45,7 +52,7 @@ struct KnownSamples {
             value.withUTF8 { append(UnsafeRawBufferPointer($0), at: &count) }
         }
         guard let count else { return nil }
-        if samples.count == Self.countMax { (numbers, samples) = (NumberedTexts(), []) }
+        if 48 * samples.count + numbers.texts.bytes.count > Self.bytesMax { removeAll() }
         let (number, isNew) = key.withUnsafeBytes { numbers.number(of: UnsafeRawBufferPointer(rebasing: $0[..<count])) }
         if isNew { samples.append(.none) }
         return number

@@ -16,11 +16,11 @@ enum MetricAnswer {
     }
 
     /// The order of `sort` and `sort_desc` is that of the series; otherwise they are sorted by labels.
-    static func vector(_ value: StepValue, _ grid: StepGrid, _ query: MetricQuery, context: QueryContext) throws(QueryError)
+    static func vector(_ value: StepValue, _ grid: StepGrid, _ plan: MetricPlan, context: QueryContext) throws(QueryError)
         -> [ResultSample]
     {
         var series = try list(value, grid, context)
-        if case .vector(let aggregation) = query, case .ordered = aggregation.operation.function {
+        if case .vector(let aggregation, _) = plan, case .ordered = aggregation.operation.function {
             // As they came.
         } else {
             series = Self.sorted(series)

@@ -1,53 +1,75 @@
 import LogModel
 import LogQL
 import LogStorage
+import Synchronization
 
-/// Evaluates a range aggregation on the grid: one pass over the rows, then over the points.
+/// Evaluates a range aggregation on the grid: one pass over the rows, time slice by time slice, then one over the points.
 struct RangeEvaluator {
-    var aggregation: RangeAggregation
-    let grouping: SeriesGrouping
-    /// What is left of the labels in the end, here or in the aggregation around this: it decides which labels parsers have to find, and
-    /// whether rows that failed may count.
-    let kept: SeriesGrouping
-    /// Whether series have the label that is unwrapped: where a grouping names it.
-    let showsUnwrapped: Bool
+    var plan: RangePlan
     var grid: StepGrid
     let context: QueryContext
+    /// The windows are pieces of those that an instant query asks for: ``InstantSplit``.
+    var isInPieces = false
 
     private struct Worker: @unchecked Sendable {
         // Sendable: one task uses it, and hands it over when it is done.
         var pipeline: RowPipeline
         var sink: RangeSink
-        /// Blocks with rows on a cut of an instant query.
+        /// The `arrival` of the units with rows on a cut of an instant query.
         var cutUnits: [Int] = []
     }
 
-    /// The windows are pieces of those that an instant query asks for: ``InstantSplit``.
-    var isInPieces = false
-
-    /// What the rows come to, before the points are evaluated.
-    struct Gathered {
-        var series: [RangeSink.Series]
-        /// Of pieces: rows that do not count where a piece ends at a cut.
-        var atCuts: [RangeSink.Series] = []
-        /// Bytes that are held for them.
-        var reserved: Int
+    /// The partial result that workers merge into.
+    private final class Shared: Sendable {
+        let partial = Mutex(RangePartial())
     }
+
+    /// A worker hands over its counts when it has so many series, so that workers do not each hold all of them.
+    private static let workerSeriesMax = 1 << 15
+    /// So many counts of the index are held at once: beyond, rows are read.
+    private static let countsMax = 1 << 22
+    /// `topk` chooses whenever it has so many new candidates.
+    private static let candidatesMax = 1 << 12
+
+    var aggregation: RangeAggregation { plan.aggregation }
+    var split: InstantSplit? { isInPieces ? InstantSplit(piecesOf: grid) : InstantSplit(grid, range: aggregation.range) }
+    var function: RangeFunction { aggregation.operation.function }
+    var panes: SamplePanes? { SamplePanes(grid: grid, range: aggregation.range, aggregation.operation) }
 
     func run() async throws(QueryError) -> [StepSeries] {
-        let gathered = if let new = try await gatherNew() { new } else { try await gather() }
-        let results = try evaluate(gathered.series)
-        context.release(gathered.reserved)
-        return results
+        context.beginPipeline()
+        var gathered = try await gatherNew()
+        if gathered == nil {
+            var partial = try await gather()
+            partial.subtractCuts(grid)
+            gathered = RangePartial.Batch(series: partial.series, reserved: partial.reserved)
+        }
+        defer { context.release(gathered?.reserved ?? 0) }
+        return try evaluate(gathered?.series ?? [])
     }
 
-    func gather() async throws(QueryError) -> Gathered {
-        let scan = try scan(readingLines: function.countsBytes)
-        let evaluator = self
-        let counted = try counted(scan)
+    func gather() async throws(QueryError) -> RangePartial {
         let exact = function.remainder == .near ? ExactSamples(context) : nil
+        var all = RangePartial()
+        for slice in context.slices(of: aggregation.times(start: grid.start, end: grid.end)) {
+            context.release(all.merge(try await partial(of: slice, exact), grid))
+            // All or none, whichever the workers have put together on their way.
+            if let exact, let panes, all.rows > exact.countMax { context.release(try all.condense(panes, context)) }
+        }
+        return all
+    }
+
+    /// What the rows of one time slice come to.
+    private func partial(of time: TimeRange, _ exact: ExactSamples?) async throws(QueryError) -> RangePartial {
+        let scan = try context.scan(plan.pipeline.request(time), plan.pipeline.leeway)
+        let (evaluator, shared) = (self, Shared())
+        let merge = { @Sendable [context, grid] (sink: inout RangeSink) in
+            let batch = sink.drain()
+            context.release(shared.partial.withLock { $0.merge(batch, grid) })
+        }
+        let counted = try counted(scan, in: time)
         var workers = try await context.forEachUnit(
-            scan, make: { () throws(QueryError) in try evaluator.worker(exact) },
+            scan, make: { (isFirst) throws(QueryError) in try evaluator.worker(exact, sharesStages: isFirst) },
             body: { (worker, unit, batch) throws(QueryError) in
                 if let counted {
                     var rest = batch
@@ -56,53 +78,23 @@ struct RangeEvaluator {
                 } else {
                     try worker.pipeline.run(batch, streams: scan.streams, into: &worker.sink)
                 }
-                if worker.sink.touchedCut { worker.cutUnits.append(unit) }
+                if worker.sink.touchedCut { worker.cutUnits.append(scan.units[unit].arrival) }
+                if evaluator.aggregation.unwrap == nil && worker.sink.series.count > Self.workerSeriesMax { merge(&worker.sink) }
             },
             isNeeded: { unit in counted?.rows.rest.contains(unit) ?? true }, reason: .counted)
         if var counted {
             try counted.worker.sink.take(counted.rows, counted.minutes)
+            context.release(counted.reserved)
             workers.append(counted.worker)
         }
-        var statistics = QueryStatistics()
-        statistics.linesAfterFilters = workers.reduce(0) { $0 + $1.sink.passed }
-        context.add(statistics)
-        var gathered = Gathered(
-            series: RangeSink.merged(workers.map(\.sink), grid),
-            reserved: workers.reduce(0) { $0 + $1.sink.reserved } + (counted?.reserved ?? 0))
-        // All or none, whichever the workers have put together on their way.
-        if let exact, let panes, statistics.linesAfterFilters > exact.countMax {
-            for index in gathered.series.indices {
-                try context.check()
-                panes.condense(&gathered.series[index])
-            }
+        for index in workers.indices {
+            context.add(workers[index].pipeline, passed: workers[index].sink.passed)
+            merge(&workers[index].sink)
         }
-        let cutUnits = workers.flatMap(\.cutUnits)
-        if !cutUnits.isEmpty && !function.isAbsence {
-            let excess = try leftOut(of: cutUnits)
-            if isInPieces { gathered.atCuts = excess } else { RangeSink.subtract(excess, from: &gathered.series, grid) }
-        }
-        return gathered
-    }
-
-    var split: InstantSplit? { isInPieces ? InstantSplit(piecesOf: grid) : InstantSplit(grid, range: aggregation.range) }
-
-    var function: RangeFunction { aggregation.operation.function }
-
-    var panes: SamplePanes? { SamplePanes(grid: grid, range: aggregation.range, aggregation.operation) }
-
-    private func scan(readingLines: Bool) throws(QueryError) -> any LogScan {
-        let stages = aggregation.log.stages
-        let request = ScanRequest(matching: try LabelMatching(refusing: aggregation.log.matchers), time: scanTime)
-        var leeway = ScanLeeway(columns: .metadata)
-        if readingLines || RowPipeline.needsLines(stages, plain: context.plain) { leeway.columns.insert(.lines) }
-        if !context.plain, let needed = Self.neededNames(aggregation, kept) {
-            leeway.metadataNames = needed
-            if !readingLines {
-                leeway.projection = ParsedUse(stages, needed: needed, shown: shownNames, unwrap: aggregation.unwrap)?.projection
-                leeway.measured = aggregation.unwrap?.label
-            }
-        }
-        return try context.scan(request, leeway, filtering: stages)
+        var partial = shared.partial.withLock { exchange(&$0, with: RangePartial()) }
+        partial.rows = workers.reduce(0) { $0 + $1.sink.passed }
+        if !function.isAbsence { partial.atCuts = try leftOut(of: Set(workers.flatMap(\.cutUnits)), in: time) }
+        return partial
     }
 
     /// What segments know of the rows, where these only have to be counted.
@@ -115,17 +107,14 @@ struct RangeEvaluator {
         var reserved: Int
     }
 
-    /// So many counts are held at once: beyond, rows are read.
-    private static let countsMost = 1 << 22
-
-    private func counted(_ scan: any LogScan) throws(QueryError) -> Counted? {
-        guard !context.plain, aggregation.unwrap == nil, aggregation.log.stages.isEmpty,
-            let minutes = GridMinutes(grid, range: aggregation.range, offset: aggregation.offset, split: split, time: scanTime)
+    private func counted(_ scan: any LogScan, in time: TimeRange) throws(QueryError) -> Counted? {
+        guard plan.countsFromIndex,
+            let minutes = GridMinutes(grid, range: aggregation.range, offset: aggregation.offset, split: split, time: time)
         else { return nil }
         var worker = try worker()
         let groups = try worker.sink.groups(of: scan.streams, names: &worker.pipeline.names)
         let count = worker.sink.series.count * minutes.points.count
-        if count > Self.countsMost {
+        if count > Self.countsMax {
             context.release(worker.sink.reserved)
             return nil
         }
@@ -133,84 +122,36 @@ struct RangeEvaluator {
         let reserved = 2 * count * MemoryLayout<Int>.stride
         try context.reserve(reserved)
         do throws(StorageError) {
-            let rows = try scan.knownCounts(minutes.uses, names: Self.neededNames(aggregation, kept), groups: groups)
+            let rows = try scan.knownCounts(minutes.uses, names: plan.pipeline.usedLabels, groups: groups)
             return Counted(worker: worker, rows: rows, minutes: minutes, reserved: reserved)
         } catch { throw context.failure(error) }
     }
 
-    /// Names that are read behind the stages, but for the one that is unwrapped.
-    private var shownNames: Set<String> {
-        var names = Set(kept.shown + grouping.shown)
-        for filter in aggregation.unwrap?.filters ?? [] { filter.collectNames(&names) }
-        return names
-    }
-
-    /// Whether a row that failed ends the query: not where it counts under its error; nor in a sum of counts that keeps no label at all, which has
-    /// no label to hold the error; nor where the question is whether there are rows.
-    private var refusesErrors: Bool {
-        if grouping.showsErrors || function.isAbsence { return false }
-        if aggregation.unwrap == nil, case .by(let labels) = kept, labels.isEmpty { return false }
-        return true
-    }
-
-    private func worker(_ exact: ExactSamples? = nil) throws(QueryError) -> Worker {
-        var pipeline = try RowPipeline(aggregation.log.stages, plain: context.plain)
-        let measure: RangeSink.Measure
-        if let unwrap = aggregation.unwrap {
-            measure = .samples(try UnwrapStage(unwrap, names: &pipeline.names))
-        } else {
-            measure = .counts(bytes: function.countsBytes)
-        }
-        pipeline.names.table.needed = Self.neededNames(aggregation, kept)
-        // Whoever needs no other names needs none of their values.
-        if !context.plain { pipeline.names.table.wanted = pipeline.names.table.needed }
+    private func worker(_ exact: ExactSamples? = nil, sharesStages: Bool = true) throws(QueryError) -> Worker {
+        var pipeline = RowPipeline(sharesStages ? plan.pipeline : try plan.pipeline.recompiled())
         // Before the pipeline is copied into the worker: the sink numbers names of its own.
-        let sink = RangeSink(
-            measure, grid: grid, range: aggregation.range, offset: aggregation.offset, split: split, grouping: grouping,
-            refusesErrors: refusesErrors, showsUnwrapped: showsUnwrapped,
-            panes: panes, exact: exact,
-            names: &pipeline.names, context: context)
+        let sink = try RangeSink(plan, grid: grid, split: split, panes: panes, exact: exact, names: &pipeline.names, context: context)
         return Worker(pipeline: pipeline, sink: sink)
     }
 
     /// What was counted of these blocks and is not to be: ``InstantSplit``. There is hardly ever any.
-    private func leftOut(of units: [Int]) throws(QueryError) -> [RangeSink.Series] {
-        guard let split else { return [] }
-        let scan = try scan(readingLines: true)
+    private func leftOut(of units: Set<Int>, in time: TimeRange) throws(QueryError) -> [RangeSink.Series] {
+        guard let split, !units.isEmpty else { return [] }
         var worker = try worker()
-        var batch = LogBatch()
-        var statistics = QueryStatistics()
-        for unit in units {
-            try context.check()
-            do throws(StorageError) { try scan.read(unit, into: &batch, statistics: &statistics) } catch {
-                throw context.failure(error)
+        var (batch, statistics) = (LogBatch(), QueryStatistics())
+        do {
+            let scan = try context.snapshot.scan(plan.pipeline.request(time))
+            // Numbers differ from those of the first scan, which may have ruled units out.
+            for unit in scan.units.indices where units.contains(scan.units[unit].arrival) {
+                try context.check()
+                try scan.read(unit, into: &batch, statistics: &statistics)
+                split.select(in: &batch, offset: aggregation.offset)
+                try worker.pipeline.run(batch, streams: scan.streams, into: &worker.sink)
             }
-            split.select(in: &batch, offset: aggregation.offset)
-            try worker.pipeline.run(batch, streams: scan.streams, into: &worker.sink)
+        } catch let error as StorageError { throw context.failure(error) } catch {
+            throw error as? QueryError ?? QueryError(.internal, "\(error)")
         }
         return worker.sink.series
-    }
-
-    /// A window is (t - range, t]: all of them together.
-    private var scanTime: TimeRange { aggregation.times(start: grid.start, end: grid.end) }
-
-    /// Names that the query reads; nil: it may read any. Parsers need not make labels of the others.
-    static func neededNames(_ aggregation: RangeAggregation, _ kept: SeriesGrouping) -> Set<String>? {
-        guard case .by(let labels) = kept else { return nil }
-        var names = Set(labels)
-        if let unwrap = aggregation.unwrap {
-            names.insert(unwrap.label)
-            for filter in unwrap.filters { filter.collectNames(&names) }
-        }
-        for stage in aggregation.log.stages {
-            guard let more = stage.names else { return nil }
-            names.formUnion(more)
-        }
-        // Whether details outlast their error depends on all that a parser finds.
-        if names.contains(RowNames.errorDetails) { return nil }
-        // `app_extracted` is made of the name found in the line.
-        for name in names where name.hasSuffix("_extracted") { names.insert(String(name.dropLast("_extracted".count))) }
-        return names
     }
 
     private func evaluate(_ series: [RangeSink.Series]) throws(QueryError) -> [StepSeries] {
@@ -220,19 +161,25 @@ struct RangeEvaluator {
             return [result]
         }
         let (function, isUnwrapped) = (function, aggregation.unwrap != nil)
-        var results: [StepSeries] = []
-        for one in series {
-            try context.check()
+        var (results, chosen) = ([StepSeries](), 0)
+        for (number, one) in series.enumerated() {
+            if number & 0xFF == 0 { try context.check() }
             var result = StepSeries(labels: one.labels)
             if !isUnwrapped, let value = function.ofRows {
                 result = counted(one, value)
             } else if isUnwrapped, let value = function.ofSamples {
                 let samples = try SampleWindows(
-                    one, grid: grid, range: aggregation.range, isByWindow: function.remainder == .near && !context.plain, context: context)
+                    one, grid: grid, range: aggregation.range, isByWindow: function.remainder == .near && plan.combinesSamples,
+                    context: context)
                 result = try samples.evaluate(value, parameter: aggregation.parameter ?? 0)
             }
             try context.reserve(result.byteCount)
             results.append(result)
+            guard let top = plan.top, results.count >= 2 * chosen + Self.candidatesMax else { continue }
+            let before = results.byteCount
+            results = try context.withScratch(before) { VectorReduction.run(top, results, grid) }
+            context.release(before - results.byteCount)
+            chosen = results.count
         }
         return results
     }
@@ -244,19 +191,6 @@ struct RangeEvaluator {
             rows += series.counts[change: point]
             bytes += series.bytes[change: point]
             return rows > 0 ? value(Double(rows), Double(bytes), seconds) : nil
-        }
-    }
-}
-
-extension LabelFilter {
-    /// Names the filter reads.
-    func collectNames(_ names: inout Set<String>) {
-        switch self {
-        case .string(let matcher): names.insert(matcher.name)
-        case .number(let name, _, _), .duration(let name, _, _), .bytes(let name, _, _), .ip(let name, _, _): names.insert(name)
-        case .and(let left, let right), .or(let left, let right):
-            left.collectNames(&names)
-            right.collectNames(&names)
         }
     }
 }

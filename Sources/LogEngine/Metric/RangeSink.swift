@@ -13,6 +13,9 @@ struct RangeSink: RowSink {
     }
 
     struct Series: Sendable {
+        /// Without the text of its labels, its counts and its samples.
+        static let byteCount = 256
+
         var labels: Labels
         /// Of the rows in the window of each point, and of their bytes.
         var counts = StepCounts()
@@ -33,7 +36,7 @@ struct RangeSink: RowSink {
     }
 
     /// A sample in its arrays, and what sorting them takes.
-    private static let sampleBytes = 40
+    static let sampleBytes = 40
     private static let samplesPerReserve = 64
     /// Fewer are not worth gathering by kind.
     private static let rowsPerStepMin = 8
@@ -43,7 +46,7 @@ struct RangeSink: RowSink {
     private let range: Int64
     private let offset: Int64
     private let grouping: SeriesGrouping
-    private let refusesErrors: Bool
+    private let rejectsErrors: Bool
     /// The unwrapped label, where series do not have it.
     private let hidden: Int32?
     private let key: SeriesKey
@@ -66,6 +69,7 @@ struct RangeSink: RowSink {
     private let split: InstantSplit?
     /// A row of the block lies just on a cut.
     private(set) var touchedCut = false
+    private var isNewBlock = true
     private var sinceCheck = 0
     /// How samples may be put together where there are too many; nil: each counts.
     private let panes: SamplePanes?
@@ -78,39 +82,41 @@ struct RangeSink: RowSink {
     private var samplesMax: Int
     /// Memory that is held for series and samples.
     private(set) var reserved = 0
+    /// The part of it for `numbers`.
+    private var keyMemory = 0
 
-    /// - Parameters:
-    ///   - refusesErrors: whether a row that failed ends the query.
-    ///   - showsUnwrapped: whether series have the label that is unwrapped.
     init(
-        _ measure: Measure, grid: StepGrid, range: Int64, offset: Int64, split: InstantSplit?, grouping: SeriesGrouping,
-        refusesErrors: Bool, showsUnwrapped: Bool,
-        panes: SamplePanes?, exact: ExactSamples?, names: inout RowNames, context: QueryContext
-    ) {
-        (self.panes, self.exact, joinsSamples) = (panes, exact, panes?.isExact == true && !context.plain)
+        _ plan: RangePlan, grid: StepGrid, split: InstantSplit?, panes: SamplePanes?, exact: ExactSamples?, names: inout RowNames,
+        context: QueryContext
+    ) throws(QueryError) {
+        let aggregation = plan.aggregation
+        if let unwrap = aggregation.unwrap {
+            measure = .samples(try UnwrapStage(unwrap, names: &names))
+        } else {
+            measure = .counts(bytes: aggregation.operation.function.countsBytes)
+        }
+        (self.panes, self.exact, joinsSamples) = (panes, exact, panes?.isExact == true && plan.combinesSamples)
         samplesMax = exact?.share ?? SamplePanes.samplesMax
-        self.measure = measure
-        self.refusesErrors = refusesErrors
+        rejectsErrors = plan.rejectsErrors
         switch measure {
         case .counts: (self.split, hidden) = (split, nil)
-        case .samples(let unwrap): (self.split, hidden) = (nil, showsUnwrapped ? nil : unwrap.name)
+        case .samples(let unwrap): (self.split, hidden) = (nil, plan.showsUnwrapped ? nil : unwrap.name)
         }
         self.grid = grid
-        self.range = range
-        self.offset = offset
-        self.grouping = grouping
+        (range, offset, grouping) = (aggregation.range, aggregation.offset, plan.grouping)
         self.context = context
         key = SeriesKey(grouping, names: &names)
-        known = KnownSamples(names: names.table.wanted)
+        known = KnownSamples(names: plan.pipeline.usedLabels)
         if case .counts(bytes: true) = measure { countsBytes = true } else { countsBytes = false }
     }
 
-    mutating func begin(_ batch: LogBatch) { touchedCut = false }
+    mutating func begin(_ batch: LogBatch) { (touchedCut, isNewBlock) = (false, true) }
 
     mutating func take(_ rows: RunRows, _ labels: inout RunLabels, of batch: LogBatch, names: inout RowNames) throws(QueryError) {
-        tally.begin(labels.kinds)
+        // Streams mostly differ in labels that the query does not read.
+        if !known.begin(labels.stream) || isNewBlock { tally.begin(labels.kinds) }
+        isNewBlock = false
         try tick(rows.count)
-        known.begin(labels.stream)
         guard case .counts = measure else {
             let kinds = labels.kinds
             return try rows.forEach { (row) throws(QueryError) in
@@ -124,7 +130,8 @@ struct RangeSink: RowSink {
         }
         if let split, split.cuts(rows, batch.timestamps, offset: offset) { touchedCut = true }
         if labels.kinds.codes.isEmpty && !countsBytes {
-            guard let (series, _) = try sample(of: rows[0], &labels, batch, &names) else { return }
+            if !tally.knows(0) { tally.learn(0, try sample(of: rows[0], &labels, batch, &names)) }
+            guard let series = tally.slots[0].series else { return }
             passed += rows.count
             return try count(rows, batch.timestamps, in: series)
         }
@@ -209,7 +216,7 @@ struct RangeSink: RowSink {
             guard let unwrapped = unwrap.value(&labels) else { return nil }
             value = unwrapped
         }
-        if refusesErrors, let error = labels.error { throw Self.pipelineError(error, labels.labels(names, [.stream, .metadata, .parsed])) }
+        if rejectsErrors, let error = labels.error { throw Self.pipelineError(error, labels.labels(names, [.stream, .metadata, .parsed])) }
         return (try number(labels, &names), value)
     }
 
@@ -328,7 +335,8 @@ struct RangeSink: RowSink {
         let (number, isNew) = lastKey.withUnsafeBytes { numbers.number(of: $0) }
         lastNumber = keyed.firstSeries + number
         if !isNew { return lastNumber }
-        try reserve(256 + 3 * lastKey.count)
+        keyMemory += 64 + 2 * lastKey.count
+        try reserve(64 + 2 * lastKey.count + Series.byteCount + lastKey.count)
         if let name = key.labels(labels, except: hidden) {
             series.append(Series(labels: name))
             return lastNumber
@@ -339,13 +347,15 @@ struct RangeSink: RowSink {
         return lastNumber
     }
 
-    /// Takes away what another sink has counted.
-    static func subtract(_ excess: [Series], from all: inout [Series], _ grid: StepGrid) {
-        for series in excess {
-            guard let known = all.firstIndex(where: { $0.labels == series.labels }) else { continue }
-            all[known].counts.add(series.counts, times: -1, pointsMax: grid.count)
-            all[known].bytes.add(series.bytes, times: -1, pointsMax: grid.count)
+    /// Hands over the series, with their memory, and begins again.
+    mutating func drain() -> RangePartial.Batch {
+        defer {
+            (series, numbers, lastNumber, keyed.firstSeries) = ([], NumberedTexts(), -1, 0)
+            (reserved, keyMemory, samples, samplesReserved) = (0, 0, 0, 0)
+            known.removeAll()
         }
+        context.release(keyMemory)
+        return RangePartial.Batch(series: series, reserved: reserved - keyMemory)
     }
 
     private static func pipelineError(_ error: String, _ labels: Labels) -> QueryError {
@@ -354,34 +364,5 @@ struct RangeSink: RowSink {
             "pipeline error: '\(error)' for series: '\(labels)'.\nUse a label filter to intentionally skip this error. (e.g | __error__!=\"\(error)\").\n"
                 + "To skip all potential errors you can match empty errors.(e.g __error__=\"\")\n"
                 + "The label filter can also be specified after unwrap. (e.g | unwrap latency | __error__=\"\" )\n")
-    }
-
-    /// The series of all workers, those of equal labels put together.
-    static func merged(_ sinks: [RangeSink], _ grid: StepGrid) -> [Series] {
-        var all: [Series] = []
-        var numbers = HashIndex()
-        all.reserveCapacity(sinks.reduce(0) { $0 + $1.series.count })
-        for sink in sinks {
-            for series in sink.series {
-                let hash = series.labels.encoded.withUnsafeBytes { KeyedHash.of($0) }
-                guard let known = numbers.number(hash, where: { all[$0].labels == series.labels }) else {
-                    numbers.add(hash)
-                    all.append(series)
-                    continue
-                }
-                all[known].counts.add(series.counts, pointsMax: grid.count)
-                all[known].bytes.add(series.bytes, pointsMax: grid.count)
-                if series.times.isEmpty { continue }
-                if !series.weights.isEmpty || !all[known].weights.isEmpty {
-                    func weights(_ series: Series) -> [Int] {
-                        series.weights.isEmpty ? [Int](repeating: 1, count: series.times.count) : series.weights
-                    }
-                    all[known].weights = weights(all[known]) + weights(series)
-                }
-                all[known].times += series.times
-                all[known].values += series.values
-            }
-        }
-        return all
     }
 }

@@ -128,8 +128,9 @@ struct Moments {
     var sum = 0.0
     var mean = 0.0
     var squares = 0.0
-    var least = Double.infinity
-    var greatest = -Double.infinity
+    /// NaN only if all samples are.
+    var least = Double.nan
+    var greatest = Double.nan
 
     mutating func add(_ value: Double) {
         count += 1
@@ -150,8 +151,8 @@ struct Moments {
         let delta = other.mean - mean
         all.mean = mean + delta * Double(other.count) / Double(all.count)
         all.squares = squares + other.squares + delta * delta * Double(count) * Double(other.count) / Double(all.count)
-        all.least = min(least, other.least)
-        all.greatest = max(greatest, other.greatest)
+        all.least = other.least < least || least.isNaN ? other.least : least
+        all.greatest = other.greatest > greatest || greatest.isNaN ? other.greatest : greatest
         return all
     }
 }

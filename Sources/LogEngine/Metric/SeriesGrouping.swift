@@ -20,6 +20,9 @@ enum SeriesGrouping: Sendable {
     /// Labels that it names to be shown.
     var shown: [String] { if case .by(let names) = self { names } else { [] } }
 
+    /// The labels that may be in the name of a series.
+    var names: NameSet { if case .by(let names) = self { NameSet(names) } else { .all } }
+
     /// Of a group an empty label is none.
     func labels(_ labels: Labels) -> Labels {
         switch self {

@@ -17,6 +17,8 @@ public struct LabelNameTable: Sendable {
 
     private var names: [String] = []
     private var nameBytes: [[UInt8]] = []
+    /// The first 16 bytes of each name, which decide most comparisons.
+    private var prefixes: [UInt128] = []
     private var isWanted: [Bool] = []
     private var isNeeded: [Bool] = []
     private var mayHoldNeeded: [Bool] = []
@@ -35,7 +37,7 @@ public struct LabelNameTable: Sendable {
     private(set) var generation = 0
 
     /// What a name and its key take besides their bytes.
-    private static let bytesPerName = 200
+    private static let bytesPerName = 216
     var memoryBytes: Int { 3 * storedBytes + keyBytes.count + Self.bytesPerName * names.count }
 
     /// Bytes of names beyond which ``trim()`` forgets.
@@ -64,8 +66,13 @@ public struct LabelNameTable: Sendable {
         }
     }
 
+    /// The names after which a parser may stop even earlier, because the query ignores errors.
+    var sufficient: Set<String>? {
+        didSet { for index in names.indices { isNeeded[index] = needs(names[index]) } }
+    }
+
     /// How many names a parser has to find before it may stop.
-    var neededCount: Int { needed?.count ?? .max }
+    var neededCount: Int { sufficient?.count ?? needed?.count ?? .max }
 
     public var count: Int { names.count }
 
@@ -74,7 +81,9 @@ public struct LabelNameTable: Sendable {
     public func bytes(_ id: Int) -> [UInt8] { nameBytes[id] }
 
     /// In byte order.
-    func isBefore(_ a: Int, _ b: Int) -> Bool { nameBytes[a].lexicographicallyPrecedes(nameBytes[b]) }
+    func isBefore(_ a: Int, _ b: Int) -> Bool {
+        prefixes[a] != prefixes[b] ? prefixes[a] < prefixes[b] : nameBytes[a].lexicographicallyPrecedes(nameBytes[b])
+    }
 
     func isWanted(_ id: Int) -> Bool { isWanted[id] }
 
@@ -100,6 +109,7 @@ public struct LabelNameTable: Sendable {
         for id in pinned..<names.count { byBytes[nameBytes[id]] = nil }
         names.removeSubrange(pinned...)
         nameBytes.removeSubrange(pinned...)
+        prefixes.removeSubrange(pinned...)
         isWanted.removeSubrange(pinned...)
         isNeeded.removeSubrange(pinned...)
         mayHoldNeeded.removeSubrange(pinned...)
@@ -170,6 +180,7 @@ public struct LabelNameTable: Sendable {
         let name = String(decoding: bytes, as: UTF8.self)
         names.append(name)
         nameBytes.append(bytes)
+        prefixes.append(bytes.prefix(16).reduce(0) { $0 << 8 | UInt128($1) } << (8 * max(0, 16 - bytes.count)))
         isWanted.append(wants(name))
         isNeeded.append(needs(name))
         mayHoldNeeded.append(mayHold(name))
@@ -180,7 +191,7 @@ public struct LabelNameTable: Sendable {
 
     private func wants(_ name: String) -> Bool { wanted?.contains(name) ?? true }
 
-    private func needs(_ name: String) -> Bool { needed?.contains(name) ?? false }
+    private func needs(_ name: String) -> Bool { (sufficient ?? needed)?.contains(name) ?? false }
 
     private func mayHold(_ name: String) -> Bool {
         guard let needed else { return true }

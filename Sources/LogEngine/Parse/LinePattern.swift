@@ -1,3 +1,5 @@
+import CShims
+import LogModel
 import LogQL
 
 /// The test of `|> "<_> error <_>"`; `!>` is its opposite.
@@ -5,27 +7,33 @@ import LogQL
 /// Literals must stand in this order, the first one anywhere. A pattern that ends in a literal needs the line to end there; one
 /// that ends in a capture needs something to be left. Every capture in the middle holds at least one byte.
 public struct LinePattern: Sendable {
-    private let parts: [PatternText.Part]
+    private let literals: ByteTexts
+    private let beginsWithCapture: Bool
+    private let endsInCapture: Bool
 
     /// - Throws: ``StageSetupError``: `found consecutive capture '<a><b>': invalid expression`.
     public init(_ text: [UInt8]) throws(StageSetupError) {
         let pattern = PatternText(parsing: text)
         if let fault = pattern.consecutiveFault { throw StageSetupError(fault) }
-        parts = pattern.parts
+        var literals = ByteTexts()
+        for case .literal(let literal) in pattern.parts { literals.append(literal) }
+        func isCapture(_ part: PatternText.Part?) -> Bool { if case .literal? = part { false } else { part != nil } }
+        (self.literals, beginsWithCapture, endsInCapture) = (literals, isCapture(pattern.parts.first), isCapture(pattern.parts.last))
     }
 
+    /// What every line that it matches contains.
+    var requiredTexts: [[UInt8]] { (0..<literals.count).map { Array(literals.bytes[literals.range($0)]) } }
+
     public func matches(_ line: UnsafeRawBufferPointer) -> Bool {
-        if line.isEmpty || parts.isEmpty { return line.isEmpty && parts.isEmpty }
+        let isEmpty = literals.count == 0 && !endsInCapture
+        if line.isEmpty || isEmpty { return line.isEmpty && isEmpty }
         var at = 0
-        var endsInCapture = false
-        for (index, part) in parts.enumerated() {
-            guard case .literal(let literal) = part else {
-                endsInCapture = true
-                continue
+        for index in 0..<literals.count {
+            let (hit, count) = literals.withBytes(index) {
+                (shim_find(line.baseAddress, line.count, at, $0.baseAddress, $0.count), $0.count)
             }
-            endsInCapture = false
-            guard let hit = Bytes.find(literal, in: line, from: at), index == 0 || hit > at else { return false }
-            at = hit + literal.count
+            guard hit >= 0, hit > at || index == 0 && !beginsWithCapture else { return false }
+            at = hit + count
         }
         return endsInCapture == (at < line.count)
     }

@@ -28,6 +28,9 @@ public struct PatternParser: Sendable {
         }
     }
 
+    /// The numbers of the names that it may set.
+    var labels: [Int] { captures.map(\.name).filter { $0 >= 0 } }
+
     public func parse(
         _ line: UnsafeRawBufferPointer, names: inout LabelNameTable, into found: inout ExtractedLabels
     ) -> ParseFailure? {

@@ -31,6 +31,9 @@ public struct RegexpParser: Sendable {
         guard !groups.isEmpty else { throw Self.refused("at least one named capture must be supplied") }
     }
 
+    /// The numbers of the names that it may set.
+    var labels: [Int] { groups.map(\.name) }
+
     public func parse(
         _ line: UnsafeRawBufferPointer, names: inout LabelNameTable, into found: inout ExtractedLabels
     ) -> ParseFailure? {

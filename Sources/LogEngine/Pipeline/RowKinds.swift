@@ -26,15 +26,12 @@ struct RowKinds {
 struct RunLabels {
     let kinds: RowKinds
     let stream: Labels
-    /// What rows begin with that have no metadata.
-    private let plain: RowLabels.Base
     /// Lent by the pipeline, with the buffers that they have grown.
-    var stages = RowStages(nil)
-    private var line = RowLine()
+    var stages = RowStages([], nil)
     /// Labels that rows begin with, of the set of metadata that was asked for last.
     private var base: (set: Int, labels: RowLabels.Base) = (-1, RowLabels.Base())
 
-    init(_ stream: Labels, _ plain: RowLabels.Base, _ kinds: RowKinds) { (self.stream, self.plain, self.kinds) = (stream, plain, kinds) }
+    init(_ stream: Labels, _ kinds: RowKinds) { (self.stream, self.kinds) = (stream, kinds) }
 
     /// Whoever asks keeps what it makes of the labels for all rows of the kind.
     ///
@@ -42,21 +39,17 @@ struct RunLabels {
     /// - Returns: false: they fail.
     mutating func make(_ labels: inout RowLabels, of row: Int, in batch: LogBatch, _ names: inout RowNames) throws(QueryError) -> Bool {
         let set = batch.metadataCode(row)
-        if set != base.set {
-            let metadata = batch.metadataSets[set]
-            base = (set, metadata.isEmpty ? plain : RowLabels.base(stream: stream, metadata: metadata, names: &names))
-        }
+        if set != base.set { base = (set, RowLabels.base(stream: stream, metadata: batch.metadataSets[set], names: &names)) }
         labels.reset(base.labels)
         if stages.all.isEmpty { return true }
-        guard !batch.lineEnds.isEmpty else { return try stages.run(&line, &labels, &names, time: 0) }
-        let range = batch.lineRange(batch.lineCodes.isEmpty ? row : Int(batch.lineRows[Int(batch.lineCodes[row])]))
-        var passes = false
-        var failure: QueryError?
-        batch.lines.withUnsafeBytes { lines in
-            line.reset(UnsafeRawBufferPointer(rebasing: lines[range]))
-            do throws(QueryError) { passes = try stages.run(&line, &labels, &names, time: 0) } catch { failure = error }
+        if stages.counts.evaluations & 0xFF == 0xFF { try stages.budget?.checkQuery() }
+        swap(&labels, &stages.row.labels)
+        defer { swap(&labels, &stages.row.labels) }
+        let range =
+            batch.lineEnds.isEmpty ? 0..<0 : batch.lineRange(batch.lineCodes.isEmpty ? row : Int(batch.lineRows[Int(batch.lineCodes[row])]))
+        return try batch.lines.withBytes { (lines) throws(QueryError) in
+            stages.row.line.reset(UnsafeRawBufferPointer(rebasing: lines[range]))
+            return try stages.run(&names)
         }
-        if let failure { throw failure }
-        return passes
     }
 }

@@ -144,15 +144,16 @@ struct RowLabels {
     }
 
     /// As an answer shows them: text, with the error labels.
-    func labels(_ names: RowNames, _ categories: Set<Category>) -> Labels {
-        let shown = items.filter { categories.contains($0.category) }.sorted {
+    func labels(_ names: RowNames, _ categories: [Category]) -> Labels {
+        let mask = categories.reduce(UInt8(0)) { $0 | 1 << $1.rawValue }
+        let shown = items.filter { mask >> $0.category.rawValue & 1 == 1 }.sorted {
             names.table.isBefore(Int($0.name), Int($1.name))
         }
         var labels = Labels(reserving: shown.reduce(0) { $0 + Int($1.count) + names.table.bytes(Int($1.name)).count + 4 })
         for item in shown {
             names.table.bytes(Int(item.name)).withUnsafeBytes { name in
                 withValue(item) { value in
-                    if value.allSatisfy({ $0 < 0x80 }) { return labels.append(name: name, value: value) }
+                    if value.reduce(0, |) < 0x80 { return labels.append(name: name, value: value) }
                     var text = String(decoding: value, as: UTF8.self)
                     text.withUTF8 { labels.append(name: name, value: UnsafeRawBufferPointer($0)) }
                 }

@@ -10,12 +10,15 @@ struct RowNames: Sendable {
     private var knownNumbers: [Int32] = []
     private var twins: [Int32: Int32] = [:]
 
-    mutating func number(_ name: String) -> Int32 { Int32(table.pin(name)) }
+    mutating func number(_ name: String) -> Int32 {
+        var name = name
+        return name.withUTF8 { number(UnsafeRawBufferPointer($0)) }
+    }
 
     /// The same of bytes that are UTF-8.
     mutating func number(_ name: UnsafeRawBufferPointer) -> Int32 {
         let (place, isNew) = known.number(of: name)
-        if isNew { knownNumbers.append(number(String(decoding: name, as: UTF8.self))) }
+        if isNew { knownNumbers.append(Int32(table.pin(String(decoding: name, as: UTF8.self)))) }
         return knownNumbers[place]
     }
 

@@ -6,50 +6,33 @@ import LogStorage
 struct RowPipeline {
     private let blockFilters: [LineFilterStage]
     private var stages: RowStages
-    /// Whether stages may tell rows apart that have the same labels.
-    private let readsEntries: Bool
+    private let isPerValue: Bool
     private var workSinceCheck = 0
     var names: RowNames
     private let nameMemory = Budget.reservation()
     /// The first names are part of a worker's own memory.
     private var namesReserved = 64 << 10
-    private var line = RowLine()
-    private var labels = RowLabels()
-    /// By the number of a stream: what its rows begin with that have no metadata.
-    private var bases: [(stream: Labels, base: RowLabels.Base)?] = []
-
-    private let baseMemory = Reservation(in: MemoryPool(limit: Self.baseBytesMax, parent: Budget.current?.overhead))
-
-    /// Of so many streams it is kept.
-    private static let basesMost = 1 << 14
-    private static var baseBytesMax: Int { Budget.current?.overhead.root.share(1.0 / 64, atMost: 16 << 20) ?? 16 << 20 }
+    /// Rows that the block filters have removed after storage.
+    private(set) var rowsFiltered = 0
 
     /// Work between two looks at the clock: rows, and KiB of their lines.
     private static let workPerCheck = 256
 
-    init(_ stages: [Stage], plain: Bool) throws(QueryError) { self.init(try CompiledStages(stages, plain: plain)) }
-
-    init(_ compiled: CompiledStages) {
-        (blockFilters, names, readsEntries) = (compiled.blockFilters, compiled.names, compiled.readsEntries)
-        stages = RowStages(Budget.current)
-        stages.all = compiled.rowStages
+    init(_ plan: PipelinePlan) {
+        blockFilters = plan.blockFilters.compactMap { $0.stage as? LineFilterStage }
+        stages = RowStages(plan.steps.map(\.stage), Budget.current)
+        (names, isPerValue) = (plan.names, plan.isPerValue || plan.steps.isEmpty)
     }
 
-    /// Whether the stages look at the lines of all rows that count. Counting rows needs none, and those of leading line filters are a matter
-    /// between these and storage.
-    static func needsLines(_ stages: [Stage], plain: Bool) -> Bool {
-        let ordered = StageOrder.lineFiltersFirst(stages)
-        let leading = plain || LineConditions.make(stages).isEmpty ? 0 : StageOrder.leadingLineFilters(stages).count
-        return ordered.dropFirst(leading).contains(where: \.readsEntry)
-    }
+    var counts: StageCounts { stages.counts }
 
     /// Hands the rows of a block that pass to the sink.
     mutating func run<Sink: RowSink>(_ batch: LogBatch, streams: StreamList, into sink: inout Sink) throws(QueryError) {
         let rows = passingBlockFilters(batch)
         try stages.budget?.checkQuery()
         // Where no stage tells rows apart that have the same metadata, or where lines that repeat came once.
-        let isByKind = !batch.lineCodes.isEmpty || stages.all.isEmpty || !readsEntries
-        let kinds = isByKind ? RowKinds(batch) : nil
+        let kinds = isPerValue || !batch.lineCodes.isEmpty ? RowKinds(batch) : nil
+        if let rows, !batch.runs.isEmpty { rowsFiltered += (batch.selection?.count ?? batch.count) - rows.count }
         var next = 0
         sink.begin(batch)
         for run in batch.runs {
@@ -64,16 +47,15 @@ struct RowPipeline {
                 rowsOfRun = .all(run.rows)
             }
             let stream = streams[run.stream]
-            let base = base(of: run.stream, stream, count: streams.count)
             if let kinds {
-                var labels = RunLabels(stream, base, kinds)
+                var labels = RunLabels(stream, kinds)
                 swap(&labels.stages, &stages)
                 defer { swap(&labels.stages, &stages) }
                 try sink.take(rowsOfRun, &labels, of: batch, names: &names)
                 names.table.trim()
                 try reserveNames()
             } else {
-                try runRows(rowsOfRun, stream, base, batch, &sink)
+                try runRows(rowsOfRun, stream, batch, &sink)
             }
         }
     }
@@ -95,21 +77,9 @@ struct RowPipeline {
         return rows
     }
 
-    private mutating func base(of number: Int, _ stream: Labels, count: Int) -> RowLabels.Base {
-        // A tail numbers its streams anew with every batch.
-        if number < bases.count, let known = bases[number], known.stream == stream { return known.base }
-        let made = RowLabels.base(stream: stream, metadata: [], names: &names)
-        guard number < Self.basesMost, baseMemory.reserveIfPossible(3 * stream.memoryBytes + 200) else { return made }
-        if number >= bases.count { bases += repeatElement(nil, count: min(Self.basesMost, count) - bases.count) }
-        if let old = bases[number] { baseMemory.release(3 * old.stream.memoryBytes + 200) }
-        bases[number] = (stream, made)
-        return made
-    }
-
-    /// - Parameter plain: what rows of the stream begin with that have no metadata.
-    private mutating func runRows<Sink: RowSink>(
-        _ rows: RunRows, _ stream: Labels, _ plain: RowLabels.Base, _ batch: LogBatch, _ sink: inout Sink
-    ) throws(QueryError) {
+    private mutating func runRows<Sink: RowSink>(_ rows: RunRows, _ stream: Labels, _ batch: LogBatch, _ sink: inout Sink)
+        throws(QueryError)
+    {
         var bases: [Int: RowLabels.Base] = [:]
         var (base, baseCode) = (RowLabels.Base(), -1)
         var failure: QueryError?
@@ -120,23 +90,22 @@ struct RowPipeline {
                     let code = batch.metadataCode(row)
                     if code != baseCode {
                         if bases.count > 4096 { bases.removeAll(keepingCapacity: true) }
-                        let metadata = batch.metadataSets[code]
-                        base = metadata.isEmpty ? plain : bases[code] ?? RowLabels.base(stream: stream, metadata: metadata, names: &names)
-                        if !metadata.isEmpty { bases[code] = base }
-                        baseCode = code
+                        base = bases[code] ?? RowLabels.base(stream: stream, metadata: batch.metadataSets[code], names: &names)
+                        (bases[code], baseCode) = (base, code)
                     }
-                    labels.reset(base)
-                    line.reset(
+                    stages.row.labels.reset(base)
+                    stages.row.time = batch.timestamps[row]
+                    stages.row.line.reset(
                         batch.lineEnds.isEmpty
                             ? UnsafeRawBufferPointer(start: nil, count: 0) : UnsafeRawBufferPointer(rebasing: lines[batch.lineRange(row)]))
-                    workSinceCheck += (1 + line.count >> 10) * (1 + stages.all.count >> 3)
+                    workSinceCheck += (1 + stages.row.line.count >> 10) * (1 + stages.all.count >> 3)
                     if workSinceCheck > Self.workPerCheck {
                         workSinceCheck = 0
                         try stages.budget?.checkQuery()
                         try reserveNames()
                     }
-                    guard try stages.run(&line, &labels, &names, time: batch.timestamps[row]) else { return }
-                    try sink.take(row, time: batch.timestamps[row], line: line, labels: &labels, names: &names)
+                    guard try stages.run(&names) else { return }
+                    try sink.take(row, time: batch.timestamps[row], line: stages.row.line, labels: &stages.row.labels, names: &names)
                 }
             } catch { failure = error }
         }

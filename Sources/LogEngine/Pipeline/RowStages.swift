@@ -1,56 +1,29 @@
 import LogModel
-import LogQL
 
-/// What stages make of one row: its labels, and its line.
+/// Runs stages on one row after the other.
 struct RowStages {
-    enum Stage {
-        case lineFilter(LineFilterStage)
-        case parser(ParserStage, [ParsedTest])
-        case decolorize
-        case labelFilter(LabelFilterStage)
-        case lineFormat(LineFormatStage)
-        case labelFormat(LabelFormatStage)
-        case selection(SelectionStage)
+    let all: [any PipelineStage]
+    /// Nil: nothing can end the run.
+    let budget: Budget?
+    var row = PipelineRow()
+    private(set) var counts: StageCounts
 
+    init(_ stages: [any PipelineStage], _ budget: Budget?) {
+        (all, self.budget) = (stages, budget)
+        counts = StageCounts(rejected: Array(repeating: 0, count: stages.count))
     }
 
-    var all: [Stage] = []
-    /// Asked whether to go on; nil: nothing can end the run.
-    let budget: Budget?
-    private var found = ExtractedLabels()
-
-    init(_ budget: Budget?) { self.budget = budget }
-
-    /// False: the row fails.
-    mutating func run(_ line: inout RowLine, _ labels: inout RowLabels, _ names: inout RowNames, time: Timestamp) throws(QueryError) -> Bool
-    {
-        for stage in all {
-            switch stage {
-            case .lineFilter(let filter): if !line.withBytes({ filter.passes($0) }) { return false }
-            case .parser(let parser, let tests):
-                let passes = parser.run(&line, &labels, &names, &found, tests)
-                if names.table.isOverfull {
-                    throw QueryError(
-                        .limit,
-                        "the names of nested JSON keys take more than \(LabelNameTable.inheritedBytesMax) bytes: extract only the fields "
-                            + "that the query needs, as in `json name=\"path\"`")
-                }
-                if !passes { return false }
-            case .decolorize:
-                line.replace { bytes, out in if !Decolorizer.strip(bytes, into: &out) { out.append(contentsOf: bytes) } }
-            case .labelFilter(let filter): if !filter.passes(&labels) { return false }
-            case .lineFormat(let format):
-                // A template may take thousands of steps, and a query may have hundreds of them.
-                try budget?.checkQuery()
-                format.run(&line, &labels, &names, time: time)
-            case .labelFormat(let format):
-                try budget?.checkQuery()
-                format.run(line, &labels, &names, time: time)
-            case .selection(let selection): selection.run(&labels)
+    /// Returns false if ``row`` is filtered out.
+    mutating func run(_ names: inout RowNames) throws(QueryError) -> Bool {
+        counts.evaluations += 1
+        for index in all.indices {
+            guard try all[index].run(&row, &names) else {
+                counts.rejected[index] += 1
+                return false
             }
             // Lookups are linear, so a line with thousands of labels is slow.
-            if labels.items.count > 256 { try budget?.checkQuery() }
-            if labels.isOverfull {
+            if row.labels.items.count > 256 { try budget?.checkQuery() }
+            if row.labels.isOverfull {
                 throw QueryError(
                     .limit,
                     "the labels of one line take more than \(RowLabels.bytesMax) bytes: parse fewer of them, or drop some before label_format"
@@ -58,5 +31,16 @@ struct RowStages {
             }
         }
         return true
+    }
+}
+
+/// How often the stages ran, and how often each of them dropped the row.
+struct StageCounts: Sendable {
+    var evaluations = 0
+    var rejected: [Int] = []
+
+    mutating func add(_ other: StageCounts) {
+        evaluations += other.evaluations
+        rejected = rejected.isEmpty ? other.rejected : zip(rejected, other.rejected).map(+)
     }
 }

@@ -16,9 +16,28 @@ struct RegexFactors {
             (factors, isExact) = (.anything, false)
             return
         }
-        let info = Self.info(node)
+        let info = Self.info(Self.trimmed(node))
         factors = info.condition
         isExact = info.texts != nil && !info.hasPlaces
+    }
+
+    /// Removes what matches the empty text from both ends, as in `.*word.*`: it cannot decide whether a search finds something.
+    private static func trimmed(_ node: RegexNode) -> RegexNode {
+        func isOptional(_ node: RegexNode) -> Bool {
+            switch node {
+            case .repetition(_, let least, _, _): least == 0
+            case .concatenation(let parts): parts.allSatisfy(isOptional)
+            case .alternation(let branches): branches.contains(where: isOptional)
+            case .named(_, let inner): isOptional(inner)
+            case .literal, .oneOf, .something, .place: false
+            }
+        }
+        if isOptional(node) { return .concatenation([]) }
+        switch node {
+        case .concatenation(let parts): return .concatenation(parts.drop(while: isOptional).reversed().drop(while: isOptional).reversed())
+        case .alternation(let branches): return .alternation(branches.map(trimmed))
+        default: return node
+        }
     }
 
     /// Texts multiply where alternatives follow each other: beyond this they are cut.

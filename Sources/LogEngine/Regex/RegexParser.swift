@@ -150,8 +150,13 @@ struct RegexParser {
 
     private func literal(_ bytes: [UInt8], from start: Int) -> RegexNode {
         // Go takes a broken byte of a line for U+FFFD; and what folds beyond ASCII may change its length.
-        if bytes == [0xEF, 0xBF, 0xBD] || flags.folds && bytes.contains(where: { $0 >= 0x80 }) { return something(from: start) }
-        return .literal(bytes, folds: flags.folds)
+        if bytes == [0xEF, 0xBF, 0xBD] { return something(from: start) }
+        guard flags.folds && bytes.contains(where: { $0 >= 0x80 }) else { return .literal(bytes, folds: flags.folds) }
+        // Chinese, Japanese, Korean and most other scripts have no case.
+        let isCaseless = String(decoding: bytes, as: UTF8.self).unicodeScalars.allSatisfy {
+            $0.properties.generalCategory == .otherLetter && !$0.properties.isCased
+        }
+        return isCaseless ? .literal(bytes, folds: false) : something(from: start)
     }
 
     private mutating func escape() throws(Unknown) -> RegexNode {

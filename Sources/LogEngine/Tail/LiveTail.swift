@@ -13,8 +13,8 @@ public struct LiveTail {
 
     /// - Throws: ``QueryError`` `.badRequest` for a query that cannot run.
     public init(_ query: LogQuery, categorizeLabels: Bool) throws(QueryError) {
-        matching = try LabelMatching(refusing: query.matchers)
-        pipeline = try RowPipeline(query.stages, plain: false)
+        let plan = try PipelinePlan(query, passes: PlanPass.passes(plain: false))
+        (matching, pipeline) = (plan.matching, RowPipeline(plan))
         self.categorizeLabels = categorizeLabels
     }
 
@@ -40,18 +40,5 @@ public struct LiveTail {
     /// Entries that the feed had no room for, of streams that match: whether their lines pass is not known any more.
     public func dropped(of delivery: BatchFeed.Delivery) -> [(labels: Labels, time: Timestamp)] {
         delivery.dropped.filter { matching.matches($0.labels) }
-    }
-}
-
-extension QueryEngine {
-    /// What a tail begins with: the newest `limit` entries since `start`, ascending by time.
-    public func tailHistory(
-        _ query: LogQuery, since start: Timestamp, limit: Int, categorizeLabels: Bool, over snapshot: any LogSnapshot
-    ) async throws(QueryError) -> ([TailLine], QueryStatistics) {
-        let request = LogQueryRequest(
-            query: query, time: TimeRange(start: start, end: .max), limit: limit, direction: .backward, categorizeLabels: categorizeLabels)
-        let (result, statistics) = try await runLog(request, over: snapshot)
-        guard case .streams(let streams) = result else { return ([], statistics) }
-        return (TailLine.ascending(streams), statistics)
     }
 }

@@ -20,7 +20,7 @@ public struct TailLine: Sendable, Equatable {
     /// The entries of an answer ascending by time; those of one time and stream in the order in which they arrived.
     ///
     /// - Parameter streams: of a backward query.
-    static func ascending(_ streams: [ResultStream]) -> [TailLine] {
+    public static func ascending(_ streams: [ResultStream]) -> [TailLine] {
         let lines = streams.flatMap { stream in stream.entries.reversed().map { TailLine(labels: stream.labels, entry: $0) } }
         return ascending(lines)
     }

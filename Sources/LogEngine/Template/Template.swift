@@ -24,6 +24,11 @@ public struct Template: Sendable {
     public let fieldNames: [String]
     /// The template also reads labels it does not name: `{{.}}`, `{{range .}}`.
     public let readsAllLabels: Bool
+    let readsLine: Bool
+    let readsTime: Bool
+    /// Whether it may read the current time. `date` does when its argument is not a time.
+    let readsClock: Bool
+    let canFail: Bool
     private let pieces: [Piece]?
     private let program: TemplateProgram
     private let slotNames: [[UInt8]: Int]
@@ -39,6 +44,9 @@ public struct Template: Sendable {
             name: kind.rawValue, text: Array(text.utf8), body: body, definitions: parser.definitions, patterns: parser.patterns)
         fieldNames = parser.fieldNames
         readsAllLabels = parser.readsAllLabels
+        (readsLine, readsTime) = (parser.calls.contains("__line__"), parser.calls.contains("__timestamp__"))
+        readsClock = !parser.calls.isDisjoint(with: ["now", "date"])
+        canFail = body.contains(where: \.canFail)
         pieces = Self.pieces(body)
         var slots: [[UInt8]: Int] = [:]
         for (slot, name) in parser.fieldNames.enumerated() { slots[Array(name.utf8)] = slot }
@@ -103,7 +111,8 @@ public struct Template: Sendable {
         var run = TemplateRun(
             program,
             TemplateContext(
-                line: [UInt8](line), timestamp: timestamp, patterns: program.patterns, slots: slots, slotNames: slotNames, labels: labels))
+                line: readsLine ? [UInt8](line) : [], timestamp: timestamp, patterns: program.patterns, slots: slots, slotNames: slotNames,
+                labels: labels))
         try run.run()
         output.append(contentsOf: run.output)
     }

@@ -20,6 +20,8 @@ struct TemplateParser {
     private(set) var fieldNames: [String] = []
     private var fieldSlots: [[UInt8]: Int] = [:]
     private(set) var readsAllLabels = false
+    /// The names of the functions that are called.
+    private(set) var calls = Set<String>()
     /// String literals that are arguments of functions on regular expressions.
     private(set) var patterns = TemplatePatterns()
 
@@ -368,6 +370,7 @@ struct TemplateParser {
         switch token.kind {
         case .identifier:
             guard functions.contains(token.bytes) else { throw error("function \(GoQuote.quoted(token.text)) not defined") }
+            calls.insert(token.text)
             return .identifier(position: at, token.bytes)
         case .dot:
             readsAllLabels = true

@@ -1,11 +1,22 @@
 /// What a query cost; the server prints it in Loki's `stats` object and in its metrics.
 public struct QueryStatistics: Sendable, Equatable {
+    /// Rows that filters have removed before the stages ran, by the kind of filter.
+    public struct Pruned: Sendable, Equatable {
+        public var byMetadata = 0
+        public var byLines = 0
+        public var byFields = 0
+    }
+
+    public var pruned = Pruned()
+    /// How often the stages of the pipeline ran.
+    public var evaluations = 0
+    /// The plan, line by line, if it was asked for.
+    public var explanation: [String] = []
     public var linesProcessed = 0
     public var bytesProcessed = 0
     public var metadataBytesProcessed = 0
     public var linesAfterFilters = 0
     public var entriesReturned = 0
-    public var segmentsTouched = 0
     public var blocksRead = 0
     /// Blocks that were ruled out without reading their lines, by what ruled them out.
     public var skips = BlockSkips()
@@ -30,12 +41,15 @@ public struct QueryStatistics: Sendable, Equatable {
     public var blocksSkipped: Int { skips.total }
 
     public mutating func add(_ other: QueryStatistics) {
+        pruned.byMetadata += other.pruned.byMetadata
+        pruned.byLines += other.pruned.byLines
+        pruned.byFields += other.pruned.byFields
+        evaluations += other.evaluations
         linesProcessed += other.linesProcessed
         bytesProcessed += other.bytesProcessed
         metadataBytesProcessed += other.metadataBytesProcessed
         linesAfterFilters += other.linesAfterFilters
         entriesReturned += other.entriesReturned
-        segmentsTouched += other.segmentsTouched
         blocksRead += other.blocksRead
         skips.add(other.skips)
         rowsDecided += other.rowsDecided

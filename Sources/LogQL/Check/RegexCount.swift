@@ -35,7 +35,7 @@ enum RegexCount {
         case .labelFilter(let filter): count(filter)
         case .regexp: 1
         case .drop(let selections), .keep(let selections): selections.count { $0.matcher?.operation.isRegex == true }
-        case .json, .logfmt, .pattern, .unpack, .decolorize, .lineFormat, .labelFormat: 0
+        default: 0
         }
     }
 

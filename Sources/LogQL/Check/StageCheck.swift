@@ -14,8 +14,8 @@ enum StageCheck {
         case .logfmt(let logfmt): logfmt.extractions.lazy.compactMap { logfmtReason($0.path) }.first
         case .labelFilter(let filter): self.reason(filter)
         case .labelFormat(let formats): self.reason(formats)
-        case .regexp, .pattern: nil  // checked where they are read: their messages do not name the stage
-        case .unpack, .decolorize, .lineFormat, .drop, .keep: nil
+        // `regexp` and `pattern` are checked where they are read: their messages do not name the stage.
+        default: nil
         }
     }
 

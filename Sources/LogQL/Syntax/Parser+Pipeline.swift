@@ -65,48 +65,7 @@ extension Parser {
         }
     }
 
-    private mutating func stage(_ word: Word) throws(SyntaxError) -> Stage {
-        switch word {
-        case .json:
-            advance()
-            return .json(try extractions())
-        case .logfmt:
-            advance()
-            return .logfmt(try logfmt())
-        case .regexp:
-            advance()
-            let pattern = try string()
-            if let fault = RegexpStageCheck.fault(in: pattern) { throw fault }
-            return .regexp(pattern)
-        case .pattern:
-            advance()
-            let pattern = try string()
-            if let fault = PatternText(parsing: Array(pattern.utf8)).parserFault { throw .meaning(fault) }
-            return .pattern(pattern)
-        case .unpack:
-            advance()
-            return .unpack
-        case .decolorize:
-            advance()
-            return .decolorize
-        case .lineFormat:
-            advance()
-            return .lineFormat(try string())
-        case .labelFormat:
-            advance()
-            return .labelFormat(try labelFormats())
-        case .drop:
-            advance()
-            return .drop(try selections())
-        case .keep:
-            advance()
-            return .keep(try selections())
-        default:
-            throw unexpected()
-        }
-    }
-
-    private mutating func logfmt() throws(SyntaxError) -> LogfmtStage {
+    mutating func logfmt() throws(SyntaxError) -> LogfmtStage {
         var stage = LogfmtStage()
         while case .parserFlag(let flag) = current {
             switch flag {
@@ -120,7 +79,7 @@ extension Parser {
     }
 
     /// `a, b="path"`, possibly nothing.
-    private mutating func extractions() throws(SyntaxError) -> [LabelExtraction] {
+    mutating func extractions() throws(SyntaxError) -> [LabelExtraction] {
         guard case .identifier = current else { return [] }
         var extractions: [LabelExtraction] = []
         repeat {
@@ -131,7 +90,7 @@ extension Parser {
     }
 
     /// `a=b, c="{{.d}}"`
-    private mutating func labelFormats() throws(SyntaxError) -> [LabelFormat] {
+    mutating func labelFormats() throws(SyntaxError) -> [LabelFormat] {
         var formats: [LabelFormat] = []
         repeat {
             let name = try identifier()
@@ -147,7 +106,7 @@ extension Parser {
     }
 
     /// `level, path=~"/health.*"`
-    private mutating func selections() throws(SyntaxError) -> [LabelSelection] {
+    mutating func selections() throws(SyntaxError) -> [LabelSelection] {
         var selections: [LabelSelection] = []
         repeat {
             let name = try identifier()

@@ -17,22 +17,6 @@ public struct LogQuery: Equatable, Sendable {
     }
 }
 
-/// One stage of a pipeline.
-public enum Stage: Equatable, Sendable {
-    case lineFilter(LineFilter)
-    case json([LabelExtraction])
-    case logfmt(LogfmtStage)
-    case regexp(String)
-    case pattern(String)
-    case unpack
-    case decolorize
-    case labelFilter(LabelFilter)
-    case lineFormat(String)
-    case labelFormat([LabelFormat])
-    case drop([LabelSelection])
-    case keep([LabelSelection])
-}
-
 /// `name="path"` behind `json` or `logfmt`; `json name` is `json name="name"`.
 public struct LabelExtraction: Equatable, Sendable {
     public var name: String

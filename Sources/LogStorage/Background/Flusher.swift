@@ -64,13 +64,13 @@ struct Flusher: Sendable {
         // Small ones share objects, and stand together for it.
         let large = parts.partition { $0.bytes >= SegmentBatch.smallBytes }
         parts = parts[..<large].sorted { $0.tenant < $1.tenant } + parts[large...].sorted { $0.tenant < $1.tenant }
-        let batch = SegmentBatch(catalog.objects, ids: state.withLock { $0.segments.takeIDs(parts.count) })
+        let batch = SegmentBatch(catalog.objects, ids: state.withLock { $0.segments.takeIDs(parts.count) }, threads: options.flushThreads)
         do {
             return try budgets.run(.flush, memoryBytes: head.memoryBytes, rawBytes: head.bytes) {
                 for part in parts {
                     let origin = { (id: UInt64) in SegmentOrigin.flushed(id, log: head.lastLog, logBytes: head.lastLogBytes) }
                     _ = try batch.write(tenant: part.tenant, bytes: part.bytes, options: options, version: part.version, origin: origin) {
-                        try Self.write(head.tenants[part.tenant]!, time: part.time, to: $0)
+                        try head.tenants[part.tenant]!.write(time: part.time, to: $0)
                     }
                 }
                 return try batch.finish()
@@ -78,25 +78,6 @@ struct Flusher: Sendable {
         } catch {
             batch.abandon()
             throw StorageError(.unavailable, "\(error)")
-        }
-    }
-
-    private static func write(_ head: HeadColumns, time: TimeRange, to writer: SegmentWriter) throws(ObjectStoreError) {
-        for number in Labels.order(of: head.streams.lazy.map(\.labels)) {
-            let (isAscending, first, last) = (head.streams[number].isAscending, head.streams[number].first, head.streams[number].last)
-            guard time.overlaps(first: first, last: last) else { continue }
-            if isAscending && time.contains(first) && time.contains(last) {
-                writer.begin(head.streams[number].labels)
-                try head.forEachRun(of: number) { run throws(ObjectStoreError) in
-                    try writer.append(head.chunks[run.chunk], rows: run.rows)
-                }
-                continue
-            }
-            var entries = EntryColumns()
-            head.appendSorted(number, in: time, to: &entries)
-            if entries.isEmpty { continue }
-            writer.begin(head.streams[number].labels)
-            try writer.append(entries, rows: 0..<entries.count)
         }
     }
 

@@ -107,7 +107,7 @@ public final class SegmentRewriting {
         do throws(ObjectStoreError) {
             let writer = try SegmentWriter(
                 store.objects, name: SegmentRecord.objectName(id), tenant: live.record.tenant,
-                options: store.options, version: max(SegmentFormat.version, reader.directory.version))
+                options: store.options, version: max(4, reader.directory.version))
             output = Output(id: id, log: log, writer: writer)
         } catch { throw failure(error) }
     }

@@ -60,8 +60,8 @@ struct BlockIndex: Sendable {
             let number = try reader.varintCount()
             guard number < known.count else { throw FormatError(.invalid("template \(number) of \(known.count)"), at: at) }
             var columns: [Int] = []
+            columns.reserveCapacity(min(known[number].slots, reader.left))
             for _ in 0..<known[number].slots { columns.append(try reader.varintCount()) }
-            guard Set(columns).count == columns.count else { throw FormatError(.invalid("two slots with one column"), at: at) }
             templates.append(Template(number: number, columns: columns))
         }
         var index = BlockIndex(frames: frames, templates: templates, codes: try PackedIntegers.decode(&reader, count: rows))
@@ -71,8 +71,13 @@ struct BlockIndex: Sendable {
             guard count > 0 && count <= rows else { throw FormatError(.invalid("a column of \(count) of \(rows) rows"), at: at) }
             index.columns.append(try Column.decode(&reader, Column.Head(version: version, count: count)))
         }
-        guard templates.allSatisfy({ $0.columns.allSatisfy { $0 < index.columns.count } }) else {
-            throw FormatError(.invalid("a slot without a column"), at: reader.offset)
+        var lastUser = [Int](repeating: -1, count: index.columns.count)
+        for (place, template) in templates.enumerated() {
+            for column in template.columns {
+                guard column < lastUser.count else { throw FormatError(.invalid("a slot without a column"), at: reader.offset) }
+                guard lastUser[column] != place else { throw FormatError(.invalid("two slots with one column"), at: reader.offset) }
+                lastUser[column] = place
+            }
         }
         index.grams = try range(&reader, below: filterBytes)
         index.keys = try range(&reader, below: filterBytes)

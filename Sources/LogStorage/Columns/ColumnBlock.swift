@@ -14,13 +14,21 @@ final class ColumnBlock {
     private var knownRows: [(templates: [Bool], rows: RowBits)] = []
     private let keptRows: TemplateRows?
     private var open: [OpenColumn?]
+    /// Templates from this place on were made by ``narrowed(to:)``, and have only some keys of their lines.
+    private let firstNarrow: Int
 
-    init(_ index: BlockIndex, templates: [LineTemplate], frames: ColumnFrames, times: [Timestamp]) throws(FormatError) {
-        (self.index, self.templates, self.frames, self.times) = (index, templates, frames, times)
+    convenience init(_ index: BlockIndex, templates: [LineTemplate], frames: ColumnFrames, times: [Timestamp]) throws(FormatError) {
         guard index.templates.count <= UInt16.max else { throw FormatError(.invalid("\(index.templates.count) templates"), at: 0) }
+        let codes = try index.codes.shortCodes(frames, below: index.templates.count)
+        try self.init(index, templates: templates, frames: frames, times: times, codes: codes, firstNarrow: .max)
+    }
+
+    init(_ index: BlockIndex, templates: [LineTemplate], frames: ColumnFrames, times: [Timestamp], codes: [UInt16], firstNarrow: Int)
+        throws(FormatError)
+    {
+        (self.index, self.templates, self.frames, self.times, self.firstNarrow) = (index, templates, frames, times, firstNarrow)
         var counts = [Int](repeating: 0, count: index.templates.count)
-        let codes = try index.codes.shortCodes(frames, below: counts.count)
-        let kept = TemplateRows(codes, templates: counts.count, frames)
+        let kept = firstNarrow == .max ? TemplateRows(codes, templates: counts.count, frames) : nil
         if let kept { counts = counts.indices.map { kept.count(of: $0) } } else { for code in codes { counts[Int(code)] &+= 1 } }
         guard codes.count == times.count else { throw FormatError(.truncated(needed: times.count, left: codes.count), at: 0) }
         var rows = [Int](repeating: 0, count: index.columns.count)
@@ -36,9 +44,15 @@ final class ColumnBlock {
 
     func column(_ number: Int) throws(FormatError) -> OpenColumn {
         if let column = open[number] { return column }
-        let column = try OpenColumn(index.columns[number], frames)
+        let column = try column(number, only: nil)
         open[number] = column
         return column
+    }
+
+    /// - Parameter picks: the numbers of the wanted values, ascending; nil: all.
+    func column(_ number: Int, only picks: [Int]?) throws(FormatError) -> OpenColumn {
+        let needsTimes = index.columns[number].form is FieldsForm
+        return try OpenColumn(index.columns[number], frames, only: picks, times: needsTimes ? rows(of: number).map { times[Int($0)] } : nil)
     }
 
     /// The rows of some templates, which are given by their places.
@@ -79,15 +93,17 @@ final class ColumnBlock {
         let sources = needed.indices.map { place -> Source? in
             if needed[place] == 0 { return nil }
             let template = index.templates[place]
-            guard !projected.isEmpty, let projected = projected[place] else {
-                return Source(texts: templates[template.number].texts, columns: template.columns)
+            if !projected.isEmpty, let projected = projected[place] {
+                return Source(text: projected.text, columns: projected.slots.map { template.columns[$0.number] })
             }
-            return Source(texts: projected.texts, columns: projected.slots.map { template.columns[$0.number] })
+            let known = templates[template.number]
+            if place >= firstNarrow && !known.isWhole { return Source(text: [0], columns: template.columns.suffix(1)) }
+            return Source(text: known.bytes, columns: place < firstNarrow ? template.columns : [template.columns[0]])
         }
         var capacity = 0
         var isRead = [Bool](repeating: false, count: index.columns.count)
         for case (let source?, let rows) in zip(sources, needed) {
-            let longest = source.columns.reduce(source.texts.reduce(0) { $0 + $1.count }) { $0 + index.columns[$1].stamp.longest }
+            let longest = source.columns.reduce(source.text.count) { $0 + index.columns[$1].stamp.longest }
             capacity = min(bytesMax, capacity + min(bytesMax, longest) * rows)
             for column in source.columns { isRead[column] = true }
         }
@@ -95,7 +111,7 @@ final class ColumnBlock {
         let plans = try plan(sources, isRead) { column throws(FormatError) in
             guard isSparse, let wanted else { return try self.column(column) }
             if picked[column] == nil {
-                picked[column] = try OpenColumn(index.columns[column], frames, only: users(of: column).places(of: wanted))
+                picked[column] = try self.column(column, only: users(of: column).places(of: wanted))
             }
             return picked[column]!
         }
@@ -114,30 +130,15 @@ final class ColumnBlock {
         }
     }
 
-    /// A text, and the value behind it.
-    private struct Op {
-        var text: Stored<UInt8>
-        /// Nil: the last text has no value behind it.
-        var cursor: UnsafePointer<ColumnCursor>?
-        var column: Int
-
-        /// - Parameter next: of each column the number of its next value.
-        @inline(__always)
-        func write(_ next: UnsafePointer<Int>, time: Timestamp, to out: inout LineBuffer) -> Bool {
-            guard out.append(text) else { return false }
-            guard let cursor else { return true }
-            return ColumnCursor.append(cursor, next[column], time: time, to: &out)
-        }
-    }
-
     /// What lines of a template are written from.
     private struct Source {
-        var texts: [[UInt8]]
+        /// With a zero byte for each column.
+        var text: [UInt8]
         var columns: [Int]
     }
 
     private struct Plan {
-        var ops: Stored<Op>
+        var ops: Stored<WriteOp>
         /// Those of its columns that are read in any template, each once.
         var columns: Stored<Int>
     }
@@ -146,44 +147,27 @@ final class ColumnBlock {
     private func plan(_ sources: [Source?], _ isRead: [Bool], _ column: (Int) throws(FormatError) -> OpenColumn) throws(FormatError)
         -> Stored<Plan>
     {
-        var (plans, ops, read): ([Plan], [Op], [Int]) = ([], [], [])
-        // What comes before the next value that is not the same in all lines.
-        var text: [UInt8] = []
-        text.reserveCapacity(256)
+        var (plans, ops, read) = ([Plan](), WriteOps(frames.memory), [Int]())
         plans.reserveCapacity(sources.count)
-        func close(_ cursor: ColumnCursor?, _ column: Int) {
-            ops.append(op(text, cursor, column))
-            text.removeAll(keepingCapacity: true)
-        }
         for (template, source) in zip(index.templates, sources) {
             if let source {
-                for (slot, number) in source.columns.enumerated() {
-                    let open = try column(number)
-                    text += source.texts[slot]
-                    for piece in open.pieces {
-                        text += piece.text.buffer
-                        if piece.cursor.kind == .constant { text += piece.cursor.texts.bytes.buffer } else { close(piece.cursor, number) }
+                try source.text.withBytes { (text) throws(FormatError) in
+                    var start = 0
+                    for number in source.columns {
+                        var end = start
+                        while text[end] != 0 { end += 1 }
+                        ops.add(UnsafeRawBufferPointer(rebasing: text[start..<end]))
+                        ops.add(try column(number), column: number)
+                        start = end + 1
                     }
-                    text += open.tail
+                    ops.add(UnsafeRawBufferPointer(rebasing: text[start...]))
                 }
-                text += source.texts[source.columns.count]
-                close(nil, 0)
             }
             for column in template.columns where isRead[column] { read.append(column) }
-            plans.append(Plan(ops: frames.memory.copy(ops), columns: frames.memory.copy(read)))
-            ops.removeAll(keepingCapacity: true)
+            plans.append(Plan(ops: ops.finish(), columns: frames.memory.copy(read)))
             read.removeAll(keepingCapacity: true)
         }
         return frames.memory.copy(plans)
-    }
-
-    private func op(_ text: [UInt8], _ cursor: ColumnCursor?, _ column: Int) -> Op {
-        let held = cursor.map { cursor in
-            let held = frames.memory.allocate(ColumnCursor.self, 1)
-            held.initialize(to: cursor)
-            return UnsafePointer(held)
-        }
-        return Op(text: frames.memory.copy(text), cursor: held, column: column)
     }
 
     /// Answers the row that could not be written, if there is one.

@@ -4,7 +4,7 @@ import LogModel
 /// Turns the lines of a block into columns: templates first, then the values of each slot.
 final class ColumnBlockEncoder {
     /// What a block became: its frames as they are stored, and its index without the places of its filters.
-    struct Encoded {
+    struct Encoded: Sendable {
         var stored: [UInt8]
         var index: BlockIndex
         var grams: [UInt8]
@@ -13,46 +13,61 @@ final class ColumnBlockEncoder {
         var isMoved = false
     }
 
+    /// How the texts of a block are cut.
+    enum Cut {
+        case lines, metadata
+        /// Not at all.
+        case whole
+
+        var syntax: FieldsForm.Syntax? { self == .whole ? nil : self == .lines ? .json : .metadata }
+    }
+
     private var layout = BlockLayout()
     private var parser = LineParser()
     private var miner = TemplateMiner()
     private let zstd: Zstd
     private let level: Int32
+    private let version: UInt32
 
-    init(zstd: Zstd, level: Int32) {
-        (self.zstd, self.level) = (zstd, level)
+    init(zstd: Zstd, level: Int32, version: UInt32 = SegmentFormat.version) {
+        (self.zstd, self.level, self.version) = (zstd, level, version)
     }
 
     /// Of the segment, in the order they came.
     var templates: [LineTemplate] { layout.known }
 
     /// Nil: the lines do not come back from the columns as they were. That would be a defect of ours, and rows are always right.
-    func encode(lines: [UInt8], ends: [UInt32], times: [Timestamp], isMetadata: Bool = false) -> Encoded? {
+    func encode(lines: [UInt8], ends: [UInt32], times: [Timestamp], as cut: Cut = .lines) -> Encoded? {
         lines.withUnsafeBufferPointer { buffer in
             times.withUnsafeBufferPointer { timesBuffer -> Encoded? in
                 guard let base = buffer.baseAddress, let firstTime = timesBuffer.baseAddress else { return nil }
-                var encoder = ColumnEncoder(lines: base, times: firstTime)
-                Self.cut(base, ends, isMetadata: isMetadata, &parser, &miner)
+                var encoder = ColumnEncoder(lines: base, times: firstTime, version: version)
+                Self.cut(base, ends, cut, &parser, &miner)
                 layout.beginBlock()
                 let codes = miner.codes(&layout)
                 var index = BlockIndex(templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
-                miner.forEachColumn(layout, codes: codes, ends: ends) { index.columns.append(encoder.encode($0)) }
+                miner.forEachColumn(layout, codes: codes, ends: ends) { [whole = layout.wholeColumn] values in
+                    let syntax = index.columns.count == whole ? cut.syntax : nil
+                    index.columns.append(syntax.map { encoder.encode(whole: values, $0) } ?? encoder.encode(values))
+                }
                 return comesBack(index, encoder.frames.frames, base, ends, times) ? packed(index, encoder, isMoved: false) : nil
             }
         }
     }
 
     /// The same of rows that are columns already, without their lines. Nil: they are better cut anew, or a value does not come back as it was.
-    func encode(_ rows: MovedRows, lineBytes: Int, times: [Timestamp]) -> Encoded? {
+    func encode(_ rows: MovedRows, lineBytes: Int, times: [Timestamp], as cut: Cut = .lines) -> Encoded? {
         // Cursors point into their blocks.
         defer { withExtendedLifetime(rows) {} }
         layout.beginBlock()
         guard let codes = rows.codes(&layout), rows.times == times else { return nil }
         return try? times.withUnsafeBufferPointer { timesBuffer -> Encoded? in
-            var encoder = ColumnEncoder(lines: Stored<UInt8>.none.buffer.baseAddress!, times: timesBuffer.baseAddress!)
+            var encoder = ColumnEncoder(lines: Stored<UInt8>.none.buffer.baseAddress!, times: timesBuffer.baseAddress!, version: version)
             var index = BlockIndex(templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
             let columns = try rows.values(layout, codes: codes, lineBytes: lineBytes)
-            for values in columns { index.columns.append(try encoder.encode(values)) }
+            for values in columns {
+                index.columns.append(try encoder.encode(values, whole: index.columns.count == layout.wholeColumn ? cut.syntax : nil))
+            }
             let block = try ColumnBlock(index, templates: templates, frames: ColumnFrames(encoder.frames.frames, zstd: zstd), times: times)
             defer { withExtendedLifetime(block) {} }
             guard block.codes.elementsEqual(codes, by: { Int64($0) == $1 }) else { return nil }
@@ -64,14 +79,20 @@ final class ColumnBlockEncoder {
     }
 
     private static func cut(
-        _ lines: UnsafePointer<UInt8>, _ ends: [UInt32], isMetadata: Bool, _ parser: inout LineParser, _ miner: inout TemplateMiner
+        _ lines: UnsafePointer<UInt8>, _ ends: [UInt32], _ cut: Cut, _ parser: inout LineParser, _ miner: inout TemplateMiner
     ) {
         miner.removeAll()
         var marks = ByteMarks(UnsafeBufferPointer(start: lines, count: Int(ends.last ?? 0)))
         var start: UInt32 = 0
         for end in ends {
             let (text, count) = (lines + Int(start), Int(end - start))
-            if isMetadata ? parser.parseMetadata(text, count) : marks.line(Int(start)..<Int(end)).map({ parser.parse(text, $0) }) == true {
+            let isCut =
+                switch cut {
+                case .lines: marks.line(Int(start)..<Int(end)).map({ parser.parse(text, $0) }) == true
+                case .metadata: parser.parseMetadata(text, count)
+                case .whole: false
+                }
+            if isCut {
                 miner.add(parser.template, parser.templateBytes, slots: parser.slots, parser.slotCount)
             } else {
                 miner.addWhole()

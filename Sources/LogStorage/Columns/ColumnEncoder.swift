@@ -9,7 +9,17 @@ struct ColumnEncoder {
     var grams = GramBuilder()
     var keys = KeyBuilder()
 
-    init(lines: UnsafePointer<UInt8>, times: UnsafePointer<Timestamp>) { (self.lines, self.times) = (lines, times) }
+    private let version: UInt32
+
+    init(lines: UnsafePointer<UInt8>, times: UnsafePointer<Timestamp>, version: UInt32 = SegmentFormat.version) {
+        (self.lines, self.times, self.version) = (lines, times, version)
+    }
+
+    /// The values of the template that takes whole lines.
+    mutating func encode(whole values: SlotValues, _ syntax: FieldsForm.Syntax) -> Column {
+        guard version >= SegmentFormat.fieldsVersion else { return encode(values) }
+        return ConstantForm.column(values, &self) ?? FieldsForm.column(values, syntax, &self) ?? encode(values)
+    }
 
     mutating func encode(_ values: SlotValues, depth: Int = 0) -> Column {
         if let column = ConstantForm.column(values, &self) { return column }
@@ -26,6 +36,7 @@ struct ColumnEncoder {
         if let distinct, let column = DictionaryForm.sharedIDs(distinct.values, distinct.codes, &self) { return column }
         if mayBeIDs, let column = numbers(values) { return column }
         if let distinct { return DictionaryForm.column(distinct.values, distinct.codes, &self) }
+        if version >= SegmentFormat.fieldsVersion, let column = BlobsForm.column(values, &self) { return column }
         if depth < Column.depthMax - 1, let column = ShapeForm.column(values, depth: depth, &self) { return column }
         return StringsForm.column(values.ranges, &self)
     }
@@ -37,12 +48,15 @@ struct ColumnEncoder {
     }
 
     /// Values of other blocks: as they are packed there where their forms agree, else written out and looked at anew.
-    mutating func encode(_ values: MovedValues) throws(FormatError) -> Column {
-        if let column = try values.sources[0].column.form.joined(values, &self) { return column }
+    ///
+    /// - Parameter whole: the syntax of the values, if they are those of the template that takes whole lines.
+    mutating func encode(_ values: MovedValues, whole: FieldsForm.Syntax? = nil) throws(FormatError) -> Column {
+        if whole == nil, let column = try values.sources[0].column.form.joined(values, &self) { return column }
         let (memory, rows) = (ColumnMemory(), values.rows)
         defer { withExtendedLifetime(memory) {} }
         let texts = try values.written(to: memory) { [times] in times[Int(rows[$0])] }
         lines = texts.bytes.buffer.baseAddress!
+        if let whole { return encode(whole: SlotValues(texts, rows: rows), whole) }
         return encode(SlotValues(texts, rows: rows), depth: values.depth)
     }
 }

@@ -1,57 +1,64 @@
 import LogModel
 import Synchronization
 
-/// The block indexes of a segment, its templates and filters: read once, when a block of columns is first asked for.
+/// The templates of a segment and the indexes of its blocks, each of which is decoded when a query first needs it.
 final class ColumnIndex: Sendable {
     let templates: [LineTemplate]
-    /// By block; nil: a block of rows.
-    let blocks: [BlockIndex?]
-    /// The same of structured metadata.
-    let metadata: [BlockIndex?]
-    /// Of the templates of metadata what names their slots, by number.
-    let metadataNames: [Int: [[UInt8]?]]
-    let filters: [UInt8]
+    private let heads: [UInt8]
+    private let version: UInt32
+    private let filterBytes: Int
+    /// Two for each block, of its lines and of its metadata; nil: they are not columns.
+    private let places: [(range: Range<Int>, rows: Int)?]
+    private let decoded: Mutex<[BlockIndex?]>
     /// How needles lie in the templates, kept from block to block.
     private let known = Mutex<[LineNeedle: NeedleMap]>([:])
     private static let needlesMost = 64
 
-    init(templates: [LineTemplate], blocks: [BlockIndex?], metadata: [BlockIndex?] = [], filters: [UInt8]) {
-        (self.templates, self.blocks, self.metadata, self.filters) = (templates, blocks, metadata, filters)
-        let used = Set(metadata.lazy.flatMap { $0?.templates ?? [] }.map(\.number))
-        metadataNames = Dictionary(uniqueKeysWithValues: used.map { ($0, templates[$0].slotNames) })
+    private var blockCount: Int { places.count / 2 }
+
+    /// Of one block without a file around it.
+    init(templates: [LineTemplate], block: BlockIndex) {
+        (self.templates, heads, version, filterBytes, places) = (templates, [], SegmentFormat.version, 0, [nil, nil])
+        decoded = Mutex([block, nil])
     }
 
-    /// - Parameter heads: for each block of columns the length of its index, then the index.
-    convenience init(_ directory: SegmentDirectory, heads: [UInt8], filters: [UInt8]) throws(FormatError) {
-        let templates = directory.templates.map { LineTemplate($0) }
-        let indexes = try heads.withBytes { (bytes) throws(FormatError) -> [[BlockIndex?]] in
-            var reader = ByteReader(bytes)
-            var indexes: [[BlockIndex?]] = [[], []]
+    /// - Parameter heads: for each range of columns the length of its index, then the index.
+    init(_ directory: SegmentDirectory, heads: [UInt8]) throws(FormatError) {
+        places = try heads.withBytes { (bytes) throws(FormatError) in
+            var (reader, places) = (ByteReader(bytes), [(range: Range<Int>, rows: Int)?]())
             for block in directory.blocks {
-                for (place, column) in [SegmentFormat.Column.lines, .metadata].enumerated() {
-                    guard block[column].codec == .columns else {
-                        indexes[place].append(nil)
-                        continue
-                    }
-                    let count = try reader.varintCount()
-                    let end = reader.offset + count
-                    indexes[place].append(
-                        try BlockIndex.decode(
-                            &reader, rows: block.rows, known: templates, filterBytes: filters.count, version: directory.version))
-                    guard reader.offset == end else {
-                        throw FormatError(.invalid("an index that ends at \(reader.offset), not \(end)"), at: end)
-                    }
+                for column in [SegmentFormat.Column.lines, .metadata] {
+                    let count = block[column].codec == .columns ? try reader.bytes(count: reader.varintCount()).count : nil
+                    places.append(count.map { ((reader.offset - $0)..<reader.offset, block.rows) })
                 }
             }
             guard reader.atEnd else { throw FormatError(.invalid("\(reader.left) bytes behind the indexes"), at: reader.offset) }
-            return indexes
+            return places
         }
-        self.init(templates: templates, blocks: indexes[0], metadata: indexes[1], filters: filters)
+        (templates, self.heads, version, filterBytes) = (
+            directory.templates.map(LineTemplate.init), heads, directory.version, directory.filters.rawBytes
+        )
+        decoded = Mutex(Array(repeating: nil, count: places.count))
+    }
+
+    /// Nil: that column of the block is stored in another way.
+    func block(_ number: Int, _ column: SegmentFormat.Column = .lines) throws(FormatError) -> BlockIndex? {
+        let slot = 2 * number + (column == .metadata ? 1 : 0)
+        if let index = decoded.withLock({ $0[slot] }) { return index }
+        guard let (range, rows) = places[slot] else { return nil }
+        let index = try heads.withBytes { (bytes) throws(FormatError) in
+            var reader = ByteReader(UnsafeRawBufferPointer(rebasing: bytes[range]))
+            let index = try BlockIndex.decode(&reader, rows: rows, known: templates, filterBytes: filterBytes, version: version)
+            guard reader.atEnd else { throw FormatError(.invalid("\(reader.left) bytes behind an index"), at: range.upperBound) }
+            return index
+        }
+        decoded.withLock { $0[slot] = index }
+        return index
     }
 
     func map(_ needle: LineNeedle) -> NeedleMap {
         if let map = known.withLock({ $0[needle] }) { return map }
-        let map = NeedleMap(needle, in: templates, blocks: blocks.count)
+        let map = NeedleMap(needle, in: templates, blocks: blockCount)
         known.withLock { known in
             if known.count >= Self.needlesMost { known.removeAll() }
             known[needle] = map
@@ -67,7 +74,7 @@ final class ColumnIndex: Sendable {
         }
         if verdicts.isEmpty { return [] }
         var reason: BlockSkips.Reason?
-        return blocks.indices.map { block in
+        return (0..<blockCount).map { block in
             // Most blocks are as the one before.
             if block == 0 || verdicts.contains(where: { $0.all[block] != $0.all[block - 1] }) {
                 reason = BlockProof.ruledOut(by: conditions) { needle in verdicts.first { $0.needle == needle }?.all[block] ?? .unknown }
@@ -76,7 +83,7 @@ final class ColumnIndex: Sendable {
         }
     }
 
-    func proof(_ block: Int) -> BlockProof? {
-        blocks[block].map { BlockProof(index: $0, filters: filters, map: map, number: block) }
+    func proof(_ number: Int, filters: [UInt8]) throws(FormatError) -> BlockProof? {
+        try block(number).map { BlockProof(index: $0, filters: filters, map: map, number: number) }
     }
 }

@@ -33,23 +33,38 @@ public struct KnownCounts: Sendable {
     public internal(set) var bytes: [Int] = []
     /// Units with rows that are left to count.
     public internal(set) var rest: Set<Int>
-    /// What is made of minutes, where empty lines are known or not.
-    var uses = MinuteUses(first: 0, [])
-    /// By unit and stream whether whole minutes are counted.
-    var isKnown: @Sendable (_ unit: Int, _ stream: Int) -> Bool = { _, _ in false }
+    /// What is made of the minutes of a stream in a unit, if its whole minutes are counted.
+    var uses: @Sendable (_ unit: Int, _ stream: Int) -> MinuteUses? = { _, _ in nil }
 
     /// Nothing is known: everything has to be read.
     public init(units: Range<Int>) { rest = Set(units) }
+
+    /// The counts of several scans with the same groups and minutes.
+    ///
+    /// - Parameter sources: for each unit of the joined scan its part, its number there, and where the streams of that part begin.
+    public init(joining parts: [KnownCounts], sources: [(scan: Int, unit: Int, firstStream: Int)]) {
+        rest = Set(sources.indices.filter { parts[sources[$0].scan].rest.contains(sources[$0].unit) })
+        let count = parts.map(\.rows.count).max() ?? 0
+        (rows, bytes) = (Array(repeating: 0, count: count), Array(repeating: 0, count: count))
+        for part in parts {
+            for place in part.rows.indices {
+                rows[place] += part.rows[place]
+                bytes[place] += part.bytes[place]
+            }
+        }
+        let all = parts.map(\.uses)
+        uses = { unit, stream in all[sources[unit].scan](sources[unit].unit, stream - sources[unit].firstStream) }
+    }
 
     /// Takes the rows of a unit out that are counted.
     public func leaveRest(of unit: Int, in batch: inout LogBatch) {
         var selection: [UInt32] = []
         var next = 0
         for run in batch.runs {
-            let known = isKnown(unit, run.stream)
+            let uses = uses(unit, run.stream)
             var (minute, isCounted) = (Int64.min, false)
             func take(_ row: Int) {
-                if known {
+                if let uses {
                     let number = Minute.number(of: batch.timestamps[row])
                     if number != minute { (minute, isCounted) = (number, uses[number] != .cut) }
                     if isCounted { return }

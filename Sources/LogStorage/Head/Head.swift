@@ -11,6 +11,8 @@ struct Head: Sendable {
     /// When the first entry came; nil while empty.
     var since: Timestamp?
     private(set) var tenants: [String: HeadColumns] = [:]
+    /// Of the tenants that were queried.
+    private(set) var indexes: [String: HeadIndex] = [:]
     /// Lines and metadata.
     private(set) var bytes = 0
     /// With labels, timestamps and indexes.
@@ -38,5 +40,27 @@ struct Head: Sendable {
         bytes += entries.byteCount
         rows += entries.count
         if since == nil { since = now }
+        if indexes[tenant] != nil { changeIndex(tenant) { $0?.append(entries) } }
+    }
+
+    func needsIndexing(_ tenant: String, bytesMin: Int) -> Bool {
+        indexes[tenant]?.isDue(bytesMin: bytesMin) ?? (tenants[tenant]?.memoryBytes ?? 0 >= bytesMin)
+    }
+
+    /// Returns the entries to encode; ``finishIndexing(_:_:)`` follows.
+    mutating func beginIndexing(_ tenant: String, bytesMin: Int) -> HeadColumns? {
+        guard needsIndexing(tenant, bytesMin: bytesMin), let all = tenants[tenant] else { return nil }
+        return indexes[tenant, default: HeadIndex(all)].beginEncoding()
+    }
+
+    /// - Parameter segment: nil drops the index.
+    mutating func finishIndexing(_ tenant: String, _ segment: LiveSegment?) {
+        changeIndex(tenant) { index in if let segment { index?.finishEncoding(segment) } else { index = nil } }
+    }
+
+    private mutating func changeIndex(_ tenant: String, _ change: (inout HeadIndex?) -> Void) {
+        memoryBytes -= indexes[tenant]?.memoryBytes ?? 0
+        change(&indexes[tenant])
+        memoryBytes += indexes[tenant]?.memoryBytes ?? 0
     }
 }

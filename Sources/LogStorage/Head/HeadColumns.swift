@@ -65,8 +65,10 @@ struct HeadColumns: Sendable {
     }
 
     /// What fills a good part of a chunk becomes a chunk as it is, the rest is copied to the open one.
+    static func shares(_ entries: EntryColumns) -> Bool { max(entries.byteCount, 4 * entries.count) * 4 > chunkBytesMax }
+
     private mutating func place(_ entries: EntryColumns) -> (chunk: Int, start: Int) {
-        if max(entries.byteCount, 4 * entries.count) * 4 > Self.chunkBytesMax {
+        if Self.shares(entries) {
             chunks.append(entries)
             return (chunks.count - 1, 0)
         }

@@ -43,11 +43,13 @@ public enum ColumnProbe {
             let times = (0..<Int64(rows)).map { start + $0 * Timestamp.nanosecondsPerSecond }
             let frames = try ColumnFrames(index.frames, stored: SharedBytes(stored.count) { $0.copyMemory(from: stored) }, zstd: Zstd())
             let block = try ColumnBlock(index, templates: templates, frames: frames, times: times)
-            return try read(block, ColumnIndex(templates: templates, blocks: [index], filters: filters), needle)
+            return try read(block, ColumnIndex(templates: templates, block: index), filters, needle)
         }
     }
 
-    private static func read(_ block: ColumnBlock, _ index: ColumnIndex, _ needle: [UInt8]) throws -> (lines: [[UInt8]], found: [UInt32]) {
+    private static func read(_ block: ColumnBlock, _ index: ColumnIndex, _ filters: [UInt8], _ needle: [UInt8]) throws -> (
+        lines: [[UInt8]], found: [UInt32]
+    ) {
         var lines: [UInt8] = []
         var ends: [UInt32] = []
         // Every row is wanted, one by one: how long all lines are together is not known here.
@@ -59,9 +61,9 @@ public enum ColumnProbe {
             let isFolded = needle.allSatisfy { $0 < 0x80 } && needle.count % 2 == 0
             let condition = LineCondition(.needle(isFolded ? LineNeedle(folding: needle) : LineNeedle(needle)), isExact: true)
             request.conditions = [condition]
-            if index.proof(0)?.ruledOut(by: [condition]) != nil { batch.selection = [] }
+            if try index.proof(0, filters: filters)?.ruledOut(by: [condition]) != nil { batch.selection = [] }
         }
-        var search = ColumnSearch(block: block, filters: index.filters, lineBytes: 1 << 20, map: index.map)
+        var search = ColumnSearch(block: block, filters: filters, lineBytes: 1 << 20, map: index.map)
         try search.apply(request, ScanLeeway(columns: []), to: &batch)
         var start = 0
         let split = ends.map { end in

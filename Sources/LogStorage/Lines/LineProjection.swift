@@ -4,6 +4,9 @@ public protocol LineProjection: Sendable {
     ///
     /// - Parameter slots: what each of them holds in the block at hand.
     func projected(_ template: TemplateText, slots: () -> [SlotBytes]) -> ProjectedTemplate?
+
+    /// For JSON lines without a template: whether the value under these keys matters.
+    func use(ofKey path: [[UInt8]]) -> KeyUse
 }
 
 /// A template with some of the slots of another.
@@ -27,16 +30,19 @@ public struct ProjectedTemplate: Sendable {
         }
     }
 
-    /// Text around the slots, one more than there are slots.
-    public let texts: [[UInt8]]
+    /// With a zero byte for each slot.
+    let text: [UInt8]
     public let slots: [Slot]
     /// Of every slot there was; where one does not hold, lines stay as they are.
     public let rules: [SlotRule]
+    /// Lines stay as they are if one of them holds these.
+    let unless: LineFactors?
     /// The same with the stand-ins in their slots; none where no slot has one.
     private(set) var withStandIns: [ProjectedTemplate] = []
 
-    public init(texts: [[UInt8]], slots: [Slot], rules: [SlotRule]) {
-        (self.texts, self.slots, self.rules) = (texts, slots, rules)
+    /// - Parameter texts: around the slots, one more than there are slots; without zero bytes.
+    public init(texts: [[UInt8]], slots: [Slot], rules: [SlotRule], unless: LineFactors? = nil) {
+        (text, self.slots, self.rules, self.unless) = (Array(texts.joined(separator: [0])), slots, rules, unless)
         if slots.allSatisfy({ $0.standIn == nil }) { return }
         var fewer = [texts[0]]
         for (slot, text) in zip(slots, texts.dropFirst()) {

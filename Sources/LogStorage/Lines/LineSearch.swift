@@ -103,8 +103,12 @@ public enum LineSearch {
     }
 
     /// Takes the rows of the batch's selection out for which a condition fails, and notes which rows are open.
-    public static func apply(_ conditions: [LineCondition], to batch: inout LogBatch) {
-        if conditions.isEmpty { return }
+    ///
+    /// - Returns: how many rows it has taken out.
+    @discardableResult
+    public static func apply(_ conditions: [LineCondition], to batch: inout LogBatch) -> Int {
+        if conditions.isEmpty { return 0 }
+        let before = batch.selection?.count ?? batch.count
         var passing = batch.selection
         var open: [UInt32] = []
         var isAllOpen = false
@@ -128,6 +132,7 @@ public enum LineSearch {
             let left = passing.map { open.isEmpty ? [] : RowLists.intersection($0, open) } ?? open
             batch.openRows = left.isEmpty ? .none : .listed(left)
         }
+        return before - (passing?.count ?? batch.count)
     }
 
     private static func allRows(_ batch: LogBatch) -> [UInt32] { (0..<UInt32(batch.count)).map { $0 } }

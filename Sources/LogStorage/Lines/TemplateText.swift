@@ -6,7 +6,7 @@ public struct TemplateText: Hashable, Sendable {
     public let bytes: [UInt8]
     private let hash: Int
 
-    init(_ bytes: [UInt8]) { (self.bytes, hash) = (bytes, bytes.hashValue) }
+    init(_ bytes: [UInt8]) { (self.bytes, hash) = (bytes, bytes.withUnsafeBytes { KeyedHash.of($0) }) }
 
     public static func == (a: TemplateText, b: TemplateText) -> Bool {
         a.hash == b.hash && a.bytes.withUnsafeBytes { a in b.bytes.withUnsafeBytes { ByteOrder.areEqual(a, $0) } }

@@ -9,6 +9,9 @@ public protocol ValueFilter: Sendable {
     /// What the value is in lines of this template; nil: nothing can be said of all of them.
     func use(of template: TemplateText) -> TemplateUse?
 
+    /// For JSON lines without a template: whether the value under these keys matters.
+    func use(ofKey path: [[UInt8]]) -> KeyUse
+
     /// Of a line with this value.
     func verdict(_ value: UnsafeRawBufferPointer) -> ValueVerdict
 }
@@ -29,6 +32,8 @@ public enum SlotRule: Sendable {
     case scalar(orNull: Bool)
     /// No quote, backslash, control character or punctuation but `-.:/_`.
     case plain(orEmpty: Bool)
+    /// No space, quote or control character.
+    case word
     /// No backslash or control character.
     case unescaped(orEmpty: Bool)
     /// No backslash at its end, which might take the quote behind it for its own.
@@ -37,16 +42,18 @@ public enum SlotRule: Sendable {
 
 /// Where the deciding value of a line stands.
 public struct TemplateUse: Sendable {
-    /// The value is this text, what the slot holds, and that text.
-    public var slot: Int
+    /// The value is this text, what the slot holds, and that text. Nil: the lines have no such value, and all fail.
+    public var slot: Int?
     public var before: [UInt8]
     public var behind: [UInt8]
     /// By slot.
     public var rules: [SlotRule]
     /// For where the slot holds numbers; nil: the text has to be looked at.
     public var numberTest: NumberTest?
+    /// Nothing can be said if one of the lines holds these.
+    public var unless: LineFactors?
 
-    public init(slot: Int, before: [UInt8], behind: [UInt8], rules: [SlotRule]) {
-        (self.slot, self.before, self.behind, self.rules) = (slot, before, behind, rules)
+    public init(slot: Int?, before: [UInt8], behind: [UInt8], rules: [SlotRule], unless: LineFactors? = nil) {
+        (self.slot, self.before, self.behind, self.rules, self.unless) = (slot, before, behind, rules, unless)
     }
 }

@@ -9,11 +9,20 @@ struct MetadataColumns {
         var isNamed: [Bool]
     }
 
-    let block: ColumnBlock
-    /// Of the slots of each template.
-    let names: [Int: [[UInt8]?]]
+    /// With all names.
+    private let whole: ColumnBlock
+    /// With at least the names that are asked for one by one.
+    private let block: ColumnBlock
     /// Of all texts, as the block's directory says.
-    let textBytes: Int
+    private let textBytes: Int
+
+    /// - Parameter names: those that will be filtered, looked for or filled in.
+    init(_ block: ColumnBlock, names: Set<String>, textBytes: Int) throws(FormatError) {
+        (whole, self.textBytes) = (block, textBytes)
+        self.block = names.isEmpty ? block : try block.narrowed { names.contains(String(decoding: $0[0], as: UTF8.self)) ? .read : .unread }
+    }
+
+    var columns: ColumnBlock { whole }
 
     // MARK: - Filters
 
@@ -21,7 +30,7 @@ struct MetadataColumns {
     func apply(_ filter: MetadataFilter, to rows: inout RowBits) throws(FormatError) {
         let name = Array(filter.name.utf8)
         var passing = RowBits(none: block.count)
-        var isSettled = block.index.templates.map { block.templates[$0.number] == .whole }
+        var isSettled = block.index.templates.map { block.templates[$0.number].isWhole }
         for use in uses(of: name) {
             for (place, isNamed) in use.isNamed.enumerated() where isNamed { isSettled[place] = true }
             let ofColumn = block.rows(of: use.column)
@@ -50,18 +59,18 @@ struct MetadataColumns {
     }
 
     /// Why no row can pass; nil: some may.
-    static func ruledOut(_ block: BlockIndex, by filter: MetadataFilter, _ index: ColumnIndex) -> BlockSkips.Reason? {
+    static func ruledOut(_ block: BlockIndex, by filter: MetadataFilter, _ index: ColumnIndex, filters: [UInt8]) -> BlockSkips.Reason? {
         if filter.mayPass(nil) { return nil }
         let name = Array(filter.name.utf8)
         // Metadata of version 3 has no filters.
         let value = block.grams.isEmpty && block.keys.isEmpty || filter.value?.isEmpty == true ? nil : filter.value
-        let look = value.map { PieceProof(index.map(LineNeedle($0)), grams: index.filters[block.grams], keys: index.filters[block.keys]) }
+        let look = value.map { PieceProof(index.map(LineNeedle($0)), block, filters: filters) }
         for template in block.templates {
             let known = index.templates[template.number]
-            if known == .whole {
+            if known.isWhole {
                 guard let look, !look.mayHold(block.columns[template.columns[0]]) else { return nil }
             }
-            guard let slot = index.metadataNames[template.number]?.firstIndex(of: name) else { continue }
+            guard let slot = known.metadataSlot(name) else { continue }
             guard let value, let look, !look.mayHold(block.columns[template.columns[slot]], value[...], isWhole: true) else { return nil }
         }
         return look?.usedFilter == true ? .filter : .template
@@ -81,14 +90,14 @@ struct MetadataColumns {
     /// Encoded, of all rows.
     func allSets() throws(FormatError) -> (sets: [[UInt8]], codes: [UInt32]) {
         var (texts, ends): ([UInt8], [UInt32]) = ([], [])
-        try block.render(nil, bytesMax: textBytes, into: &texts, ends: &ends)
+        try whole.render(nil, bytesMax: textBytes, into: &texts, ends: &ends)
         return try MetadataText.sets(texts, ends: ends)
     }
 
     /// The same row after row, for entries that have none yet.
     func append(to entries: inout EntryColumns) throws(FormatError) {
         var (texts, ends): ([UInt8], [UInt32]) = ([], [])
-        try block.render(nil, bytesMax: textBytes, into: &texts, ends: &ends)
+        try whole.render(nil, bytesMax: textBytes, into: &texts, ends: &ends)
         for (start, end) in zip([0] + ends, ends) {
             try MetadataText.appendSet(texts[Int(start)..<Int(end)], to: &entries.metadata)
             entries.metadataEnds.append(UInt32(entries.metadata.count))
@@ -110,7 +119,7 @@ struct MetadataColumns {
 
     private func fillFromTexts(_ batch: inout LogBatch) throws(FormatError) {
         var (texts, ends): ([UInt8], [UInt32]) = ([], [])
-        try block.render(batch.selection.map { RowBits($0, count: block.count) }, bytesMax: textBytes, into: &texts, ends: &ends)
+        try whole.render(batch.selection.map { RowBits($0, count: block.count) }, bytesMax: textBytes, into: &texts, ends: &ends)
         let (sets, codes) = try MetadataText.sets(texts, ends: ends)
         batch.metadataSets = try sets.map { (set) throws(FormatError) in
             try set.withBytes { (bytes) throws(FormatError) in try MetadataCodec.decode(bytes) }
@@ -121,13 +130,11 @@ struct MetadataColumns {
     /// Of each row the number of its value, 0: it has none; and the values, behind an empty one for those rows.
     private func values(of name: [UInt8]) throws(FormatError) -> (codes: [UInt32], texts: [[UInt8]]) {
         var codes = [UInt32](repeating: 0, count: block.count)
-        var texts: [[UInt8]] = [[]]
-        var numbers: [[UInt8]: UInt32] = [:]
+        var (texts, numbers) = ([[UInt8]()], NumberedTexts())
         func number(of text: [UInt8]) -> UInt32 {
-            if let known = numbers[text] { return known }
-            numbers[text] = UInt32(texts.count)
-            texts.append(text)
-            return UInt32(texts.count - 1)
+            let (number, isNew) = text.withUnsafeBytes { numbers.number(of: $0) }
+            if isNew { texts.append(text) }
+            return UInt32(number + 1)
         }
         for use in uses(of: name) {
             let ofColumn = block.rows(of: use.column)
@@ -145,8 +152,8 @@ struct MetadataColumns {
 
     private func uses(of name: [UInt8]) -> [Use] {
         var uses: [Use] = []
-        for (place, template) in block.index.templates.enumerated() where block.templates[template.number] != .whole {
-            guard let slot = names[template.number]?.firstIndex(of: name) else { continue }
+        for (place, template) in block.index.templates.enumerated() where block.rowsOfTemplate[place] > 0 {
+            guard let slot = block.templates[template.number].metadataSlot(name) else { continue }
             let column = template.columns[slot]
             let at = uses.firstIndex { $0.column == column } ?? uses.count
             if at == uses.count { uses.append(Use(column: column, isNamed: Array(repeating: false, count: block.index.templates.count))) }
@@ -157,9 +164,9 @@ struct MetadataColumns {
 
     /// Rows of rare templates have their text in one piece.
     private func forEachWhole(_ name: [UInt8], _ body: (_ row: Int, _ value: ArraySlice<UInt8>?) -> Void) throws(FormatError) {
-        guard let place = block.index.templates.firstIndex(where: { block.templates[$0.number] == .whole }) else { return }
-        var rows = RowBits(none: block.count)
-        for (row, code) in block.codes.enumerated() where Int(code) == place { rows.insert(row) }
+        let isWhole = zip(block.index.templates, block.rowsOfTemplate).map { block.templates[$0.number].isWhole && $1 > 0 }
+        guard isWhole.contains(true) else { return }
+        let rows = block.rows(ofTemplates: isWhole)
         var (texts, ends): ([UInt8], [UInt32]) = ([], [])
         try block.render(rows, bytesMax: textBytes, into: &texts, ends: &ends)
         for row in rows.rows.lazy.map({ Int($0) }) {

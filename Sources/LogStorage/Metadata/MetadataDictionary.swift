@@ -2,6 +2,8 @@ import LogModel
 
 /// Encoded metadata per row to distinct sets and codes, as a batch holds them.
 enum MetadataDictionary {
+    /// Rows outside the selection get the empty set.
+    ///
     /// - Parameter names: those that are looked at; nil: all.
     static func fill(_ batch: inout LogBatch, ends: [UInt32], bytes: [UInt8], names: Set<String>?) throws(StorageError) {
         batch.metadataSets = [[]]
@@ -12,27 +14,40 @@ enum MetadataDictionary {
             var sets = NumberedTexts()
             _ = sets.number(of: UnsafeRawBufferPointer(start: nil, count: 0))
             var set: [UInt8] = []
-            batch.metadataCodes.reserveCapacity(ends.count)
-            func code(of pairs: UnsafeRawBufferPointer) throws(FormatError) {
+            batch.metadataCodes = Array(repeating: 0, count: ends.count)
+            func code(of pairs: UnsafeRawBufferPointer) throws(FormatError) -> UInt32 {
                 let (number, isNew) = sets.number(of: pairs)
                 if isNew { batch.metadataSets.append(try MetadataCodec.decode(pairs)) }
-                batch.metadataCodes.append(UInt32(number))
+                return UInt32(number)
             }
             try bytes.withBytes { (bytes) throws(FormatError) in
-                var start = 0
-                for end in ends {
-                    let pairs = UnsafeRawBufferPointer(rebasing: bytes[start..<Int(end)])
-                    start = Int(end)
+                for row in (batch.selection ?? RowLists.all(ends.indices)).lazy.map({ Int($0) }) {
+                    let pairs = UnsafeRawBufferPointer(rebasing: bytes[(row == 0 ? 0 : Int(ends[row - 1]))..<Int(ends[row])])
                     guard let wanted else {
-                        try code(of: pairs)
+                        batch.metadataCodes[row] = try code(of: pairs)
                         continue
                     }
                     set.removeAll(keepingCapacity: true)
                     try append(pairs, wanted, to: &set)
-                    try set.withBytes(code)
+                    batch.metadataCodes[row] = try set.withBytes(code)
                 }
             }
         } catch { throw StorageError(.corrupt, "structured metadata in the head: \(error)") }
+    }
+
+    /// Keeps only these names, and merges the sets that then are equal.
+    static func narrow(_ batch: inout LogBatch, to names: Set<String>) {
+        var (sets, numbers) = ([[Label]()], [Labels(): UInt32(0)])
+        let codes = batch.metadataSets.map { set in
+            let kept = set.filter { names.contains($0.name) }
+            let key = Labels(sortedUnchecked: kept)
+            if let known = numbers[key] { return known }
+            numbers[key] = UInt32(sets.count)
+            sets.append(kept)
+            return UInt32(sets.count - 1)
+        }
+        if sets.count == codes.count && sets == batch.metadataSets { return }
+        (batch.metadataSets, batch.metadataCodes) = (sets, sets.count == 1 ? [] : batch.metadataCodes.map { codes[Int($0)] })
     }
 
     private static func append(_ pairs: UnsafeRawBufferPointer, _ wanted: [[UInt8]], to set: inout [UInt8]) throws(FormatError) {

@@ -22,12 +22,16 @@ enum MetadataText {
     private static func append(_ set: UnsafeRawBufferPointer, to out: inout [UInt8]) throws(FormatError) {
         var reader = ByteReader(set)
         while !reader.atEnd {
-            for end in [nameEnd, valueEnd] {
-                let part = try reader.bytes(count: reader.varintCount())
-                guard part.allSatisfy({ $0 > valueEnd }) else { throw FormatError(.invalid("a byte that ends names"), at: reader.offset) }
-                out.append(contentsOf: part)
-                out.append(end)
+            let (name, value) = (try reader.bytes(count: reader.varintCount()), try reader.bytes(count: reader.varintCount()))
+            var least = UInt8.max
+            out.append(atMost: name.count + value.count + 2) { out in
+                for at in name.indices { (out[at], least) = (name[at], min(least, name[at])) }
+                let second = out + name.count + 1
+                for at in value.indices { (second[at], least) = (value[at], min(least, value[at])) }
+                (out[name.count], second[value.count]) = (nameEnd, valueEnd)
+                return name.count + value.count + 2
             }
+            guard least > valueEnd else { throw FormatError(.invalid("a byte that ends names"), at: reader.offset) }
         }
     }
 
@@ -46,7 +50,7 @@ enum MetadataText {
         var sets: [[UInt8]] = [[]]
         var codes: [UInt32] = []
         codes.reserveCapacity(ends.count)
-        var numbers: [ArraySlice<UInt8>: UInt32] = [:]
+        var numbers = NumberedTexts()
         var start = 0
         for end in ends {
             let text = bytes[start..<Int(end)]
@@ -56,13 +60,11 @@ enum MetadataText {
                 codes.append(0)
                 continue
             }
-            if let known = numbers[text] {
-                codes.append(known)
-                continue
-            }
-            numbers[text] = UInt32(sets.count)
-            codes.append(UInt32(sets.count))
+            let (number, isNew) = text.withUnsafeBytes { numbers.number(of: $0) }
+            codes.append(UInt32(number + 1))
+            guard isNew else { continue }
             sets.append([])
+            sets[sets.count - 1].reserveCapacity(text.count)
             try appendSet(text, to: &sets[sets.count - 1])
         }
         return (sets, codes)
@@ -71,13 +73,13 @@ enum MetadataText {
     /// One text as ``MetadataCodec`` has it.
     static func appendSet(_ text: ArraySlice<UInt8>, to out: inout [UInt8]) throws(FormatError) {
         let isWhole = text.withUnsafeBufferPointer { text in
-            var (start, end) = (0, nameEnd)
-            for at in text.indices where text[at] == end {
-                out.append(varint: at - start)
-                out += UnsafeBufferPointer(rebasing: text[start..<at])
-                (start, end) = (at + 1, end == nameEnd ? valueEnd : nameEnd)
+            var start = 0
+            while let middle = text[start...].firstIndex(of: nameEnd), let end = text[middle...].firstIndex(of: valueEnd) {
+                let text = UnsafeRawBufferPointer(text)
+                out.append(counted: .init(rebasing: text[start..<middle]), and: .init(rebasing: text[(middle + 1)..<end]))
+                start = end + 1
             }
-            return start == text.count && end == nameEnd
+            return start == text.count
         }
         guard isWhole else { throw FormatError(.invalid("metadata without an end"), at: text.startIndex) }
     }

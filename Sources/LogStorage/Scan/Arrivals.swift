@@ -49,4 +49,12 @@ public struct SnapshotHistory: Sendable {
     public let arrivals: Arrivals
     /// Since then nothing has expired.
     public let keptSince: Timestamp
+    /// Tells apart views of the same data that hide different entries.
+    public private(set) var view: [Int] = []
+
+    public func variant(_ ids: [Int]) -> SnapshotHistory {
+        var history = self
+        history.view += ids
+        return history
+    }
 }

@@ -31,7 +31,9 @@ struct KnownGaps: Sendable {
             if let extent = damage.extent, extent.tenant == tenant { failures.append((extent, damage.message)) }
         }
         if let end = state.retention.heldBefore(tenant: tenant, state.cluster, clock: clock) {
-            let unflushed = state.heads(of: tenant).compactMap { $0.streams.lazy.map(\.first).min() }
+            let unflushed = (state.cluster.heads + state.wal.heads).compactMap { $0.tenants[tenant] }.compactMap {
+                $0.streams.lazy.map(\.first).min()
+            }
             if let oldest = (state.segments[tenant].map(\.record.firstTime) + unflushed).min(), oldest < end {
                 let text =
                     "lines before \(JournalTime.text(end)) are hidden by a recent retention change or clock jump: see `sigyn retention status`"

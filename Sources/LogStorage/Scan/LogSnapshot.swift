@@ -105,9 +105,6 @@ public protocol LogScan: Sendable {
     /// What making it ready has ruled out already.
     var planning: QueryStatistics { get }
 
-    /// The unit for people: `segments/0000000000000007.seg, block 3`.
-    func name(of unit: Int) -> String
-
     /// The time up to which, in the order of the request, there are so many rows before any filter, found without reading lines: what lies
     /// beyond it cannot be among them. Nil: not known, or there are fewer.
     func time(ofRow rows: Int) throws(StorageError) -> Timestamp?
@@ -132,23 +129,6 @@ extension LogScan {
     public func read(_ unit: Int, into batch: inout LogBatch, statistics: inout QueryStatistics) throws(StorageError) {
         try read(unit, within: .all, into: &batch, statistics: &statistics)
     }
-
-    public var planning: QueryStatistics { QueryStatistics() }
-
-    public func knownCounts(_ uses: MinuteUses, names: Set<String>?, groups: [Int?]) throws(StorageError) -> KnownCounts {
-        KnownCounts(units: units.indices)
-    }
-
-    public func time(ofRow rows: Int) throws(StorageError) -> Timestamp? { nil }
-
-    public func name(of unit: Int) -> String { "unit \(unit)" }
-
-    /// Nothing is known: everything has to be read.
-    public func knownVolumes(_ buckets: TimeBuckets) -> KnownVolumes {
-        var known = KnownVolumes()
-        for unit in units.indices { known.rest[unit] = Set(streams.indices) }
-        return known
-    }
 }
 
 /// Totals of the streams that match a selector: the answer of index/stats.
@@ -162,6 +142,8 @@ public struct IndexTotals: Sendable, Equatable {
 }
 
 /// One tenant's data at one moment: later pushes, flushes and merges do not change it.
+///
+/// Neither this protocol nor ``LogScan`` has defaults, so that a wrapper cannot lose an optimization by omission.
 public protocol LogSnapshot: Sendable {
     /// Streams whose entries span a part of `time`, sorted by their text; nil matches every stream.
     func streams(matching: LabelMatching?, in time: TimeRange) throws(StorageError) -> [Labels]
@@ -174,19 +156,22 @@ public protocol LogSnapshot: Sendable {
     /// What tells whether an earlier answer still holds; nil: nothing does.
     var history: SnapshotHistory? { get }
 
-    /// Whole rows.
-    func scan(_ request: ScanRequest) throws(StorageError) -> any LogScan
+    /// The stored data that overlaps `time`, without I/O: where a query is best cut into time slices.
+    func extents(in time: TimeRange) -> [StoredExtent]
 
-    /// Rows without what the leeway spares. Who looks into the rows of another snapshot leaves this out: it then asks that one for whole rows.
+    /// Rows without what the leeway spares.
     func scan(_ request: ScanRequest, _ leeway: ScanLeeway) throws(StorageError) -> any LogScan
 }
 
 extension LogSnapshot {
-    public var history: SnapshotHistory? { nil }
+    /// Whole rows.
+    public func scan(_ request: ScanRequest) throws(StorageError) -> any LogScan { try scan(request, .none) }
+}
 
-    public func scan(_ request: ScanRequest, _ leeway: ScanLeeway) throws(StorageError) -> any LogScan { try scan(request) }
+/// So many raw bytes lie at or after a time before which hardly any block begins and ends later.
+public struct StoredExtent: Sendable {
+    public var start: Timestamp
+    public var bytes: Int
 
-    public func collectLabels(into found: inout DistinctLabels, matching: LabelMatching?, in time: TimeRange) throws(StorageError) {
-        try found.insert(contentsOf: streams(matching: matching, in: time))
-    }
+    public init(start: Timestamp, bytes: Int) { (self.start, self.bytes) = (start, bytes) }
 }

@@ -10,18 +10,20 @@ extension StoreScan {
             for reader in readers { bySource.append(try reader.minuteCounts(scratch)) }
         }
         let hasEmptyLines = bySource.contains { $0?.hasEmptyLines == true }
-        known.uses = asked
+        var uses = asked
         for place in asked.uses.indices where asked.uses[place] == .wholeUnlessEmpty {
-            known.uses.uses[place] = hasEmptyLines ? .cut : .whole
+            uses.uses[place] = hasEmptyLines ? .cut : .whole
         }
         let size = (1 + (groups.lazy.compactMap(\.self).max() ?? -1)) * asked.uses.count
         (known.rows, known.bytes) = ([Int](repeating: 0, count: size), [Int](repeating: 0, count: size))
-        let isWhole = known.uses.uses.map { $0 == .whole }
+        let isWhole = uses.uses.map { $0 == .whole }
         var isKnown: [[Bool]] = []
-        for (source, counts) in bySource.enumerated() { isKnown.append(take(counts, of: source, names, groups, isWhole, into: &known)) }
+        for (source, counts) in bySource.enumerated() {
+            isKnown.append(take(counts, of: source, names, groups, (uses.first, isWhole), into: &known))
+        }
         let sources = parts.map { part in if case .block(let source, _) = part { source } else { -1 } }
-        known.isKnown = { [isKnown] unit, stream in sources[unit] >= 0 && isKnown[sources[unit]][stream] }
-        let cuts = MinuteCuts(known.uses)
+        known.uses = { [isKnown, uses] unit, stream in sources[unit] >= 0 && isKnown[sources[unit]][stream] ? uses : nil }
+        let cuts = MinuteCuts(uses)
         for (unit, part) in parts.enumerated() {
             guard case .block(let source, let block) = part else { continue }
             let isCounted = readers[source].directory.blocks[block].runs.allSatisfy { run in
@@ -35,8 +37,10 @@ extension StoreScan {
 
     /// Answers of which streams the whole minutes of this source are known.
     private func take(
-        _ counts: MinuteCounts?, of source: Int, _ names: Set<String>?, _ groups: [Int?], _ isWhole: [Bool], into known: inout KnownCounts
+        _ counts: MinuteCounts?, of source: Int, _ names: Set<String>?, _ groups: [Int?], _ minutes: (Int64, [Bool]),
+        into known: inout KnownCounts
     ) -> [Bool] {
+        let (first, isWhole) = minutes
         var isKnown = [Bool](repeating: false, count: streams.count)
         guard let counts else { return isKnown }
         let directory = readers[source].directory
@@ -53,7 +57,7 @@ extension StoreScan {
             isKnown[stream] = true
             let start = group * isWhole.count
             for place in counts.places(of: local) {
-                let minute = counts.minutes[place] &- known.uses.first
+                let minute = counts.minutes[place] &- first
                 guard minute >= 0, minute < Int64(isWhole.count), isWhole[Int(minute)] else { continue }
                 known.rows[start + Int(minute)] += Int(counts.rows[place])
                 known.bytes[start + Int(minute)] += counts.bytes[place]

@@ -150,13 +150,6 @@ struct StoreScan: LogScan {
         Self.count(units[unit], readsLines: leeway.readsLines(for: request), &statistics)
     }
 
-    func name(of unit: Int) -> String {
-        switch parts[unit] {
-        case .block(let source, let block): "\(readers[source].name), block \(block)"
-        case .head(_, let slices): "\(slices.count) streams in memory"
-        }
-    }
-
     private func readBlock(_ source: Int, _ number: Int, _ time: TimeRange, into batch: inout LogBatch, _ statistics: inout QueryStatistics)
         throws(StorageError)
     {
@@ -237,16 +230,13 @@ struct StoreScan: LogScan {
         swap(&batch.lines, &columns.lines)
         swap(&batch.timestamps, &columns.timestamps)
         swap(&batch.lineEnds, &columns.lineEnds)
-        if leeway.readsMetadata {
-            try MetadataDictionary.fill(&batch, ends: columns.metadataEnds, bytes: columns.metadata, names: leeway.metadataNames)
-        } else {
-            batch.metadataSets = [[]]
-            batch.metadataCodes = []
-        }
         batch.selection = selection.rows
         batch.openRows = .untested
         batch.forgetLineCodes()
-        LineSearch.apply(request.conditions, to: &batch)
+        if let most = leeway.rowsMax { batch.keepFirst(most, request.order) }
+        statistics.pruned.byLines += LineSearch.apply(request.conditions, to: &batch)
+        let ends = leeway.readsMetadata ? columns.metadataEnds : []
+        try MetadataDictionary.fill(&batch, ends: ends, bytes: columns.metadata, names: leeway.metadataNames)
         statistics.headLines += batch.count
         statistics.headBytes += batch.lines.count
     }

@@ -17,14 +17,17 @@ struct StoreSnapshot: LogSnapshot {
     init(_ store: LogStore, tenant: String, lacking: String? = nil, follower: BatchFeed? = nil) {
         cache = store.cache
         let now = store.clock.now()
-        (segments, heads, horizon, history, gaps) = store.state.withLock { state in
+        var needsIndexing = false
+        ((segments, heads), horizon, history, gaps) = store.state.withLock { state in
             if let follower { state.subscribers.followers[tenant, default: []].append(follower) }
             let horizon = state.retention.visible(state.cluster, now: now).horizon(of: tenant)
             let gaps = KnownGaps(state, tenant: tenant, lacking: lacking, clock: store.clock)
             let history = SnapshotHistory(
                 tenant: tenant, arrivals: state.subscribers.watchArrivals(of: tenant), keptSince: horizon.lastStart)
-            return (state.segments[tenant], state.heads(of: tenant), horizon, gaps.isCacheable ? history : nil, gaps)
+            needsIndexing = state.wal.active.needsIndexing(tenant, bytesMin: store.options.headIndexBytesMin)
+            return (state.sources(of: tenant), horizon, gaps.isCacheable ? history : nil, gaps)
         }
+        if needsIndexing { store.state.change { _ = $0.wal.queriedTenants.insert(tenant) } }
     }
 
     /// What stands in segments, without a store: for looking at a folder.
@@ -45,7 +48,11 @@ struct StoreSnapshot: LogSnapshot {
         try lastPlan.plan(self, request.matching, request.time, isPlain: request.isPlain)
     }
 
-    func scan(_ request: ScanRequest) throws(StorageError) -> any LogScan { try scan(request, .none) }
+    func extents(in time: TimeRange) -> [StoredExtent] {
+        segments.map(\.record).filter { time.overlaps(first: $0.firstTime, last: $0.lastTime) }.map {
+            StoredExtent(start: UTCDay.start(UTCDay.number($0.firstTime)), bytes: $0.rawBytes)
+        }
+    }
 
     func scan(_ request: ScanRequest, _ leeway: ScanLeeway) throws(StorageError) -> any LogScan {
         try StoreScan(self, request, leeway)

@@ -67,14 +67,9 @@ enum BlockDecoder {
             }
             let start = reader.offset
             let packed = try reader.bytes(count: rows * width.bytes)
-            var codes: [UInt32] = []
-            codes.reserveCapacity(rows)
-            for row in 0..<rows {
-                let code = width.code(packed, row: row)
-                guard code < sets.count else {
-                    throw FormatError(.invalid("metadata set \(code) of \(sets.count)"), at: start + row * width.bytes)
-                }
-                codes.append(code)
+            let codes = width.bytes == 1 ? packed.map { UInt32($0) } : (0..<rows).map { width.code(packed, row: $0) }
+            if case let highest = codes.reduce(0, max), highest >= sets.count {
+                throw FormatError(.invalid("metadata set \(highest) of \(sets.count)"), at: start)
             }
             return (sets, codes)
         }

@@ -6,8 +6,17 @@ import ObjectStores
 final class LiveSegment: Sendable {
     let record: SegmentRecord
     private let object: SegmentObject
+    /// Of a segment in memory, whose reader must not outlive it there.
+    private let cache: SegmentCache?
 
-    private init(_ record: SegmentRecord, _ object: SegmentObject) { (self.record, self.object) = (record, object) }
+    private init(_ record: SegmentRecord, _ object: SegmentObject) { (self.record, self.object, cache) = (record, object, nil) }
+
+    /// A segment of a ``HeadIndex``.
+    init(inMemory record: SegmentRecord, store: any ObjectStore, cache: SegmentCache) {
+        (self.record, object, self.cache) = (record, SegmentObject(record, store: store), cache)
+    }
+
+    deinit { cache?.forget(record.id) }
 
     static func make(_ records: [SegmentRecord], store: any ObjectStore) -> [LiveSegment] {
         var shared: [UInt64: SegmentObject] = [:]

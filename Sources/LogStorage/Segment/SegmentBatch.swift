@@ -14,6 +14,7 @@ final class SegmentBatch {
     private let store: SegmentStore
     private var next: UInt64
     private let end: UInt64
+    private let threads: Int
     private var records: [SegmentRecord] = []
     /// The one that small segments go to.
     private var open: SharedObject?
@@ -29,7 +30,9 @@ final class SegmentBatch {
     }
 
     /// - Parameter ids: free numbers, as many as there will be segments.
-    init(_ store: SegmentStore, ids: Range<UInt64>) { (self.store, next, end) = (store, ids.lowerBound, ids.upperBound) }
+    init(_ store: SegmentStore, ids: Range<UInt64>, threads: Int = 1) {
+        (self.store, next, end, self.threads) = (store, ids.lowerBound, ids.upperBound, threads)
+    }
 
     /// - Parameters:
     ///   - bytes: raw ones, about.
@@ -44,7 +47,7 @@ final class SegmentBatch {
         if !isSmall { try close() }
         let part = PartWriter()
         let object = isSmall ? part : try store.write(SegmentRecord.objectName(next))
-        let writer = try SegmentWriter(object, tenant: tenant, options: options, version: version, zstd: zstd)
+        let writer = try SegmentWriter(object, tenant: tenant, options: options, version: version, zstd: zstd, threads: threads)
         do {
             try fill(writer)
             if writer.rows == 0 {

@@ -57,10 +57,10 @@ final class SegmentCache: Sendable {
 
 extension SegmentDirectory {
     /// An estimate of the memory of the directory and of what is loaded on demand.
-    var memoryBytes: Int { loadedBytes + indexBytes + countBytes }
+    var memoryBytes: Int { loadedBytes + filters.rawBytes + indexBytes + countBytes }
 
     var loadedBytes: Int { 512 + streams.memoryBytes + blocks.reduce(0) { $0 + 240 + $1.runs.count * 32 } }
     /// Column indexes are several times as large as their stored bytes.
-    var indexBytes: Int { filters.rawBytes + indexes.rawBytes * 6 }
+    var indexBytes: Int { indexes.rawBytes * 7 }
     var countBytes: Int { counts.rawBytes * 5 }
 }

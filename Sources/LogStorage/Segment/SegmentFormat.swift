@@ -6,18 +6,20 @@
 enum SegmentFormat {
     /// "SIGYNSEG": first bytes of the file and last of the footer.
     static let magic: [UInt8] = Array("SIGYNSEG".utf8)
-    static let version: UInt32 = 4
-    /// Differs only in its stream table, which lists the streams that have a label instead of a code for every stream.
+    static let version: UInt32 = 6
+    /// Its stream table lists the streams that have a label, instead of a code for every stream.
     static let sparseVersion: UInt32 = 5
+    /// Adds columns of fields and of blobs. Its stream table says itself whether it is sparse.
+    static let fieldsVersion: UInt32 = 6
     /// What readers know.
-    static let versions: ClosedRange<UInt32> = 1...5
+    static let versions: ClosedRange<UInt32> = 1...6
 
-    /// Returns the version for a segment with at most so many label names and streams: the sparse one only where it is needed.
+    /// Returns the version for a segment with at most so many label names and streams.
     ///
-    /// - Parameter hasOlderReaders: a rolling upgrade is in progress; sparse segments are then limited to those that its old nodes would
-    ///   hardly manage to write.
+    /// - Parameter hasOlderReaders: a rolling upgrade is in progress, whose old nodes read only version 4. The exception is a table that they
+    ///   would hardly manage to write.
     static func version(names: Int, streams: Int, hasOlderReaders: Bool) -> UInt32 {
-        names > 64 && names * streams > (hasOlderReaders ? 1 << 26 : 1 << 20) ? sparseVersion : version
+        hasOlderReaders && (names <= 64 || names * streams <= 1 << 26) ? 4 : version
     }
 
     /// magic, version u32, zero u32

@@ -9,8 +9,13 @@ extension SegmentReader {
         if metadata.rawBytes == 0 { return filters.contains { !$0.mayPass(nil) } ? .template : nil }
         guard metadata.codec == .columns else { return nil }
         let index = try index(scratch)
-        guard let block = index.metadata[number] else { return nil }
-        return filters.lazy.compactMap { MetadataColumns.ruledOut(block, by: $0, index) }.first
+        let bytes = filters.contains { $0.value != nil } ? try self.filters(scratch) : []
+        var reason: BlockSkips.Reason?
+        try decoding(number) {
+            guard let block = try index.block(number, .metadata) else { return }
+            reason = filters.lazy.compactMap { MetadataColumns.ruledOut(block, by: $0, index, filters: bytes) }.first
+        }
+        return reason
     }
 
     /// Takes the rows out that fail the metadata filters, and of the request what it says of values whose name metadata has: what parsers find
@@ -33,15 +38,20 @@ extension SegmentReader {
             func has(_ name: String) -> Bool { sets.contains { $0.contains { $0.name == name } } }
             request.valueFilters.removeAll { has($0.label) }
             if let measured = leeway.measured, has(measured) { leeway.measured = nil }
+            if let names = leeway.metadataNames, !request.isPlain { MetadataDictionary.narrow(&batch, to: names) }
             return nil
         }
         var columns: MetadataColumns?
         try decoding(number) {
-            let metadata = try metadataColumns(number, times: batch.timestamps, scratch)
+            var names = Set(request.metadataFilters.map(\.name) + request.valueFilters.map(\.label))
+            names.formUnion((leeway.metadataNames ?? []).union(leeway.measured.map { [$0] } ?? []))
+            let metadata = try metadataColumns(number, names: names, times: batch.timestamps, scratch)
             columns = metadata
             if !request.metadataFilters.isEmpty {
                 var rows = RowBits(batch.selection, count: batch.count)
+                statistics.pruned.byMetadata += rows.population
                 for filter in request.metadataFilters { try metadata.apply(filter, to: &rows) }
+                statistics.pruned.byMetadata -= rows.population
                 if batch.selection != nil || rows.population < batch.count { batch.selection = rows.rows }
             }
             var filters: [any ValueFilter] = []
@@ -80,7 +90,7 @@ extension SegmentReader {
                 entries.metadataEnds.append(UInt32(entries.metadata.count))
             }
         }
-        return columns?.block
+        return columns?.columns
     }
 
     private func metadata(_ number: Int, times: [Timestamp], _ scratch: Scratch) throws -> (sets: [[UInt8]], codes: [UInt32]) {
@@ -91,11 +101,8 @@ extension SegmentReader {
         return try metadataColumns(number, times: times, scratch).allSets()
     }
 
-    private func metadataColumns(_ number: Int, times: [Timestamp], _ scratch: Scratch) throws -> MetadataColumns {
-        let index = try index(scratch)
-        let range = directory.blocks[number][.metadata]
-        return MetadataColumns(
-            block: try columnBlock(range, index.metadata[number], index, times: times, scratch), names: index.metadataNames,
-            textBytes: range.rawBytes)
+    private func metadataColumns(_ number: Int, names: Set<String> = [], times: [Timestamp], _ scratch: Scratch) throws -> MetadataColumns {
+        let block = try columnBlock(number, .metadata, times: times, scratch)
+        return try MetadataColumns(block, names: names, textBytes: directory.blocks[number][.metadata].rawBytes)
     }
 }

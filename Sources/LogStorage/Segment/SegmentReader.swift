@@ -15,6 +15,7 @@ final class SegmentReader: Sendable {
     /// The directory and the indexes that were loaded, for as long as a cache or a query holds the reader; nil: not counted.
     let memory: Reservation?
     private let columnIndex = Mutex<ColumnIndex?>(nil)
+    private let knownFilters = Mutex<[UInt8]?>(nil)
     private let knownCounts = Mutex<MinuteCounts?>(nil)
     private let knownStreams = Mutex<[(labels: Labels, hash: Int)]?>(nil)
     /// The label sets of so many streams are kept.
@@ -167,7 +168,7 @@ final class SegmentReader: Sendable {
             try searchColumns(number, request, leeway, into: &batch, scratch: scratch, statistics: &statistics)
         } else {
             statistics.compressedBytesRead += try readLines(number, into: &batch, scratch: scratch)
-            LineSearch.apply(request.conditions, to: &batch)
+            statistics.pruned.byLines += LineSearch.apply(request.conditions, to: &batch)
             statistics.bytesRendered += directory.blocks[number][.lines].rawBytes
         }
         if let metadata, leeway.readsMetadata {
@@ -194,7 +195,9 @@ final class SegmentReader: Sendable {
         if request.isPlain { return nil }
         if let reason = try ruledOut(number, by: request.metadataFilters, scratch) { return reason }
         guard directory.blocks[number][.lines].codec == .columns && !request.conditions.isEmpty else { return nil }
-        return try index(scratch).proof(number)?.ruledOut(by: request.conditions)
+        var reason: BlockSkips.Reason?
+        try decoding(number) { reason = try index(scratch).proof(number, filters: filters(scratch))?.ruledOut(by: request.conditions) }
+        return reason
     }
 
     /// By block why none of its rows can pass the request's conditions, as far as that is known without work; empty: nothing is.
@@ -211,24 +214,24 @@ final class SegmentReader: Sendable {
         let rows = batch.selection?.count ?? batch.count
         try decoding(number) {
             var search = ColumnSearch(
-                block: try columnBlock(number, index, times: batch.timestamps, scratch), filters: index.filters,
+                block: try columnBlock(number, times: batch.timestamps, scratch),
+                filters: request.conditions.isEmpty ? nil : try filters(scratch),
                 lineBytes: directory.blocks[number][.lines].rawBytes, map: index.map)
             search.number = number
             try search.apply(request, leeway, to: &batch)
             statistics.compressedBytesRead += directory.blocks[number][.lines].storedBytes
             statistics.rowsDecided += request.conditions.isEmpty ? search.rowsFailed : rows - search.rowsRendered
+            statistics.pruned.byFields += search.rowsFailed
+            statistics.pruned.byLines += rows - (batch.selection?.count ?? batch.count) - search.rowsFailed
             statistics.bytesRendered += search.bytesRendered
         }
     }
 
-    private func columnBlock(_ number: Int, _ index: ColumnIndex, times: [Timestamp], _ scratch: Scratch) throws -> ColumnBlock {
-        try columnBlock(directory.blocks[number][.lines], index.blocks[number], index, times: times, scratch)
-    }
-
-    func columnBlock(
-        _ range: SegmentDirectory.ColumnRange, _ block: BlockIndex?, _ index: ColumnIndex, times: [Timestamp], _ scratch: Scratch
-    ) throws -> ColumnBlock {
-        guard let block else { throw FormatError(.invalid("a block of columns without an index"), at: range.offset) }
+    func columnBlock(_ number: Int, _ column: SegmentFormat.Column = .lines, times: [Timestamp], _ scratch: Scratch) throws -> ColumnBlock {
+        let (index, range) = (try index(scratch), directory.blocks[number][column])
+        guard let block = try index.block(number, column) else {
+            throw FormatError(.invalid("a block of columns without an index"), at: range.offset)
+        }
         // Of lines that are all alike nothing is stored: what comes next has the same place, and so the same key.
         let cache = id == nil || range.storedBytes == 0 ? nil : scratch.cache
         let key = BlockCache.Key(segment: id ?? 0, offset: range.offset)
@@ -245,11 +248,18 @@ final class SegmentReader: Sendable {
     func index(_ scratch: Scratch) throws(StorageError) -> ColumnIndex {
         if let index = columnIndex.withLock({ $0 }) { return index }
         let index = try reading("index of its columns", bytes: directory.indexBytes) {
-            let filters = try Array(unpack(directory.filters, scratch))
-            return try ColumnIndex(directory, heads: Array(unpack(directory.indexes, scratch)), filters: filters)
+            try ColumnIndex(directory, heads: Array(unpack(directory.indexes, scratch)))
         }
         if columnIndex.withLock({ exchange(&$0, with: index) }) != nil { memory?.release(directory.indexBytes) }
         return index
+    }
+
+    /// The skip filters of all blocks; only a search needs them.
+    func filters(_ scratch: Scratch) throws(StorageError) -> [UInt8] {
+        if let filters = knownFilters.withLock({ $0 }) { return filters }
+        let filters = try reading("filters", bytes: directory.filters.rawBytes) { try Array(unpack(directory.filters, scratch)) }
+        if knownFilters.withLock({ exchange(&$0, with: filters) }) != nil { memory?.release(directory.filters.rawBytes) }
+        return filters
     }
 
     /// Nil: the segment does not keep them.
@@ -290,7 +300,7 @@ final class SegmentReader: Sendable {
         let block = directory.blocks[number]
         try decoding(number) {
             if block[.lines].codec == .columns {
-                let lines = try columnBlock(number, index(scratch), times: batch.timestamps, scratch)
+                let lines = try columnBlock(number, times: batch.timestamps, scratch)
                 try lines.render(nil, bytesMax: block[.lines].rawBytes, into: &batch.lines, ends: &batch.lineEnds)
             } else {
                 try BlockDecoder.ends(
@@ -332,7 +342,7 @@ final class SegmentReader: Sendable {
         let range = directory.blocks[number][.lines]
         if isMoving && range.codec == .columns {
             try decoding(number) {
-                lines = try UnwrittenLines(columnBlock(number, index(scratch), times: batch.timestamps, scratch), lineBytes: range.rawBytes)
+                lines = try UnwrittenLines(columnBlock(number, times: batch.timestamps, scratch), lineBytes: range.rawBytes)
             }
             (batch.lines, batch.lineEnds) = ([], lines?.ends ?? [])
         } else {

@@ -15,7 +15,11 @@ final class SegmentWriter {
     private var streams = StreamTableBuilder()
     private var block = BlockBuilder()
     private var offset = 0
-    private let encoder: ColumnBlockEncoder
+    /// Closed blocks, until there is one for each encoder.
+    private var waiting: [BlockBuilder] = []
+    private var encoders: [BlockEncoder]
+    private let threads: Int
+    private var templates: [TemplateText: Int] = [:]
     private var indexes: [UInt8] = []
     private var filters: [UInt8] = []
     private var counts = MinuteCounts()
@@ -31,11 +35,13 @@ final class SegmentWriter {
         try self.init(store.write(name), tenant: tenant, options: options, version: version)
     }
 
-    init(_ object: any ObjectWriter, tenant: String, options: StorageOptions, version: UInt32, zstd: Zstd = Zstd()) throws(ObjectStoreError)
+    /// - Parameter threads: that encode blocks; more than one only for rows that are not moved from other blocks.
+    init(_ object: any ObjectWriter, tenant: String, options: StorageOptions, version: UInt32, zstd: Zstd = Zstd(), threads: Int = 1)
+        throws(ObjectStoreError)
     {
         (self.object, self.zstd) = (object, zstd)
         self.options = options
-        encoder = ColumnBlockEncoder(zstd: zstd, level: options.compressionLevel)
+        (encoders, self.threads) = ([BlockEncoder(options: options, version: version, zstd: zstd)], threads)
         (directory.tenant, directory.version) = (tenant, version)
         var header = SegmentFormat.magic
         header.append(uint32: version)
@@ -84,56 +90,40 @@ final class SegmentWriter {
     }
 
     private func closeBlock() throws(ObjectStoreError) {
-        guard block.rows > 0 else { return }
+        if block.rows > 0 { waiting.append(exchange(&block, with: BlockBuilder())) }
+        if waiting.count >= threads { try encodeWaiting() }
+    }
+
+    /// A block with the encoder that has it to itself for the time being.
+    private final class Job: @unchecked Sendable {
+        // Sendable: one thread works on it while the writer waits.
+        var block: BlockBuilder
+        let encoder: BlockEncoder
+
+        init(_ block: BlockBuilder, _ encoder: BlockEncoder) { (self.block, self.encoder) = (block, encoder) }
+    }
+
+    private func encodeWaiting() throws(ObjectStoreError) {
+        guard !waiting.isEmpty else { return }
         do throws(BudgetError) { try Budget.check() } catch { throw ObjectStoreError(.unavailable, error.description) }
-        var columns = [try write(packedTimes())]
-        if let encoded = try encodedColumns() {
-            columns.append(try write(packed([])))
-            columns.append(try write(encoded))
-        } else {
-            columns.append(try write(packed(block.lengthsColumn())))
-            columns.append(try write(packed(block.lines)))
+        while encoders.count < waiting.count { encoders.append(BlockEncoder(options: options, version: directory.version)) }
+        let jobs = zip(exchange(&waiting, with: []), encoders).map(Job.init)
+        let encoded: [[BlockEncoder.Packed]]
+        do throws(FormatError) {
+            encoded = try OwnThread.map(jobs, threads: threads) { (job) throws(FormatError) in try job.encoder.encode(&job.block) }
+        } catch { throw Self.unreadable(error) }
+        for (job, ranges) in zip(jobs, encoded) {
+            let (columns, times) = (try ranges.map { (range) throws(ObjectStoreError) in try write(range) }, job.block.timestamps)
+            directory.blocks.append(
+                SegmentDirectory.Block(rows: times.count, first: times.min()!, last: times.max()!, columns: columns, runs: job.block.runs))
         }
-        columns.append(try write(metadataColumns() ?? packed(block.metadataColumn())))
-        directory.blocks.append(
-            SegmentDirectory.Block(
-                rows: block.rows, first: block.timestamps.min()!, last: block.timestamps.max()!, columns: columns, runs: block.runs))
-        block.removeAll()
+        // Its buffer serves the next block.
+        jobs[0].block.removeAll()
+        swap(&block, &jobs[0].block)
     }
 
-    /// A range on its way into the file.
-    private struct Packed {
-        var codec: SegmentFormat.Codec
-        var stored: [UInt8]
-        var rawBytes: Int
-    }
-
-    private func packed(_ raw: [UInt8]) -> Packed {
-        if raw.count > 32 {
-            let stored = zstd.compress(raw, level: options.compressionLevel)
-            if stored.count < raw.count { return Packed(codec: .zstd, stored: stored, rawBytes: raw.count) }
-        }
-        return Packed(codec: .plain, stored: raw, rawBytes: raw.count)
-    }
-
-    /// Whether zstd leaves less than so much; of many bytes some samples tell first whether it comes near.
-    private func isPacked(_ raw: [UInt8], below size: Int) -> Bool {
-        let (samples, sampleBytes) = (4, 32 << 10)
-        if raw.count > 4 * samples * sampleBytes {
-            var sample: [UInt8] = []
-            for number in 0..<samples { sample += raw[(raw.count / samples * number)...].prefix(sampleBytes) }
-            if packed(sample).stored.count * raw.count / sample.count > size + size / 8 { return false }
-        }
-        return packed(raw).stored.count < size
-    }
-
-    private func packedTimes() -> Packed {
-        let planes = TimePlanes(block.timestamps, block.runs)
-        let stored = zstd.compress(planes.bytes, level: options.compressionLevel, partBytes: planes.planeBytes)
-        return Packed(codec: .planes, stored: stored.count < planes.bytes.count ? stored : planes.bytes, rawBytes: planes.bytes.count)
-    }
-
-    private func write(_ packed: Packed) throws(ObjectStoreError) -> SegmentDirectory.ColumnRange {
+    private func write(_ packed: BlockEncoder.Packed) throws(ObjectStoreError) -> SegmentDirectory.ColumnRange {
+        if let (encoded, texts) = packed.columns { keepIndex(encoded, texts) }
         let range = SegmentDirectory.ColumnRange(
             codec: packed.codec, offset: offset, storedBytes: packed.stored.count, rawBytes: packed.rawBytes,
             checksum: CRC32C.checksum(packed.stored))
@@ -141,77 +131,35 @@ final class SegmentWriter {
         return range
     }
 
-    /// The block's lines as columns; nil where rows are smaller.
-    private func encodedColumns() throws(ObjectStoreError) -> Packed? {
-        let isWanted = options.blockEncoding == .columns || options.blockEncoding == .smaller && block.rows >= Self.columnRowsMin
-        let moved = isWanted ? encoder.encode(block.moved.lines, lineBytes: block.bytes, times: block.timestamps) : nil
-        do throws(FormatError) { if moved == nil { try block.writeLines() } } catch { throw Self.unreadable(error) }
-        guard isWanted, var encoded = moved ?? encoder.encode(lines: block.lines, ends: block.lineEnds, times: block.timestamps) else {
-            return nil
+    /// Gives the templates of a block their numbers in the segment, and its filters their places.
+    private func keepIndex(_ encoded: ColumnBlockEncoder.Encoded, _ texts: [TemplateText]) {
+        var index = encoded.index
+        for (place, text) in texts.enumerated() {
+            if templates[text] == nil {
+                templates[text] = directory.templates.count
+                directory.templates.append(text.bytes)
+            }
+            index.templates[place].number = templates[text] ?? 0
         }
-        let index = describe(&encoded)
-        let size = encoded.stored.count + encoded.grams.count + encoded.keys.count + index.count / 3
-        // Only where columns gain little it is worth the time to see what rows would come to.
-        if options.blockEncoding == .smaller && !encoded.isMoved && size * Self.doubtfulRatio > block.bytes
-            && isPacked(block.lines, below: size)
-        {
-            return nil
-        }
-        keep(encoded, index)
-        return Packed(codec: .columns, stored: encoded.stored, rawBytes: block.bytes)
-    }
-
-    /// The index of columns whose filters come next.
-    private func describe(_ encoded: inout ColumnBlockEncoder.Encoded) -> [UInt8] {
-        encoded.index.grams = filters.count..<filters.count + encoded.grams.count
-        encoded.index.keys = encoded.index.grams.upperBound..<encoded.index.grams.upperBound + encoded.keys.count
-        var index: [UInt8] = []
-        encoded.index.encode(&index)
-        return index
-    }
-
-    private func keep(_ encoded: ColumnBlockEncoder.Encoded, _ index: [UInt8]) {
+        index.grams = filters.count..<filters.count + encoded.grams.count
+        index.keys = index.grams.upperBound..<index.grams.upperBound + encoded.keys.count
         filters += encoded.grams + encoded.keys
-        indexes.append(varint: index.count)
-        indexes += index
+        var bytes: [UInt8] = []
+        index.encode(&bytes)
+        indexes.append(counted: bytes)
     }
-
-    /// The block's metadata as columns; nil where sets do, or are smaller.
-    private func metadataColumns() -> Packed? {
-        let isWanted =
-            options.blockEncoding == .columns || options.blockEncoding == .smaller && block.metadataSets.count >= Self.columnRowsMin
-        guard isWanted && block.metadataSets.count > 1, let texts = MetadataText.texts(block.metadataSets, codes: block.codes),
-            var encoded = encoder.encode(block.moved.metadata, lineBytes: texts.bytes.count, times: block.timestamps)
-                ?? encoder.encode(lines: texts.bytes, ends: texts.ends, times: block.timestamps, isMetadata: true)
-        else { return nil }
-        let index = describe(&encoded)
-        let size = encoded.stored.count + index.count / 3
-        if options.blockEncoding == .smaller && !encoded.isMoved && size * Self.doubtfulRatio > texts.bytes.count
-            && isPacked(block.metadataColumn(), below: size * Self.metadataShare / 100)
-        {
-            return nil
-        }
-        keep(encoded, index)
-        return Packed(codec: .columns, stored: encoded.stored, rawBytes: texts.bytes.count)
-    }
-
-    /// Of fewer rows columns are more description than values.
-    private static let columnRowsMin = 64
-    private static let doubtfulRatio = 6
-    /// Queries read columns of metadata so much faster that they may be larger than sets: these must come to so many hundredths of them.
-    private static let metadataShare = 75
 
     /// Ends the segment and makes it durable; the result is what the catalog keeps.
     func finish(id: UInt64, origin: SegmentOrigin) throws(ObjectStoreError) -> SegmentRecord {
         directory.origin = origin
         try closeBlock()
+        try encodeWaiting()
         directory.streams = streams.finish()
         if !indexes.isEmpty {
-            directory.templates = encoder.templates.map(\.bytes)
-            directory.filters = try write(packed(filters))
-            directory.indexes = try write(packed(indexes))
+            directory.filters = try write(encoders[0].packed(filters))
+            directory.indexes = try write(encoders[0].packed(indexes))
         }
-        if counts.isWorthKeeping { directory.counts = try write(packed(counts.encode())) }
+        if counts.isWorthKeeping { directory.counts = try write(encoders[0].packed(counts.encode())) }
         let raw = DirectoryCodec.encode(directory)
         let stored = zstd.compress(raw, level: options.compressionLevel)
         let tailOffset = offset

@@ -18,6 +18,11 @@ enum StreamTableCodec {
         for (first, last) in zip(table.firsts, table.lasts) {
             out.append(varint: UInt64(last.ceilingDivided(by: unit) - first.floorDivided(by: unit)))
         }
+        var isSparse = version == SegmentFormat.sparseVersion
+        if version >= SegmentFormat.fieldsVersion {
+            isSparse = table.names.count > 64 && table.names.count * table.count > 1 << 20
+            out.append(isSparse ? 1 : 0)
+        }
         out.append(varint: table.names.count)
         var dense = table.dense[...]
         var rare = table.rare.sorted { ($0.name, $0.stream) < ($1.name, $1.stream) }[...]
@@ -33,7 +38,7 @@ enum StreamTableCodec {
                 rare.removeFirst()
                 entries.append((label.stream, label.code))
             }
-            encodeCodes(entries, streams: table.count, version: version, &out)
+            encodeCodes(entries, streams: table.count, isSparse: isSparse, &out)
         }
     }
 
@@ -59,13 +64,12 @@ enum StreamTableCodec {
         for (value, count) in zip(numbers, shared) { out.append(contentsOf: values.bytes[values.range(value).dropFirst(count)]) }
     }
 
-    private static func encodeCodes(_ entries: [Entry], streams: Int, version: UInt32, _ out: inout [UInt8]) {
+    private static func encodeCodes(_ entries: [Entry], streams: Int, isSparse: Bool, _ out: inout [UInt8]) {
         var (next, previous) = (0, Int64(0))
         func append(_ code: UInt32) {
             out.append(varint: Varint.zigzag(Int64(code) - previous))
             previous = Int64(code)
         }
-        let isSparse = version >= SegmentFormat.sparseVersion
         if isSparse { out.append(varint: entries.count) }
         for entry in entries {
             if isSparse { out.append(varint: Int(entry.stream) - next) } else { for _ in next..<Int(entry.stream) { append(0) } }
@@ -90,11 +94,12 @@ enum StreamTableCodec {
             table.lasts.append((table.firsts[stream] &+ Int64(bitPattern: try reader.varint())).saturatingMultiply(by: unit))
             table.firsts[stream] = table.firsts[stream].saturatingMultiply(by: unit)
         }
+        let isSparse = version >= SegmentFormat.fieldsVersion ? try reader.uint8() != 0 : version == SegmentFormat.sparseVersion
         var entries: [Entry] = []
         for name in 0..<(try reader.elementCount()) {
             try decodeTexts(&reader, into: &table, &meter)
             let values = table.valueRange(name).count
-            try decodeCodes(&reader, into: &entries, streams: count, values: values, version: version)
+            try decodeCodes(&reader, into: &entries, streams: count, values: values, isSparse: isSparse)
             guard StreamTable.isDense(labels: entries.count, streams: count) else {
                 try meter.reserve(decoding: 24 * entries.count)
                 table.rare += entries.lazy.map { StreamTable.RareLabel(stream: $0.stream, name: UInt32(name), code: $0.code) }
@@ -132,11 +137,10 @@ enum StreamTableCodec {
         table.valueStarts.append(UInt32(table.values.count))
     }
 
-    private static func decodeCodes(_ reader: inout ByteReader, into entries: inout [Entry], streams: Int, values: Int, version: UInt32)
+    private static func decodeCodes(_ reader: inout ByteReader, into entries: inout [Entry], streams: Int, values: Int, isSparse: Bool)
         throws(FormatError)
     {
         entries.removeAll(keepingCapacity: true)
-        let isSparse = version >= SegmentFormat.sparseVersion
         var (stream, code) = (0, Int64(0))
         for _ in 0..<(isSparse ? try reader.elementCount() : streams) {
             let at = reader.offset

@@ -14,8 +14,20 @@ struct StoreState {
     var fault: StorageError?
     var stopping = false
 
-    /// Returns the unflushed entries of a tenant on all nodes, oldest first.
-    func heads(of tenant: String) -> [HeadColumns] { (cluster.heads + wal.heads).compactMap { $0.tenants[tenant] } }
+    /// Returns all entries of a tenant, each kind oldest first: stored segments, then those of head indexes, then the unflushed entries of all
+    /// nodes that are in neither.
+    func sources(of tenant: String) -> (segments: [LiveSegment], heads: [HeadColumns]) {
+        var (segments, own) = (segments[tenant], [HeadColumns]())
+        for head in wal.heads {
+            // Entries of one timestamp keep their order only if no segment overtakes an older head.
+            if own.isEmpty, let index = head.indexes[tenant] {
+                (segments, own) = (segments + index.segments, index.heads)
+            } else if let entries = head.tenants[tenant] {
+                own.append(entries)
+            }
+        }
+        return (segments, cluster.heads.compactMap { $0.tenants[tenant] } + own)
+    }
 
     /// Applies a change that this node has committed.
     mutating func apply(_ change: CatalogChange, added: [LiveSegment], clock: WallClock) {

@@ -16,6 +16,8 @@ struct WALState {
     /// The backoff after a failed flush, in nanoseconds.
     var flushRest: Int64 = 0
     var flushWaiters: [FlushWaiter] = []
+    /// Tenants whose entries in the active head are worth indexing.
+    var queriedTenants = Set<String>()
 
     init(flushedLog: UInt64) {
         self.flushedLog = flushedLog

@@ -2,9 +2,13 @@ import LogModel
 
 /// The answer to a query as a client reads it.
 public struct QueryAnswer: Sendable {
+    /// With the value 1 it makes Sigyn add `plan` to the response.
+    public static let explainHeader = "X-Sigyn-Explain"
+
     public var result: QueryResult
     public var encodingFlags: [String] = []
     public var warnings: [String] = []
+    public var plan: [String] = []
     /// Of `stats.summary`; nil when the server tells nothing.
     public var linesProcessed: Int?
     public var bytesProcessed: Int?
@@ -22,6 +26,7 @@ public struct QueryAnswer: Sendable {
                 let status = try reader.string()
                 if status != "success" { throw reader.failure("status is \(status), not success") }
             case "warnings": answer.warnings = try strings(&reader)
+            case "plan": answer.plan = try strings(&reader)
             case "data":
                 try answer.readData(&reader)
                 hasData = true

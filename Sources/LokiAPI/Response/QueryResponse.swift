@@ -76,6 +76,11 @@ public struct QueryResponse: Sendable, IteratorProtocol {
             JSONText.append(strings: warnings, to: &out)
             out.append(UInt8(ascii: ","))
         }
+        if !statistics.explanation.isEmpty {
+            JSONText.append("\"plan\":", to: &out)
+            JSONText.append(strings: statistics.explanation, to: &out)
+            out.append(UInt8(ascii: ","))
+        }
         switch result {
         case .streams:
             JSONText.append("\"data\":{\"resultType\":\"streams\",", to: &out)

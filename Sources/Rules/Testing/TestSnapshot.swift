@@ -2,7 +2,7 @@ import LogModel
 import LogStorage
 
 /// Lines of a test of rules, in memory: each stream is one block.
-struct TestSnapshot: LogSnapshot {
+struct TestSnapshot: WholeRowSnapshot {
     struct Entry: Sendable {
         var time: Timestamp
         var line: String
@@ -38,7 +38,7 @@ struct TestSnapshot: LogSnapshot {
         }
     }
 
-    private struct Scan: LogScan {
+    private struct Scan: UnindexedScan {
         let streams: StreamList
         let units: [ScanUnit]
         private let blocks: [(stream: Int, entries: [Entry])]

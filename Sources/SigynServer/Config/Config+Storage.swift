@@ -1,3 +1,4 @@
+import LogModel
 import LogStorage
 
 extension Config {
@@ -15,6 +16,8 @@ extension Config {
         options.sealedHeadsMax = storage.headsWaitingMax
         options.queueBytesMax = storage.pushQueueMax
         options.blockBytes = storage.blockSize
+        // An encoder needs about six times its block, out of the memory that is planned for a flush.
+        options.flushThreads = max(1, min(Resources.current.cores, storage.headMax / max(1, storage.blockSize) / 6))
         options.compressionLevel = Int32(storage.compressionLevel)
         options.mergeSegmentsMin = storage.mergeSegmentsMin
         options.mergeBytesMax = storage.mergeMax

@@ -43,9 +43,19 @@ struct QueryService: Sendable {
         page.gauge("sigyn_query_parts_bytes", "Memory of what aggregations came to in the past.", Double(parts.byteCount))
     }
 
+    /// What the headers of a request ask of its execution.
+    struct Mode: Sendable {
+        /// `X-Sigyn-Plain`: without optimizations.
+        var isPlain = false
+        /// `X-Sigyn-Explain`: the response includes the plan.
+        var explains = false
+        /// A part of the series will do where there are too many.
+        var takesParts = false
+    }
+
     /// `/query_range`: lines, or numbers on the grid of the step.
     func range(
-        _ parameters: RangeQueryParameters, flags: EncodingFlags, tags: QueryTags, plain: Bool, over source: Source, in work: Work
+        _ parameters: RangeQueryParameters, flags: EncodingFlags, mode: Mode, over source: Source, in work: Work
     ) async throws(APIError) -> QueryResponse {
         let query = try parse(parameters.query, limit: parameters.limit)
         let start = try checks.start(parameters.range, now: clock.now())
@@ -54,31 +64,23 @@ struct QueryService: Sendable {
             let request = LogQueryRequest(
                 query: log, time: TimeRange(start: start, end: parameters.end), limit: parameters.limit,
                 direction: parameters.direction == .forward ? .forward : .backward, interval: parameters.interval,
-                categorizeLabels: flags.categorizeLabels, plain: plain)
-            let order = request.direction == .forward ? ScanRequest.Order.oldestFirst : .newestFirst
-            let reach = QueryReach(log, request.time, lines: request.endsAtLimit ? request.limit : nil, order: order)
-            return try await run(flags, reach, source, work) { (engine, snapshot) async throws(QueryError) in
-                try await engine.runLog(request, over: snapshot)
-            }
+                categorizeLabels: flags.categorizeLabels, plain: mode.isPlain)
+            return Self.response(try await run(try Self.plan(request), mode, source, work), flags)
         case .metric(let metric):
-            let request = MetricQueryRequest(query: metric, start: start, end: parameters.end, step: parameters.step, plain: plain)
-            let reach = QueryReach(metric, start: start, end: parameters.end)
-            return try await run(EncodingFlags(), reach, source, work) { (engine, snapshot) async throws(QueryError) in
-                try await Self.engine(engine, for: tags).runRange(request, over: snapshot)
-            }
+            let request = MetricQueryRequest(query: metric, start: start, end: parameters.end, step: parameters.step, plain: mode.isPlain)
+            let plan: QueryPlan
+            do throws(QueryError) { plan = try QueryPlan(request) } catch { throw APIError(error) }
+            return Self.response(try await run(plan, mode, source, work))
         }
     }
 
     /// `/query`: numbers at one time.
-    func instant(
-        _ parameters: InstantQueryParameters, tags: QueryTags, plain: Bool, over source: Source, in work: Work
-    ) async throws(APIError) -> QueryResponse {
+    func instant(_ parameters: InstantQueryParameters, mode: Mode, over source: Source, in work: Work) async throws(APIError)
+        -> QueryResponse
+    {
         guard case .metric(let metric) = try parse(parameters.query, limit: nil) else { throw APIError.instantLogQuery }
-        let request = InstantQueryRequest(query: metric, time: parameters.time, plain: plain)
-        let reach = QueryReach(metric, start: parameters.time, end: parameters.time)
-        return try await run(EncodingFlags(), reach, source, work) { (engine, snapshot) async throws(QueryError) in
-            try await Self.engine(engine, for: tags).runInstant(request, over: snapshot)
-        }
+        let plan = try Self.plan(InstantQueryRequest(query: metric, time: parameters.time, plain: mode.isPlain))
+        return Self.response(try await run(plan, mode, source, work))
     }
 
     /// The query of a rule, in its tenant's line for rules: numbers at one time.
@@ -86,27 +88,24 @@ struct QueryService: Sendable {
         _ metric: MetricQuery, at time: Timestamp, over source: Source, in work: Work
     ) async throws(APIError) -> (QueryResult, QueryStatistics) {
         try checks.check(.metric(metric), limit: nil)
-        let reach = QueryReach(metric, start: time, end: time)
-        let (result, statistics) = try await measured(reach, source, work) { (engine, snapshot) async throws(QueryError) in
-            try await engine.runInstant(InstantQueryRequest(query: metric, time: time), over: snapshot)
-        }
-        return (result, statistics)
+        return try await run(try Self.plan(InstantQueryRequest(query: metric, time: time)), Mode(), source, work)
     }
 
     /// The newest line of a query.
     func newestLine(_ log: LogQuery, in time: TimeRange, over source: Source, in work: Work) async throws(APIError)
         -> [UInt8]?
     {
-        let request = LogQueryRequest(query: log, time: time, limit: 1, direction: .backward)
-        let (result, _) = try await measured(QueryReach(log, time, lines: 1), source, work) { (engine, snapshot) async throws(QueryError) in
-            try await engine.runLog(request, over: snapshot)
-        }
+        let (result, _) = try await run(try Self.plan(LogQueryRequest(query: log, time: time, limit: 1)), Mode(), source, work)
         guard case .streams(let streams) = result else { return nil }
         return streams.first?.entries.first?.line
     }
 
-    private static func engine(_ engine: QueryEngine, for tags: QueryTags) -> QueryEngine {
-        tags.isDrilldown ? engine.answeringPartly : engine
+    private static func plan(_ request: LogQueryRequest) throws(APIError) -> QueryPlan {
+        do throws(QueryError) { return try QueryPlan(request) } catch { throw APIError(error) }
+    }
+
+    private static func plan(_ request: InstantQueryRequest) throws(APIError) -> QueryPlan {
+        do throws(QueryError) { return try QueryPlan(request) } catch { throw APIError(error) }
     }
 
     /// `/api/prom/query`: lines in the old form, which has no other results.
@@ -124,11 +123,7 @@ struct QueryService: Sendable {
         let time = TimeRange(start: try checks.start(parameters.range, now: clock.now()), end: parameters.end)
         let request = LogQueryRequest(
             query: log, time: time, limit: parameters.limit, direction: parameters.direction == .forward ? .forward : .backward)
-        let order = request.direction == .forward ? ScanRequest.Order.oldestFirst : .newestFirst
-        let reach = QueryReach(log, time, lines: request.limit, order: order)
-        let (result, statistics) = try await measured(reach, source, work) { (engine, snapshot) async throws(QueryError) in
-            try await engine.runLog(request, over: snapshot)
-        }
+        let (result, statistics) = try await run(try Self.plan(request), Mode(), source, work)
         guard case .streams(let streams) = result else { return ([], statistics) }
         return (streams, statistics)
     }
@@ -151,11 +146,10 @@ struct QueryService: Sendable {
     ) async throws(APIError) -> [TailLine] {
         let now = clock.now()
         let start = checks.oldest(now: now).map { max($0, parameters.start) } ?? parameters.start
-        let reach = QueryReach(query, TimeRange(start: start, end: .max), lines: parameters.limit)
-        return try await measured(reach, source, work) { (engine, snapshot) async throws(QueryError) in
-            try await engine.tailHistory(
-                query, since: start, limit: parameters.limit, categorizeLabels: flags.categorizeLabels, over: snapshot)
-        }.0
+        let request = LogQueryRequest(
+            query: query, time: TimeRange(start: start, end: .max), limit: parameters.limit, categorizeLabels: flags.categorizeLabels)
+        guard case .streams(let streams) = try await run(try Self.plan(request), Mode(), source, work).0 else { return [] }
+        return TailLine.ascending(streams)
     }
 
     private func parse(_ text: String, limit: Int?) throws(APIError) -> Query {
@@ -178,10 +172,11 @@ struct QueryService: Sendable {
         request.limit = checks.limits.volumeMaxSeries == 0 ? parameters.limit : min(parameters.limit, checks.limits.volumeMaxSeries)
         let asked = request
         // Directories know most of it.
-        let reach = QueryReach(matchers, asked.time, lines: 1)
-        return try await run(EncodingFlags(), reach, source, work) { (engine, snapshot) async throws(QueryError) in
-            try await engine.runVolume(asked, over: snapshot)
-        }
+        let sample = try Self.plan(LogQueryRequest(query: LogQuery(matchers: matchers), time: asked.time, limit: 1, plain: plain))
+        return Self.response(
+            try await measured([sample], source, work) { (engine, snapshot) async throws(QueryError) in
+                try await engine.runVolume(asked, over: snapshot)
+            })
     }
 
     /// `/detected_fields`: fields of the newest lines of a log query.
@@ -193,8 +188,8 @@ struct QueryService: Sendable {
         }
         let time = TimeRange(start: try checks.start(parameters.range, now: clock.now()), end: parameters.range.end)
         let request = FieldRequest(query: log, time: time, lineLimit: parameters.lineLimit, plain: plain)
-        let reach = QueryReach(log, time, lines: parameters.lineLimit)
-        return try await measured(reach, source, work) { (engine, snapshot) async throws(QueryError) in
+        let sample = try Self.plan(LogQueryRequest(query: log, time: time, limit: parameters.lineLimit, plain: plain))
+        return try await measured([sample], source, work) { (engine, snapshot) async throws(QueryError) in
             try await engine.detectFields(request, over: snapshot)
         }.0
     }
@@ -206,7 +201,8 @@ struct QueryService: Sendable {
         let time = TimeRange(start: try checks.start(parameters.range, now: clock.now()), end: parameters.range.end)
         try checks.check(.log(LogQuery(matchers: matchers)), limit: nil)
         let request = PatternRequest(matchers: matchers, time: time, step: parameters.step, plain: plain)
-        return try await measured(QueryReach(matchers, time), source, work) { (engine, snapshot) async throws(QueryError) in
+        let all = try Self.plan(LogQueryRequest(query: LogQuery(matchers: matchers), time: time, limit: .max, plain: plain))
+        return try await measured([all], source, work) { (engine, snapshot) async throws(QueryError) in
             try await engine.minePatterns(request, over: snapshot)
         }.0
     }
@@ -228,30 +224,35 @@ struct QueryService: Sendable {
         let request = ChangeRequest(
             lines: try side(parameters.query, parameters.range), base: try side(parameters.baseQuery, base),
             limit: parameters.limit, plain: plain)
-        var reach = QueryReach(request.lines.query, request.lines.time, lines: ChangeRequest.linesMax)
-        reach.parts += QueryReach(request.base.query, request.base.time, lines: ChangeRequest.linesMax).parts
-        return try await measured(reach, source, work) { (engine, snapshot) async throws(QueryError) in
+        let samples = try [request.lines, request.base].map { (side) throws(APIError) in
+            try Self.plan(LogQueryRequest(query: side.query, time: side.time, limit: ChangeRequest.linesMax, plain: plain))
+        }
+        return try await measured(samples, source, work) { (engine, snapshot) async throws(QueryError) in
             try await engine.findChanges(request, over: snapshot)
         }.0
     }
 
-    private func run(
-        _ flags: EncodingFlags, _ reach: QueryReach, _ source: Source, _ work: Work,
-        _ body: (QueryEngine, any LogSnapshot) async throws(QueryError) -> (QueryResult, QueryStatistics)
-    ) async throws(APIError) -> QueryResponse {
-        let (result, statistics) = try await measured(reach, source, work, body)
-        // Several scans of one query say the same.
-        let warnings = statistics.warnings.reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
-        return QueryResponse(result, statistics: statistics, encodingFlags: flags, warnings: warnings)
+    private func run(_ plan: QueryPlan, _ mode: Mode, _ source: Source, _ work: Work) async throws(APIError) -> (
+        QueryResult, QueryStatistics
+    ) {
+        try await measured([plan], source, work) { (engine, snapshot) async throws(QueryError) in
+            try await (mode.takesParts ? engine.answeringPartly : engine).run(plan, over: snapshot, explains: mode.explains)
+        }
     }
 
-    /// Estimates what the query would read, waits among the heavy queries if it has to, runs it and counts it.
+    private static func response(_ outcome: (QueryResult, QueryStatistics), _ flags: EncodingFlags = EncodingFlags()) -> QueryResponse {
+        // Several scans of one query say the same.
+        let warnings = outcome.1.warnings.reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
+        return QueryResponse(outcome.0, statistics: outcome.1, encodingFlags: flags, warnings: warnings)
+    }
+
+    /// Estimates what the plans would read, waits among the heavy queries if it has to, runs it and counts it.
     private func measured<T>(
-        _ reach: QueryReach, _ source: Source, _ work: Work,
+        _ plans: [QueryPlan], _ source: Source, _ work: Work,
         _ body: (QueryEngine, any LogSnapshot) async throws(QueryError) -> (T, QueryStatistics)
     ) async throws(APIError) -> (T, QueryStatistics) {
         guard let ticket = Work.ticket, let executor = work.executor else { preconditionFailure("a query runs without admission") }
-        let (planned, bytes) = try await plan(reach, source, ticket)
+        let (planned, bytes) = try await estimate(plans, source, ticket)
         if planned == nil { try await ticket.requeue(bytes: bytes, patience: work.budget.nanosecondsLeft.map { .nanoseconds($0) }) }
         let snapshot = if let planned { planned } else { try await source() }
         let waited = work.budget.elapsed
@@ -267,12 +268,13 @@ struct QueryService: Sendable {
     }
 
     /// Returns the bytes that the query would read, and its snapshot if it may run at once.
-    private func plan(_ reach: QueryReach, _ source: Source, _ ticket: QueryAdmission.Ticket) async throws(APIError) -> (
+    private func estimate(_ plans: [QueryPlan], _ source: Source, _ ticket: QueryAdmission.Ticket) async throws(APIError) -> (
         (any LogSnapshot)?, Int
     ) {
         let snapshot = try await source()
         do throws(StorageError) {
-            let bytes = try reach.bytes(in: snapshot, workers: scheduler.queryThreads)
+            var bytes = 0
+            for plan in plans { bytes &+= try plan.estimatedBytes(in: snapshot, workers: scheduler.queryThreads) }
             return (ticket.reclassify(bytes: bytes) ? snapshot : nil, bytes)
         } catch { throw Services.refusal(error) }
     }

@@ -11,22 +11,27 @@ enum QueryRoutes {
         Route("/loki/api/v1/format_query", [.get, .post], .query, .open) { try format($0) },
     ]
 
+    private static func mode(_ call: Call) -> QueryService.Mode {
+        QueryService.Mode(
+            isPlain: call.isPlain, explains: call.request.header(QueryAnswer.explainHeader) == "1",
+            takesParts: QueryTags(call.request.header(QueryTags.header)).isDrilldown)
+    }
+
     private static func range(_ call: Call) async throws -> Reply {
         let services = try call.ready()
         let parameters = try RangeQueryParameters(try call.form(), now: services.clock.now())
         let flags = EncodingFlags(call.request.header(EncodingFlags.header))
-        let tags = QueryTags(call.request.header(QueryTags.header))
-        let source = call.source(takesParts: tags.isDrilldown)
-        return .pieces(
-            try await call.queries().range(parameters, flags: flags, tags: tags, plain: call.isPlain, over: source, in: call.work))
+        let mode = mode(call)
+        let source = call.source(takesParts: mode.takesParts)
+        return .pieces(try await call.queries().range(parameters, flags: flags, mode: mode, over: source, in: call.work))
     }
 
     private static func instant(_ call: Call) async throws -> Reply {
         let services = try call.ready()
         let parameters = try InstantQueryParameters(try call.form(), now: services.clock.now())
-        let tags = QueryTags(call.request.header(QueryTags.header))
-        let source = call.source(takesParts: tags.isDrilldown)
-        return .pieces(try await call.queries().instant(parameters, tags: tags, plain: call.isPlain, over: source, in: call.work))
+        let mode = mode(call)
+        let source = call.source(takesParts: mode.takesParts)
+        return .pieces(try await call.queries().instant(parameters, mode: mode, over: source, in: call.work))
     }
 
     private static func format(_ call: Call) throws -> Reply {

@@ -47,7 +47,10 @@ struct TenantUnion: LogSnapshot {
         return sum
     }
 
-    func scan(_ request: ScanRequest) throws(StorageError) -> any LogScan { try scan(request, .none) }
+    /// Results over several tenants are not cached.
+    var history: SnapshotHistory? { nil }
+
+    func extents(in time: TimeRange) -> [StoredExtent] { parts.flatMap { $0.snapshot.extents(in: time) } }
 
     /// Streams get a label, their rows are not looked at.
     func scan(_ request: ScanRequest, _ leeway: ScanLeeway) throws(StorageError) -> any LogScan {
@@ -56,6 +59,9 @@ struct TenantUnion: LogSnapshot {
             guard let matching = part.matching else { continue }
             var request = request
             request.matching = matching
+            // The label is ours; what a parser or metadata brings under its name is renamed.
+            request.valueFilters.removeAll { isLabelled && $0.label == Self.originalLabel }
+            request.metadataFilters.removeAll { isLabelled && $0.name == Self.originalLabel }
             scans.append((part.tenant, try part.snapshot.scan(request, leeway)))
         }
         return TenantUnionScan(scans, order: request.order, isLabelled: isLabelled)
@@ -89,6 +95,8 @@ private struct TenantUnionScan: LogScan {
     let streams: StreamList
     let units: [ScanUnit]
     private let scans: [any LogScan]
+    private let order: ScanRequest.Order
+    private let isLabelled: Bool
     var planning: QueryStatistics {
         var sum = QueryStatistics()
         for scan in scans { sum.add(scan.planning) }
@@ -113,6 +121,7 @@ private struct TenantUnionScan: LogScan {
             let labels = parts[part].scan.streams[stream - starts[part]]
             return isLabelled ? TenantUnion.labelled(labels, parts[part].tenant) : labels
         }
+        (self.order, self.isLabelled) = (order, isLabelled)
         units = found.map(\.unit)
         scans = parts.map(\.scan)
         sources = found.map { ($0.scan, $0.number, $0.firstStream) }
@@ -123,6 +132,23 @@ private struct TenantUnionScan: LogScan {
         try scans[source.scan].read(source.unit, within: time, into: &batch, statistics: &statistics)
         for run in batch.runs.indices { batch.runs[run].stream += source.firstStream }
     }
+
+    /// What one tenant alone has enough rows for, all have.
+    func time(ofRow rows: Int) throws(StorageError) -> Timestamp? {
+        let times = try scans.map { (scan) throws(StorageError) in try scan.time(ofRow: rows) }.compactMap(\.self)
+        return order == .oldestFirst ? times.min() : times.max()
+    }
+
+    func knownCounts(_ uses: MinuteUses, names: Set<String>?, groups: [Int?]) throws(StorageError) -> KnownCounts {
+        var (rest, parts) = (groups[...], [KnownCounts]())
+        let names = isLabelled ? names?.subtracting([TenantUnion.label]) : names
+        for scan in scans {
+            parts.append(try scan.knownCounts(uses, names: names, groups: Array(rest.prefix(scan.streams.count))))
+            rest = rest.dropFirst(scan.streams.count)
+        }
+        return KnownCounts(joining: parts, sources: sources)
+    }
+
     func knownVolumes(_ buckets: TimeBuckets) -> KnownVolumes {
         let known = scans.map { $0.knownVolumes(buckets) }
         var all = KnownVolumes()

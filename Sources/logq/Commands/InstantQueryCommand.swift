@@ -13,13 +13,17 @@ struct InstantQueryCommand: ParsableCommand {
     @Option(help: ArgumentHelp("The time: RFC 3339 (2026-08-20T10:00:00Z) or seconds since 1970 [now].", valueName: "time"))
     var now: String?
 
+    @Flag(help: "Run the query and print its plan, with what each step has pruned, instead of its result.")
+    var explain = false
+
     @OptionGroup var shown: OutputOptions
     @OptionGroup var server: ServerOptions
 
     func run() throws {
         let time = try now.map { text in try TimeArguments.time(text, flag: "--now") } ?? WallClock.system.now()
-        let client = try server.client()
+        let client = try server.client(explains: explain)
         let answer = try answered { () throws(LokiClientError) in try client.query(query, time: time) }
+        if explain { return try server.printPlan(of: answer) }
         server.warn(answer.warnings)
         var printer = try shown.printer(forward: true)
         try printer.print(answer.result)

@@ -38,6 +38,9 @@ struct QueryCommand: ParsableCommand {
     @Flag(help: "Print on stderr where the server's page shows the same in a browser.")
     var link = false
 
+    @Flag(help: "Run the query and print its plan, with what each step has pruned, instead of its result.")
+    var explain = false
+
     @OptionGroup var shown: OutputOptions
     @OptionGroup var server: ServerOptions
 
@@ -46,6 +49,7 @@ struct QueryCommand: ParsableCommand {
         guard batch > 0 else { throw CommandFailure(sentence: "--batch wants a number above 0, not \(batch)") }
         guard (1...64).contains(parallel) else { throw CommandFailure(sentence: "--parallel wants a number from 1 to 64, not \(parallel)") }
         let step = try step.map { text in try TimeArguments.duration(text, flag: "--step") }
+        if explain { return try printPlan(step: step) }
         var printer = try shown.printer(forward: forward || stdin)
         if stdin {
             try LocalQuery(query).run(&printer, limit: limit == 0 ? nil : limit)
@@ -61,6 +65,16 @@ struct QueryCommand: ParsableCommand {
     /// Nil: all.
     private var lineLimit: Int? { limit == 0 ? nil : limit ?? 100 }
     private var direction: Direction { forward ? .forward : .backward }
+
+    private func printPlan(step: Int64?) throws {
+        if stdin { throw CommandFailure(sentence: "--explain needs a server: leave out --stdin") }
+        let (range, client) = (try times.range(), try server.client(explains: true))
+        let answer = try answered { () throws(LokiClientError) in
+            try client.queryRange(
+                query, start: range.start, end: range.end, limit: min(lineLimit ?? batch, batch), direction: direction, step: step)
+        }
+        try server.printPlan(of: answer)
+    }
 
     private func download(_ printer: inout ResultPrinter, step: Int64?) throws {
         let range = try times.range()

@@ -68,7 +68,15 @@ struct ServerOptions: ParsableArguments {
     @Flag(name: .shortAndLong, help: "No warnings and no progress on stderr; errors only.")
     var quiet = false
 
-    func client() throws(CommandFailure) -> LokiClient { try ServerSettings.client(try settings()) }
+    func client(explains: Bool = false) throws(CommandFailure) -> LokiClient {
+        try ServerSettings.client(try settings(), headers: explains ? ["\(QueryAnswer.explainHeader): 1"] : [])
+    }
+
+    func printPlan(of answer: QueryAnswer) throws(CommandFailure) {
+        if answer.plan.isEmpty { throw CommandFailure(sentence: "the server has returned no plan: --explain needs a recent Sigyn server") }
+        warn(answer.warnings)
+        for line in answer.plan { print(line) }
+    }
 
     /// What is in effect.
     func settings() throws(CommandFailure) -> ServerSettings.Source {

@@ -49,8 +49,8 @@ enum ServerSettings {
     }
 
     /// - Throws: ``CommandFailure`` naming the place of what cannot be used.
-    static func client(_ settings: Source) throws(CommandFailure) -> LokiClient {
-        let headers = try ServerHeaders.lines(settings)
+    static func client(_ settings: Source, headers extra: [String] = []) throws(CommandFailure) -> LokiClient {
+        let headers = try ServerHeaders.lines(settings) + extra
         var transport = Transport()
         transport.caFile = try file("ca-cert", settings)
         transport.certificateFile = try file("cert", settings)

@@ -5,19 +5,20 @@ import LogQL
 import LogStorage
 import SigynServer
 
-/// `sigyn inspect explain QUERY`: what the query reads of the segments, block by block, and what ruled out the others.
-struct ExplainCommand: ParsableCommand {
+/// `sigyn inspect explain QUERY`: runs the query as the server would, and prints its plan with what each step has pruned.
+struct ExplainCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "explain", abstract: "Which blocks of the segments a query reads, and why it passes over the others.",
-        discussion: "Reads the segments that the catalog names, also beside a running server; what is only in its memory is not seen.")
+        commandName: "explain", abstract: "Run a query on the segments and print its plan, with what each step has pruned.",
+        discussion: "Works beside a running server, but does not see its unflushed entries: use `logq query --explain` for that.")
 
     @Argument(help: "A LogQL query.") var query: String
     @OptionGroup var options: StoreOptions
     @Option(help: "The tenant.") var tenant = "fake"
-    @Option(help: "First nanosecond since 1970.") var from: Int64?
-    @Option(help: "First nanosecond behind.") var to: Int64?
+    @Option(help: "The start, in nanoseconds since 1970. Without it a metric query is evaluated once, at the end.") var from: Int64?
+    @Option(help: "The end, in nanoseconds since 1970; exclusive for a log query.") var to: Int64?
+    @Option(help: "The maximum number of entries of a log query.") var limit = 1000
 
-    func run() throws {
+    func run() async throws {
         let parsed: Query
         do throws(SyntaxError) { parsed = try Query(parsing: query) } catch { throw CommandFailure(sentence: error.description) }
         let config = try options.load().config
@@ -25,7 +26,23 @@ struct ExplainCommand: ParsableCommand {
             let admin = try StoreAdmin(config)
             return Inspector.snapshot(try admin.catalog(), objects: admin.objects, tenant: tenant)
         }
-        let explanation = QueryExplanation(over: snapshot, time: TimeRange(start: from ?? .min, end: to ?? .max))
-        do throws(QueryError) { try explanation.explain(parsed) { print($0) } } catch { throw CommandFailure(sentence: error.message) }
+        var limits = QueryLimits()
+        (limits.series, limits.timeout) = (0, 0)
+        do throws(QueryError) {
+            let (_, statistics) = try await QueryEngine(threads: 1, limits: limits).run(try plan(parsed), over: snapshot, explains: true)
+            for line in statistics.explanation { print(line) }
+        } catch { throw CommandFailure(sentence: error.message) }
+    }
+
+    private func plan(_ query: Query) throws(QueryError) -> QueryPlan {
+        switch query {
+        case .log(let log):
+            return try QueryPlan(LogQueryRequest(query: log, time: TimeRange(start: from ?? .min, end: to ?? .max), limit: limit))
+        case .metric(let metric):
+            let end = to ?? WallClock.system.now()
+            guard let from else { return try QueryPlan(InstantQueryRequest(query: metric, time: end)) }
+            let step = max(1, end.saturatingSubtract(from) / 250 / .nanosecondsPerSecond) * .nanosecondsPerSecond
+            return try QueryPlan(MetricQueryRequest(query: metric, start: from, end: end, step: step))
+        }
     }
 }

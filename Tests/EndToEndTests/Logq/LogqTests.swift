@@ -38,6 +38,15 @@ extension EndToEnd {
             return (exit, child.output, child.error)
         }
 
+        @Test func `explain prints the plan instead of the result`() throws {
+            let log = try logq(
+                "query", #"{app="shop"} |~ ".*" |= "first""#, "--explain", "--from", "2026-08-17T20:00:00Z", "--to", "2026-08-17T21:00:00Z")
+            #expect(log.exit == .status(0) && log.output.contains(#"line filters |= "first": 2 rows pruned"#), "\(log)")
+            let metric = try logq(
+                "instant-query", #"sum(count_over_time({app="shop"} | logfmt [1h]))"#, "--explain", "--now", "2026-08-17T21:00:00Z")
+            #expect(metric.exit == .status(0) && metric.output.contains("remove-unread: | logfmt"), "\(metric)")
+        }
+
         @Test(arguments: [
             (["--forward"], "first\nsecond\nthird \"quoted\" \\ ü\n"),
             ([], "third \"quoted\" \\ ü\nsecond\nfirst\n"),

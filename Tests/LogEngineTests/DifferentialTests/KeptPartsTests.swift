@@ -103,20 +103,26 @@ struct KeptPartsTests {
         #expect(PartGrid(grid, range: 2 * step) == nil)
     }
 
-    @Test func `closed time is not read again`() async throws {
+    @Test(arguments: [("", false, true), ("", true, true), (#"| label_format at=`{{ now | unixEpoch }}` | at!="""#, false, false)])
+    func `closed time is not read again, unless the query reads the clock`(stages: String, hasDelete: Bool, isCached: Bool) async throws {
         let folder = TemporaryFolder()
         let store = try StoredColumnsTests.open(folder)
         var entries = EntryColumns()
         for row in 0..<3000 { entries.append(time: Int64(row) * 1_000_000_000, line: "line \(row)") }
         try await store.append([StreamBatch(labels: Labels([Label("app", "a")]), entries: entries)], tenant: "t")
-        guard case .metric(let query) = try Query(parsing: #"sum(count_over_time({app="a"} |= "9" [30m]))"#) else { throw UnexpectedCase() }
+        guard case .metric(let query) = try Query(parsing: #"sum(count_over_time({app="a"} |= "9" \#(stages) [30m]))"#),
+            case .log(let deleted) = try Query(parsing: #"{app="a"} |= "77""#)
+        else { throw UnexpectedCase() }
+        let tombstones = hasDelete ? [try Tombstone(deleted, time: .all)] : []
         let engine = QueryEngine(pool: EngineHarness.pool, parallelism: 1, parts: KeptParts(bytesMax: 1 << 20))
         var rows: [Int] = []
         for minute in 40..<44 {
             let request = InstantQueryRequest(query: query, time: Int64(minute) * Self.minute)
-            rows.append(try await engine.runInstant(request, over: store.snapshot(tenant: "t")).1.linesAfterFilters)
+            rows.append(
+                try await engine.runInstant(request, over: TombstonedSnapshot(store.snapshot(tenant: "t"), without: tombstones)).1
+                    .linesAfterFilters)
         }
-        #expect(rows[0] > 300 && rows[1] > 300 && rows[2] < 60 && rows[3] < 60, "\(rows)")
+        #expect(rows[0] > 300 && rows[1] > 300 && rows[2...].allSatisfy { isCached ? $0 < 60 : $0 > 300 }, "\(rows)")
         try store.close()
     }
 }

@@ -5,7 +5,7 @@ enum RandomLines {
     static let words = [
         "timeout", "Timeout", "REFUSED", "refused", "error", "ERROR", "ok", "cart", "checkout", "user", "café", "ſtore", "\u{212A}ey",
         "10.0.0.7",
-        "fe80::1", "a.b", "[x]", "", "0", "42", "3.5s", "12KB", "x=1", "level=warn", "\u{1B}[31mred\u{1B}[0m", "aaa", "aab", "end",
+        "fe80::1", "a.b", "[x]", "", "0", "42", "3.5s", "12KB", "x=1", "level=warn", "\u{1B}[31mred\u{1B}[0m", "aaa", "aab", "end", "超时",
     ]
 
     static func word(_ random: inout SeededRandom) -> String { words.randomElement(using: &random)! }

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// A snapshot that looks into the rows of another one, written without a thought of what queries spare storage: rows with a word are gone.
-private struct CensoredSnapshot: LogSnapshot {
+private struct CensoredSnapshot: WholeRowSnapshot {
     let inner: any LogSnapshot
     let word: [UInt8]
 
@@ -20,7 +20,7 @@ private struct CensoredSnapshot: LogSnapshot {
 
     func scan(_ request: ScanRequest) throws(StorageError) -> any LogScan { Scan(inner: try inner.scan(request), word: word) }
 
-    private struct Scan: LogScan {
+    private struct Scan: UnindexedScan {
         let inner: any LogScan
         let word: [UInt8]
 

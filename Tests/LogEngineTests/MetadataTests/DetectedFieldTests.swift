@@ -60,7 +60,8 @@ import Testing
 
     @Test(arguments: [
         ("7", "int"), ("-7", "int"), ("0.5", "float"), ("1e3", "float"), ("+Inf", "float"), ("1e234", "string"), ("12e34567", "string"),
-        ("true", "boolean"), ("1h2m", "duration"), ("1.5MB", "bytes"), ("2 KiB", "bytes"), ("5k", "string"), ("-", "string"),
+        ("true", "boolean"), ("1h2m", "duration"), ("1.5MB", "bytes"), ("2 KiB", "bytes"), ("5k", "bytes"), ("5Mi", "bytes"),
+        ("5M", "bytes"), ("1,000", "bytes"), ("5m", "duration"), ("-5KB", "string"), ("1d", "string"), ("-", "string"),
         ("", "string"),
         ("99999999999999999999", "float"), (".", "string"),
     ])

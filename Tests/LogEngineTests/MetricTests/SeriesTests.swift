@@ -12,7 +12,7 @@ struct SeriesTests {
 
     @Test(
         arguments: [
-            "json", "unpack", "logfmt --strict", "line_format \"{{ div 1 0 }}\"",
+            "json", "unpack", "logfmt --strict", "line_format \"{{ div 1 0 }}\" |= \"n\"",
             "label_format x=\"{{ div 1 0 }}\"", "logfmt | unwrap n", "logfmt | unwrap duration(n)",
         ])
     func `a line that fails is there all the same`(stages: String) async throws {
@@ -24,6 +24,37 @@ struct SeriesTests {
         #expect(
             try await EngineHarness.matrix(strict, over: failing, from: 10, to: 30, step: 10) == [#"{app="a"} 10=1 20=1 30=1"#], "\(stages)"
         )
+    }
+
+    @Test func `a metric query ignores a line_format that nothing reads, and labels that only drop names`() async throws {
+        let failing = Self.snapshot([#"{"a":"1","b":"#])
+        for stages in [#"line_format "{{ div 1 0 }}""#, #"line_format "{{.b}}""#, "drop b", "keep a, b"] {
+            let query = #"sum by (a) (count_over_time({app="a"} | json | \#(stages) [10s]))"#
+            #expect(try await EngineHarness.matrix(query, over: failing, from: 10, to: 10, step: 10) == [#"{a="1"} 10=1"#], "\(stages)")
+        }
+    }
+
+    @Test func `label_format sees the formatted line`() async throws {
+        let query = #"sum by (l) (count_over_time({app="a"} | line_format "z" | label_format l="{{__line__}}" [10s]))"#
+        #expect(try await EngineHarness.matrix(query, over: Self.snapshot(["x"]), from: 10, to: 10, step: 10) == [#"{l="z"} 10=1"#])
+    }
+
+    @Test func `the extremes of NaN alone are NaN, and beside numbers it is ignored`() async throws {
+        for (lines, expected) in [(["q=NaN", "q=NaN"], "nan"), (["q=NaN", "q=7", "q=NaN"], "7")] {
+            for function in ["min", "max"] {
+                let found = try await EngineHarness.matrix(
+                    "\(function)_over_time(\(Self.q))", over: Self.snapshot(lines), from: 10, to: 10, step: 10)
+                #expect(found == [#"{app="a"} 10=\#(expected)"#], "\(function)")
+            }
+        }
+    }
+
+    @Test func `rate_counter extends a distant first sample by half an interval`() async throws {
+        let counter = MemorySnapshot([(["app": "a"], [.init(80_000_000_000, "q=90"), .init(100_000_000_000, "q=190")])])
+        #expect(
+            try await EngineHarness.vector(#"rate_counter({app="a"} | logfmt | unwrap q [100s])"#, over: counter, at: 100) == [
+                #"{app="a"} 1.5"#
+            ])
     }
 
     private static let q = #"{app="a"} | logfmt | unwrap q [1m]"#

@@ -13,13 +13,14 @@ struct AddressTests {
     }
 
     @Test(arguments: [
-        ("10.0.0.1", "::ffff:10.0.0.1", true), ("10.0.0.0/8", "peer ::ffff:10.1.2.3 gone", true), ("10.0.0.0/8", "::ffff:a01:203", true),
-        ("10.0.0.0/8", "::FFFF:A01:203", true), ("10.0.0.1-10.0.0.9", "[::ffff:10.0.0.7]:443", true),
-        ("10.0.0.0/8", "::ffff:11.0.0.1", false),
-        ("10.0.0.0/8", "::ffff:b01:203", false), ("::ffff:10.0.0.1", "10.0.0.1", true), ("::ffff:10.0.0.0/104", "from 10.9.9.9", true),
-        ("::ffff:10.0.0.0/104", "from ::ffff:10.9.9.9", true), ("::ffff:10.0.0.0/104", "from 11.9.9.9", false),
+        ("10.0.0.1", "::ffff:10.0.0.1", false), ("10.0.0.0/8", "peer ::FFFF:10.1.2.3 gone", false), ("10.0.0.0/8", "::ffff:a01:203", false),
+        ("10.0.0.1-10.0.0.9", "[::ffff:10.0.0.7]:443", false), ("10.0.0.0/8", "64:ff9b::10.0.0.1", false),
+        ("::ffff:10.0.0.1", "10.0.0.1", false),
+        ("::ffff:10.0.0.0/104", "from ::ffff:10.9.9.9", true), ("::ffff:10.0.0.0/104", "::ffff:a01:203", true),
+        ("::/0", "::ffff:10.0.0.1", true),
+        ("10.0.0.0/8", "::ffff:11.0.0.1 for 10.0.0.1", true), ("10.0.0.0/8", "source:10.0.0.1", true),
     ])
-    func `an address of version 4 in the form of version 6 is that address`(pattern: String, text: String, isInside: Bool) async throws {
+    func `an IPv4-mapped address is an IPv6 address`(pattern: String, text: String, isInside: Bool) async throws {
         #expect(try await Self.isFound(pattern, text) == [isInside, isInside, !isInside, !isInside])
     }
 

@@ -9,13 +9,27 @@ import Testing
 enum EngineHarness {
     /// Of a range query, one way only.
     static func answer(_ request: MetricQueryRequest, over snapshot: any LogSnapshot) async -> MetricOutcome {
+        do { return await outcome(try QueryPlan(request), over: snapshot).outcome } catch { return MetricOutcome(texts: [error.message]) }
+    }
+
+    /// Of a log or range query, with its explanation.
+    static func outcome(_ plan: QueryPlan, over snapshot: any LogSnapshot, limits: QueryLimits = QueryLimits()) async -> (
+        outcome: MetricOutcome, statistics: QueryStatistics
+    ) {
         do {
-            guard case .matrix(let series) = try await engine().runRange(request, over: snapshot).0 else {
-                return MetricOutcome(texts: ["no matrix"])
+            let (result, statistics) = try await engine(limits).run(plan, over: snapshot, explains: true)
+            switch result {
+            case .matrix(let series):
+                let texts = series.map { "\($0.labels)" + $0.times.map { " \($0)" }.joined() }
+                return (MetricOutcome(texts: texts, values: series.flatMap(\.values)), statistics)
+            case .streams(let streams):
+                return (
+                    MetricOutcome(texts: streams.flatMap { stream in stream.entries.map { "\(stream.labels) \($0.time) \($0.line)" } }),
+                    statistics
+                )
+            case .vector, .scalar: return (MetricOutcome(texts: ["an instant result"]), statistics)
             }
-            return MetricOutcome(
-                texts: series.map { "\($0.labels)" + $0.times.map { " \($0)" }.joined() }, values: series.flatMap(\.values))
-        } catch { return MetricOutcome(texts: [String(error.message.prefix { $0 != "'" })]) }
+        } catch { return (MetricOutcome(texts: [String(error.message.prefix { $0 != "'" })]), QueryStatistics()) }
     }
 
     static let pool = WorkerPool(threads: 2)

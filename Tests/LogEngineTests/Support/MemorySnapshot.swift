@@ -3,7 +3,7 @@ import LogStorage
 
 /// Entries in plain arrays, cut into units the way storage cuts them: blocks hold rows of several streams, also of streams that a
 /// query does not match, exact duplicates are taken out by the selection, and the line buffer has bytes behind the last line.
-struct MemorySnapshot: LogSnapshot {
+struct MemorySnapshot: WholeRowSnapshot {
     struct Entry {
         var time: Timestamp
         var line: [UInt8]
@@ -85,7 +85,7 @@ struct MemorySnapshot: LogSnapshot {
 }
 
 /// A request over a ``MemorySnapshot``.
-struct MemoryScan: LogScan {
+struct MemoryScan: UnindexedScan {
     let streams: StreamList
     let units: [ScanUnit]
     private let blocks: [MemorySnapshot.Block]

@@ -36,8 +36,7 @@ import Testing
             let stages = (0..<Int.random(in: 0...4, using: &random)).map { _ in RandomFilters.stage(&random) }
             let query = LogQuery(matchers: [Matcher("app", .matches, "a|b")], stages: stages)
             let categorized = random.oneIn(2)
-            let (history, _) = try await EngineHarness.engine().tailHistory(
-                query, since: 0, limit: 100_000, categorizeLabels: categorized, over: MemorySnapshot(data))
+            let history = try await Self.history(query, since: 0, limit: 100_000, categorized: categorized, over: MemorySnapshot(data))
             var tail = try LiveTail(query, categorizeLabels: categorized)
             var live: [TailLine] = []
             // Cut anywhere into pushes.
@@ -55,14 +54,24 @@ import Testing
         }
     }
 
+    private static func history(_ query: LogQuery, since start: Timestamp, limit: Int, categorized: Bool, over snapshot: MemorySnapshot)
+        async throws -> [TailLine]
+    {
+        let request = LogQueryRequest(query: query, time: TimeRange(start: start, end: .max), limit: limit, categorizeLabels: categorized)
+        guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot).0 else {
+            throw UnexpectedCase()
+        }
+        return TailLine.ascending(streams)
+    }
+
     @Test func `history is the newest lines, ascending`() async throws {
         let snapshot = MemorySnapshot([
             (["app": "a"], [.init(1, "one"), .init(4, "four"), .init(6, "six")]), (["app": "b"], [.init(5, "five"), .init(6, "sechs")]),
         ])
         guard case .log(let query) = try Query(parsing: #"{app=~".+"}"#) else { throw UnexpectedCase() }
-        let (lines, _) = try await EngineHarness.engine().tailHistory(query, since: 2, limit: 3, categorizeLabels: false, over: snapshot)
+        let lines = try await Self.history(query, since: 2, limit: 3, categorized: false, over: snapshot)
         #expect(lines.map(\.entry.time) == [5, 6, 6])
-        let (all, _) = try await EngineHarness.engine().tailHistory(query, since: 2, limit: 9, categorizeLabels: false, over: snapshot)
+        let all = try await Self.history(query, since: 2, limit: 9, categorized: false, over: snapshot)
         #expect(all.map { String(decoding: $0.entry.line, as: UTF8.self) } == ["four", "five", "six", "sechs"])
     }
 

@@ -77,7 +77,10 @@ import Testing
     }
 
     @Test(arguments: kinds) func `a damaged index or frame is an error or other lines, never a trap`(kind: Kind) throws {
-        let sample = try Self.sample(kind)
+        Self.damage(try Self.sample(kind))
+    }
+
+    private static func damage(_ sample: ColumnSample) {
         var head: [UInt8] = []
         sample.encoded.index.encode(&head)
         for at in 0..<head.count {
@@ -104,21 +107,21 @@ import Testing
         let index = try head.withBytes { (bytes) throws(FormatError) in
             var reader = ByteReader(bytes)
             let index = try BlockIndex.decode(
-                &reader, rows: sample.times.count, known: templates, filterBytes: sample.index.filters.count, version: SegmentFormat.version
+                &reader, rows: sample.times.count, known: templates, filterBytes: sample.filters.count, version: SegmentFormat.version
             )
             guard reader.atEnd else { throw FormatError(.invalid("bytes behind the index"), at: reader.offset) }
             return index
         }
-        let known = ColumnIndex(templates: templates, blocks: [index], filters: sample.index.filters)
+        let known = ColumnIndex(templates: templates, block: index)
         let needle = LineNeedle(folding: Array("1A".utf8))
-        _ = known.proof(0)?.ruledOut(by: [LineCondition(.needle(needle), isExact: true)])
+        _ = try known.proof(0, filters: sample.filters)?.ruledOut(by: [LineCondition(.needle(needle), isExact: true)])
         let block = try ColumnBlock(
             index, templates: templates, frames: ColumnSample.frames(index, stored: stored, sample.zstd), times: sample.times)
         var batch = LogBatch()
         batch.timestamps = sample.times
         var request = ScanRequest(matching: try LabelMatching([]), time: .all)
         request.conditions = [LineCondition(.needle(needle), isExact: true)]
-        var search = ColumnSearch(block: block, filters: sample.index.filters, lineBytes: sample.lineBytes, map: known.map)
+        var search = ColumnSearch(block: block, filters: sample.filters, lineBytes: sample.lineBytes, map: known.map)
         try search.apply(request, .none, to: &batch)
         var lines: [UInt8] = []
         var ends: [UInt32] = []
@@ -137,10 +140,49 @@ import Testing
         #expect(try sample.lines() == lines)
         func isRuledOut(_ id: String) throws -> Bool {
             let condition = LineCondition(.needle(LineNeedle(Array(id.utf8))), isExact: true)
-            return try #require(sample.index.proof(0)).ruledOut(by: [condition]) != nil
+            return try #require(try sample.index.proof(0, filters: sample.filters)).ruledOut(by: [condition]) != nil
         }
         #expect(try ids.allSatisfy { try !isRuledOut($0) })
         #expect(try isRuledOut(String(ids[0].reversed())))
+    }
+
+    /// JSON objects whose keys are optional and in any order.
+    static func irregular(_ random: inout SeededRandom, count: Int) -> [[UInt8]] {
+        (0..<count).map { row in
+            let pairs = (0..<8).filter { _ in !random.oneIn(3) }.map { key in
+                key == 7
+                    ? #""in":{"n":\#(row),"list":[1,"]"]}"#
+                    : key % 2 == 0 ? #""k\#(key)":"A1\"\#(row % 5)""# : #""k\#(key)": \#(row * key)"#
+            }
+            return Array(("{" + pairs.shuffled(using: &random).joined(separator: ",") + (row % 17 == 0 ? "" : "}")).utf8)
+        }
+    }
+
+    @Test func `irregular JSON gets a column for each key, and damage to it never traps`() throws {
+        var random = SeededRandom(seed: 1)
+        let lines = Self.irregular(&random, count: 60)
+        let sample = try #require(try ColumnSample(lines, times: Array(0..<60)))
+        let form = try #require(sample.encoded.index.columns.lazy.compactMap { $0.form as? FieldsForm }.first)
+        #expect(form.fields.indices.map(form.path).contains([Array("in".utf8), Array("n".utf8)]))
+        #expect(try sample.lines() == lines)
+        Self.damage(sample)
+    }
+
+    @Test func `a word among base64 values is ruled out without reading them`() throws {
+        var random = SeededRandom(seed: 1)
+        let alphabet = Array("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789+/".utf8)
+        var lines = (0..<40).map { _ in Array("data=\"".utf8) + (0..<2000).map { _ in alphabet.randomElement(using: &random)! } + [34] }
+        lines[7].insert(contentsOf: "deadbeefcafe".utf8, at: 900)
+        let sample = try #require(try ColumnSample(lines, times: Array(0..<40)))
+        #expect(sample.encoded.index.columns.map(Self.name) == ["blobs"] && sample.filters.count < 2000)
+        #expect(try sample.lines() == lines)
+        func isRuledOut(_ text: some Sequence<UInt8>) throws -> Bool {
+            try sample.index.proof(0, filters: sample.filters)?.ruledOut(by: [
+                LineCondition(.needle(LineNeedle(Array(text))), isExact: true)
+            ]) != nil
+        }
+        #expect(try isRuledOut("connectionrefused".utf8) && !isRuledOut("deadbeefcafe".utf8))
+        for start in stride(from: 0, to: 1900, by: 7) { #expect(try !isRuledOut(lines[start % 40][start..<start + 40])) }
     }
 
     @Test func `long lines and odd ones share a block`() throws {

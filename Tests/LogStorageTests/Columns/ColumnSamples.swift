@@ -7,6 +7,7 @@ import Testing
 struct ColumnSample {
     let encoded: ColumnBlockEncoder.Encoded
     let index: ColumnIndex
+    let filters: [UInt8]
     let times: [Timestamp]
     let lineBytes: Int
     let zstd = Zstd()
@@ -34,17 +35,18 @@ struct ColumnSample {
         var head: [UInt8] = []
         encoded.index.encode(&head)
         let filters = encoded.grams + encoded.keys
+        self.filters = filters
         let read = try head.withBytes { (bytes) throws(FormatError) in
             var reader = ByteReader(bytes)
             return try BlockIndex.decode(
                 &reader, rows: times.count, known: templates, filterBytes: filters.count, version: SegmentFormat.version)
         }
-        index = ColumnIndex(templates: templates, blocks: [read], filters: filters)
+        index = ColumnIndex(templates: templates, block: read)
     }
 
     func block() throws -> ColumnBlock {
         try ColumnBlock(
-            index.blocks[0]!, templates: index.templates,
+            #require(try index.block(0)), templates: index.templates,
             frames: try Self.frames(encoded.index, stored: encoded.stored, zstd), times: times)
     }
 

@@ -29,6 +29,16 @@ import Testing
         try compare(sample, lines, seed: seed, &random)
     }
 
+    @Test(arguments: SeededRandom.seeds(8)) func `the fields of irregular JSON agree with its lines`(part: UInt64) throws {
+        for seed in (0..<UInt64(max(4, Self.blocks / 80))).map({ part << 32 | $0 }) {
+            var random = SeededRandom(seed: seed)
+            let lines = OddLines(ColumnFormTests.irregular(&random, count: Int.random(in: 60...200, using: &random)))
+            let sample = try #require(try ColumnSample(lines.lines, times: lines.times))
+            #expect(sample.encoded.index.columns.contains { $0.form is FieldsForm })
+            try Self.compare(sample, lines, seed: seed, &random)
+        }
+    }
+
     /// Pieces of three blocks by turns, with rows left out between them.
     @Test(arguments: SeededRandom.seeds(8)) func `columns that were moved agree, too`(part: UInt64) throws {
         var moves = 0
@@ -88,7 +98,7 @@ import Testing
             passing.append(UInt32(row))
             if verdicts.contains(.open) { open.append(UInt32(row)) }
         }
-        if let reason = sample.index.proof(0)?.ruledOut(by: conditions) {
+        if let reason = try sample.index.proof(0, filters: sample.filters)?.ruledOut(by: conditions) {
             let some = lines.lines.contains { line in
                 conditions.allSatisfy { Self.verdict($0, line) != .fails }
             }
@@ -99,7 +109,7 @@ import Testing
         batch.selection = selection
         var request = ScanRequest(matching: try LabelMatching([]), time: .all)
         request.conditions = conditions
-        var search = ColumnSearch(block: block, filters: sample.index.filters, lineBytes: sample.lineBytes, map: sample.index.map)
+        var search = ColumnSearch(block: block, filters: sample.filters, lineBytes: sample.lineBytes, map: sample.index.map)
         try search.apply(request, ScanLeeway(columns: readsLines ? .lines : []), to: &batch)
         let found = batch.selection ?? lines.lines.indices.map { UInt32($0) }
         if found != passing { return "\(found) pass, not \(passing)" }

@@ -22,6 +22,8 @@ struct OddLines {
         if random.oneIn(30) { times[0] = random.oneIn(2) ? .min : .max }
     }
 
+    init(_ lines: [[UInt8]]) { (self.lines, times) = (lines, lines.indices.map { Int64($0) }) }
+
     mutating func keep(_ rows: [Int]) { (lines, times) = (rows.map { lines[$0] }, rows.map { times[$0] }) }
 
     private static func damaged(_ line: [UInt8], _ random: inout SeededRandom) -> [UInt8] {

@@ -31,7 +31,7 @@ extension SampleWindows {
             window.removeAll(keepingCapacity: true)
             // Most ranks that are asked for are high: what is below a value that enough others reach need not be sorted.
             let needed = rank > 0.5 && rank <= 1 ? rows.count - Int(rank * Double(rows.count - 1)) : rows.count
-            if let least = context.plain ? nil : reached(by: needed, of: rows) {
+            if let least = context.passes.contains(.pushAggregation) ? reached(by: needed, of: rows) : nil {
                 for value in values[rows] where value >= least { window.append(value) }
             } else {
                 window.append(contentsOf: values[rows])

@@ -24,9 +24,10 @@ extension SampleWindows {
             let toEnd = Double(grid.time(point) - times[last]) / 1e9
             let sampled = Double(times[last] - times[first]) / 1e9
             let average = sampled / Double(window.count - 1)
+            if toStart >= average * 1.1 { toStart = average / 2 }
+            // A counter does not reach back beyond zero.
             if rise > 0 && values[first] >= 0 { toStart = min(toStart, sampled * (values[first] / rise)) }
-            var covered = sampled
-            covered += toStart < average * 1.1 ? toStart : average / 2
+            var covered = sampled + toStart
             covered += toEnd < average * 1.1 ? toEnd : average / 2
             result[point] = rise * (covered / sampled) / seconds
         }

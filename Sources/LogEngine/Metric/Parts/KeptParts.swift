@@ -8,6 +8,7 @@ public final class KeptParts: Sendable {
     /// What makes two aggregations add up the same.
     struct Question: Hashable {
         var tenant: String
+        var view: [Int]
         /// Of the aggregation, but for its range.
         var text: String
         /// Nanoseconds of a piece, and where pieces begin.

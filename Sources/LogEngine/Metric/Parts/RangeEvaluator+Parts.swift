@@ -47,23 +47,26 @@ struct PartGrid {
 
 extension RangeEvaluator {
     /// The series as ``gather()`` would find them, only what is new of them being read; nil: they have to be gathered.
-    func gatherNew() async throws(QueryError) -> Gathered? {
-        guard !context.plain, let parts = context.parts, let history = context.snapshot.history, isAddedUp,
+    func gatherNew() async throws(QueryError) -> RangePartial.Batch? {
+        guard plan.isCacheable, let parts = context.parts, let history = context.snapshot.history, isAddedUp,
             let pieces = PartGrid(grid, range: aggregation.range),
             pieces.start.saturatingSubtract(aggregation.offset) >= history.keptSince
         else { return nil }
-        let question = question(history.tenant, pieces)
+        let question = question(history, pieces)
         guard parts.expects(question) else { return nil }
         var part = KeptParts.Part(start: pieces.start, end: pieces.start, mark: 0, series: [])
         let held = parts.part(question)
         if var known = held, known.start <= pieces.start {
             known.drop(after: pieces.end(before: history.arrivals.oldest(since: known.mark).saturatingAdd(aggregation.offset)))
-            if known.end > pieces.start { part = known }
+            if known.end > pieces.start {
+                part = known
+                context.trace { $0.usedCache = true }
+            }
         }
         part.mark = history.arrivals.mark
         if part.end < pieces.end {
             var rest = self
-            rest.aggregation.range = pieces.width
+            rest.plan.aggregation.range = pieces.width
             rest.grid = pieces.grid(behind: part.end)
             rest.isInPieces = split != nil
             let gathered = try await rest.gather()
@@ -80,7 +83,7 @@ extension RangeEvaluator {
         part.drop(before: pieces.start)
         let reserved = part.byteCount
         try context.reserve(reserved)
-        return Gathered(series: part.series.map(series), reserved: reserved)
+        return RangePartial.Batch(series: part.series.map(series), reserved: reserved)
     }
 
     /// Whether what windows hold is added up of pieces, without an error that depends on how.
@@ -89,17 +92,19 @@ extension RangeEvaluator {
         return panes?.isExact == true
     }
 
-    private func question(_ tenant: String, _ pieces: PartGrid) -> KeptParts.Question {
+    private func question(_ history: SnapshotHistory, _ pieces: PartGrid) -> KeptParts.Question {
         var same = aggregation
-        same.range = pieces.width
+        (same.range, same.log) = (pieces.width, LogQuery(matchers: []))
         // Whatever is made of rows in the end, they are counted the same way.
         if same.unwrap == nil { same.operation = function.countsBytes ? .bytesOverTime : .countOverTime }
-        let text = "\(MetricQuery.range(same)) \(grouping) \(kept) \(showsUnwrapped) \(function.isAbsence) \(split != nil)"
-        return KeptParts.Question(tenant: tenant, text: text, width: pieces.width, phase: pieces.end % pieces.width)
+        let flags = [plan.showsUnwrapped, plan.rejectsErrors, function.isAbsence, split != nil]
+        let text = "\(plan.pipeline.cacheKey) \(MetricQuery.range(same)) \(plan.grouping) \(flags)"
+        return KeptParts.Question(
+            tenant: history.tenant, view: history.view, text: text, width: pieces.width, phase: pieces.end % pieces.width)
     }
 
     /// What was gathered for a grid whose windows are pieces.
-    private func pieces(of gathered: Gathered) -> [PartSeries] {
+    private func pieces(of gathered: RangePartial) -> [PartSeries] {
         let panes = panes
         return gathered.series.map { one in
             var made = PartSeries(labels: one.labels)

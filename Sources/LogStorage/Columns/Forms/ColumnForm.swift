@@ -38,7 +38,7 @@ enum ColumnForms {
     /// By number. A new form has its file beside this one, a line here, and one in ``ColumnEncoder/encode(_:depth:)``.
     static let all: [any ColumnForm.Type] = [
         ConstantForm.self, StringsForm.self, DictionaryForm.self, IntegersForm.self, DigitsForm.self, DecimalsForm.self, HexForm.self,
-        TimesForm.self, ClockForm.self, ShapeForm.self,
+        TimesForm.self, ClockForm.self, ShapeForm.self, FieldsForm.self, BlobsForm.self,
     ]
 }
 
@@ -49,6 +49,10 @@ struct ValueChoice {
     let count: Int
     /// The numbers of the wanted ones, ascending; nil: all.
     let picks: [Int]?
+    /// Bytes of the longest value.
+    let longest: Int
+    /// Of the rows of all values, for a form that puts its values together when it is opened.
+    let times: [Timestamp]?
 
     var wantedCount: Int { picks?.count ?? count }
 }

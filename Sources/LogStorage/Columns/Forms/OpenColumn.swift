@@ -16,8 +16,8 @@ final class OpenColumn {
     private var texts: StoredTexts?
 
     /// - Parameter picks: the numbers of the wanted values, ascending; nil: all.
-    init(_ column: Column, _ frames: ColumnFrames, only picks: [Int]? = nil) throws(FormatError) {
-        let choice = ValueChoice(frames: frames, count: column.count, picks: picks)
+    init(_ column: Column, _ frames: ColumnFrames, only picks: [Int]? = nil, times: [Timestamp]? = nil) throws(FormatError) {
+        let choice = ValueChoice(frames: frames, count: column.count, picks: picks, longest: column.stamp.longest, times: times)
         count = choice.wantedCount
         self.frames = frames
         try column.form.open(choice, into: self)

@@ -10,6 +10,12 @@ struct StringsForm: DictionaryTexts {
 
     /// Takes whatever there is.
     static func column(_ ranges: [UInt64], _ encoder: inout ColumnEncoder) -> Column {
+        let (stamp, form) = make(ranges, &encoder, isIndexed: true)
+        return Column(count: ranges.count, stamp: stamp, form: form)
+    }
+
+    /// - Parameter isIndexed: the values go into the block's filters.
+    static func make(_ ranges: [UInt64], _ encoder: inout ColumnEncoder, isIndexed: Bool) -> (ColumnStamp, StringsForm) {
         let lines = encoder.lines
         var stamp = ColumnStamp(classes: [], shortest: Int.max, longest: 0)
         var lengths: [Int64] = []
@@ -27,6 +33,7 @@ struct StringsForm: DictionaryTexts {
                 let value = lines + SlotValues.start(range)
                 let kinds = Self.kinds(value, count, table)
                 (classes, longestWord) = (classes | kinds.classes, max(longestWord, kinds.longestWord))
+                guard isIndexed else { continue }
                 encoder.grams.add(value, count)
                 if kinds.longestWord >= WordGrams.windowBytes { encoder.keys.addWords(value, count) }
             }
@@ -42,7 +49,7 @@ struct StringsForm: DictionaryTexts {
                 at += count
             }
         }
-        return Column(count: ranges.count, stamp: stamp, form: StringsForm(lengths: packed, bytes: place, byteCount: byteCount))
+        return (stamp, StringsForm(lengths: packed, bytes: place, byteCount: byteCount))
     }
 
     /// Without a branch on what a byte is: nobody can guess where words end.

@@ -8,7 +8,7 @@ struct BlockProof {
     }
 
     let index: BlockIndex
-    let filters: [UInt8]
+    let filters: [UInt8]?
     let map: (LineNeedle) -> NeedleMap
     /// Of the block in its segment; nil: what is found out is not kept.
     var number: Int?
@@ -67,7 +67,7 @@ struct BlockProof {
         }
         if isEverywhere { return .all }
         if isSomewhere { return .some }
-        let look = PieceProof(map, grams: filters[index.grams], keys: filters[index.keys])
+        let look = PieceProof(map, index, filters: filters)
         if index.columns.contains(where: { look.mayHold($0) }) { return .some }
         if liesAcross {
             for template in index.templates

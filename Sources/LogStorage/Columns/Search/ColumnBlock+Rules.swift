@@ -11,6 +11,7 @@ extension ColumnBlock {
             case .plain(let orEmpty):
                 let others: ByteClasses = [.quote, .backslash, .control, .punctuation, .space]
                 if !classes.isDisjoint(with: others) || mayBeEmpty && !orEmpty { return false }
+            case .word: if !classes.isDisjoint(with: [.quote, .control, .space]) { return false }
             case .unescaped(let orEmpty):
                 if !classes.isDisjoint(with: [.backslash, .control]) || mayBeEmpty && !orEmpty { return false }
             case .closed:
@@ -30,17 +31,19 @@ extension ColumnBlock {
     /// Of each template how its wanted lines are written instead; nil: as they are.
     ///
     /// - Parameter settled: how many value filters all values of a slot pass.
-    func projected(by projection: any LineProjection, in wanted: RowBits, settled: [ValueSearch.Place: Int]) throws(FormatError)
-        -> [ProjectedTemplate?]
+    func projected(
+        by projection: any LineProjection, in wanted: RowBits, settled: [ValueSearch.Place: Int], _ exceptions: TemplateExceptions
+    )
+        throws(FormatError) -> [ProjectedTemplate?]
     {
         var all = [ProjectedTemplate?](repeating: nil, count: index.templates.count)
         var isWanted = [Bool](repeating: wanted.population > count / 8, count: all.count)
         if isWanted.contains(false) { for row in wanted.rows { isWanted[Int(codes[Int(row)])] = true } }
-        for (place, template) in index.templates.enumerated() where isWanted[place] {
+        for (place, template) in index.templates.enumerated() where isWanted[place] && rowsOfTemplate[place] > 0 {
             let found = projection.projected(templates[template.number].text) {
-                template.columns.map { SlotBytes(index.columns[$0].stamp) }
+                template.columns.prefix(templates[template.number].slots).map { SlotBytes(index.columns[$0].stamp) }
             }
-            guard let found, try holds(found.rules, template) else { continue }
+            guard let found, try holds(found.rules, template), try !exceptions.apply(found.unless, to: place) else { continue }
             let isSettled = found.slots.allSatisfy {
                 $0.standIn == nil || settled[ValueSearch.Place(template: place, slot: $0.number), default: 0] >= $0.filters
             }
@@ -52,9 +55,26 @@ extension ColumnBlock {
 
     /// Lines that became longer would not fit where the others do.
     private func isNoLonger(_ projected: ProjectedTemplate, than template: BlockIndex.Template) -> Bool {
-        var room = templates[template.number].bytes.count - template.columns.count
-        for column in template.columns { room += min(1, index.columns[column].stamp.shortest) }
+        let known = templates[template.number]
+        var room = known.bytes.count - known.slots
+        for column in template.columns.prefix(known.slots) { room += min(1, index.columns[column].stamp.shortest) }
         for slot in projected.slots { room -= min(1, index.columns[template.columns[slot.number]].stamp.shortest) }
-        return projected.texts.reduce(0) { $0 + $1.count } <= room
+        return projected.text.count - projected.slots.count <= room
+    }
+}
+
+/// Finds the templates of a block of which some line holds what makes it an exception to them.
+final class TemplateExceptions {
+    private let block: ColumnBlock
+    private let rows: (LineFactors) throws(FormatError) -> RowBits
+    private var known: [LineFactors: Set<Int>] = [:]
+
+    /// - Parameter rows: returns those that may hold the factors.
+    init(_ block: ColumnBlock, rows: @escaping (LineFactors) throws(FormatError) -> RowBits) { (self.block, self.rows) = (block, rows) }
+
+    func apply(_ factors: LineFactors?, to place: Int) throws(FormatError) -> Bool {
+        guard let factors else { return false }
+        if known[factors] == nil { known[factors] = Set(try rows(factors).rows.map { Int(block.codes[Int($0)]) }) }
+        return known[factors]?.contains(place) == true
     }
 }

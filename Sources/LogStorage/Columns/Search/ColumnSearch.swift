@@ -9,7 +9,8 @@ struct ColumnSearch {
     }
 
     let block: ColumnBlock
-    let filters: [UInt8]
+    /// Nil: they were not loaded.
+    let filters: [UInt8]?
     let map: (LineNeedle) -> NeedleMap
     /// Raw bytes of the block's lines.
     let lineBytes: Int
@@ -22,7 +23,7 @@ struct ColumnSearch {
     /// By value filters.
     private(set) var rowsFailed = 0
 
-    init(block: ColumnBlock, filters: [UInt8], lineBytes: Int, map: @escaping (LineNeedle) -> NeedleMap) {
+    init(block: ColumnBlock, filters: [UInt8]?, lineBytes: Int, map: @escaping (LineNeedle) -> NeedleMap) {
         (self.block, self.filters, self.lineBytes, self.map) = (block, filters, lineBytes, map)
     }
 
@@ -46,7 +47,11 @@ struct ColumnSearch {
             case (true, false): open.formUnion(found)
             }
         }
-        var values = ValueSearch(block)
+        // What a filter has still to look at must be there as it is.
+        let projection = isAllOpen || !open.isEmpty ? nil : leeway.projection
+        let narrow = passing.isEmpty ? block : try narrowed(request.valueFilters, projection)
+        let exceptions = TemplateExceptions(narrow) { [self] (factors) throws(FormatError) in try evaluate(factors).possible }
+        var values = ValueSearch(narrow, exceptions)
         if !request.valueFilters.isEmpty && !passing.isEmpty {
             for filter in request.valueFilters { try values.apply(filter, to: &passing) }
             rowsFailed = values.rowsFailed
@@ -57,29 +62,39 @@ struct ColumnSearch {
             open.formIntersection(passing)
             batch.openRows = isAllOpen ? .all : open.isEmpty ? .none : .listed(open.rows)
         }
-        // What a filter has still to look at must be there as it is.
-        let isSettled = !isAllOpen && open.isEmpty
         let wanted = leeway.columns.contains(.lines) || isAllOpen ? passing : open
-        try bring(wanted, isSettled ? leeway : .none, values.settled, into: &batch)
-    }
-
-    /// - Parameter settled: how many value filters all values of a slot pass.
-    private mutating func bring(
-        _ wanted: RowBits, _ leeway: ScanLeeway, _ settled: [ValueSearch.Place: Int], into batch: inout LogBatch
-    ) throws(FormatError) {
         if wanted.isEmpty {
             batch.lineEnds.removeAll(keepingCapacity: true)
             batch.lineEnds.append(contentsOf: repeatElement(0, count: block.count))
-            return
+        } else if let projection {
+            let projected = try narrow.projected(by: projection, in: wanted, settled: values.settled, exceptions)
+            try Self.bring(wanted, of: narrow, as: projected, measures: leeway.measured != nil, values.settled, lineBytes, into: &batch)
+        } else {
+            try block.render(
+                wanted.population == block.count ? nil : wanted, bytesMax: lineBytes, into: &batch.lines, ends: &batch.lineEnds)
         }
-        let projected =
-            try leeway.projection.map { (projection) throws(FormatError) in
-                try block.projected(by: projection, in: wanted, settled: settled)
-            } ?? []
+        bytesRendered += Int(batch.lineEnds.last ?? 0)
+    }
+
+    private func narrowed(_ filters: [any ValueFilter], _ projection: (any LineProjection)?) throws(FormatError) -> ColumnBlock {
+        if filters.isEmpty && projection == nil { return block }
+        return try block.narrowed { path in
+            let uses = filters.map { $0.use(ofKey: path) } + [projection?.use(ofKey: path) ?? .unread]
+            return uses.contains(.unknown) ? .unknown : uses.contains(.read) ? .read : .unread
+        }
+    }
+
+    /// Writes the projected lines, each distinct one once.
+    ///
+    /// - Parameter settled: how many value filters all values of a slot pass.
+    private static func bring(
+        _ wanted: RowBits, of block: ColumnBlock, as projected: [ProjectedTemplate?], measures: Bool, _ settled: [ValueSearch.Place: Int],
+        _ lineBytes: Int, into batch: inout LogBatch
+    ) throws(FormatError) {
         var written = wanted
         // Few lines are written quicker than compared.
-        if !projected.isEmpty && wanted.population > block.count / 6 {
-            let measured = leeway.measured == nil ? nil : try MeasuredValues(block, projected, in: wanted)
+        if wanted.population > block.count / 6 {
+            let measured = measures ? try MeasuredValues(block, projected, in: wanted) : nil
             let repeated = try RepeatedLines(block, projected, in: wanted) { template, slot in
                 slot.isTelling || settled[ValueSearch.Place(template: template, slot: slot.number), default: 0] < slot.filters
                     || slot.worth != nil && measured?.slots[template] != slot.number
@@ -88,7 +103,7 @@ struct ColumnSearch {
                 (batch.lineCodes, batch.lineRows, batch.lineValues) = (repeated.codes, repeated.rows, measured?.byRow ?? [])
                 written = repeated.written(of: block.count)
             }
-        } else if !projected.isEmpty {
+        } else {
             batch.forgetLineCodes()
             batch.lineCodes += repeatElement(0, count: block.count)
             batch.lineRows = wanted.rows
@@ -97,7 +112,6 @@ struct ColumnSearch {
         try block.render(
             written.population == block.count ? nil : written, bytesMax: lineBytes, projected: projected, into: &batch.lines,
             ends: &batch.lineEnds)
-        bytesRendered += Int(batch.lineEnds.last ?? 0)
     }
 
     private mutating func rows(holding factors: LineFactors, of rows: RowBits) throws(FormatError) -> RowBits {
@@ -147,7 +161,7 @@ struct ColumnSearch {
         var found = Found(sure: RowBits(none: block.count), possible: RowBits(none: block.count))
         let map = map(needle)
         let proof = BlockProof(index: block.index, filters: filters, map: self.map)
-        let look = PieceProof(map, grams: filters[block.index.grams], keys: filters[block.index.keys])
+        let look = PieceProof(map, block.index, filters: filters)
         var isSure = [Bool](repeating: false, count: block.index.templates.count)
         var isPossible = isSure
         for (place, template) in block.index.templates.enumerated() {
@@ -177,13 +191,31 @@ struct ColumnSearch {
         }
         for column in isOpen.indices
         where isOpen[column] && look.admits(block.index.columns[column].stamp) && look.mayHold(block.index.columns[column]) {
-            try mark(column, holding: needle, in: &found.sure)
+            if let form = block.index.columns[column].form as? FieldsForm {
+                try mark(form, column, look, in: &found)
+            } else {
+                try mark(column, holding: needle, in: &found.sure)
+            }
         }
         if isSure.contains(true) { found.sure.formUnion(block.rows(ofTemplates: isSure)) }
         if isPossible.contains(true) { found.possible.formUnion(block.rows(ofTemplates: isPossible)) }
         found.possible.formUnion(found.sure)
         if let number, found.possible.isEmpty { map.note(.noneByColumn, of: number) }
         return found
+    }
+
+    /// Searches the fields. A needle with delimiters may lie across them: the rows that hold its longest parts are then possible.
+    private func mark(_ form: FieldsForm, _ column: Int, _ look: PieceProof, in found: inout Found) throws(FormatError) {
+        let parts = look.needle.bytes.split(whereSeparator: form.syntax.isDelimiter).sorted { $0.count > $1.count }.prefix(3)
+        let (fields, rows) = (try OpenFields(form, block.frames, count: block.index.columns[column].count), block.rows(of: column))
+        var held = RowBits(all: fields.count)
+        for part in parts where !held.isEmpty {
+            held.formIntersection(
+                try fields.holding(
+                    look.part(part), mayHold: { look.mayHold($0, part, isWhole: false) }, time: { block.times[Int(rows[$0])] }))
+        }
+        held = block.users(of: column).picked(held)
+        if parts.first?.count == look.needle.bytes.count { found.sure.formUnion(held) } else { found.possible.formUnion(held) }
     }
 
     private func mark(_ column: Int, holding needle: LineNeedle, in rows: inout RowBits) throws(FormatError) {

@@ -70,6 +70,8 @@ struct KeyBuilder {
         if hashes.last != hash { hashes.append(hash) }
     }
 
+    mutating func add(_ hash: UInt64) { hashes.append(hash) }
+
     mutating func addWords(_ text: UnsafePointer<UInt8>, _ count: Int) {
         WordGrams.visit(text, count) { hash in
             hashes.append(hash)

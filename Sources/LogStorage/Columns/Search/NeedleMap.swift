@@ -40,7 +40,7 @@ final class NeedleMap: Sendable {
     init(_ needle: LineNeedle, in templates: [LineTemplate], blocks: Int) {
         verdicts = Mutex(Array(repeating: .unknown, count: blocks))
         self.needle = needle
-        places = templates.map { NeedlePlaces(needle, in: $0.texts, template: $0.bytes) }
+        places = templates.map { template in NeedlePlaces(needle, template: template.bytes) { template.texts.map { Array($0) } } }
         ways = places.map { $0.isInText ? .inText : $0.isOpen ? .open : $0.alignments.isEmpty ? .nowhere : .across }
         stamp = NeedleStamp(needle.bytes[...], isFolded: needle.isFolded)
         grams = GramFilter.bits(needle.bytes[...])

@@ -22,7 +22,7 @@ struct NeedlePlaces: Sendable {
     private static let alignmentsMost = 64
 
     /// - Parameter template: the texts one behind the other, with zero bytes between them.
-    init(_ needle: LineNeedle, in texts: [[UInt8]], template: [UInt8]) {
+    init(_ needle: LineNeedle, template: [UInt8], texts: () -> [[UInt8]]) {
         if needle.meetsSigns && template.contains(where: { $0 >= 0x80 }) {
             isOpen = true
             return
@@ -30,16 +30,28 @@ struct NeedlePlaces: Sendable {
         // Without a zero byte it cannot lie across the border of two texts.
         isInText =
             needle.bytes.contains(0)
-            ? texts.contains { $0.withUnsafeBytes { LineSearch.holds(.needle(needle), $0) } }
+            ? texts().contains { $0.withUnsafeBytes { LineSearch.holds(.needle(needle), $0) } }
             : template.withUnsafeBytes { LineSearch.holds(.needle(needle), $0) }
-        var finder = Finder(needle: needle.bytes, isFolded: needle.isFolded, texts: texts)
-        finder.run()
+        var bytes = [Bool](repeating: false, count: 256)
+        for byte in needle.bytes {
+            bytes[Int(byte)] = true
+            if needle.isFolded && byte &- 97 < 26 { bytes[Int(byte & 0xDF)] = true }
+        }
+        // Most needles have none of the bytes that border on slots.
+        let touchesSlots = template.withUnsafeBufferPointer { template in
+            template.indices.dropFirst().contains { at in
+                template[at] == 0 && bytes[Int(template[at &- 1])] || template[at &- 1] == 0 && bytes[Int(template[at])]
+            }
+        }
+        guard touchesSlots else { return }
+        var finder = Finder(needle: needle.bytes, isFolded: needle.isFolded, texts: texts())
+        finder.run(bytes)
         alignments = finder.found
         isOpen = finder.found.count >= Self.alignmentsMost
     }
 
     init(_ needle: LineNeedle, in texts: [[UInt8]]) {
-        self.init(needle, in: texts, template: Array(texts.joined(separator: [0])))
+        self.init(needle, template: Array(texts.joined(separator: [0]))) { texts }
     }
 
     private struct Finder {
@@ -52,12 +64,8 @@ struct NeedlePlaces: Sendable {
             text == byte || isFolded && text &- 65 < 26 && text | 0x20 == byte
         }
 
-        mutating func run() {
-            var bytes = [Bool](repeating: false, count: 256)
-            for byte in needle {
-                bytes[Int(byte)] = true
-                if isFolded && byte &- 97 < 26 { bytes[Int(byte & 0xDF)] = true }
-            }
+        /// - Parameter bytes: marks those of the needle.
+        mutating func run(_ bytes: [Bool]) {
             for slot in 0..<texts.count - 1 {
                 // It begins in the text before the slot and goes on in the slot.
                 let text = texts[slot]

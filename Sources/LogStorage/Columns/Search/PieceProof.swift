@@ -3,15 +3,16 @@ import LogModel
 /// Decides whether values of a column can hold a needle, or a piece of it.
 final class PieceProof {
     private let map: NeedleMap
-    private let grams: ArraySlice<UInt8>
-    private let keys: ArraySlice<UInt8>
+    /// Nil: they were not loaded, and rule nothing out.
+    private let filters: (grams: ArraySlice<UInt8>, keys: ArraySlice<UInt8>)?
     /// A filter has ruled something out.
     private(set) var usedFilter = false
 
     var needle: LineNeedle { map.needle }
 
-    init(_ map: NeedleMap, grams: ArraySlice<UInt8>, keys: ArraySlice<UInt8>) {
-        (self.map, self.grams, self.keys) = (map, grams, keys)
+    /// - Parameter filters: of the segment.
+    init(_ map: NeedleMap, _ block: BlockIndex, filters: [UInt8]?) {
+        (self.map, self.filters) = (map, filters.map { ($0[block.grams], $0[block.keys]) })
     }
 
     /// Whether a value can hold all of the needle.
@@ -36,6 +37,7 @@ final class PieceProof {
 
     /// Whether the filters have the piece in some text of the block.
     func mayStandInTexts(_ piece: ArraySlice<UInt8>) -> Bool {
+        guard let (grams, keys) = filters else { return true }
         if GramFilter.mayHold(grams, isAll(piece) ? map.grams : GramFilter.bits(piece))
             && KeyFilter.mayHold(keys, isAll(piece) ? map.words : KeyFilter.words(piece))
         {
@@ -48,7 +50,11 @@ final class PieceProof {
     /// Whether the filters have it as a value of hexadecimal digits.
     func mayBeKey(_ piece: ArraySlice<UInt8>) -> Bool {
         guard let hash = isAll(piece) ? map.digits : KeyFilter.hash(digits: piece) else { return true }
-        if KeyFilter.mayHold(keys, [hash]) { return true }
+        return mayHaveKeys([hash])
+    }
+
+    func mayHaveKeys(_ hashes: [UInt64]) -> Bool {
+        if filters.map({ KeyFilter.mayHold($0.keys, hashes) }) != false { return true }
         usedFilter = true
         return false
     }

@@ -11,17 +11,18 @@ struct ValueSearch {
     /// Templates whose deciding values stand in one column, and in the same text: what is said of a value is true of all of them.
     private struct Group {
         var use: TemplateUse
-        var column: Int
+        /// Nil: they have no such value.
+        var column: Int?
         var places: [Place]
-
     }
 
     let block: ColumnBlock
+    private let exceptions: TemplateExceptions
     private(set) var rowsFailed = 0
     /// By slot how many filters pass all values that are left.
     private(set) var settled: [Place: Int] = [:]
 
-    init(_ block: ColumnBlock) { self.block = block }
+    init(_ block: ColumnBlock, _ exceptions: TemplateExceptions) { (self.block, self.exceptions) = (block, exceptions) }
 
     /// Takes the rows out whose values fail.
     mutating func apply(_ filter: any ValueFilter, to rows: inout RowBits) throws(FormatError) {
@@ -31,13 +32,15 @@ struct ValueSearch {
             var wanted = block.rows(ofTemplates: isIn)
             wanted.formIntersection(rows)
             if wanted.isEmpty { continue }
+            guard let number = group.column else {
+                rows.subtract(wanted)
+                rowsFailed += wanted.population
+                continue
+            }
             // Few rows need few values.
-            let users = block.users(of: group.column)
-            let isSparse = wanted.population < block.index.columns[group.column].count / 8
-            let column =
-                isSparse
-                ? try OpenColumn(block.index.columns[group.column], block.frames, only: users.places(of: wanted))
-                : try block.column(group.column)
+            let users = block.users(of: number)
+            let isSparse = wanted.population < block.index.columns[number].count / 8
+            let column = isSparse ? try block.column(number, only: users.places(of: wanted)) : try block.column(number)
             let held = isSparse ? wanted : users
             let verdicts = try verdicts(filter, group.use, column, held: held, wanted: wanted)
             var (failing, open) = (
@@ -55,10 +58,12 @@ struct ValueSearch {
     private func groups(_ filter: any ValueFilter) throws(FormatError) -> [Group] {
         var groups: [Group] = []
         for (place, template) in block.index.templates.enumerated() where block.rowsOfTemplate[place] > 0 {
-            guard let use = filter.use(of: block.templates[template.number].text), try block.holds(use.rules, template) else { continue }
-            let column = template.columns[use.slot]
+            guard let use = filter.use(of: block.templates[template.number].text), try block.holds(use.rules, template),
+                try !exceptions.apply(use.unless, to: place)
+            else { continue }
+            let column = use.slot.map { template.columns[$0] }
             let known = groups.firstIndex { $0.column == column && $0.use.before == use.before && $0.use.behind == use.behind }
-            let found = Place(template: place, slot: use.slot)
+            let found = Place(template: place, slot: use.slot ?? -1)
             if let known { groups[known].places.append(found) } else { groups.append(Group(use: use, column: column, places: [found])) }
         }
         return groups

@@ -16,6 +16,9 @@ struct BlockLayout {
     /// So many templates a segment keeps.
     private static let templatesMax = 1 << 14
 
+    /// The column of the lines that have no template.
+    var wholeColumn: Int? { templates.first { known[$0.number].isWhole }?.columns[0] }
+
     mutating func beginBlock() { (templates, columnCount, places, columnOfName) = ([], 0, [:], [:]) }
 
     /// In the block, which takes it if it is new; nil: the segment takes no more.

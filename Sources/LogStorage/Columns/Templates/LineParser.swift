@@ -9,7 +9,7 @@ import LogModel
 ///     level=info msg="cache hit" n=  →  "level=\0 msg=\"\0\" n=\0"    info, cache hit, (nothing)
 ///     {"status":200,"ok":true}       →  "{\"status\":\0,\"ok\":\0}"    200, true
 struct LineParser: ~Copyable {
-    static let slotsMax = 96
+    static let slotsMax = 512
     static let lineBytesMax = ByteMarks.lineBytesMax
 
     /// The template of the line parsed last.

@@ -1,31 +1,44 @@
+import CShims
 import LogModel
 
 /// Text with slots: how lines of one kind are written.
 struct LineTemplate: Equatable, Sendable {
     let text: TemplateText
-    /// Text around the slots, one more than there are slots.
-    let texts: [[UInt8]]
+    let slots: Int
 
     /// With a zero byte for each slot.
     var bytes: [UInt8] { text.bytes }
-    var slots: Int { texts.count - 1 }
+    /// Text around the slots, one more than there are slots.
+    var texts: [ArraySlice<UInt8>] { bytes.split(separator: 0, omittingEmptySubsequences: false) }
 
-    init(_ bytes: [UInt8]) {
-        text = TemplateText(bytes)
-        texts = bytes.split(separator: 0, omittingEmptySubsequences: false).map { Array($0) }
-    }
+    init(_ bytes: [UInt8]) { (text, slots) = (TemplateText(bytes), bytes.reduce(0) { $0 &+ ($1 == 0 ? 1 : 0) }) }
 
     /// The line as a whole is the one slot: for lines that have no better template.
     static let whole = LineTemplate([0])
 
-    /// What names a slot, so that templates that differ in their keys share its column; nil: it has no name, or shares it.
+    var isWhole: Bool { slots == 1 && bytes.count == 1 }
+
+    /// What names a slot, so that templates that differ in their keys share its column; nil: it has no name. Strings and other scalars of one
+    /// key differ in it, and so do the occurrences of a key in one line.
     var slotNames: [[UInt8]?] {
-        if self == Self.whole { return [[]] }
-        var seen = Set<[UInt8]>()
+        if isWhole { return [[]] }
+        var seen: [[UInt8]: UInt8] = [:]
         return texts.dropLast().map { text in
-            guard let name = Self.name(before: text), seen.insert(name).inserted else { return nil }
-            return name
+            guard let name = Self.name(before: Array(text)), seen[name, default: 0] < .max else { return nil }
+            seen[name, default: 0] += 1
+            let isScalar = text.last == UInt8(ascii: ":") || text.last == UInt8(ascii: " ")
+            return name + [seen[name, default: 0], isScalar ? 1 : 0]
         }
+    }
+
+    /// The slot of this name in a template of ``MetadataText``.
+    func metadataSlot(_ name: [UInt8]) -> Int? {
+        let key = [MetadataText.valueEnd] + name + [MetadataText.nameEnd, 0]
+        if bytes.starts(with: key.dropFirst()) { return 0 }
+        let at = bytes.withUnsafeBytes { bytes in
+            key.withUnsafeBytes { shim_find(bytes.baseAddress, bytes.count, 0, $0.baseAddress, $0.count) }
+        }
+        return at < 0 ? nil : bytes[..<at].count { $0 == 0 }
     }
 
     /// `…,"status":` → `status`; `… level=` and `… msg="` → `level`, `msg`.

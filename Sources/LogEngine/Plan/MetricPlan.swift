@@ -1,0 +1,78 @@
+import LogModel
+import LogQL
+
+/// The operators of a metric query. The `inner`, `left` and `right` of the syntax that they hold are superseded by their operands.
+indirect enum MetricPlan: Sendable {
+    case literal(Double)
+    case constantVector(Double)
+    case range(RangePlan)
+    case vector(VectorAggregation, MetricPlan)
+    case labelReplace(LabelReplace, MetricPlan)
+    case binary(BinaryOperation, MetricPlan, MetricPlan)
+
+    /// - Parameter named: labels that the query groups by around this; only then is an unwrapped label a label of the series.
+    init(_ query: MetricQuery, named: [String] = [], passes: Set<PlanPass>) throws(QueryError) {
+        switch query {
+        case .literal(let number): self = .literal(number)
+        case .constantVector(let number): self = .constantVector(number)
+        case .range(let range):
+            // Labels do not matter where the question is whether there are any rows.
+            let grouping = range.operation.function.isAbsence ? .by([]) : SeriesGrouping(range.grouping)
+            self = .range(try RangePlan(range, grouping: grouping, kept: grouping, named: named + grouping.shown, passes: passes))
+        case .vector(let vector): self = try Self.vector(vector, named: named, passes: passes)
+        case .labelReplace(let replace): self = .labelReplace(replace, try MetricPlan(replace.inner, named: named, passes: passes))
+        case .binary(let binary):
+            self = .binary(
+                binary, try MetricPlan(binary.left, named: named, passes: passes),
+                try MetricPlan(binary.right, named: named, passes: passes))
+        }
+    }
+
+    private static func vector(_ vector: VectorAggregation, named: [String], passes: Set<PlanPass>) throws(QueryError) -> MetricPlan {
+        let grouping = VectorReduction.grouping(vector)
+        if case .range(let range) = vector.inner {
+            let own = SeriesGrouping(range.grouping)
+            if range.operation.function.whole == vector.operation && !own.showsErrors {
+                // A sum of sums is one sum.
+                let both = own.regrouped(grouping)
+                let isFused = passes.contains(.pushAggregation) || grouping.showsErrors
+                // Loki passes the outer labels to parsers only under a sum: elsewhere every error of a parser counts.
+                let kept = vector.operation == .sum || !range.log.stages.contains(where: \.reportsErrors) ? both : own
+                let plan = try RangePlan(
+                    range, grouping: isFused ? both : own, kept: kept, named: own.shown + grouping.shown, passes: passes)
+                return isFused ? .range(plan) : .vector(vector, .range(plan))
+            }
+            if grouping.showsErrors && range.grouping == nil {
+                return .vector(
+                    vector, .range(try RangePlan(range, grouping: grouping, kept: grouping, named: grouping.shown, passes: passes)))
+            }
+        }
+        let function = vector.operation.function
+        var inner = try MetricPlan(vector.inner, named: function.chooses ? named + grouping.shown : grouping.shown, passes: passes)
+        if passes.contains(.pushAggregation), case .best = function, case .range(var range) = inner {
+            range.top = vector
+            inner = .range(range)
+        }
+        return .vector(vector, inner)
+    }
+
+    var ranges: [RangePlan] {
+        switch self {
+        case .literal, .constantVector: []
+        case .range(let range): [range]
+        case .vector(_, let inner), .labelReplace(_, let inner): inner.ranges
+        case .binary(_, let left, let right): left.ranges + right.ranges
+        }
+    }
+}
+
+extension Stage {
+    /// Whether it is a parser that marks the lines it cannot read.
+    fileprivate var reportsErrors: Bool {
+        switch self {
+        case .json, .unpack: true
+        case .logfmt(let logfmt): logfmt.strict
+        default: false
+        }
+    }
+}

@@ -1,0 +1,124 @@
+import LogModel
+import LogQL
+import LogStorage
+
+extension PipelinePlan {
+    mutating func apply(_ pass: PlanPass) {
+        switch pass {
+        case .removeNoOps: removeNoOps()
+        case .removeUnread: removeUnread()
+        case .reorderFilters: reorderFilters()
+        case .pushLineFilters: pushLineFilters()
+        case .pushMetadataFilters: metadataFilters = MetadataConditions.make(steps)
+        case .pushFieldFilters: fieldFilters = ParsedValueFilter.make(steps)
+        case .pushProjection: pushProjection()
+        case .evaluatePerValue: evaluatePerValue()
+        case .pushLimit: leeway.rowsMax = keepsAllRows ? demand.limit : nil
+        // See RangePlan.
+        case .pushAggregation, .countFromIndex, .cacheResults: break
+        }
+    }
+
+    /// What is still read at some point of the pipeline.
+    private struct Live {
+        var labels: NameSet
+        var line: Bool
+
+        func before(_ step: Step) -> Live {
+            Live(labels: step.stage.needs(for: labels).withSources, line: line || step.effects.readsLine)
+        }
+
+        func observes(_ effects: StageEffects) -> Bool {
+            effects.filters || effects.writesLine && line || labels.overlaps(effects.changes)
+                || labels.subtracting(.error).overlaps(effects.adds)
+        }
+    }
+
+    private var liveAtEnd: Live {
+        Live(labels: demand.labels.union(NameSet(demand.unwrap.map { [$0.label] } ?? [])).withSources, line: demand.readsLine)
+    }
+
+    /// Before each step, and at the end.
+    private var liveness: [Live] { steps.reversed().reduce(into: [liveAtEnd]) { $0.append($0[$0.count - 1].before($1)) }.reversed() }
+
+    /// The labels that have to come from metadata or parsers; nil: all.
+    var usedLabels: Set<String>? {
+        let live = liveness
+        let afterParsers = steps.indices.filter { steps[$0].effects.adds != [] }.map { live[$0 + 1].labels.union(steps[$0].effects.reads) }
+        return afterParsers.reduce(live[0].labels) { $0.union($1) }.subtracting(.error).withSources.members
+    }
+
+    private mutating func removeNoOps() {
+        let nothing = Live(labels: .all, line: true)
+        removed += steps.filter { !nothing.observes($0.effects) }.map { ($0.syntax, .removeNoOps) }
+        steps.removeAll { !nothing.observes($0.effects) }
+    }
+
+    private mutating func removeUnread() {
+        var (live, kept) = (liveAtEnd, [Step]())
+        for step in steps.reversed() {
+            if live.observes(step.effects) {
+                kept.append(step)
+                live = live.before(step)
+            } else {
+                removed.append((step.syntax, .removeUnread))
+            }
+        }
+        steps = kept.reversed()
+    }
+
+    private mutating func reorderFilters() {
+        for index in steps.indices where !steps[index].conjuncts.isEmpty && steps[index].effects.changes == [] {
+            let reads = steps[index].effects.reads.withSources
+            var place = index
+            while place > 0, case let before = steps[place - 1].effects, !before.filters, !reads.overlaps(before.adds.union(before.changes))
+            {
+                steps.swapAt(place - 1, place)
+                place -= 1
+            }
+        }
+    }
+
+    private mutating func pushLineFilters() {
+        blockFilters = Array(steps.prefix(while: \.isLineFilter))
+        steps.removeFirst(blockFilters.count)
+        let all = blockFilters.compactMap { ($0.stage as? LineFilterStage)?.condition }
+        // All or none: a row that storage passes has been checked against each of them.
+        conditions = all.contains(where: \.isUseful) ? all : []
+    }
+
+    /// Whether lines are needed for block filters that storage knows nothing of.
+    private var filtersNeedLines: Bool { !blockFilters.isEmpty && conditions.isEmpty }
+
+    private mutating func pushProjection() {
+        let live = liveness
+        if !live[0].line && !filtersNeedLines { leeway.columns.remove(.lines) }
+        guard let used = usedLabels else { return }
+        leeway.metadataNames = used
+        let reportsErrors = steps.indices.contains { steps[$0].effects.adds != [] && live[$0 + 1].labels.overlaps(.error) }
+        // Where a parser stops decides whether it sees an error.
+        names.table.wanted = reportsErrors ? used.union(names.table.needed ?? []) : used
+        if !reportsErrors { names.table.sufficient = used }
+    }
+
+    private mutating func evaluatePerValue() {
+        let effects = steps.map(\.effects)
+        guard effects.allSatisfy({ $0.isDeterministic && !$0.readsTime }), !(demand.readsLine && effects.contains(where: \.writesLine))
+        else {
+            return
+        }
+        isPerValue = !effects.contains(where: \.readsLine)
+        guard !isPerValue, !demand.readsLine, !filtersNeedLines, let used = usedLabels else { return }
+        // A label tells rows apart unless storage has checked all that is asked of it.
+        var telling = demand.labels
+        for (index, step) in steps.enumerated() {
+            let pushed = fieldFilters.filter { $0.step == index }.map(\.syntax)
+            let unchecked = step.conjuncts.filter { !pushed.contains($0) }
+            telling = telling.union(step.conjuncts.isEmpty ? step.effects.reads : NameSet(unchecked.flatMap(\.names)))
+            if let measured = demand.unwrap?.label, step.effects.changes.contains(measured) { telling = telling.union([measured]) }
+        }
+        let use = ParsedUse(needed: used, telling: telling.withSources, filters: fieldFilters, unwrap: demand.unwrap)
+        leeway.projection = use.projection(of: steps)
+        leeway.measured = demand.unwrap?.label
+    }
+}

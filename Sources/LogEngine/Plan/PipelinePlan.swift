@@ -1,0 +1,112 @@
+import LogModel
+import LogQL
+import LogStorage
+
+/// How the rows of one selector are read and what runs over them.
+struct PipelinePlan: Sendable {
+    struct Step: Sendable {
+        let syntax: Stage
+        /// The stages after it as the query has them, which a parser's behavior depends on.
+        let following: ArraySlice<Stage>
+        let stage: any PipelineStage
+        let effects: StageEffects
+    }
+
+    /// What the consumer reads of a row that has passed.
+    struct Demand: Sendable {
+        var labels = NameSet.all
+        var readsLine = true
+        /// The label whose numeric value is aggregated. It is in `labels` only if it is also read in another way.
+        var unwrap: Unwrap?
+        /// See ``StageEffects/parserHints``.
+        var parserHints = NameSet.all
+        /// The consumer stops after so many rows.
+        var limit: Int?
+    }
+
+    let matching: LabelMatching
+    let demand: Demand
+    let passes: Set<PlanPass>
+    /// Line filters that run on whole blocks, before the steps.
+    var blockFilters: [Step] = []
+    var steps: [Step] = []
+    /// What storage may filter; each is also checked by a block filter or a step.
+    var conditions: [LineCondition] = []
+    var metadataFilters: [MetadataFilter] = []
+    var fieldFilters: [ParsedValueFilter] = []
+    var leeway = ScanLeeway.none
+    /// Numbers the labels that the steps name, and tells parsers which ones to extract.
+    var names = RowNames()
+    /// Whether rows with the same labels and metadata need only one evaluation.
+    var isPerValue = false
+    private(set) var isDeterministic = true
+    /// What the passes have removed, for `explain`.
+    var removed: [(stage: Stage, pass: PlanPass)] = []
+
+    /// - Throws: `.badRequest` for a selector or stage that does not compile.
+    init(_ query: LogQuery, for demand: Demand = Demand(), passes: Set<PlanPass>) throws(QueryError) {
+        do throws(RegexError) { matching = try LabelMatching(query.matchers) } catch {
+            throw QueryError(.badRequest, "parse error : \(error)")
+        }
+        (self.demand, self.passes) = (demand, passes)
+        for (index, syntax) in query.stages.enumerated() {
+            try Budget.current?.checkQuery()
+            steps.append(try Self.compile(syntax, before: query.stages[(index + 1)...], &names))
+        }
+        // Loki's order, its removal of an unread `line_format` and its hints show in results, so they do not depend on the passes.
+        let movable = steps.prefix { !$0.effects.holdsLineFilters }
+        steps = movable.filter(\.isLineFilter) + movable.filter { !$0.isLineFilter } + steps[movable.endIndex...]
+        if !demand.readsLine {
+            while let last = steps.lastIndex(where: { $0.effects.readsLine || $0.effects.writesLine }),
+                case .lineFormat = steps[last].syntax
+            {
+                removed.append((steps.remove(at: last).syntax, .removeUnread))
+            }
+        }
+        let hints = steps.reduce(demand.parserHints) { $0.union($1.effects.parserHints) }
+        names.table.needed = hints.contains(RowNames.errorDetails) ? nil : hints.withSources.members
+        for pass in PlanPass.allCases where passes.contains(pass) { apply(pass) }
+        isDeterministic = steps.allSatisfy(\.effects.isDeterministic)
+    }
+
+    private static func compile(_ syntax: Stage, before following: ArraySlice<Stage>, _ names: inout RowNames) throws(QueryError) -> Step {
+        let stage = try syntax.compile(before: following, names: &names)
+        return Step(syntax: syntax, following: following, stage: stage, effects: stage.effects)
+    }
+
+    /// The same plan with stages of its own, for another thread: threads that share a regular expression contend for its lock.
+    func recompiled() throws(QueryError) -> PipelinePlan {
+        var copy = self
+        for path in [\PipelinePlan.blockFilters, \.steps] {
+            copy[keyPath: path] = try self[keyPath: path].map { (step) throws(QueryError) in
+                try Self.compile(step.syntax, before: step.following, &copy.names)
+            }
+        }
+        return copy
+    }
+
+    /// Whether every stored row reaches the consumer.
+    var keepsAllRows: Bool { blockFilters.isEmpty && !steps.contains(where: \.effects.filters) }
+
+    func request(_ time: TimeRange, order: ScanRequest.Order = .oldestFirst) -> ScanRequest {
+        var request = ScanRequest(matching: matching, time: time, order: order)
+        (request.conditions, request.metadataFilters, request.valueFilters) = (conditions, metadataFilters, fieldFilters)
+        request.isPlain = passes.isEmpty
+        return request
+    }
+
+    /// Identifies the rows that come out, whatever their spelling in the query.
+    var cacheKey: String {
+        let stages = (blockFilters + steps).map {
+            "\($0.syntax) \($0.effects.filters && $0.syntax.parserName != nil ? "\($0.following)" : "")"
+        }
+        return "\(Query.log(LogQuery(matchers: matching.matchers))) \(stages) \(names.table.needed?.sorted() ?? ["*"])"
+    }
+}
+
+extension PipelinePlan.Step {
+    var isLineFilter: Bool { if case .lineFilter = syntax { true } else { false } }
+
+    /// The conditions of a label filter that must all hold; none for another stage.
+    var conjuncts: [LabelFilter] { if case .labelFilter(let filter) = syntax { filter.conjuncts } else { [] } }
+}

@@ -1,0 +1,100 @@
+import LogModel
+import LogQL
+import LogStorage
+
+/// What one pipeline has done during a query.
+struct PipelineTrace: Sendable {
+    var statistics = QueryStatistics()
+    var stages = StageCounts()
+    var slices = 0
+    var usedCache = false
+}
+
+/// Prints a plan with what each step has pruned, from the result down to the scan.
+struct PlanText {
+    private(set) var lines: [String] = []
+    private var traces: ArraySlice<PipelineTrace>
+
+    /// - Parameter traces: one for each pipeline, in the order of execution.
+    init(_ plan: QueryPlan, traces: [PipelineTrace], total: QueryStatistics) {
+        self.traces = traces[...]
+        switch plan.root {
+        case .log(let request, let pipeline):
+            add("\(request.direction == .forward ? "oldest" : "newest") \(request.limit) entries", 0)
+            add(pipeline, 1)
+        case .range(let metric, _), .instant(let metric, _): add(metric, 0)
+        }
+        let passes = PlanPass.allCases.filter(plan.passes.contains).map(\.rawValue)
+        add("passes: " + (passes.isEmpty ? "none" : passes.joined(separator: ", ")), 0)
+        add(
+            "total: \(total.blocksRead) blocks read, \(total.blocksSkipped) skipped, \(total.compressedBytesRead) stored bytes read, "
+                + "\(total.bytesRendered) bytes rendered", 0)
+    }
+
+    private mutating func add(_ text: String, _ depth: Int) { lines.append(String(repeating: "  ", count: depth) + text) }
+
+    private mutating func add(_ plan: MetricPlan, _ depth: Int) {
+        switch plan {
+        case .literal(let number): add("\(number)", depth)
+        case .constantVector(let number): add("vector(\(number))", depth)
+        case .vector(let vector, let inner):
+            let parameter = vector.parameter.map { " \($0)" } ?? ""
+            add(vector.operation.rawValue + parameter + Self.text(SeriesGrouping(vector.grouping)), depth)
+            add(inner, depth + 1)
+        case .labelReplace(_, let inner):
+            add("label_replace", depth)
+            add(inner, depth + 1)
+        case .binary(let binary, let left, let right):
+            add("operator \(binary.op.rawValue)", depth)
+            add(left, depth + 1)
+            add(right, depth + 1)
+        case .range(let range):
+            let aggregation = range.aggregation
+            let notes = [
+                aggregation.unwrap.map { "unwrap \($0.label)" }, range.countsFromIndex ? "from per-minute counts where possible" : nil,
+                traces.first?.usedCache == true ? "partly from the result cache" : nil, range.isCacheable ? nil : "not cacheable",
+            ]
+            let name = "\(aggregation.operation.rawValue) [\(DurationText.prometheus(aggregation.range))]\(Self.text(range.grouping))"
+            add(([name] + notes.compactMap(\.self)).joined(separator: ", "), depth)
+            add(range.pipeline, depth + 1)
+        }
+    }
+
+    private mutating func add(_ plan: PipelinePlan, _ depth: Int) {
+        let trace = traces.popFirst() ?? PipelineTrace()
+        let (statistics, pruned) = (trace.statistics, trace.statistics.pruned)
+        add("scan \(Query.log(LogQuery(matchers: plan.matching.matchers))) in \(trace.slices) time slices", depth)
+        let skipped = BlockSkips.Reason.allCases.filter { statistics.skips[$0] > 0 }.map { "\(statistics.skips[$0]) by \($0.rawValue)" }
+        add("blocks: \(statistics.blocksRead) read, \(skipped.isEmpty ? "none" : skipped.joined(separator: ", ")) skipped", depth + 1)
+        add("rows: \(statistics.linesProcessed), \(statistics.headLines) of them unflushed", depth + 1)
+        let filters = [
+            ("metadata filters", plan.metadataFilters.map(\.name), pruned.byMetadata),
+            ("line filters", plan.blockFilters.map(\.syntax.description), pruned.byLines),
+            ("field filters", plan.fieldFilters.map(\.syntax.description), pruned.byFields),
+        ]
+        for (kind, texts, rows) in filters where !texts.isEmpty {
+            add("\(kind) \(texts.joined(separator: ", ")): \(rows) rows pruned", depth + 1)
+        }
+        let lines = plan.leeway.projection != nil ? "only the fields in use" : plan.leeway.columns.contains(.lines) ? "lines" : "no lines"
+        let labels = plan.leeway.metadataNames.map { "labels (\($0.sorted().joined(separator: ", ")))" } ?? "all labels"
+        add("reads \(lines), \(labels): \(statistics.bytesRendered) bytes rendered", depth + 1)
+        if !plan.steps.isEmpty {
+            let isPerValue = plan.isPerValue || plan.leeway.projection != nil
+            add("stages, once per \(isPerValue ? "distinct value" : "row"): \(trace.stages.evaluations) evaluations", depth)
+        }
+        for (index, step) in plan.steps.enumerated() {
+            let rejected = trace.stages.rejected.indices.contains(index) ? trace.stages.rejected[index] : 0
+            add("\(step.syntax)" + (step.effects.filters ? ": \(rejected) rejected" : ""), depth + 1)
+        }
+        for (stage, pass) in plan.removed { add("\(pass.rawValue): \(stage)", depth) }
+        add("output: \(statistics.linesAfterFilters) rows", depth)
+    }
+
+    private static func text(_ grouping: SeriesGrouping) -> String {
+        switch grouping {
+        case .all: ""
+        case .by(let names): " by (\(names.joined(separator: ", ")))"
+        case .without(let names): " without (\(names.joined(separator: ", ")))"
+        }
+    }
+}

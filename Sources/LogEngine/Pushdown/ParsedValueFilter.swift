@@ -1,0 +1,54 @@
+import LogModel
+import LogQL
+import LogStorage
+
+/// `| json | status >= 500` for storage: one line of a template tells which slot the parsers take the label from, and the filter is then
+/// asked value by value. It only says "fails" where the pipeline would, whatever else the line holds.
+struct ParsedValueFilter: ValueFilter {
+    let label: String
+    /// The step that it is a conjunct of.
+    let step: Int
+    let syntax: LabelFilter
+    private let chain: ParserChain
+    private let test: LabelTest
+    private let uses = TemplateMemo<TemplateText, TemplateUse?>()
+
+    /// The filters on one label that come after parsers, where no other stage has changed that label.
+    static func make(_ steps: [PipelinePlan.Step]) -> [ParsedValueFilter] {
+        var (filters, changed) = ([ParsedValueFilter](), NameSet([]))
+        for (index, step) in steps.enumerated() {
+            for filter in step.conjuncts {
+                var names = RowNames()
+                guard let label = filter.storedName, !changed.contains(label), let chain = ParserChain(steps[..<index], finding: label),
+                    let test = try? LabelTest(filter, names: &names), test.isDecidedByValue
+                else { continue }
+                filters.append(ParsedValueFilter(label: label, step: index, syntax: filter, chain: chain, test: test))
+            }
+            changed = changed.union(step.effects.changes)
+        }
+        return filters
+    }
+
+    func use(of template: TemplateText) -> TemplateUse? { uses.value(template) { readUse(of: template.bytes) } }
+
+    func use(ofKey path: [[UInt8]]) -> KeyUse { chain.use(ofKey: path) }
+
+    private func readUse(of template: [UInt8]) -> TemplateUse? {
+        guard let reading = chain.read(template, isWritten: false) else { return nil }
+        guard let field = reading.fields.first else {
+            // A parser with expressions gives a label that it does not find an empty value.
+            guard !chain.setsMissingLabels, test.verdict(nil) == .fails else { return nil }
+            return TemplateUse(slot: nil, before: [], behind: [], rules: reading.rules, unless: reading.unless)
+        }
+        var use = TemplateUse(slot: field.slot, before: field.before, behind: field.behind, rules: reading.rules, unless: reading.unless)
+        if field.before.isEmpty { use.numberTest = test.numberTest(before: field.behind) }
+        return use
+    }
+
+    func verdict(_ value: UnsafeRawBufferPointer) -> ValueVerdict {
+        // Values that a parser decodes or skips.
+        if value.isEmpty || value.contains(UInt8(ascii: "\\")) || value.elementsEqual("null".utf8) { return .open }
+        if chain.hasLogfmt && value.contains(UInt8(ascii: "=")) { return .open }
+        return test.verdict(value)
+    }
+}

@@ -1,0 +1,211 @@
+import LogModel
+import LogQL
+import LogStorage
+
+/// What one parser makes of all lines of a template, told from one of them.
+///
+/// A digit stands for every value: it is a text, a number, and the beginning of nothing else. ``SlotRule`` names what would change how the
+/// parser reads a line.
+struct TemplateReader: Sendable {
+    enum Format { case json, logfmt, pattern }
+
+    /// A label and where its value stands: text, one slot, text.
+    struct Field {
+        var label: String
+        var slot: Int
+        var isQuoted: Bool
+        var before: [UInt8]
+        var behind: [UInt8]
+    }
+
+    enum Parser: Sendable {
+        case json, unpack, logfmt
+        case pattern(String, parts: [PatternText.Part])
+    }
+
+    let parser: Parser
+    /// `json code="error.code"`: labels, and the keys that lead to their values. Empty: every key is a label.
+    private(set) var expressions: [(label: String, path: [[UInt8]])] = []
+
+    var hasExpressions: Bool { !expressions.isEmpty }
+
+    var format: Format {
+        switch parser {
+        case .json, .unpack: .json
+        case .logfmt: .logfmt
+        case .pattern: .pattern
+        }
+    }
+
+    /// Nil for a stage that cannot be analyzed by template.
+    init?(_ stage: Stage) {
+        switch stage {
+        case .json(let extractions):
+            parser = .json
+            for extraction in extractions {
+                guard let steps = try? JSONPath(parsing: extraction.path).steps else { return nil }
+                let keys = steps.compactMap { step -> [UInt8]? in if case .key(let key) = step { Array(key.utf8) } else { nil } }
+                guard keys.count == steps.count, add(keys, as: extraction.name, without: "\"\\") else { return nil }
+            }
+        case .unpack: parser = .unpack
+        case .logfmt(let stage) where !stage.strict && !stage.keepEmpty:
+            parser = .logfmt
+            for extraction in stage.extractions {
+                guard let path = try? LogfmtPath(parsing: extraction.path),
+                    add([Array(path.key.utf8)], as: extraction.name, without: "\"\\= {[")
+                else { return nil }
+            }
+        case .pattern(let text):
+            let pattern = PatternText(parsing: Array(text.utf8))
+            guard pattern.parserFault == nil, pattern.parts.allSatisfy(Self.isFound) else { return nil }
+            parser = .pattern(text, parts: pattern.parts)
+        default: return nil
+        }
+    }
+
+    /// Returns false if the path cannot be written as it is, or overlaps another.
+    private mutating func add(_ path: [[UInt8]], as label: String, without special: String) -> Bool {
+        guard !path.isEmpty, path.allSatisfy({ !$0.isEmpty && $0.allSatisfy { $0 >= 32 && $0 != 61 && !special.utf8.contains($0) } }),
+            !expressions.contains(where: { $0.label == label || $0.path.starts(with: path) || path.starts(with: $0.path) })
+        else { return false }
+        expressions.append((label, path))
+        return true
+    }
+
+    /// Whether the part is found in a line wherever its template has it: no slot that is ``SlotRule/plain(orEmpty:)`` holds a byte of the text.
+    private static func isFound(_ part: PatternText.Part) -> Bool {
+        guard case .literal(let bytes) = part else { return true }
+        return bytes.allSatisfy { $0 < 0x80 && !Sanitizer.isNameByte($0) && !"-.:/".utf8.contains($0) }
+    }
+
+    /// Returns the fields of `labels`, and what the slots must be like for them to be found. Nil: nothing can be said of all lines, or a value
+    /// is more than one slot.
+    ///
+    /// - Parameter isWritten: the fields become a line of their own, which must give the same labels even where a value is `null` or malformed.
+    func read(_ template: [UInt8], _ labels: Set<String>, isWritten: Bool) -> (fields: [Field], rules: [SlotRule])? {
+        let slots = template.indices.filter { template[$0] == 0 }
+        let line = template.map { $0 == 0 ? UInt8(ascii: "0") : $0 }
+        guard let found = parse(line, labels) else { return nil }
+        var fields: [Field] = []
+        for (label, range) in found {
+            let inValue = slots.indices.filter { range.contains(slots[$0]) }
+            guard inValue.count == 1, let slot = inValue.first else { return nil }
+            let at = slots[slot]
+            fields.append(
+                Field(
+                    label: label, slot: slot, isQuoted: Self.isQuoted(template, at), before: Array(line[range.lowerBound..<at]),
+                    behind: Array(line[(at + 1)..<range.upperBound])))
+        }
+        let isLenient = !isWritten || format == .pattern || !hasOtherKeys(for: found, in: line, labels)
+        return rules(template, slots, read: fields.map(\.slot), isLenient: isLenient).map { (fields, $0) }
+    }
+
+    private func parse(_ line: [UInt8], _ labels: Set<String>) -> [(label: String, range: Range<Int>)]? {
+        var (names, found) = (LabelNameTable(), ExtractedLabels())
+        names.wanted = labels
+        found.removeAll()
+        let isRead = line.withUnsafeBytes { line in
+            switch parser {
+            case .unpack:
+                // A key that only becomes this name could not be written again.
+                return UnpackParser().parse(line, names: &names, into: &found).failure == nil
+                    && !found.fields.contains { names.name($0.name) == "_entry" }
+            case .json where expressions.isEmpty: return JSONParser().parse(line, names: &names, into: &found) == nil
+            case .json:
+                let paths = expressions.map { (name: $0.label, path: $0.path.map(JSONPathStep.key)) }
+                return JSONExpressions(paths, names: &names).parse(line, names: &names, into: &found) == nil
+            case .logfmt:
+                let keys = expressions.map { (name: $0.label, key: $0.path[0]) }
+                let parser = keys.isEmpty ? LogfmtParser() : LogfmtParser(strict: false, keepEmpty: false, expressions: keys, names: &names)
+                return !Self.hasFault(line) && parser.parse(line, names: &names, into: &found) == nil
+            case .pattern(let text, _):
+                return (try? PatternParser(text, names: &names))?.parse(line, names: &names, into: &found) == .some(nil)
+            }
+        }
+        let fields = found.fields.filter { !$0.isMissing && labels.contains(names.name($0.name)) }
+        guard isRead, !names.isOverfull, !fields.contains(where: \.isDecoded) else { return nil }
+        return fields.map { (names.name($0.name), $0.range) }
+    }
+
+    /// Whether a label would be found under another key if its own had no value.
+    private func hasOtherKeys(for found: [(label: String, range: Range<Int>)], in line: [UInt8], _ labels: Set<String>) -> Bool {
+        // A JSON expression takes the first key, whatever its value.
+        if found.isEmpty || format == .json && hasExpressions { return false }
+        var line = line
+        for (_, range) in found.sorted(by: { $0.range.lowerBound > $1.range.lowerBound }) {
+            let quotes = range.lowerBound > 0 && line[range.lowerBound - 1] == UInt8(ascii: "\"") ? 1 : 0
+            line.replaceSubrange(
+                (range.lowerBound - quotes)..<min(line.count, range.upperBound + quotes), with: format == .json ? "null".utf8 : "".utf8)
+        }
+        return parse(line, labels)?.isEmpty != true
+    }
+
+    /// After a fault, reading continues at the next space, which may be inside a value.
+    private static func hasFault(_ line: UnsafeRawBufferPointer) -> Bool {
+        var scanner = LogfmtScanner(line)
+        while true {
+            switch scanner.next() {
+            case .pair: continue
+            case .fault: return true
+            case .end: return false
+            }
+        }
+    }
+
+    private static func isQuoted(_ template: [UInt8], _ slot: Int) -> Bool {
+        slot > 0 && slot + 1 < template.count && template[slot - 1] == UInt8(ascii: "\"") && template[slot + 1] == UInt8(ascii: "\"")
+    }
+
+    /// Nil: a slot may be a key.
+    ///
+    /// - Parameter isLenient: a value that is read may be one that the parser skips.
+    private func rules(_ template: [UInt8], _ slots: [Int], read: [Int], isLenient: Bool) -> [SlotRule]? {
+        // What stands after the last capture does not matter; without one, the literals still have to be found.
+        if format == .pattern { return slots.indices.map { $0 <= read.max() ?? .max ? .plain(orEmpty: !read.isEmpty) : .anything } }
+        func isInWord(_ byte: UInt8) -> Bool { byte > 32 || byte == 0 }
+        var rules: [SlotRule] = []
+        for (number, slot) in slots.enumerated() {
+            let behind = template[(slot + 1)...]
+            let (isQuoted, isStrict) = (Self.isQuoted(template, slot), !isLenient && read.contains(number))
+            if format == .json {
+                if isQuoted && behind.dropFirst().first(where: isInWord) == UInt8(ascii: ":") { return nil }
+                rules.append(isQuoted ? .anything : .scalar(orNull: !isStrict))
+            } else if isQuoted {
+                // A bad escape costs its own pair, and what stands before the next space.
+                rules.append(!isStrict && behind.dropFirst().first.map(isInWord) != true ? .closed : .unescaped(orEmpty: !isStrict))
+            } else if template[..<slot].reversed().prefix(while: isInWord).contains(UInt8(ascii: "=")) {
+                rules.append(isStrict ? .plain(orEmpty: false) : .word)
+            } else {
+                if behind.prefix(while: isInWord).contains(UInt8(ascii: "=")) { return nil }
+                rules.append(.plain(orEmpty: true))
+            }
+        }
+        return rules
+    }
+
+    /// What a line holds if logfmt finds one of the labels in it; nil: it finds none.
+    func logfmtKeys(of labels: Set<String>) -> LineFactors? {
+        // Any other character of a key may have become `_`.
+        let keys =
+            hasExpressions
+            ? expressions.filter { labels.contains($0.label) }.map { $0.path[0] }
+            : labels.sorted().map { Array($0.utf8.reversed().prefix { $0 != UInt8(ascii: "_") }.reversed()) }
+        return keys.isEmpty ? nil : .some(keys.map { .needle(LineNeedle($0 + [UInt8(ascii: "=")])) })
+    }
+
+    /// Whether a JSON parser makes one of the labels of the value at this path.
+    func use(ofKey path: [[UInt8]], _ labels: Set<String>) -> KeyUse {
+        if case .unpack = parser { return .unknown }
+        if hasExpressions {
+            guard let found = expressions.first(where: { labels.contains($0.label) && path.starts(with: $0.path) }) else { return .unread }
+            // The label is the text of an object.
+            return found.path.count == path.count ? .read : .unknown
+        }
+        var name: [UInt8]?
+        for key in path {
+            let joined = key.withUnsafeBytes { Sanitizer.labelName(parent: name, key: $0) }
+            if !joined.isEmpty { name = joined }
+        }
+        return labels.contains(String(decoding: name ?? [], as: UTF8.self)) ? .read : .unread
+    }
+}

@@ -1,0 +1,37 @@
+import LogModel
+
+/// A snapshot without indexes, which can only return rows as they are.
+public protocol WholeRowSnapshot: LogSnapshot {
+    func scan(_ request: ScanRequest) throws(StorageError) -> any LogScan
+}
+
+extension WholeRowSnapshot {
+    public var history: SnapshotHistory? { nil }
+
+    public func extents(in time: TimeRange) -> [StoredExtent] { [] }
+
+    public func scan(_ request: ScanRequest, _ leeway: ScanLeeway) throws(StorageError) -> any LogScan { try scan(request) }
+
+    public func collectLabels(into found: inout DistinctLabels, matching: LabelMatching?, in time: TimeRange) throws(StorageError) {
+        try found.insert(contentsOf: streams(matching: matching, in: time))
+    }
+}
+
+/// A scan that knows nothing of its rows without reading them.
+public protocol UnindexedScan: LogScan {}
+
+extension UnindexedScan {
+    public var planning: QueryStatistics { QueryStatistics() }
+
+    public func knownCounts(_ uses: MinuteUses, names: Set<String>?, groups: [Int?]) throws(StorageError) -> KnownCounts {
+        KnownCounts(units: units.indices)
+    }
+
+    public func time(ofRow rows: Int) throws(StorageError) -> Timestamp? { nil }
+
+    public func knownVolumes(_ buckets: TimeBuckets) -> KnownVolumes {
+        var known = KnownVolumes()
+        for unit in units.indices { known.rest[unit] = Set(streams.indices) }
+        return known
+    }
+}

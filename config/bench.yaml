@@ -1,4 +1,4 @@
-# What the benchmark's other stores ran with: rate limits, stream limit and discovery off, old samples accepted. Durability is on.
+# For the benchmarks: rate limits and the stream limit are off, and old samples are accepted. Durability and discovery have their defaults.
 wal:
   sync: always
 
@@ -20,5 +20,3 @@ limits:
   max_query_length: 0
   max_query_series: 100000
   query_timeout: 10m
-  discover_service_name: []
-  discover_log_levels: false

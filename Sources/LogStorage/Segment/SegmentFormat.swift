@@ -6,13 +6,11 @@
 enum SegmentFormat {
     /// "SIGYNSEG": first bytes of the file and last of the footer.
     static let magic: [UInt8] = Array("SIGYNSEG".utf8)
-    static let version: UInt32 = 6
-    /// Its stream table lists the streams that have a label, instead of a code for every stream.
-    static let sparseVersion: UInt32 = 5
-    /// Adds columns of fields and of blobs. Its stream table says itself whether it is sparse.
-    static let fieldsVersion: UInt32 = 6
+    static let version: UInt32 = 5
+    /// Adds columns of fields and of blobs, and sparse stream tables.
+    static let fieldsVersion: UInt32 = 5
     /// What readers know.
-    static let versions: ClosedRange<UInt32> = 1...6
+    static let versions: ClosedRange<UInt32> = 1...5
 
     /// Returns the version for a segment with at most so many label names and streams.
     ///

@@ -6,6 +6,8 @@ enum StreamTableCodec {
     private static let unit: Int64 = 1_000_000
 
     static func encode(_ table: StreamTable, version: UInt32, _ out: inout [UInt8]) {
+        let isSparse = version >= SegmentFormat.fieldsVersion && table.names.count > 64 && table.names.count * table.count > 1 << 20
+        if version >= SegmentFormat.fieldsVersion { out.append(isSparse ? 1 : 0) }
         out.append(varint: table.count)
         for rows in table.rows { out.append(varint: UInt64(rows)) }
         for bytes in table.rawBytes { out.append(varint: bytes) }
@@ -17,11 +19,6 @@ enum StreamTableCodec {
         }
         for (first, last) in zip(table.firsts, table.lasts) {
             out.append(varint: UInt64(last.ceilingDivided(by: unit) - first.floorDivided(by: unit)))
-        }
-        var isSparse = version == SegmentFormat.sparseVersion
-        if version >= SegmentFormat.fieldsVersion {
-            isSparse = table.names.count > 64 && table.names.count * table.count > 1 << 20
-            out.append(isSparse ? 1 : 0)
         }
         out.append(varint: table.names.count)
         var dense = table.dense[...]
@@ -82,6 +79,7 @@ enum StreamTableCodec {
     /// - Parameter memory: where the table's memory is reserved.
     static func decode(_ reader: inout ByteReader, version: UInt32, memory: Reservation? = nil) throws(FormatError) -> StreamTable {
         var (table, meter) = (StreamTable(), Meter(memory))
+        let isSparse = version >= SegmentFormat.fieldsVersion ? try reader.uint8() != 0 : false
         let count = try reader.elementCount()
         // With the runs of the blocks.
         try meter.reserve(decoding: 64 * count)
@@ -94,7 +92,6 @@ enum StreamTableCodec {
             table.lasts.append((table.firsts[stream] &+ Int64(bitPattern: try reader.varint())).saturatingMultiply(by: unit))
             table.firsts[stream] = table.firsts[stream].saturatingMultiply(by: unit)
         }
-        let isSparse = version >= SegmentFormat.fieldsVersion ? try reader.uint8() != 0 : version == SegmentFormat.sparseVersion
         var entries: [Entry] = []
         for name in 0..<(try reader.elementCount()) {
             try decodeTexts(&reader, into: &table, &meter)

@@ -34,7 +34,7 @@ import Testing
         try store.close()
         let again = try StoreTests.open(folder, Self.options())
         let directory = try again.cache.reader(try #require(again.state.withLock { $0.segments["t"].first })).directory
-        #expect(directory.version == SegmentFormat.sparseVersion && directory.streams.count == 6000 && directory.memoryBytes < 6000 * 200)
+        #expect(directory.version == SegmentFormat.version && directory.streams.count == 6000 && directory.memoryBytes < 6000 * 200)
         let snapshot = again.snapshot(tenant: "t")
         #expect(
             try snapshot.rows([Matcher("user_4321", .equal, "1")]).map(\.labels) == [Labels([Label("app", "a"), Label("user_4321", "1")])])

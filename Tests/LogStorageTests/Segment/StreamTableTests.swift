@@ -35,15 +35,15 @@ import Testing
 
     @Test(arguments: SeededRandom.seeds(60)) func `a table comes back from its bytes, times as whole milliseconds`(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
-        let (version, names) = (seed % 2 == 0 ? SegmentFormat.version : SegmentFormat.sparseVersion, [5, 40, 300][Int(seed / 2 % 3)])
+        let (version, names) = (seed % 2 == 0 ? SegmentFormat.version : 4, [5, 40, 30_000][Int(seed / 2 % 3)])
         var labels = Set<Labels>()
         let values = ["", "a", "b", "auth-00001", "auth-00012", "é", "e\u{301}", String(repeating: "x", count: 300)]
-        for _ in 0..<Int.random(in: 0...400, using: &random) {
+        for _ in 0..<Int.random(in: 0...(names > 64 ? 2000 : 400), using: &random) {
             labels.insert(
                 Labels(
                     (0..<Int.random(in: 0...4, using: &random)).map { _ in
                         Label(
-                            "n\(Int.random(in: 0...300, using: &random) % (Bool.random(using: &random) ? 3 : names))",
+                            "n\(Int.random(in: 0...30_000, using: &random) % (Bool.random(using: &random) ? 3 : names))",
                             values.randomElement(using: &random)! + "\(random.next() % 400)")
                     }))
         }
@@ -90,7 +90,7 @@ import Testing
         var bytes: [UInt8] = []
         StreamTableCodec.encode(table, version: SegmentFormat.version(names: 20_001, streams: 20_000, hasOlderReaders: true), &bytes)
         #expect(table.memoryBytes < 20_000 * 100 && bytes.count < 20_000 * 50)
-        #expect(SegmentFormat.version(names: 40, streams: 1_000_000, hasOlderReaders: false) == 4)
+        #expect(SegmentFormat.version(names: 40, streams: 1_000_000, hasOlderReaders: true) == 4)
     }
 
     @Test func `a stream costs some bytes of memory, not objects`() {

@@ -9,6 +9,8 @@ import Testing
 @Suite struct TombstoneTests {
     private static let second = Timestamp.nanosecondsPerSecond
 
+    /// Not inlined: Swift 6.3 then crashes while it optimizes the async callers.
+    @inline(never)
     private static func tombstone(_ query: String, _ start: Int64, _ end: Int64) throws -> Tombstone {
         guard case .log(let log) = try Query(parsing: query) else { throw QueryError(.badRequest, query) }
         return try Tombstone(log, time: TimeRange(start: start * second, end: end * second))
@@ -107,14 +109,13 @@ import Testing
     }
 
     @Test func `several tombstones cover what any of them covers`() async throws {
-        let tombstones = [
-            try Self.tombstone(#"{app="a"} |= "error""#, 0, 100), try Self.tombstone(#"{app=~"a|b"}"#, 0, 10),
-            try Self.tombstone(#"{app="a"}"#, 5, 20),
-        ]
+        let requests: [(String, Int64, Int64)] = [(#"{app="a"} |= "error""#, 0, 100), (#"{app=~"a|b"}"#, 0, 10), (#"{app="a"}"#, 5, 20)]
+        let tombstones = try requests.map(Self.tombstone)
         let expected = Self.snapshot { app, time, line in
             time < 10 || (app == "a" && (line.contains("error") || (time >= 5 && time < 20)))
         }
-        #expect(try await Self.lines(TombstonedSnapshot(Self.snapshot(), without: tombstones)) == Self.lines(expected))
+        let lines = try await Self.lines(TombstonedSnapshot(Self.snapshot(), without: tombstones))
+        #expect(try await Self.lines(expected) == lines)
     }
 
     @Test(arguments: SeededRandom.seeds(40))

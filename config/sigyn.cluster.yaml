@@ -8,7 +8,7 @@ server:
 storage:
   # Caches.
   directory: "data"
-  # The bucket must enforce conditional writes, and needs a lifecycle rule (docs/operating.md).
+  # The bucket must enforce conditional writes, and needs a lifecycle rule (docs/object-storage.md).
   store: "s3://sigyn-logs/production"
   # A server that others cannot ask has its log read from the bucket: the smaller, the quicker.
   head_max: 32MiB

@@ -1,5 +1,5 @@
 # Segments in a bucket; the catalog, the write-ahead log and a cache of what was read stay in the data directory, which must be kept.
-# Every key is in sigyn.yaml; the operating manual has the IAM policy and the bucket's lifecycle rule (docs/operating.md).
+# Every key is in sigyn.yaml; docs/object-storage.md has the IAM policy and the bucket's lifecycle rule.
 # Credentials are found as AWS' own tools find them: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a profile, the machine's role.
 
 storage:

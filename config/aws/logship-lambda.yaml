@@ -1,5 +1,5 @@
 AWSTemplateFormatVersion: "2010-09-09"
-Description: logship as a Lambda function, fed by a queue that tells of new log files; logship-queue.yaml makes bucket and queue (docs/shipping.md).
+Description: logship as a Lambda function, fed by a queue that tells of new log files; logship-queue.yaml makes bucket and queue (docs/aws.md).
 
 Parameters:
   LogBucketName:

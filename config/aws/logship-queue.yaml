@@ -1,5 +1,5 @@
 AWSTemplateFormatVersion: "2010-09-09"
-Description: A bucket that takes access logs of load balancers and CloudFront, and a queue that tells logship of each new file (docs/shipping.md).
+Description: A bucket that takes access logs of load balancers and CloudFront, and a queue that tells logship of each new file (docs/aws.md).
 
 Parameters:
   LogBucketName:

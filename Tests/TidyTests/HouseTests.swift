@@ -90,7 +90,7 @@ import Testing
             let tests = Markdown.code(row.split(separator: "|").last.map(String.init) ?? "")
             #expect(!tests.isEmpty && tests.allSatisfy(isThere), "\(row)")
         }
-        let language = try #require(Repository.text("docs/logql.md")).split(separator: "## Where Sigyn differs from Loki").last ?? ""
+        let language = try #require(Repository.text("docs/compatibility.md")).split(separator: "## LogQL differences").last ?? ""
         let items = language.split(separator: "\n- ").dropFirst()
         #expect(!items.isEmpty)
         for item in items { #expect(Markdown.code(String(item)).contains(where: isThere), "\(item)") }

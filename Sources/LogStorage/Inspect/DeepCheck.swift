@@ -101,6 +101,7 @@ public struct DeepCheck {
         let directory = reader.directory
         try reader.verify(is: record)
         _ = try reader.minuteCounts(scratch)
+        _ = try reader.filters(scratch)
         var batch = LogBatch()
         var rows = 0
         for (number, block) in directory.blocks.enumerated() {

@@ -4,7 +4,8 @@ import LogModel
 enum PushedLabels {
     /// Sorted, of a name given twice the last value, without empty values.
     static func make(_ pairs: [Label]) -> Labels {
-        Labels(sortedUnchecked: Labels(sorted(pairs)).pairs.filter { !$0.value.isEmpty })
+        let labels = Labels(pairs.count > 32 ? sorted(pairs) : pairs)
+        return pairs.contains { $0.value.isEmpty } ? Labels(sortedUnchecked: labels.pairs.filter { !$0.value.isEmpty }) : labels
     }
 
     /// Why a label text that names a label twice refuses its stream; nil when it does not.

@@ -1,4 +1,5 @@
 import LogModel
+import TestSupport
 import Testing
 
 @testable import LokiAPI
@@ -38,6 +39,15 @@ import Testing
             PushSamples.stream(#"{a="b"}"#, PushSamples.entry(seconds: seconds, nanoseconds: nanoseconds, line: []))
         ).get()
         #expect(push.streams[0].entries.timestamps == [time])
+    }
+
+    @Test(arguments: SeededRandom.seeds(60)) func `a simple label text is read as the full parser reads it`(seed: UInt64) throws {
+        var random = SeededRandom(seed: seed)
+        let names = (0..<Int.random(in: 1...40, using: &random)).map { _ in "n\(random.next() % 400)" }
+        let text = Array(("{" + names.map { "\($0)=\"\(random.next() % 9)\"" }.joined(separator: ", ") + "}").utf8)
+        let expected = PushedLabels.make(try text.withUnsafeBytes { try LabelText.parse($0) })
+        let isSimple = names.count <= 32 && Set(names).count == names.count
+        #expect(text.withUnsafeBytes { PlainLabelText.labels($0) } == (isSimple ? expected : nil))
     }
 
     @Test func `label texts that mean the same are one batch`() throws {

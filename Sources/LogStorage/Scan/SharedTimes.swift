@@ -7,12 +7,31 @@ enum SharedTimes {
         var rows: Range<Int>
     }
 
+    private typealias Cursor = (time: Timestamp, list: Int, row: Int)
+
+    /// Advances the sorted cursors, without allocating, until the first two have the same time or a list would end.
+    private static func skipUnshared(_ lists: [[Timestamp]], _ open: UnsafeMutableBufferPointer<Cursor>) {
+        while open[0].time < open[1].time {
+            var cursor = open[0]
+            cursor.row = lists[cursor.list].place(of: open[1].time, behind: cursor.row)
+            guard cursor.row < lists[cursor.list].count else { return }
+            cursor.time = lists[cursor.list][cursor.row]
+            var place = 0
+            while place + 1 < open.count && (open[place + 1].time, open[place + 1].list) < (cursor.time, cursor.list) {
+                open[place] = open[place + 1]
+                place += 1
+            }
+            open[place] = cursor
+        }
+    }
+
     /// Calls `body` with the rows of each such time, lists ascending.
     static func forEach(_ lists: [[Timestamp]], _ body: ([Part]) -> Void) {
         // Where each list stands, by the time there.
-        var open = lists.indices.filter { !lists[$0].isEmpty }.map { (time: lists[$0][0], list: $0, row: 0) }
+        var open: [Cursor] = lists.indices.filter { !lists[$0].isEmpty }.map { (time: lists[$0][0], list: $0, row: 0) }
         open.sort { ($0.time, $0.list) < ($1.time, $1.list) }
         while open.count > 1 {
+            open.withUnsafeMutableBufferPointer { skipUnshared(lists, $0) }
             let time = open[0].time
             let count = open.prefix { $0.time == time }.count
             var parts: [Part] = []
@@ -43,7 +62,7 @@ extension [Timestamp] {
             low += step
             step *= 2
         }
-        return self[low + 1..<Swift.min(low + step, count)].partition { $0 < time }
+        return (low + 1..<Swift.min(low + step, count)).partition { self[$0] < time }
     }
 
     fileprivate func place(behind time: Timestamp, from start: Int) -> Int {

@@ -113,6 +113,7 @@ struct FieldCutter {
     }
 
     private mutating func cut(_ start: Int, _ end: Int, owner: Int) -> Bool {
+        if syntax == .json && (start == end || lines[start] > 32 && lines[start] != UInt8(ascii: "{")) { return false }
         var (at, context) = (start, Self.outside)
         while true {
             let scan = FieldScan(lines: lines, end: end)

@@ -9,16 +9,18 @@ struct BlobsForm: ColumnForm {
 
     private static let runBytes = 8
     private static let averageBytesMin = 96
+    private static let sampleBytesMax = 512
 
     static func column(_ values: SlotValues, _ encoder: inout ColumnEncoder) -> Column? {
-        let sample = stride(from: 0, to: values.count, by: max(1, values.count / 32)).map { values.ranges[$0] }
-        let bytes = sample.reduce(0) { $0 + SlotValues.count($1) }
+        let sample = stride(from: 0, to: values.count, by: max(1, values.count / 32)).map { [lines = encoder.lines] in
+            let range = values.ranges[$0]
+            return UnsafeBufferPointer(start: lines + SlotValues.start(range), count: min(sampleBytesMax, SlotValues.count(range)))
+        }
+        let bytes = sample.reduce(0) { $0 + $1.count }
         guard bytes >= averageBytesMin * sample.count else { return nil }
         var runs = 0
-        for range in sample { forEachRun(encoder.lines + SlotValues.start(range), SlotValues.count(range)) { _ in runs += 1 } }
-        let classes = sample.reduce(ByteClasses()) {
-            $0.union(ByteClasses(UnsafeBufferPointer(start: encoder.lines + SlotValues.start($1), count: SlotValues.count($1))))
-        }
+        for value in sample { forEachRun(value.baseAddress!, value.count) { _ in runs += 1 } }
+        let classes = sample.reduce(ByteClasses()) { $0.union(ByteClasses($1)) }
         guard runs * 25 < bytes, classes.isSuperset(of: [.digit, .lower, .upper]), classes.isDisjoint(with: [.space, .quote, .beyondASCII])
         else {
             return nil

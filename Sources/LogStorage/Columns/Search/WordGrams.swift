@@ -13,9 +13,15 @@ enum WordGrams {
         if count < windowBytes { return }
         var start = 0
         while start + windowBytes <= count {
-            var end = start
+            // Backward from the end of the window, so that most bytes of short words are skipped.
+            var (first, end) = (start + windowBytes, start + windowBytes)
+            while first > start && isWord(text[first - 1]) { first -= 1 }
+            if first > start {
+                start = first
+                continue
+            }
             while end < count && isWord(text[end]) { end += 1 }
-            if end - start >= windowBytes && !word(text + start, end - start, visit) { return }
+            if !word(text + start, end - start, visit) { return }
             start = end + 1
         }
     }
@@ -24,10 +30,15 @@ enum WordGrams {
 
     private static func word(_ text: UnsafePointer<UInt8>, _ count: Int, _ visit: (UInt64) -> Bool) -> Bool {
         let grams = windowBytes - gramBytes + 1
-        var before: UInt64?
+        var (before, least, leastAt): (UInt64?, UInt64, Int) = (nil, .max, -1)
         for window in 0...(count - windowBytes) {
-            var least = UInt64.max
-            for gram in window..<window + grams { least = min(least, hash(text + gram)) }
+            // Only the last gram is new, unless the smallest has left the window.
+            let isStale = leastAt < window
+            if isStale { least = .max }
+            for gram in (isStale ? window : window + grams - 1)..<window + grams {
+                let hash = hash(text + gram)
+                (least, leastAt) = hash <= least ? (hash, gram) : (least, leastAt)
+            }
             if least != before && !visit(least) { return false }
             before = least
         }

@@ -1,48 +1,70 @@
-/// Rows and bytes of one run by kind, until they are counted together; and what is known of each kind.
+import LogModel
+
+/// The series of each kind of row, and the rows and bytes of each series in the current windows, until they are counted together.
 struct KindTally {
     struct Slot {
-        var rows: Int64 = 0
-        var bytes: Int64 = 0
-        /// The first that was added.
-        var row = 0
         /// The run for which the rest is known.
-        var run = 0
-        /// Nil: its rows do not count.
-        var series: Int?
+        fileprivate var run: Int32 = 0
+        fileprivate var number: Int32 = -1
         /// Of what is unwrapped.
         var value = 0.0
+
+        /// Nil: its rows do not count.
+        var series: Int? { number < 0 ? nil : Int(number) }
     }
 
     private(set) var slots: [Slot] = []
-    /// Kinds with rows.
+    /// The points whose windows hold the rows.
+    var points = 0..<0
+    /// By series.
+    private(set) var totals: [(rows: Int64, bytes: Int64)] = []
+    /// The series with rows.
     private(set) var touched: [Int] = []
-    private var run = 0
+    private var run: Int32 = 0
 
     mutating func begin(_ kinds: RowKinds) {
+        if run == .max { (run, slots) = (0, []) }
         run += 1
         if slots.count < kinds.count { slots.append(contentsOf: repeatElement(Slot(), count: kinds.count - slots.count)) }
-    }
-
-    @inline(__always)
-    mutating func add(_ row: Int, rows: Int = 1, bytes: Int, to kind: Int) {
-        if slots[kind].rows == 0 {
-            touched.append(kind)
-            slots[kind].row = row
-        }
-        slots[kind].rows += Int64(rows)
-        slots[kind].bytes += Int64(bytes)
     }
 
     /// Whether it is known what the rows of this run and kind are.
     func knows(_ kind: Int) -> Bool { slots[kind].run == run }
 
     mutating func learn(_ kind: Int, _ sample: (series: Int, value: Double)?) {
-        (slots[kind].series, slots[kind].value, slots[kind].run) = (sample?.series, sample?.value ?? 0, run)
+        slots[kind] = Slot(run: run, number: Int32(sample?.series ?? -1), value: sample?.value ?? 0)
+    }
+
+    /// Adds rows up to the first one of an unknown kind, and returns how many it has looked at and how many of them count.
+    mutating func add(_ rows: RunRows, _ kinds: RowKinds, of batch: LogBatch, countsBytes: Bool, series: Int) -> (done: Int, passed: Int) {
+        if totals.count < series {
+            totals.append(contentsOf: repeatElement((rows: Int64(0), bytes: Int64(0)), count: series - totals.count))
+        }
+        var (done, passed, touched) = (0, 0, exchange(&self.touched, with: []))
+        defer { self.touched = touched }
+        totals.withUnsafeMutableBufferPointer { [slots, run] totals in
+            @inline(__always) func add(_ row: Int) -> Bool {
+                let slot = slots[kinds[row]]
+                guard slot.run == run else { return false }
+                done &+= 1
+                guard let series = slot.series else { return true }
+                if totals[series].rows == 0 { touched.append(series) }
+                totals[series].rows &+= 1
+                if countsBytes { totals[series].bytes &+= Int64(batch.lineRange(row).count) }
+                passed &+= 1
+                return true
+            }
+            switch rows {
+            case .all(let range): for row in range where !add(row) { break }
+            case .listed(let listed): for row in listed where !add(Int(row)) { break }
+            }
+        }
+        return (done, passed)
     }
 
     /// What was added counts no more.
     mutating func clear() {
-        for kind in touched { (slots[kind].rows, slots[kind].bytes) = (0, 0) }
+        for series in touched { totals[series] = (0, 0) }
         touched.removeAll(keepingCapacity: true)
     }
 }

@@ -46,10 +46,12 @@ struct KnownSamples {
         if count == nil { return nil }
         let line = batch.lineCodes.isEmpty ? 0..<0 : batch.lineRange(Int(batch.lineRows[Int(batch.lineCodes[row])]))
         batch.lines.withUnsafeBytes { append(UnsafeRawBufferPointer(rebasing: $0[line]), at: &count) }
-        for pair in batch.metadataSets[batch.metadataCode(row)] {
-            var (name, value) = (pair.name, pair.value)
-            name.withUTF8 { append(UnsafeRawBufferPointer($0), at: &count) }
-            value.withUTF8 { append(UnsafeRawBufferPointer($0), at: &count) }
+        if case let set = batch.metadataCode(row), set > 0 {
+            for pair in batch.metadataSets[set] {
+                var (name, value) = (pair.name, pair.value)
+                name.withUTF8 { append(UnsafeRawBufferPointer($0), at: &count) }
+                value.withUTF8 { append(UnsafeRawBufferPointer($0), at: &count) }
+            }
         }
         guard let count else { return nil }
         if 48 * samples.count + numbers.texts.bytes.count > Self.bytesMax { removeAll() }

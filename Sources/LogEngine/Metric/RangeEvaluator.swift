@@ -38,21 +38,21 @@ struct RangeEvaluator {
 
     func run() async throws(QueryError) -> [StepSeries] {
         context.beginPipeline()
-        var gathered = try await gatherNew()
-        if gathered == nil {
-            var partial = try await gather()
-            partial.subtractCuts(grid)
-            gathered = RangePartial.Batch(series: partial.series, reserved: partial.reserved)
+        if let gathered = try await gatherNew() {
+            defer { context.release(gathered.reserved) }
+            return try evaluate(gathered.series)
         }
-        defer { context.release(gathered?.reserved ?? 0) }
-        return try evaluate(gathered?.series ?? [])
+        var partial = try await gather()
+        partial.subtractCuts(grid)
+        defer { context.release(partial.reserved) }
+        return try evaluate(partial.series)
     }
 
     func gather() async throws(QueryError) -> RangePartial {
         let exact = function.remainder == .near ? ExactSamples(context) : nil
         var all = RangePartial()
         for slice in context.slices(of: aggregation.times(start: grid.start, end: grid.end)) {
-            context.release(all.merge(try await partial(of: slice, exact), grid))
+            try context.reserve(all.merge(try await partial(of: slice, exact), grid))
             // All or none, whichever the workers have put together on their way.
             if let exact, let panes, all.rows > exact.countMax { context.release(try all.condense(panes, context)) }
         }
@@ -63,9 +63,9 @@ struct RangeEvaluator {
     private func partial(of time: TimeRange, _ exact: ExactSamples?) async throws(QueryError) -> RangePartial {
         let scan = try context.scan(plan.pipeline.request(time), plan.pipeline.leeway)
         let (evaluator, shared) = (self, Shared())
-        let merge = { @Sendable [context, grid] (sink: inout RangeSink) in
-            let batch = sink.drain()
-            context.release(shared.partial.withLock { $0.merge(batch, grid) })
+        let merge = { @Sendable [context, grid] (sink: inout RangeSink) throws(QueryError) in
+            let batch = try sink.drain()
+            try context.reserve(shared.partial.withLock { $0.merge(batch, grid) })
         }
         let counted = try counted(scan, in: time)
         var workers = try await context.forEachUnit(
@@ -79,7 +79,7 @@ struct RangeEvaluator {
                     try worker.pipeline.run(batch, streams: scan.streams, into: &worker.sink)
                 }
                 if worker.sink.touchedCut { worker.cutUnits.append(scan.units[unit].arrival) }
-                if evaluator.aggregation.unwrap == nil && worker.sink.series.count > Self.workerSeriesMax { merge(&worker.sink) }
+                if evaluator.aggregation.unwrap == nil && worker.sink.series.count > Self.workerSeriesMax { try merge(&worker.sink) }
             },
             isNeeded: { unit in counted?.rows.rest.contains(unit) ?? true }, reason: .counted)
         if var counted {
@@ -89,7 +89,7 @@ struct RangeEvaluator {
         }
         for index in workers.indices {
             context.add(workers[index].pipeline, passed: workers[index].sink.passed)
-            merge(&workers[index].sink)
+            try merge(&workers[index].sink)
         }
         var partial = shared.partial.withLock { exchange(&$0, with: RangePartial()) }
         partial.rows = workers.reduce(0) { $0 + $1.sink.passed }
@@ -151,10 +151,10 @@ struct RangeEvaluator {
         } catch let error as StorageError { throw context.failure(error) } catch {
             throw error as? QueryError ?? QueryError(.internal, "\(error)")
         }
-        return worker.sink.series
+        return try worker.sink.drain().series
     }
 
-    private func evaluate(_ series: [RangeSink.Series]) throws(QueryError) -> [StepSeries] {
+    private func evaluate(_ series: some Collection<RangeSink.Series>) throws(QueryError) -> [StepSeries] {
         if function.isAbsence {
             let result = absent(series)
             try context.reserve(result.byteCount)

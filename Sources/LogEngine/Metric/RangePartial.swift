@@ -8,81 +8,50 @@ struct RangePartial: Sendable {
         var reserved = 0
     }
 
-    private(set) var series: [RangeSink.Series] = []
+    private(set) var series = MergedSeries()
     /// The memory that is reserved for the series.
     private(set) var reserved = 0
     /// Rows that have passed the pipeline.
     var rows = 0
     /// Of an instant query: rows that were counted and lie on a cut. See ``InstantSplit``.
     var atCuts: [RangeSink.Series] = []
-    private var numbers = HashIndex()
 
-    /// Returns the bytes that are no longer needed.
+    /// Returns the change of the memory that is needed.
     mutating func merge(_ other: RangePartial, _ grid: StepGrid) -> Int {
         if series.isEmpty && atCuts.isEmpty && rows == 0 && reserved == 0 {
             self = other
             return 0
         }
         rows += other.rows
-        var cuts = RangePartial()
-        _ = cuts.merge(Batch(series: atCuts + other.atCuts), grid)
-        atCuts = cuts.series
-        return merge(Batch(series: other.series, reserved: other.reserved), grid)
+        var cuts = MergedSeries()
+        for one in atCuts + other.atCuts { _ = cuts.add(one, grid) }
+        atCuts = Array(cuts)
+        var change = 0
+        for number in other.series.indices { change += series.add(other.series[number], grid) - other.series.byteCount(of: number) }
+        return settle(other.reserved, change)
     }
 
-    /// Returns the bytes that are no longer needed.
+    /// Returns the change of the memory that is needed.
     mutating func merge(_ batch: Batch, _ grid: StepGrid) -> Int {
-        var freed = 0
-        for one in batch.series {
-            let hash = one.labels.encoded.withUnsafeBytes { KeyedHash.of($0) }
-            guard let known = numbers.number(hash, where: { series[$0].labels == one.labels }) else {
-                numbers.add(hash)
-                series.append(one)
-                continue
-            }
-            let before = series[known].counts.points.count + series[known].bytes.points.count
-            series[known].add(one, grid)
-            let grown = series[known].counts.points.count + series[known].bytes.points.count - before
-            freed += RangeSink.Series.byteCount + one.labels.encoded.count + 8 * (one.counts.points.count + one.bytes.points.count - grown)
-        }
-        freed = min(freed, batch.reserved)
-        reserved += batch.reserved - freed
-        return freed
+        var change = 0
+        for number in batch.series.indices { change += series.add(batch.series[number], grid) - batch.series[number].countedBytes }
+        return settle(batch.reserved, change)
+    }
+
+    private mutating func settle(_ received: Int, _ change: Int) -> Int {
+        reserved += received + max(change, -received)
+        return max(change, -received)
     }
 
     /// Takes the rows on cuts out of the counts.
     mutating func subtractCuts(_ grid: StepGrid) {
-        for excess in exchange(&atCuts, with: []) {
-            guard let known = series.firstIndex(where: { $0.labels == excess.labels }) else { continue }
-            series[known].counts.add(excess.counts, times: -1, pointsMax: grid.count)
-            series[known].bytes.add(excess.bytes, times: -1, pointsMax: grid.count)
-        }
+        for excess in exchange(&atCuts, with: []) { series.subtract(excess, grid) }
     }
 
     /// Returns the bytes that are no longer needed.
     mutating func condense(_ panes: SamplePanes, _ context: QueryContext) throws(QueryError) -> Int {
-        var freed = 0
-        for index in series.indices {
-            try context.check()
-            freed += series[index].times.count * RangeSink.sampleBytes
-            panes.condense(&series[index])
-            freed -= series[index].times.count * RangeSink.sampleBytes
-        }
+        let freed = try series.condense(panes, context)
         reserved -= freed
         return freed
-    }
-}
-
-extension RangeSink.Series {
-    fileprivate mutating func add(_ other: Self, _ grid: StepGrid) {
-        counts.add(other.counts, pointsMax: grid.count)
-        bytes.add(other.bytes, pointsMax: grid.count)
-        if other.times.isEmpty { return }
-        if !other.weights.isEmpty || !weights.isEmpty {
-            if weights.isEmpty { weights = Array(repeating: 1, count: times.count) }
-            weights += other.weights.isEmpty ? Array(repeating: 1, count: other.times.count) : other.weights
-        }
-        times += other.times
-        values += other.values
     }
 }

@@ -142,15 +142,11 @@ struct RangeSink: RowSink {
         while place < rows.count {
             let window = grid.windows(holding: batch.timestamps[rows[place]] &+ offset, range: range)
             let end = rows.place(behind: place, later: window.sameTo.saturatingSubtract(offset), batch.timestamps)
-            gather(rows[place..<end], labels.kinds, of: batch)
-            for kind in tally.touched {
-                if !tally.knows(kind) { tally.learn(kind, try sample(of: tally.slots[kind].row, &labels, batch, &names)) }
-                let slot = tally.slots[kind]
-                guard let series = slot.series else { continue }
-                passed += Int(slot.rows)
-                try count(series, window.points, slot.rows, slot.bytes)
+            if window.points != tally.points {
+                try countTally()
+                tally.points = window.points
             }
-            tally.clear()
+            try gather(rows[place..<end], &labels, batch, &names)
             place = end
         }
     }
@@ -186,14 +182,26 @@ struct RangeSink: RowSink {
         if held > 0 { try count(number, first, held, 0) }
     }
 
-    private mutating func gather(_ rows: RunRows, _ kinds: RowKinds, of batch: LogBatch) {
-        if !kinds.codes.isEmpty {
-            rows.forEach { row in tally.add(row, bytes: countsBytes ? batch.lineRange(row).count : 0, to: Int(kinds.codes[row])) }
-        } else {
-            var bytes = 0
-            if countsBytes { rows.forEach { row in bytes += batch.lineRange(row).count } }
-            tally.add(rows[0], rows: rows.count, bytes: bytes, to: 0)
+    /// Tallies rows that are in the same windows.
+    private mutating func gather(_ rows: RunRows, _ labels: inout RunLabels, _ batch: LogBatch, _ names: inout RowNames) throws(QueryError)
+    {
+        let kinds = labels.kinds
+        let first = tally.add(rows, kinds, of: batch, countsBytes: countsBytes, series: series.count)
+        passed += first.passed
+        guard first.done < rows.count else { return }
+        let rest = rows[first.done..<rows.count]
+        try rest.forEach { (row) throws(QueryError) in
+            if !tally.knows(kinds[row]) { tally.learn(kinds[row], try sample(of: row, &labels, batch, &names)) }
         }
+        passed += tally.add(rest, kinds, of: batch, countsBytes: countsBytes, series: series.count).passed
+    }
+
+    private mutating func countTally() throws(QueryError) {
+        for at in tally.touched.indices {
+            let number = tally.touched[at]
+            try count(number, tally.points, tally.totals[number].rows, tally.totals[number].bytes)
+        }
+        tally.clear()
     }
 
     /// Nil: such rows do not count.
@@ -348,7 +356,8 @@ struct RangeSink: RowSink {
     }
 
     /// Hands over the series, with their memory, and begins again.
-    mutating func drain() -> RangePartial.Batch {
+    mutating func drain() throws(QueryError) -> RangePartial.Batch {
+        try countTally()
         defer {
             (series, numbers, lastNumber, keyed.firstSeries) = ([], NumberedTexts(), -1, 0)
             (reserved, keyMemory, samples, samplesReserved) = (0, 0, 0, 0)

@@ -5,6 +5,21 @@ struct StepCounts: Sendable {
     private(set) var points = 0..<0
     private var changes: [Int64] = []
 
+    init() {}
+
+    init(_ count: Int64, at range: Range<Int>) {
+        points = range.lowerBound..<range.upperBound + 1
+        changes = Array(repeating: 0, count: points.count)
+        (changes[0], changes[range.count]) = (count, -count)
+    }
+
+    /// The number and its points, if it is the same at all of them and zero elsewhere.
+    var single: (count: Int64, points: Range<Int>)? {
+        guard let first = changes.first, changes.count > 1, changes[changes.count - 1] == -first else { return nil }
+        for place in 1..<changes.count - 1 where changes[place] != 0 { return nil }
+        return (first, points.lowerBound..<points.upperBound - 1)
+    }
+
     /// Adds to the number of each of these points.
     ///
     /// - Parameter pointsMax: of the grid.

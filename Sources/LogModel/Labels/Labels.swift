@@ -11,6 +11,9 @@ public struct Labels: Hashable, Sendable {
     /// None yet; room for so many bytes of ``encoded``.
     public init(reserving bytes: Int) { encoded.reserveCapacity(bytes) }
 
+    /// - Precondition: the bytes are ``encoded`` of another set.
+    public init(encodedUnchecked bytes: UnsafeRawBufferPointer) { encoded = Array(bytes) }
+
     /// Sorts; of a name given twice the last value stays. Empty values are kept: a parsed label may be empty.
     public init(_ labels: some Sequence<Label>) {
         var sorted: [Label] = []

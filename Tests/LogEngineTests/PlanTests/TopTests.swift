@@ -16,7 +16,7 @@ struct TopTests {
     @Test func `the exact top 20 of a million addresses fits the default memory`() async throws {
         let folder = TemporaryFolder()
         let store = try StoredColumnsTests.open(folder)
-        func address(_ client: Int) -> String { "10.\(client >> 16).\(client >> 8 & 255).\(client & 255)" }
+        func address(_ client: Int) -> String { "2001:db8:85a3:8d3:1319:8a2e:\(client / 1000):\(client % 1000)" }
         let busiest = (0..<20).map { (client: $0 * 997, count: 30 - $0) }
         let rows = Array(0..<Self.clients) + busiest.flatMap { Array(repeating: $0.client, count: $0.count - 1) }
         for start in stride(from: 0, to: rows.count, by: 50_000) {
@@ -30,6 +30,8 @@ struct TopTests {
         var limits = QueryLimits()
         // The memory is the subject; a loaded machine must not fail the test.
         limits.timeout = 0
+        // The server's default.
+        limits.memoryBytes = 256 << 20
         func run(_ wrapper: String) async throws -> [String] {
             let text = wrapper.replacing("#", with: #"sum by (client) (count_over_time({app="a"} | logfmt [1h]))"#)
             guard case .metric(let query) = try Query(parsing: text) else { throw UnexpectedCase() }

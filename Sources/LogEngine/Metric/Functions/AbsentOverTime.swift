@@ -7,7 +7,7 @@ extension RangeFunction {
 
 extension RangeEvaluator {
     /// One series, 1 where no row is; its labels are those that the equality matchers name, each name matched once.
-    func absent(_ series: [RangeSink.Series]) -> StepSeries {
+    func absent(_ series: some Collection<RangeSink.Series>) -> StepSeries {
         var result = StepSeries(labels: Labels(), repeating: 1, count: grid.count)
         for name in Set(aggregation.log.matchers.map(\.name)) {
             let matchers = aggregation.log.matchers.filter { $0.name == name }

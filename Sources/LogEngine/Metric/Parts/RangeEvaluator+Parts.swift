@@ -70,12 +70,13 @@ extension RangeEvaluator {
             rest.grid = pieces.grid(behind: part.end)
             rest.isInPieces = split != nil
             let gathered = try await rest.gather()
-            if gathered.reserved > parts.bytesMax {
+            let pieceBytes = gathered.series.count * RangeSink.Series.byteCount
+            if max(gathered.reserved, pieceBytes) > parts.bytesMax {
                 context.release(gathered.reserved)
                 parts.giveUp(question)
                 return nil
             }
-            part.append(rest.pieces(of: gathered), end: pieces.end)
+            try context.withScratch(pieceBytes) { part.append(rest.pieces(of: gathered), end: pieces.end) }
             context.release(gathered.reserved)
         }
         // A look into the past does not take the place of the present.

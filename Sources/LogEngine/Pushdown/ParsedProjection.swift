@@ -14,7 +14,7 @@ struct ParsedProjection: LineProjection {
         known.value(template) { make(template.bytes) }
     }
 
-    func use(ofKey path: [[UInt8]]) -> KeyUse { chain.use(ofKey: path) }
+    func uses(of paths: KeyPaths) -> [KeyUse] { chain.uses(of: paths) }
 
     private func make(_ template: [UInt8]) -> ProjectedTemplate? {
         guard let reading = chain.read(template, isWritten: true) else { return nil }

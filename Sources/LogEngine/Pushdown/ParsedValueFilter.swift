@@ -11,7 +11,17 @@ struct ParsedValueFilter: ValueFilter {
     let syntax: LabelFilter
     private let chain: ParserChain
     private let test: LabelTest
-    private let uses = TemplateMemo<TemplateText, TemplateUse?>()
+    private let templateUses = TemplateMemo<TemplateText, TemplateUse?>()
+    /// `=` and `!=` are compared directly, which saves the reference counting of `test` for each value.
+    private var isEquality = false
+    private var isNegative = false
+    private var literal: [UInt8] = []
+
+    private init(label: String, step: Int, syntax: LabelFilter, chain: ParserChain, test: LabelTest) {
+        (self.label, self.step, self.syntax, self.chain, self.test) = (label, step, syntax, chain, test)
+        guard case .string(let matcher) = syntax, !matcher.operation.isRegex else { return }
+        (isEquality, isNegative, literal) = (true, matcher.operation == .notEqual, Array(matcher.value.utf8))
+    }
 
     /// The filters on one label that come after parsers, where no other stage has changed that label.
     static func make(_ steps: [PipelinePlan.Step]) -> [ParsedValueFilter] {
@@ -29,9 +39,9 @@ struct ParsedValueFilter: ValueFilter {
         return filters
     }
 
-    func use(of template: TemplateText) -> TemplateUse? { uses.value(template) { readUse(of: template.bytes) } }
+    func use(of template: TemplateText) -> TemplateUse? { templateUses.value(template) { readUse(of: template.bytes) } }
 
-    func use(ofKey path: [[UInt8]]) -> KeyUse { chain.use(ofKey: path) }
+    func uses(of paths: KeyPaths) -> [KeyUse] { chain.uses(of: paths) }
 
     private func readUse(of template: [UInt8]) -> TemplateUse? {
         guard let reading = chain.read(template, isWritten: false) else { return nil }
@@ -47,8 +57,11 @@ struct ParsedValueFilter: ValueFilter {
 
     func verdict(_ value: UnsafeRawBufferPointer) -> ValueVerdict {
         // Values that a parser decodes or skips.
-        if value.isEmpty || value.contains(UInt8(ascii: "\\")) || value.elementsEqual("null".utf8) { return .open }
-        if chain.hasLogfmt && value.contains(UInt8(ascii: "=")) { return .open }
-        return test.verdict(value)
+        let special = UInt8(ascii: chain.hasLogfmt ? "=" : "\\")
+        if value.isEmpty || value.contains(where: { $0 == UInt8(ascii: "\\") || $0 == special }) { return .open }
+        if value.count == 4 && value[0] == UInt8(ascii: "n") && value.elementsEqual("null".utf8) { return .open }
+        guard isEquality else { return test.verdict(value) }
+        let isEqual = value.count == literal.count && literal.withUnsafeBytes { ByteOrder.areEqual($0, value) }
+        return isEqual != isNegative ? .passes : .fails
     }
 }

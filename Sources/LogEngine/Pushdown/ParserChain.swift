@@ -20,8 +20,9 @@ struct ParserChain: Sendable {
     private let labels: Set<String>
     /// Labels that a stage between two parsers may remove, so that the later one can set them again.
     private let unsettled: NameSet
+    private let keyUses = KeyUseMemo()
 
-    var hasLogfmt: Bool { readers.contains { $0.format == .logfmt } }
+    let hasLogfmt: Bool
     var setsMissingLabels: Bool { readers.contains(where: \.hasExpressions) }
 
     /// For a filter on `label` after these steps. Nil if no parser can set it, or one cannot be analyzed.
@@ -34,15 +35,26 @@ struct ParserChain: Sendable {
     init?(_ steps: ArraySlice<PipelinePlan.Step>, replacing labels: Set<String>) { self.init(steps, labels, \.effects.readsLine) }
 
     private init?(_ steps: ArraySlice<PipelinePlan.Step>, _ labels: Set<String>, _ matters: (PipelinePlan.Step) -> Bool) {
-        let parsers = steps.filter(matters)
-        readers = parsers.compactMap { TemplateReader($0.syntax) }
+        let parsers = Self.merged(steps.filter(matters).map(\.syntax))
+        readers = parsers.compactMap { TemplateReader($0) }
         guard readers.count == parsers.count, !steps.dropLast().contains(where: \.effects.writesLine) else { return nil }
         let formats = readers.map(\.format)
         guard formats.count == 1 || formats == [.json, .logfmt] || formats == [.logfmt, .json] else { return nil }
         // A label that the first parser sets to the empty value is not left to the second.
         if formats.count == 2 && readers[0].hasExpressions && formats[0] == .logfmt { return nil }
-        self.labels = labels
+        (self.labels, hasLogfmt) = (labels, formats.contains(.logfmt))
         unsettled = steps.drop { !matters($0) }.reduce([]) { $0.union($1.effects.changes) }
+    }
+
+    /// A repeated parser reads what one does, and `| json a | json b` what `| json a, b` does.
+    private static func merged(_ parsers: [Stage]) -> [Stage] {
+        parsers.reduce(into: []) { merged, parser in
+            if parser == merged.last { return }
+            guard case .json(let later) = parser, case .json(let earlier)? = merged.last, !earlier.isEmpty, !later.isEmpty else {
+                return merged.append(parser)
+            }
+            merged[merged.count - 1] = .json(earlier + later)
+        }
     }
 
     /// - Parameter isWritten: the fields become a line of their own.
@@ -68,7 +80,9 @@ struct ParserChain: Sendable {
         return reading
     }
 
-    func use(ofKey path: [[UInt8]]) -> KeyUse {
+    func uses(of paths: KeyPaths) -> [KeyUse] { keyUses.uses(of: paths, use(ofKey:)) }
+
+    private func use(ofKey path: [[UInt8]]) -> KeyUse {
         if readers[0].format == .pattern { return .unknown }
         return readers.first { $0.format == .json }?.use(ofKey: path, labels) ?? .unread
     }

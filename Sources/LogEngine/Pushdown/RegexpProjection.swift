@@ -26,7 +26,7 @@ struct RegexpProjection: LineProjection {
         return known.value(key) { make(template.bytes, key.slots) }
     }
 
-    func use(ofKey path: [[UInt8]]) -> KeyUse { .unknown }
+    func uses(of paths: KeyPaths) -> [KeyUse] { Array(repeating: .unknown, count: paths.count) }
 
     private func make(_ template: [UInt8], _ slots: [SlotBytes]) -> ProjectedTemplate? {
         guard template.count <= Self.templateBytesMax, template.allSatisfy({ $0 < 0x80 }) else { return nil }

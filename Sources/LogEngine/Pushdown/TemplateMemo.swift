@@ -1,3 +1,5 @@
+import LogModel
+import LogStorage
 import Synchronization
 
 /// What a query has found out about templates: every block asks for the same ones.
@@ -14,5 +16,23 @@ final class TemplateMemo<Key: Hashable & Sendable, Value: Sendable>: Sendable {
             known[key] = made
         }
         return made
+    }
+}
+
+/// The same for the keys of JSON lines without a template.
+final class KeyUseMemo: Sendable {
+    private let known = Mutex((paths: NumberedTexts(), uses: [KeyUse]()))
+
+    private static let bytesMax = 256 << 10
+
+    func uses(of paths: KeyPaths, _ use: ([[UInt8]]) -> KeyUse) -> [KeyUse] {
+        known.withLock { known in
+            if known.paths.texts.memoryBytes > Self.bytesMax { known = (NumberedTexts(), []) }
+            return (0..<paths.count).map { field in
+                let (number, isNew) = paths.encoded.withBytes(field) { known.paths.number(of: $0) }
+                if isNew { known.uses.append(use(paths[field])) }
+                return known.uses[number]
+            }
+        }
     }
 }

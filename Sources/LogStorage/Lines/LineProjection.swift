@@ -5,8 +5,8 @@ public protocol LineProjection: Sendable {
     /// - Parameter slots: what each of them holds in the block at hand.
     func projected(_ template: TemplateText, slots: () -> [SlotBytes]) -> ProjectedTemplate?
 
-    /// For JSON lines without a template: whether the value under these keys matters.
-    func use(ofKey path: [[UInt8]]) -> KeyUse
+    /// For JSON lines without a template: whether the value at each path matters.
+    func uses(of paths: KeyPaths) -> [KeyUse]
 }
 
 /// A template with some of the slots of another.

@@ -9,8 +9,8 @@ public protocol ValueFilter: Sendable {
     /// What the value is in lines of this template; nil: nothing can be said of all of them.
     func use(of template: TemplateText) -> TemplateUse?
 
-    /// For JSON lines without a template: whether the value under these keys matters.
-    func use(ofKey path: [[UInt8]]) -> KeyUse
+    /// For JSON lines without a template: whether the value at each path matters.
+    func uses(of paths: KeyPaths) -> [KeyUse]
 
     /// Of a line with this value.
     func verdict(_ value: UnsafeRawBufferPointer) -> ValueVerdict

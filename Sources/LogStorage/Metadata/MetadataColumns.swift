@@ -19,7 +19,12 @@ struct MetadataColumns {
     /// - Parameter names: those that will be filtered, looked for or filled in.
     init(_ block: ColumnBlock, names: Set<String>, textBytes: Int) throws(FormatError) {
         (whole, self.textBytes) = (block, textBytes)
-        self.block = names.isEmpty ? block : try block.narrowed { names.contains(String(decoding: $0[0], as: UTF8.self)) ? .read : .unread }
+        func uses(of paths: KeyPaths) -> [KeyUse] {
+            (0..<paths.count).map { field in
+                paths.encoded.withBytes(field) { names.contains(String(decoding: $0.dropLast(), as: UTF8.self)) ? .read : .unread }
+            }
+        }
+        self.block = names.isEmpty ? block : try block.narrowed(to: uses)
     }
 
     var columns: ColumnBlock { whole }

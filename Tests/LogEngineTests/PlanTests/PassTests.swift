@@ -18,6 +18,9 @@ struct PassTests {
 
     private static func stages(_ random: inout SeededRandom, isJSON: Bool) -> [Stage] {
         var stages = [StoredColumnsTests.parser(&random, isJSON: isJSON)]
+        if random.oneIn(5) { stages.append(stages[0]) }
+        if random.oneIn(5) { stages += (0..<2).map { _ in .json(StoredColumnsTests.expressions(&random)) } }
+        if isJSON && random.oneIn(8) { stages = names.prefix(3).map { .json([LabelExtraction(name: $0, path: $0)]) } }
         if random.oneIn(3) { stages.append(.logfmt(LogfmtStage(strict: false, keepEmpty: false))) }
         if random.oneIn(3) { stages.append(.drop([LabelSelection(name: "__error__"), LabelSelection(name: "__error_details__")])) }
         if random.oneIn(2) { stages.append(.labelFilter(StoredColumnsTests.filter(&random))) }

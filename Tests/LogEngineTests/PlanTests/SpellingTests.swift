@@ -64,7 +64,7 @@ struct SpellingTests {
             let isMetric = !random.oneIn(4)
             let wrapper = ["sum by (method) (count_over_time(# [1m]))", "sum(rate(# [1m]))"].randomElement(using: &random)!
             let unread = [
-                dropsErrors, "| drop user, id", "| label_format who=user", "| label_format short=`{{ .id | trunc 4 }}`",
+                parser, dropsErrors, "| drop user, id", "| label_format who=user", "| label_format short=`{{ .id | trunc 4 }}`",
                 #"| line_format "{{.msg}} {{.id}}""#,
             ]
             let other = Self.respelled(parser, filters, unread: isMetric ? unread : [dropsErrors], &random)

@@ -1,30 +1,25 @@
 import LogModel
 
-/// What a query makes of the value under a key.
-public enum KeyUse: Sendable {
-    case unread, read
-    /// The keys alone do not tell what it makes of the line.
-    case unknown
-}
-
 extension ColumnBlock {
     /// No more sets of keys are told apart.
     private static let narrowTemplatesMax = 1 << 12
 
     /// The same rows, of which those in a ``FieldsForm`` have templates with only the keys that are read. Filters and projections then work on
     /// them as on any template. Returns the block itself where that gains nothing or cannot be done.
-    func narrowed(to use: (_ path: [[UInt8]]) -> KeyUse) throws(FormatError) -> ColumnBlock {
+    func narrowed(to uses: (KeyPaths) -> [KeyUse]) throws(FormatError) -> ColumnBlock {
         guard let place = index.templates.firstIndex(where: { templates[$0.number].isWhole }),
             case let whole = index.templates[place].columns[0], let form = index.columns[whole].form as? FieldsForm,
             index.columns[whole].count == rowsOfTemplate[place]
         else { return self }
-        var (narrow, columns, paths) = (index, [Int?](), [[[UInt8]]]())
-        for (number, field) in form.fields.enumerated() {
-            paths.append(form.path(of: number))
-            let use = paths[number].isEmpty ? .read : use(paths[number])
+        let allPaths = KeyPaths(encoded: form.paths)
+        var (narrow, columns) = (index, [Int?](repeating: nil, count: allPaths.count))
+        var paths = [[[UInt8]]](repeating: [], count: allPaths.count)
+        for (number, use) in uses(allPaths).enumerated() {
+            let use = form.paths.range(number).isEmpty ? .read : use
             if use == .unknown { return self }
-            columns.append(use == .read ? narrow.columns.count : nil)
-            if use == .read { narrow.columns.append(field.column) }
+            guard use == .read else { continue }
+            (columns[number], paths[number]) = (narrow.columns.count, allPaths[number])
+            narrow.columns.append(form.fields[number].column)
         }
         guard let (sequences, states) = try sequences(of: OpenFields(form, frames, count: index.columns[whole].count), columns) else {
             return self
@@ -60,7 +55,7 @@ extension ColumnBlock {
         var longer = [UInt16](repeating: 0, count: width)
         var isTooMany = index.templates.count > Int(UInt16.max) - Self.narrowTemplatesMax
         fields.forEachPiece(marked: fields.form.fieldOfPiece.map { $0 >= 0 && columns[Int($0)] != nil }) { piece, owner in
-            let field = Int(fields.fieldOfPiece[piece])
+            let field = Int(fields.fieldOfPiece.buffer[piece])
             let step = Int(states[owner]) * width + places[field]
             if longer[step] == 0 {
                 let before = sequences[Int(states[owner])]

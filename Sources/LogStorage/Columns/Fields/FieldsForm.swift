@@ -118,8 +118,4 @@ struct FieldsForm: ColumnForm {
                 || texts.bytes.withUnsafeBytes { LineSearch.holds(.needle(look.part(part)), $0) }
         }
     }
-
-    func path(of field: Int) -> [[UInt8]] {
-        paths.bytes[paths.range(field)].split(separator: 0, omittingEmptySubsequences: false).dropLast().map { Array($0) }
-    }
 }

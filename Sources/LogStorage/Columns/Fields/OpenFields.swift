@@ -29,11 +29,19 @@ struct OpenFields {
         // 1 ends a value, 2 is marked.
         let kinds = frames.memory.copy(
             zip(form.fieldOfPiece, marks).map { field, isMarked -> UInt8 in (field < 0 ? 1 : 0) | (isMarked ? 2 : 0) })
-        var owner = 0
-        for code in codes.buffer {
-            let kind = kinds.buffer[Int(code)]
-            if kind > 1 { body(Int(code), owner) }
-            owner &+= Int(kind & 1)
+        // Marked pieces are collected without a branch, because their positions are unpredictable.
+        withUnsafeTemporaryAllocation(of: (piece: UInt32, owner: UInt32).self, capacity: 128) { found in
+            var owner: UInt32 = 0
+            for start in stride(from: 0, to: codes.count, by: found.count) {
+                var count = 0
+                for code in codes[start..<min(codes.count, start + found.count)].buffer {
+                    let kind = kinds.buffer[Int(code)]
+                    found.initializeElement(at: count, to: (code, owner))
+                    count &+= Int(kind >> 1)
+                    owner &+= UInt32(kind & 1)
+                }
+                for at in 0..<count { body(Int(found[at].piece), Int(found[at].owner)) }
+            }
         }
     }
 

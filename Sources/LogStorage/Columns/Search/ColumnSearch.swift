@@ -78,9 +78,9 @@ struct ColumnSearch {
 
     private func narrowed(_ filters: [any ValueFilter], _ projection: (any LineProjection)?) throws(FormatError) -> ColumnBlock {
         if filters.isEmpty && projection == nil { return block }
-        return try block.narrowed { path in
-            let uses = filters.map { $0.use(ofKey: path) } + [projection?.use(ofKey: path) ?? .unread]
-            return uses.contains(.unknown) ? .unknown : uses.contains(.read) ? .read : .unread
+        return try block.narrowed { paths in
+            let projected = projection?.uses(of: paths) ?? Array(repeating: .unread, count: paths.count)
+            return filters.reduce(projected) { zip($0, $1.uses(of: paths)).map { max($0, $1) } }
         }
     }
 

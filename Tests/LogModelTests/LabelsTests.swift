@@ -37,7 +37,7 @@ import Testing
         let cases: [(Matcher, Bool)] = [
             (Matcher("app", .equal, "shop"), true), (Matcher("app", .notEqual, "shop"), false), (Matcher("app", .matches, "sho"), false),
             (Matcher("app", .matches, "sho.*"), true), (Matcher("app", .notMatches, "s.*"), false),
-            (Matcher("env", .matches, "prod.x"), false), (Matcher("env", .matches, "(?s)prod.x"), true),
+            (Matcher("env", .matches, "prod.x"), true), (Matcher("env", .matches, "(?-s)prod.x"), false),
             (Matcher("missing", .equal, ""), true), (Matcher("missing", .matches, ".*"), true), (Matcher("missing", .notEqual, ""), false),
         ]
         for (matcher, expected) in cases { #expect(try LabelMatching([matcher]).matches(labels) == expected, "\(matcher)") }

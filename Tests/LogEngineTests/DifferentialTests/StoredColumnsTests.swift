@@ -291,7 +291,7 @@ struct StoredColumnsTests {
         ),
         // Every label counts, or the line does.
         ("msg=\"a long text\" status=#", "count_over_time({app=\"a\"} | logfmt [1m])", "msg=\"a long text\" status=200"),
-        ("msg=\"a long text\" status=#", "sum(bytes_over_time({app=\"a\"} | logfmt [1m]))", "msg=\"a long text\" status=200"),
+        ("msg=\"a long text\" status=#", "bytes_over_time({app=\"a\"} | logfmt [1m])", "msg=\"a long text\" status=200"),
         // Escapes matter only where they may reach the next pair.
         (#"msg="a \" \q text" status=#"#, #"sum by (status) (count_over_time({app="a"} | logfmt [1m]))"#, "status=200"),
         (#"msg="1\" status=#"#, #"sum by (status) (count_over_time({app="a"} | logfmt [1m]))"#, #"msg="1\" status=200"#),

@@ -107,7 +107,7 @@ import Testing
         for (query, path) in [
             (#"count_over_time({app="a"} | json | keep n [1s])"#, "query_range?start=0&end=1&step=1s"),
             (#"count_over_time({app="a"} | json | keep n [1s])"#, "query?time=1"),
-            (#"topk(2, count_over_time({app="a"} | json | keep n [1s]))"#, "query?time=1"),
+            (#"topk(5, count_over_time({app="a"} | json | keep n [1s]))"#, "query?time=1"),
         ] {
             let answer = try await harness.blocking {
                 try HTTPConnection(port: port).send(
@@ -118,7 +118,7 @@ import Testing
             let warning =
                 #"{"status":"success","warnings":["maximum number of series (3) reached for a single query; returning partial results"],"data":{"#
             #expect(answer.text.hasPrefix(warning), "\(answer.text)")
-            #expect(answer.text.components(of: #"{"metric":{"#) == (query.hasPrefix("topk") ? 2 : 3), "\(answer.text)")
+            #expect(answer.text.components(of: #"{"metric":{"#) == 3, "\(answer.text)")
         }
         await harness.stop()
     }

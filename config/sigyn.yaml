@@ -61,7 +61,7 @@ tls:
   # version_min: "1.2"
 
 auth:
-  # Who may do what, see operating.md; read again when it changes. Without it nobody is asked for a password or token. [path, or nothing]
+  # Credentials and permissions, see docs/security.md; reloaded when it changes. Empty disables authentication. [path, or nothing]
   # credentials_file: ""
   # `/ready` needs no credential, for probes. [true or false]
   # ready_open: true
@@ -71,7 +71,7 @@ auth:
 storage:
   # Data directory: catalog, segments and the write-ahead log (folder `wal`), as far as they do not lie elsewhere. One server at a time. [text]
   # directory: "data"
-  # Where segments lie: nothing for the data directory, or s3://bucket/prefix; catalog and write-ahead log stay here. [path, or nothing]
+  # Where segments are stored: s3://bucket/prefix, or empty for the data directory. [path, or nothing]
   # store: ""
   # The head in memory is flushed to segments when its entries and labels take this much memory. [size, e.g. 256KiB]
   # head_max: 64MiB
@@ -275,7 +275,7 @@ limits:
   # block_ingestion_until: ""
   # What blocked pushes are answered with; with 200 they are dropped without a word. [number, 200 to 599]
   # block_ingestion_status_code: 260
-  # File with limits, retention and OTLP rules of single tenants, read again when it changes; see docs/operating.md. [path, or nothing]
+  # Per-tenant limits, retention and OTLP rules, see docs/multi-tenancy.md; reloaded when it changes. [path, or nothing]
   # per_tenant_override_config: ""
   # How often that file is looked at. [duration, e.g. 1h]
   # per_tenant_override_period: 10s

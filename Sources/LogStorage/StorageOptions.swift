@@ -41,7 +41,7 @@ public struct StorageOptions: Sendable {
     public var flushThreads = 1
     /// A queried tenant's unflushed entries are indexed whenever so many bytes of them are new.
     public var headIndexBytesMin = 512 << 10
-    /// zstd level of segments (decision 0007).
+    /// zstd level of segments (decision 0029).
     public var compressionLevel: Int32 = 1
     /// How blocks store their lines; for tests and measurements, the rest has no reason to ask for anything but the smaller.
     public var blockEncoding = BlockEncoding.smaller

@@ -97,7 +97,7 @@ final class S3ObjectWriter: ObjectWriter {
 
     func abandon() {
         held = []
-        // Best effort: what stays is ended by the bucket's rule on incomplete uploads (docs/operating.md).
+        // Best effort: what stays is ended by the bucket's rule on incomplete uploads (docs/object-storage.md).
         if let upload { try? store.client.abort(upload) }
         upload = nil
     }

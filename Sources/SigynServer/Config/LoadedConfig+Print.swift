@@ -54,8 +54,8 @@ extension LoadedConfig {
 
             """
         var section: String?
-        for setting in SettingsTable.all {
-            if section != setting.section {
+        for (index, setting) in SettingsTable.all.enumerated() {
+            if index == 0 || section != setting.section {
                 section = setting.section
                 text += section.map { "\n## \($0)\n\n" } ?? "## General\n\n"
                 text += "| key | default | unit or form | environment variable | meaning |\n|---|---|---|---|---|\n"

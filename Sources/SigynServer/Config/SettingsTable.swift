@@ -110,7 +110,7 @@ enum SettingsTable {
     private static let auth = [
         Setting(
             key: "auth.credentials_file", kind: .optionalPath(\.auth.credentialsFile),
-            meaning: "Who may do what, see operating.md; read again when it changes. Without it nobody is asked for a password or token."),
+            meaning: "Credentials and permissions, see docs/security.md; reloaded when it changes. Empty disables authentication."),
         Setting(
             key: "auth.ready_open", kind: .flag(\.auth.readyOpen),
             meaning: "`/ready` needs no credential, for probes."),
@@ -126,7 +126,7 @@ enum SettingsTable {
                 + "server at a time."),
         Setting(
             key: "storage.store", kind: .optionalPath(\.storage.store),
-            meaning: "Where segments lie: nothing for the data directory, or s3://bucket/prefix; catalog and write-ahead log stay here."),
+            meaning: "Where segments are stored: s3://bucket/prefix, or empty for the data directory."),
         Setting(
             key: "storage.head_max", kind: .size(\.storage.headMax, in: (64 << 10)...(4 << 30)),
             meaning: "The head in memory is flushed to segments when its entries and labels take this much memory."),
@@ -325,7 +325,7 @@ enum SettingsTable {
             meaning: "What blocked pushes are answered with; with 200 they are dropped without a word."),
         Setting(
             key: "limits.per_tenant_override_config", kind: .optionalPath(\.limits.perTenantOverrideConfig),
-            meaning: "File with limits, retention and OTLP rules of single tenants, read again when it changes; see docs/operating.md."),
+            meaning: "Per-tenant limits, retention and OTLP rules, see docs/multi-tenancy.md; reloaded when it changes."),
         Setting(
             key: "limits.per_tenant_override_period", kind: .duration(\.limits.perTenantOverridePeriod, in: 10_000_000...Int64.max),
             meaning: "How often that file is looked at."),

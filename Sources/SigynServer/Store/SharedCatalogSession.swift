@@ -120,7 +120,7 @@ final class SharedCatalogSession: Sendable {
             try disk.syncDirectory(directory)
         } catch { throw CatalogError(.unavailable, "the log of a run that was declared lost cannot be set aside: \(error)") }
         log.warning(
-            "lines of a run that was declared lost are set aside, docs/cluster.md says how to bring them back",
+            "lines of a run that was declared lost are set aside, docs/recovery.md says how to bring them back",
             metadata: ["kept": "\(place)"])
     }
 

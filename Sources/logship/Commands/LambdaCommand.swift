@@ -4,7 +4,7 @@ import LogShipping
 
 struct LambdaCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "lambda", abstract: "Works as a custom runtime of AWS Lambda (docs/shipping.md).",
+        commandName: "lambda", abstract: "Works as a custom runtime of AWS Lambda (docs/aws.md).",
         discussion: "The configuration is logship.yaml of the package, or the one LOGSHIP_CONFIG names; without one, WRITE_ADDRESS and the "
             + "other variables that lambda-promtail has.")
 

@@ -163,7 +163,7 @@ import Testing
         let lines = Self.irregular(&random, count: 60)
         let sample = try #require(try ColumnSample(lines, times: Array(0..<60)))
         let form = try #require(sample.encoded.index.columns.lazy.compactMap { $0.form as? FieldsForm }.first)
-        #expect(form.fields.indices.map(form.path).contains([Array("in".utf8), Array("n".utf8)]))
+        #expect(form.fields.indices.map { KeyPaths(encoded: form.paths)[$0] }.contains([Array("in".utf8), Array("n".utf8)]))
         #expect(try sample.lines() == lines)
         Self.damage(sample)
     }

@@ -6,7 +6,6 @@ void shim_malloc_trim(void) { malloc_trim(0); }
 void shim_malloc_configure(int arenas, bool eager) {
     mallopt(M_ARENA_MAX, arenas);
     // Where memory is plentiful, the buffers of a block are reused instead of being unmapped and faulted in again.
-    mallopt(M_MMAP_THRESHOLD, eager ? 512 << 10 : 16 << 20);
-    mallopt(M_TRIM_THRESHOLD, eager ? 2 << 20 : 32 << 20);
-    if (!eager) mallopt(M_TOP_PAD, 4 << 20);
+    mallopt(M_MMAP_THRESHOLD, eager ? 512 << 10 : 4 << 20);
+    mallopt(M_TRIM_THRESHOLD, eager ? 2 << 20 : 8 << 20);
 }

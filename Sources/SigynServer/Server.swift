@@ -36,7 +36,7 @@ public struct Server: Sendable {
     /// The allocator and the event loops would size themselves by the host's cores. Call this before any thread starts.
     private static func fitProcess(to loaded: LoadedConfig) {
         let (memory, cores) = (loaded.config.memory.max > 0 ? loaded.config.memory.max : .max, loaded.resources.cores)
-        shim_malloc_configure(Int32(min(8 * cores, max(2, memory >> 27))), memory < 1 << 30)
+        shim_malloc_configure(Int32(min(2 * cores, max(2, memory >> 27))), memory < 1 << 30)
         _ = setEventLoops
     }
 

@@ -127,9 +127,10 @@ export class Histogram {
         while (at < first) at += nanoseconds(every);
         for (; at < first + span; at += nanoseconds(every)) {
             const share = Number(at - first) / Number(span);
-            if (share > 0.96) break;
             const text = every >= 86400 ? spoken(at, this.zone).slice(0, -6) : every < 1 ? clock(at, this.zone)
                 : every < 60 ? clock(at, this.zone, {digits: 0}) : spoken(at, this.zone, {day: span > 86400n * second && spoken(at, this.zone, {day: false}) === "00:00"});
+            // A label needs about 7 px for each character.
+            if (ticks.length && (1 - share) * this.plot.clientWidth < 7 * text.length) break;
             const tick = el("span", {}, text.replace(/ 00:00$/, ""));
             tick.style.left = `${share * 100}%`;
             ticks.push(tick);

@@ -1,5 +1,6 @@
 #include "shims.h"
 #include <curl/curl.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -53,6 +54,31 @@ static size_t body_part(char *bytes, size_t size, size_t n, void *context) {
     return r->on_body(r->context, bytes, size * n) ? size * n : 0;
 }
 
+static int progress(void *context, curl_off_t down_total, curl_off_t down, curl_off_t up_total, curl_off_t up) {
+    const shim_exchange_request *r = ((struct receiver *)context)->request;
+    return r->on_progress(r->context) ? 0 : 1;
+}
+
+// libcurl parses its whole bundle of authorities for each connection, which takes longer than a request to S3. The system's directory has the
+// same ones and is searched by hash; so the bundle is used only once the directory has proved insufficient.
+static atomic_bool needs_bundle;
+
+static CURLcode perform_with_system_authorities(CURL *c, char *error) {
+    char *bundle = NULL, *directory = NULL;
+    curl_easy_getinfo(c, CURLINFO_CAINFO, &bundle);
+    curl_easy_getinfo(c, CURLINFO_CAPATH, &directory);
+    if (!bundle || !directory || atomic_load(&needs_bundle)) return curl_easy_perform(c);
+    curl_easy_setopt(c, CURLOPT_CAINFO, NULL);
+    CURLcode code = curl_easy_perform(c);
+    if (code != CURLE_PEER_FAILED_VERIFICATION && code != CURLE_SSL_CACERT_BADFILE) return code;
+    // The request has not been sent.
+    curl_easy_setopt(c, CURLOPT_CAINFO, bundle);
+    error[0] = 0;
+    code = curl_easy_perform(c);
+    if (code == CURLE_OK) atomic_store(&needs_bundle, true);
+    return code;
+}
+
 int shim_exchange_perform(shim_exchange *x, const shim_exchange_request *r, long *status, char *error) {
     CURL *c = x->curl;
     curl_easy_reset(c);  // keeps connections
@@ -80,11 +106,20 @@ int shim_exchange_perform(shim_exchange *x, const shim_exchange_request *r, long
     curl_easy_setopt(c, CURLOPT_HEADERDATA, &receiver);
     curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, body_part);
     curl_easy_setopt(c, CURLOPT_WRITEDATA, &receiver);
+    curl_easy_setopt(c, CURLOPT_XFERINFOFUNCTION, progress);
+    curl_easy_setopt(c, CURLOPT_XFERINFODATA, &receiver);
+    curl_easy_setopt(c, CURLOPT_NOPROGRESS, 0L);
+    // Without the pin, what follows would trust anybody.
+    if (r->pinned_key && curl_easy_setopt(c, CURLOPT_PINNEDPUBLICKEY, r->pinned_key) != CURLE_OK) {
+        curl_slist_free_all(list);
+        curl_easy_reset(c);
+        return CURLE_NOT_BUILT_IN;
+    }
     const char *ca_file = shim_ca_file(r->ca_file);
     if (ca_file) curl_easy_setopt(c, CURLOPT_CAINFO, ca_file);
     if (r->cert_file) curl_easy_setopt(c, CURLOPT_SSLCERT, r->cert_file);
     if (r->key_file) curl_easy_setopt(c, CURLOPT_SSLKEY, r->key_file);
-    if (r->skip_verify) {
+    if (r->skip_verify || r->pinned_key) {
         curl_easy_setopt(c, CURLOPT_SSL_VERIFYPEER, 0L);
         curl_easy_setopt(c, CURLOPT_SSL_VERIFYHOST, 0L);
     }
@@ -106,11 +141,12 @@ int shim_exchange_perform(shim_exchange *x, const shim_exchange_request *r, long
     } else if (strcmp(r->method, "GET") != 0) {
         curl_easy_setopt(c, CURLOPT_CUSTOMREQUEST, r->method);
     }
-    CURLcode code = curl_easy_perform(c);
+    CURLcode code = ca_file ? curl_easy_perform(c) : perform_with_system_authorities(c, error);
     curl_easy_getinfo(c, CURLINFO_RESPONSE_CODE, status);
     if (code != CURLE_OK && error[0] == 0) strncpy(error, curl_easy_strerror(code), SHIM_EXCHANGE_ERROR_MAX - 1);
     curl_slist_free_all(list);
     // What is on this stack and in the request goes away now.
     curl_easy_setopt(c, CURLOPT_ERRORBUFFER, NULL);
+    curl_easy_setopt(c, CURLOPT_NOPROGRESS, 1L);
     return (int)code;
 }

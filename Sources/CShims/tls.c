@@ -55,6 +55,15 @@ static bool ask(SSL_CTX *context, STACK_OF(X509) *authorities, bool required) {
     return true;
 }
 
+static void configure(SSL_CTX *context) {
+    SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION | SSL_OP_CIPHER_SERVER_PREFERENCE);
+    SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+    // Clients come back with tickets: nothing of them is kept here. Who shows a certificate needs the name.
+    SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+    SSL_CTX_set_session_id_context(context, (const unsigned char *)"sigyn", 5);
+    SSL_CTX_set_alpn_select_cb(context, choose_protocol, NULL);
+}
+
 shim_tls_context *shim_tls_context_new(const shim_tls_files *files, int64_t *not_after, shim_tls_problem *problem) {
     STACK_OF(X509) *chain = certificates(files->chain, files->chain_count);
     STACK_OF(X509) *authorities = files->authorities ? certificates(files->authorities, files->authorities_count) : NULL;
@@ -72,17 +81,43 @@ shim_tls_context *shim_tls_context_new(const shim_tls_files *files, int64_t *not
     good = good && show(context, chain, key) && (!authorities || ask(context, authorities, files->requires_client));
     if (good) {
         *not_after = seconds(X509_get0_notAfter(sk_X509_value(chain, 0)));
-        SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION | SSL_OP_CIPHER_SERVER_PREFERENCE);
-        SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-        // Clients come back with tickets: nothing of them is kept here. Who shows a certificate needs the name.
-        SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
-        SSL_CTX_set_session_id_context(context, (const unsigned char *)"sigyn", 5);
-        SSL_CTX_set_alpn_select_cb(context, choose_protocol, NULL);
+        configure(context);
     }
     sk_X509_pop_free(chain, X509_free);
     sk_X509_pop_free(authorities, X509_free);
     EVP_PKEY_free(key);
     BIO_free(bio);
+    ERR_clear_error();
+    if (good) return context;
+    SSL_CTX_free(context);
+    return NULL;
+}
+
+static X509 *self_signed(EVP_PKEY *key) {
+    X509 *made = X509_new();
+    X509_NAME *name = made ? X509_get_subject_name(made) : NULL;
+    bool good = name && X509_set_version(made, 2) && ASN1_INTEGER_set(X509_get_serialNumber(made), 1);
+    good = good && X509_NAME_add_entry_by_txt(name, "CN", MBSTRING_ASC, (const unsigned char *)"sigyn cluster", -1, -1, 0);
+    good = good && X509_set_issuer_name(made, name) && ASN1_TIME_set(X509_getm_notBefore(made), 0);
+    // RFC 5280, 4.1.2.5: no expiry.
+    good = good && ASN1_TIME_set_string(X509_getm_notAfter(made), "99991231235959Z");
+    if (good && X509_set_pubkey(made, key) && X509_sign(made, key, NULL)) return made;
+    X509_free(made);
+    return NULL;
+}
+
+shim_tls_context *shim_tls_context_from_seed(const uint8_t *seed, uint8_t *pin) {
+    EVP_PKEY *key = EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, NULL, seed, 32);
+    X509 *certificate = key ? self_signed(key) : NULL;
+    SSL_CTX *context = certificate ? SSL_CTX_new(TLS_server_method()) : NULL;
+    unsigned char *info = NULL;
+    int count = context ? i2d_PUBKEY(key, &info) : 0;
+    bool good = count > 0 && shim_sha256(info, (size_t)count, pin) && SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION) == 1;
+    good = good && SSL_CTX_use_certificate(context, certificate) == 1 && SSL_CTX_use_PrivateKey(context, key) == 1;
+    if (good) configure(context);
+    OPENSSL_free(info);
+    X509_free(certificate);
+    EVP_PKEY_free(key);
     ERR_clear_error();
     if (good) return context;
     SSL_CTX_free(context);

@@ -21,6 +21,7 @@ final class HTTPHandle {
         let onHead: (HTTPResponseHead) -> Bool
         let onBody: (UnsafeRawBufferPointer) -> Bool
         var isStopped = false
+        var isCancelled: (@Sendable () -> Bool)?
 
         init(_ onHead: @escaping (HTTPResponseHead) -> Bool, _ onBody: @escaping (UnsafeRawBufferPointer) -> Bool) {
             self.onHead = onHead
@@ -74,6 +75,7 @@ final class HTTPHandle {
         withoutActuallyEscaping(onHead) { onHead in
             withoutActuallyEscaping(onBody) { onBody in
                 let receiver = Receiver(onHead, onBody)
+                receiver.isCancelled = request.isCancelled
                 code = run(request, tls, receiver, &status, &message)
                 if code == 0 && !receiver.giveHead() { code = 23 }
                 isStopped = receiver.isStopped
@@ -90,16 +92,20 @@ final class HTTPHandle {
         _ request: HTTPRequest, _ tls: TLSOptions, _ receiver: Receiver, _ status: inout Int, _ message: inout [CChar]
     ) -> Int32 {
         let texts = CTexts(
-            [request.method.rawValue, request.url, tls.caFile, tls.certificateFile, tls.keyFile, request.proxy]
+            [
+                request.method.rawValue, request.url, tls.caFile, tls.certificateFile, tls.keyFile, request.proxy,
+                tls.pinnedKey.map { "sha256//" + $0 },
+            ]
                 + request.headers.map { $0.value.isEmpty ? "\($0.name);" : "\($0.name): \($0.value)" })
         return withExtendedLifetime((texts, receiver)) {
             request.body.withUnsafeBytes { body in
-                texts.list(from: 6).withUnsafeBufferPointer { headers in
+                texts.list(from: 7).withUnsafeBufferPointer { headers in
                     var call = shim_exchange_request(
                         method: texts[0]!, url: texts[1]!, headers: headers.baseAddress, body: body.baseAddress, body_count: body.count,
                         timeout_ms: request.timeoutSeconds.map { max(1, Int($0 * 1000)) } ?? 0,
                         connect_timeout_ms: max(1, Int(request.connectTimeoutSeconds * 1000)), stall_seconds: request.stallSeconds ?? 0,
-                        ca_file: texts[2], cert_file: texts[3], key_file: texts[4], proxy: texts[5], skip_verify: tls.skipsVerification,
+                        ca_file: texts[2], cert_file: texts[3], key_file: texts[4], proxy: texts[5], pinned_key: texts[6],
+                        skip_verify: tls.skipsVerification,
                         no_proxy: request.isDirect,
                         on_header: { context, line, count in
                             guard let context else { return false }
@@ -111,6 +117,12 @@ final class HTTPHandle {
                             guard let context else { return false }
                             let receiver = Unmanaged<Receiver>.fromOpaque(context).takeUnretainedValue()
                             return receiver.body(UnsafeRawBufferPointer(start: bytes, count: count))
+                        },
+                        on_progress: { context in
+                            guard let context else { return false }
+                            let receiver = Unmanaged<Receiver>.fromOpaque(context).takeUnretainedValue()
+                            if receiver.isCancelled?() == true { receiver.isStopped = true }
+                            return !receiver.isStopped
                         }, context: Unmanaged.passUnretained(receiver).toOpaque())
                     return shim_exchange_perform(handle, &call, &status, &message)
                 }

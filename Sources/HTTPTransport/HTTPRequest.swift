@@ -24,6 +24,8 @@ public struct HTTPRequest: Sendable {
     public var isDirect = false
     /// `http://host:port`; nil: what the environment says (`http_proxy`, `no_proxy`).
     public var proxy: String?
+    /// Asked at least once a second; true ends the exchange.
+    public var isCancelled: (@Sendable () -> Bool)?
 
     public init(
         _ method: Method, _ url: String, headers: [HTTPHeader] = [], body: [UInt8] = [], timeoutSeconds: Double? = 60,

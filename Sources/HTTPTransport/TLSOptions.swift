@@ -7,6 +7,8 @@ public struct TLSOptions: Equatable, Sendable {
     public var keyFile: String?
     /// Talks to anybody: for trying things out.
     public var skipsVerification = false
+    /// Trusts only the server with this key, whatever its certificate says: the SHA-256 of its SubjectPublicKeyInfo, in Base64.
+    public var pinnedKey: String?
 
     public init(caFile: String? = nil, certificateFile: String? = nil, keyFile: String? = nil, skipsVerification: Bool = false) {
         self.caFile = caFile

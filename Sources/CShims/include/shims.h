@@ -119,6 +119,8 @@ typedef struct {
 typedef enum { SHIM_TLS_NO_CERTIFICATE, SHIM_TLS_NO_KEY, SHIM_TLS_NO_AUTHORITY, SHIM_TLS_UNUSABLE } shim_tls_problem;
 // NULL: `problem` says why. `not_after`: seconds since 1970 when the certificate ends. To be used by any thread.
 shim_tls_context *_Nullable shim_tls_context_new(const shim_tls_files *files, int64_t *not_after, shim_tls_problem *problem);
+// A TLS 1.3 server whose Ed25519 key is the 32 bytes of `seed`, with a self-signed certificate. `pin` gets the SHA-256 of its public key info.
+shim_tls_context *_Nullable shim_tls_context_from_seed(const uint8_t *seed, uint8_t *pin);
 void shim_tls_context_free(shim_tls_context *);
 // One connection; the context may be freed before it. NULL: no memory.
 shim_tls *_Nullable shim_tls_new(shim_tls_context *);
@@ -155,11 +157,13 @@ typedef struct {
     const char *_Nullable cert_file;
     const char *_Nullable key_file;
     const char *_Nullable proxy;                           // a URL; NULL: what the environment says
+    const char *_Nullable pinned_key;                      // "sha256//BASE64"; it replaces the verification of the certificate
     bool skip_verify;
     bool no_proxy;                                         // whatever the environment says of proxies
     // One header line with its line break, the status line too. Answering false ends the exchange with CURLE_WRITE_ERROR (23).
     bool (*on_header)(void *_Nullable context, const char *line, size_t count);
     bool (*on_body)(void *_Nullable context, const char *bytes, size_t count);
+    bool (*on_progress)(void *_Nullable context);          // at least once a second; false ends the exchange
     void *_Nullable context;
 } shim_exchange_request;
 typedef struct shim_exchange shim_exchange;

@@ -29,8 +29,7 @@ public struct CatalogError: Error, Equatable, Sendable, CustomStringConvertible 
 
 /// All that the catalog holds.
 public struct CatalogState: Equatable, Sendable {
-    /// In arrival order.
-    public var segments: [SegmentRecord] = []
+    public var segments = SegmentIndex()
     /// Write-ahead log files up to this number are in segments: replay starts behind it.
     public var flushedLog: UInt64 = 0
     /// Requests to delete entries, in the order they came.
@@ -106,7 +105,7 @@ public struct CatalogChange: Sendable {
 extension CatalogChange {
     /// Creates the change that turns an empty catalog into a copy of `state`, without its cluster nodes.
     public init(copying state: CatalogState) {
-        self.init(adding: state.segments, flushedLog: state.flushedLog)
+        self.init(adding: state.segments.inArrivalOrder, flushedLog: state.flushedLog)
         (reservingSegments, puttingDeletes, seeking) = (state.nextSegment, state.deletes, state.sought.sorted())
         lifecycle = LifecycleChange(copying: state.lifecycle)
     }
@@ -131,9 +130,8 @@ extension CatalogChange {
             applied.apply(lifecycle)
             if applied != state.lifecycle { return false }
         }
-        let segments = Set(state.segments.map(\.id))
         let deletes = Set(state.deletes)
-        return adding.allSatisfy { segments.contains($0.id) } && removing.allSatisfy { !segments.contains($0) }
+        return adding.allSatisfy { state.segments.contains(id: $0.id) } && removing.allSatisfy { !state.segments.contains(id: $0) }
             && puttingDeletes.allSatisfy(deletes.contains) && removingDeletes.allSatisfy { id in !state.deletes.contains { $0.id == id } }
             && state.flushedLog >= flushedLog ?? 0 && !state.others.contains { $0.node == takenLog?.of }
     }

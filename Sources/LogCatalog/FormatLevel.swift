@@ -4,7 +4,7 @@
 /// The level rises once every node reads it, and from then on older releases cannot read the journal.
 public enum FormatLevel: Int, Comparable, Sendable {
     case initial = 1
-    /// Chained journal entries with required checksums, and the ``Lifecycle``.
+    /// Chained journal entries with required checksums, the ``Lifecycle``, segment version 5, and version 2 of the routes between nodes.
     case lifecycle = 2
 
     public static let current = FormatLevel.lifecycle

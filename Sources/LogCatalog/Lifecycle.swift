@@ -50,9 +50,9 @@ extension SegmentRecord {
     public var objectID: UInt64 { place?.object ?? id }
     public var extent: Extent { Extent(tenant: tenant, first: firstTime, last: lastTime) }
 
-    /// Returns whether this segment may be the result of the merge that retired another. Only a flushed one has its own id as its order.
+    /// Returns whether this segment may be the result of the merge that retired another.
     public func mayReplace(_ retirement: Retirement) -> Bool {
-        retirement.reason == .replaced && order != id && retirement.extent?.overlaps(extent) == true
+        retirement.reason == .replaced && !isFlushed && retirement.extent?.overlaps(extent) == true
     }
 }
 

@@ -73,17 +73,13 @@ extension CatalogState {
         var state = self
         if change.isExternal { state.number += 1 }
         state.lifecycle.apply(change.lifecycle)
-        for id in change.removing {
-            guard let index = state.segments.firstIndex(where: { $0.id == id }) else { throw .notThere(id) }
-            state.segments.remove(at: index)
-        }
+        for id in change.removing where state.segments.remove([id]).isEmpty { throw .notThere(id) }
         for record in change.adding {
-            guard !state.segments.contains(where: { $0.id == record.id }) else {
+            guard !state.segments.contains(id: record.id) else {
                 throw CatalogError(.unavailable, "the catalog has segment \(record.id) already")
             }
-            state.segments.append(record)
+            state.segments.insert(record)
         }
-        state.segments.sort { ($0.order, $0.id) < ($1.order, $1.id) }
         let replaced = Set(change.puttingDeletes.map(\.id) + change.removingDeletes)
         state.deletes.removeAll { replaced.contains($0.id) }
         state.deletes.append(contentsOf: change.puttingDeletes)

@@ -148,7 +148,7 @@ public final class SQLiteCatalog: Catalog {
             FROM segments ORDER BY arrival, id
             """
         ) { row in
-            state.segments.append(
+            state.segments.insert(
                 SegmentRecord(
                     id: UInt64(bitPattern: row.integer(0)), tenant: row.text(1), order: UInt64(bitPattern: row.integer(2)),
                     level: Int(row.integer(3)), firstTime: row.integer(4), lastTime: row.integer(5), rows: Int(row.integer(6)),

@@ -1,15 +1,50 @@
 import LogModel
 
-/// What the workers of a log query found in a part of its time.
+/// Entries that a log query has found in a part of its time or data.
 struct LogFindings {
-    let sinks: [LogSink]
-    /// In the order of the answer.
-    let entries: [(entry: LogSink.Entry, sink: Int)]
+    /// After ``keepFirst(_:isForward:)`` in the order of the answer.
+    private(set) var entries: [LogSink.Entry] = []
+    private(set) var labelSets: [LogSink.LabelSet] = []
+    /// The memory that is reserved for them.
+    private(set) var reserved = 0
 
-    fileprivate func labels(_ index: Int) -> LogSink.LabelSet { sinks[entries[index].sink].labelSets[entries[index].entry.labels] }
+    init(entries: [LogSink.Entry] = [], labelSets: [LogSink.LabelSet] = [], reserved: Int = 0) {
+        (self.entries, self.labelSets, self.reserved) = (entries, labelSets, reserved)
+    }
+
+    mutating func append(_ other: LogFindings) {
+        let shift = labelSets.count
+        for var entry in other.entries {
+            entry.labels += shift
+            entries.append(entry)
+        }
+        labelSets += other.labelSets
+        reserved += other.reserved
+    }
+
+    /// Returns the memory that is no longer needed.
+    mutating func keepFirst(_ limit: Int, isForward: Bool) -> Int {
+        entries.sort { isForward ? LogSink.comesBefore($0, $1) : LogSink.comesBefore($1, $0) }
+        entries.removeLast(max(0, entries.count - limit))
+        let old = exchange(&labelSets, with: [])
+        var (numbers, needed) = ([Int](repeating: -1, count: old.count), 0)
+        for index in entries.indices {
+            let set = entries[index].labels
+            if numbers[set] < 0 {
+                numbers[set] = labelSets.count
+                labelSets.append(old[set])
+                needed += old[set].reservedBytes
+            }
+            entries[index].labels = numbers[set]
+            needed += entries[index].line.count + LogSink.entryBytes
+        }
+        return exchange(&reserved, with: min(reserved, needed)) - reserved
+    }
+
+    fileprivate func labels(_ index: Int) -> LogSink.LabelSet { labelSets[entries[index].labels] }
 
     /// What an entry takes in an answer.
-    func byteCount(_ index: Int) -> Int { LogSink.entryBytes + entries[index].entry.line.count + labels(index).byteCount }
+    func byteCount(_ index: Int) -> Int { LogSink.entryBytes + entries[index].line.count + labels(index).byteCount }
 }
 
 /// Entries of a log query, put together by stream.
@@ -17,7 +52,7 @@ struct LogAnswer {
     private var entries: [Labels: [ResultEntry]] = [:]
 
     mutating func add(_ index: Int, of found: LogFindings) {
-        let (entry, labels) = (found.entries[index].entry, found.labels(index))
+        let (entry, labels) = (found.entries[index], found.labels(index))
         entries[labels.stream, default: []].append(
             ResultEntry(time: entry.time, line: entry.line, structuredMetadata: labels.metadata, parsed: labels.parsed))
     }

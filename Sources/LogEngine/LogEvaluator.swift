@@ -13,27 +13,21 @@ struct LogEvaluator {
         guard request.limit > 0, !request.time.isEmpty else { return .streams([]) }
         var answer = LogAnswer()
         if request.interval > 0 {
-            let scan = try context.scan(plan.request(request.time, order: request.order), plan.leeway)
             var thinning = LogThinning(request)
             while !thinning.rest.isEmpty {
                 try context.check()
-                let found = try await entries(of: scan, in: thinning.rest, limit: request.limit, isWholeScan: thinning.rest == request.time)
-                for index in thinning.choose(from: found.entries.map(\.entry.time)) {
+                let found = try await entries(in: thinning.rest, limit: request.limit)
+                for index in thinning.choose(from: found.entries.map(\.time)) {
                     try context.reserve(found.byteCount(index))
                     answer.add(index, of: found)
                 }
                 // What is not sent is held no longer.
-                context.release(found.sinks.reduce(0) { $0 + $1.reserved })
+                context.release(found.reserved)
+                context.resetScanned()
             }
         } else {
-            let slices = context.slices(of: request.time)
-            var left = request.limit
-            for slice in request.direction == .forward ? slices : slices.reversed() where left > 0 {
-                let scan = try context.scan(plan.request(slice, order: request.order), plan.leeway)
-                let found = try await entries(of: scan, in: slice, limit: left, isWholeScan: true)
-                for index in found.entries.indices { answer.add(index, of: found) }
-                left -= found.entries.count
-            }
+            let found = try await entries(in: request.time, limit: request.limit)
+            for index in found.entries.indices { answer.add(index, of: found) }
         }
         let streams = answer.streams
         var statistics = QueryStatistics()
@@ -43,11 +37,43 @@ struct LogEvaluator {
         return .streams(streams)
     }
 
+    private var isForward: Bool { request.direction == .forward }
+
     /// The first `limit` entries of a time, in the order of the answer.
-    private func entries(of scan: any LogScan, in time: TimeRange, limit: Int, isWholeScan: Bool) async throws(QueryError) -> LogFindings {
-        let bound = LogBound(isForward: request.direction == .forward, in: time)
+    private func entries(in time: TimeRange, limit: Int) async throws(QueryError) -> LogFindings {
+        if context.distributor == nil { return try await entries(of: context.snapshot, in: time, limit: limit) }
+        var all = LogFindings()
+        for round in context.rounds(of: time, order: request.order, mayStopEarly: true) where all.entries.count < limit {
+            let left = limit - all.entries.count
+            var found = LogFindings()
+            func take(_ part: LogFindings) {
+                found.append(part)
+                context.release(found.keepFirst(left, isForward: isForward))
+            }
+            let kind = ShareTask.Kind.log(limit: left, isForward: isForward, categorizesLabels: request.categorizeLabels)
+            try await context.evaluate(
+                round, matching: plan.matching, isLight: plan.keepsAllRows, task: { context.task(kind, in: round) },
+                local: { snapshot async throws(QueryError) in take(try await entries(of: snapshot, in: round, limit: left)) },
+                receive: { take(try LogFindings(&$0, context: context)) })
+            all.append(found)
+        }
+        return all
+    }
+
+    /// The same of one snapshot, slice by slice until there are enough.
+    func entries(of snapshot: any LogSnapshot, in time: TimeRange, limit: Int) async throws(QueryError) -> LogFindings {
+        var all = LogFindings()
+        for slice in context.slices(of: time, in: snapshot, order: request.order, mayStopEarly: true) where all.entries.count < limit {
+            let scan = try context.scan(plan.request(slice, order: request.order), plan.leeway, of: snapshot)
+            all.append(try await entries(of: scan, in: slice, limit: limit - all.entries.count))
+        }
+        return all
+    }
+
+    private func entries(of scan: any LogScan, in time: TimeRange, limit: Int) async throws(QueryError) -> LogFindings {
+        let bound = LogBound(isForward: isForward, in: time)
         let pushesLimit = plan.passes.contains(.pushLimit)
-        if plan.leeway.rowsMax != nil, isWholeScan {
+        if plan.leeway.rowsMax != nil {
             // Which rows it will be is told by times alone: lines of no other are put together.
             do throws(StorageError) { try scan.time(ofRow: limit).map(bound.tighten) } catch { throw context.failure(error) }
         }
@@ -65,25 +91,19 @@ struct LogEvaluator {
             },
             isNeeded: { unit in bound.time.overlaps(first: scan.units[unit].first, last: scan.units[unit].last) },
             within: { pushesLimit ? bound.time : .all })
-        for worker in workers { context.add(worker.pipeline, passed: worker.sink.passed) }
-        return findings(workers.map(\.sink), limit: limit)
+        var found = LogFindings()
+        for worker in workers {
+            context.add(worker.pipeline, passed: worker.sink.passed)
+            found.append(LogFindings(entries: worker.sink.entries, labelSets: worker.sink.labelSets, reserved: worker.sink.reserved))
+        }
+        context.release(found.keepFirst(limit, isForward: isForward))
+        return found
     }
 
     private struct Worker: @unchecked Sendable {
         // Sendable: one task uses it, and hands it over when it is done.
         var pipeline: RowPipeline
         var sink: LogSink
-    }
-
-    private func findings(_ sinks: [LogSink], limit: Int) -> LogFindings {
-        var merged: [(entry: LogSink.Entry, sink: Int)] = []
-        for (number, sink) in sinks.enumerated() {
-            for entry in sink.entries { merged.append((entry, number)) }
-        }
-        let isForward = request.direction == .forward
-        merged.sort { isForward ? LogSink.comesBefore($0.entry, $1.entry) : LogSink.comesBefore($1.entry, $0.entry) }
-        merged.removeLast(max(0, merged.count - limit))
-        return LogFindings(sinks: sinks, entries: merged)
     }
 }
 

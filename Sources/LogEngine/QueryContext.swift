@@ -11,12 +11,19 @@ final class QueryContext: Sendable {
     let parallelism: Int
     let parts: KeptParts?
     let budget: Budget
+    /// Nil: all of the query runs here.
+    let distributor: (any QueryDistributor)?
+    private let query: Query?
     private let figures = Mutex(QueryStatistics())
     private let pipelines = Mutex<[PipelineTrace]>([])
     private let bytesScanned = Atomic(0)
 
     /// Uses the current budget; without one, the query gets its own from `limits`.
-    init(_ snapshot: any LogSnapshot, limits: QueryLimits, passes: Set<PlanPass>, parallelism: Int, parts: KeptParts? = nil) {
+    init(
+        _ snapshot: any LogSnapshot, limits: QueryLimits, passes: Set<PlanPass>, parallelism: Int, parts: KeptParts? = nil,
+        distributing: (query: Query, by: any QueryDistributor)? = nil
+    ) {
+        (query, distributor) = (distributing?.query, distributing?.by)
         self.snapshot = snapshot
         self.limits = limits
         self.passes = passes
@@ -89,41 +96,56 @@ final class QueryContext: Sendable {
     /// Pipelines run one after the other; what is counted from now on belongs to the next one.
     func beginPipeline() {
         pipelines.withLock { $0.append(PipelineTrace()) }
-        bytesScanned.store(0, ordering: .relaxed)
+        resetScanned()
     }
 
     func trace(_ change: (inout PipelineTrace) -> Void) { pipelines.withLock { if !$0.isEmpty { change(&$0[$0.count - 1]) } } }
 
     var traces: [PipelineTrace] { pipelines.withLock { $0 } }
 
-    /// Cuts `time` between days, into ascending slices of at least `limits.sliceBytes`.
-    func slices(of time: TimeRange) -> [TimeRange] {
-        var (slices, start, bytes) = ([TimeRange](), time.start, 0)
-        for extent in snapshot.extents(in: time).sorted(by: { $0.start < $1.start }) {
-            if bytes >= limits.sliceBytes && extent.start > start && extent.start < time.end {
-                slices.append(TimeRange(start: start, end: extent.start))
-                (start, bytes) = (extent.start, 0)
-            }
-            bytes += extent.bytes
-        }
-        return slices + [TimeRange(start: start, end: time.end)]
+    /// Cuts `time` into the slices that are scanned one after the other.
+    func slices(of time: TimeRange, in snapshot: any LogSnapshot, order: ScanRequest.Order = .oldestFirst, mayStopEarly: Bool = false)
+        -> [TimeRange]
+    {
+        limits.slicing(mayStopEarly: mayStopEarly).slices(of: time, snapshot.extents(in: time), order: order)
     }
 
-    func scan(_ request: ScanRequest, _ leeway: ScanLeeway) throws(QueryError) -> any LogScan {
+    /// Cuts `time` into the parts that are distributed one after the other; each has about four slices for every node.
+    func rounds(of time: TimeRange, order: ScanRequest.Order = .oldestFirst, mayStopEarly: Bool = false) -> [TimeRange] {
+        guard let distributor else { return [time] }
+        return limits.slicing(mayStopEarly: mayStopEarly).scaled(by: 4 * distributor.nodeCount).slices(
+            of: time, snapshot.extents(in: time), order: order)
+    }
+
+    /// Nil if the query's text would not give a peer the same plan.
+    func task(_ kind: ShareTask.Kind, in time: TimeRange) -> ShareTask? {
+        guard let query, case let text = "\(query)", case .success(query) = Result(catching: { try Query(parsing: text) }) else {
+            return nil
+        }
+        return ShareTask(query: text, passes: passes, time: time, kind: kind)
+    }
+
+    func scan(_ request: ScanRequest, _ leeway: ScanLeeway, of part: (any LogSnapshot)? = nil) throws(QueryError) -> any LogScan {
         trace { $0.slices += 1 }
         let scan: any LogScan
-        do throws(StorageError) { scan = try snapshot.scan(request, leeway) } catch { throw failure(error) }
+        do throws(StorageError) { scan = try (part ?? snapshot).scan(request, leeway) } catch { throw failure(error) }
         add(scan.planning)
-        if limits.bytesRead > 0 && leeway.readsLines(for: request) {
-            let bytes = bytesScanned.wrappingAdd(scan.units.reduce(0) { $0 + $1.bytes }, ordering: .relaxed).newValue
-            if bytes > limits.bytesRead {
-                throw QueryError(
-                    .limit,
-                    "the query would read too many bytes (query: \(bytes)B, limit: \(limits.bytesRead)B); consider adding more specific stream "
-                        + "selectors or reduce the time range of the query")
-            }
-        }
+        if leeway.readsLines(for: request) { try countScanned(scan.units.reduce(0) { $0 + $1.bytes }) }
         return scan
+    }
+
+    /// The raw bytes of the lines that the current pipeline's scans cover.
+    var scannedBytes: Int { bytesScanned.load(ordering: .relaxed) }
+
+    func resetScanned() { bytesScanned.store(0, ordering: .relaxed) }
+
+    func countScanned(_ more: Int) throws(QueryError) {
+        let bytes = bytesScanned.wrappingAdd(more, ordering: .relaxed).newValue
+        guard limits.bytesRead > 0 && bytes > limits.bytesRead else { return }
+        throw QueryError(
+            .limit,
+            "the query would read too many bytes (query: \(bytes)B, limit: \(limits.bytesRead)B); consider adding more specific stream "
+                + "selectors or reduce the time range of the query")
     }
 
     /// For so long a query keeps a thread that others may wait for.
@@ -142,7 +164,7 @@ final class QueryContext: Sendable {
         within: @Sendable @escaping () -> TimeRange = { .all }
     ) async throws(QueryError) -> [Worker] {
         let next = Atomic(0)
-        let context = self
+        let (context, readAhead) = (self, scan.readAhead(mayStopEarly: reason == .limit))
         // `pace` is told how many units are done, and how long that took.
         let work = { @Sendable (isFirst: Bool, buffers: Reservation, pace: (Int, Duration) -> Void) async -> Result<Worker, QueryError> in
             defer { buffers.settle(at: 0) }
@@ -163,9 +185,11 @@ final class QueryContext: Sendable {
                     }
                     let missing = max(context.limits.workerBytes, 2 * scan.units[unit].bytes + 48 * scan.units[unit].rows) - buffers.bytes
                     if missing > 0 { try QueryError.underBudget { () throws(BudgetError) in try buffers.reserve(missing) } }
-                    do throws(StorageError) { try scan.read(unit, within: within(), into: &batch, statistics: &statistics) } catch {
-                        throw context.failure(error)
-                    }
+                    do throws(StorageError) {
+                        let held = try readAhead?.prepare(unit, isNeeded: isNeeded)
+                        try scan.read(unit, within: within(), into: &batch, statistics: &statistics)
+                        withExtendedLifetime(held) {}
+                    } catch { throw context.failure(error) }
                     statistics.metadataBytesProcessed += batch.metadataByteCount
                     try body(&worker, unit, batch)
                     // Matches that were interrupted have arbitrary results, which must not reach a cache.

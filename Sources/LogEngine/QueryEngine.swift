@@ -36,16 +36,27 @@ public struct QueryEngine: Sendable {
 
     /// Returns `.streams` for a log query, `.matrix` for a range query, and `.vector` or `.scalar` for an instant query.
     ///
-    /// - Parameter explains: the statistics get an `explanation`.
+    /// - Parameters:
+    ///   - explains: the statistics get an `explanation`. The query then runs on this node alone, where its stages are counted.
+    ///   - distributor: divides this same snapshot.
     public func run(
-        _ plan: QueryPlan, over snapshot: any LogSnapshot, explains: Bool = false
+        _ plan: QueryPlan, over snapshot: any LogSnapshot, explains: Bool = false, distributor: (any QueryDistributor)? = nil
     ) async throws(QueryError) -> (QueryResult, QueryStatistics) {
-        let ((result, traces), total) = try await run(snapshot, passes: plan.passes) { (context) async throws(QueryError) in
+        let distributing = explains ? nil : distributor.map { (query: plan.query, by: $0) }
+        let ((result, traces), total) = try await run(snapshot, passes: plan.passes, distributing: distributing) {
+            (context) async throws(QueryError) in
             (try await Self.evaluate(plan, context), context.traces)
         }
         var statistics = total
         if explains { statistics.explanation = PlanText(plan, traces: traces, total: statistics).lines }
         return (result, statistics)
+    }
+
+    /// Runs the task that a peer has sent for its share of a query, and returns the result for it.
+    public func runShare(_ bytes: [UInt8], over snapshot: any LogSnapshot) async throws(QueryError) -> [UInt8] {
+        let task: ShareTask
+        do throws(FormatError) { task = try ShareTask(bytes) } catch { throw QueryError(.badRequest, "invalid task of a peer: \(error)") }
+        return try await run(snapshot, passes: task.passes) { (context) async throws(QueryError) in try await task.run(context) }.0
     }
 
     private static func evaluate(_ plan: QueryPlan, _ context: QueryContext) async throws(QueryError) -> QueryResult {
@@ -120,9 +131,11 @@ public struct QueryEngine: Sendable {
     }
 
     private func run<T: Sendable>(
-        _ snapshot: any LogSnapshot, passes: Set<PlanPass>, _ body: @Sendable @escaping (QueryContext) async throws(QueryError) -> T
+        _ snapshot: any LogSnapshot, passes: Set<PlanPass>, distributing: (query: Query, by: any QueryDistributor)? = nil,
+        _ body: @Sendable @escaping (QueryContext) async throws(QueryError) -> T
     ) async throws(QueryError) -> (T, QueryStatistics) {
-        let context = QueryContext(snapshot, limits: limits, passes: passes, parallelism: parallelism, parts: parts)
+        let context = QueryContext(
+            snapshot, limits: limits, passes: passes, parallelism: parallelism, parts: parts, distributing: distributing)
         let start = ContinuousClock.now
         let outcome: Result<T, QueryError> = await withTaskExecutorPreference(pool) {
             await Budget.$current.withValue(context.budget) {

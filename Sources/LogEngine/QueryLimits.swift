@@ -1,4 +1,5 @@
 import LogModel
+import LogStorage
 
 /// What one query may cost. Zero means no limit, but for `entries` and `memoryBytes`. The defaults are Loki's where Loki has the limit.
 ///
@@ -19,8 +20,8 @@ public struct QueryLimits: Sendable, Equatable {
     /// Bytes that entries, samples and series of one query may take up at once, as the engine estimates them.
     public var memoryBytes = 512 << 20
 
-    /// The raw bytes after which a query is cut into another time slice, at the next start of a day.
-    public var sliceBytes = 4 << 30
+    /// The raw bytes after which a query is cut into another time slice.
+    public var sliceBytes = 64 << 30
 
     /// The minimum that a worker reserves for the block it reads.
     public var workerBytes = 0
@@ -32,4 +33,8 @@ public struct QueryLimits: Sendable, Equatable {
     public var aloneMax = Duration.zero
 
     public init() {}
+
+    func slicing(mayStopEarly: Bool) -> TimeSlicing {
+        TimeSlicing(rawBytes: sliceBytes, memoryBytes: TimeSlicing.memoryBytesDefault, firstSegments: mayStopEarly ? 4 : nil)
+    }
 }

@@ -43,6 +43,9 @@ public struct RecentlyUsed<Key: Hashable, Value> {
         if let entry = entries.removeValue(forKey: key) { bytes -= entry.bytes }
     }
 
+    /// In no order; this does not count as a use.
+    public var items: [(key: Key, value: Value)] { entries.map { ($0.key, $0.value.value) } }
+
     public mutating func removeAll(where isGone: (Key) -> Bool) {
         for key in entries.keys.filter(isGone) { remove(key) }
     }

@@ -20,6 +20,7 @@ extension LogStore {
             sealIfOld()
         case nil: sealIfOld()
         }
+        state.withLock { $0.wal.flushed.trim(headBytesMax: options.headBytesMax, now: clock.monotonic()) }
         return true
     }
 
@@ -48,10 +49,12 @@ extension LogStore {
     /// Verifies ownership and follows changes by other processes. Returns false when the store stops.
     func catalogPass() -> Bool {
         guard pause() else { return false }
+        peers.sweep()
+        if state.withLock({ $0.cluster.format >= .lifecycle }) { copies.disable() }
         do throws(StorageError) {
             try catalog.verifyOwnership()
             try following.follow()
-            publishRetention()
+            publishRetention(isCatalogCurrent: true)
         } catch { report(StorageEvent(error.kind == .unavailable ? .warning : .error, "catalog check failed", ["error": error.message])) }
         return true
     }
@@ -92,7 +95,7 @@ extension LogStore {
     /// Drops what has expired, merges what is due. Answers false when the store stops.
     func mergePass() -> Bool {
         dropExpired()
-        for step in [merger.rewriteOne, merger.mergeSome, { try self.merger.moveSome() }] as [() throws -> Bool] {
+        for step in [merger.rewriteOne, merger.mergeSome, { try self.merger.moveSome() }, summarizer.summarizeNext] as [() throws -> Bool] {
             do {
                 while try step() {
                     if objects.isLocal { collector.collect() }

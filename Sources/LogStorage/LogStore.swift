@@ -16,6 +16,7 @@ public final class LogStore: Sendable {
     let flusher: Flusher
     let indexer: HeadIndexer
     let merger: Merger
+    let summarizer: LabelSummarizer
     let cache: SegmentCache
     /// For records of the log.
     private let framing = ScratchPool()
@@ -30,7 +31,7 @@ public final class LogStore: Sendable {
     private let threads = Monitor(0)
     let following: Following
     let failover: Failover
-    let peerReader: CatchUp
+    let peers: PeerReader
     let copies: LogCopies
 
     /// Opens the store in a folder, replaying the log; blocks until that is done.
@@ -91,10 +92,14 @@ public final class LogStore: Sendable {
         let tail = if keepsLog { try opened.replay(logs, headBytesMax: options.headBytesMax) } else { try opened.beginElsewhere(logs) }
         opened.state.retention.grace = options.retentionGrace
         opened.state.retention.isNewStore = known.segments.isEmpty && opened.firstLog == nil && !known.others.contains(where: \.isFenced)
-        _ = opened.state.follow(known, peerWALs: [:], objects: objects, clock: clock)
+        _ = opened.state.follow(known, clock: clock)
         state = Monitor(opened.state)
-        catalog = CatalogWriter(catalog: source, state: state, objects: objects, cache: cache, clock: clock, checkOwner: checkOwner)
-        following = Following(catalog: catalog, bytesMax: options.othersBytesMax, onTakenOver: neighbours.onTakenOver)
+        let scheduler =
+            objects.isLocal
+            ? nil : ReadScheduler(requestsMax: options.readRequestsMax, bytesMax: options.readMemory.share(1.0 / 16, atMost: 256 << 20))
+        catalog = CatalogWriter(
+            catalog: source, state: state, objects: objects, scheduler: scheduler, cache: cache, clock: clock, checkOwner: checkOwner)
+        following = Following(catalog: catalog, onTakenOver: neighbours.onTakenOver)
         repair = CatalogRepair(catalog: catalog, following: following, report: report)
         collector = GarbageCollector(
             segments: stored, walObjects: neighbours.logs, walFiles: keepsLog ? logs : nil, catalog: catalog, following: following,
@@ -104,13 +109,15 @@ public final class LogStore: Sendable {
         indexer = HeadIndexer(state, cache: cache, budgets: budgets, options: options, clock: clock)
         merger = Merger(
             state: state, catalog: catalog, repair: repair, cache: cache, budgets: budgets, options: options, clock: clock, report: report)
+        summarizer = LabelSummarizer(catalog: catalog, budgets: budgets, options: options)
         failover = Failover(walObjects: SegmentStore(neighbours.logs), flusher: flusher, following: following, report: report)
-        peerReader = CatchUp(following, failover, ask: neighbours.ask)
-        copies = LogCopies(flushedLog: known.flushedLog, pieces: opened.pieces, clock: clock, isEnabled: known.node > 0)
+        peers = PeerReader(following, failover, neighbours: neighbours, bytesMax: options.othersBytesMax)
+        copies = LogCopies(
+            flushedLog: known.flushedLog, pieces: opened.pieces, clock: clock, isEnabled: known.node > 0 && known.format < .lifecycle)
         committer = LogCommitter(
             state: state, options: options, clock: clock, copies: copies, report: report, onTakenOver: neighbours.onTakenOver)
 
-        try reconcileAtStartup(opened)
+        try reconcileAtStartup(opened, listing: neighbours.listing())
         let end = max(tail, LogPlace(number: state.withLock { $0.wal.flushedLog }, length: 0))
         if keepsLog {
             committer.start { [state] in
@@ -129,9 +136,9 @@ public final class LogStore: Sendable {
         }
     }
 
-    private func reconcileAtStartup(_ opened: StoreOpening) throws(StorageError) {
+    private func reconcileAtStartup(_ opened: StoreOpening, listing: SegmentListing?) throws(StorageError) {
         collector.collectUnfinishedFiles()
-        do throws(StorageError) { try repair.run(walLimit: opened.firstLog.map { $0 - 1 } ?? .max) } catch {
+        do throws(StorageError) { try repair.run(walLimit: opened.firstLog.map { $0 - 1 } ?? .max, listing: listing) } catch {
             guard error.kind == .unavailable else { throw error }
             report(
                 StorageEvent(
@@ -203,16 +210,18 @@ public final class LogStore: Sendable {
 
     /// One tenant's data as it is now.
     ///
-    /// - Parameter lacking: a sentence for whoever reads the answer, when lines may be missing.
-    public func snapshot(tenant: String, lacking: String? = nil) -> any LogSnapshot {
-        StoreSnapshot(self, tenant: tenant, lacking: lacking)
+    /// - Parameters:
+    ///   - peers: from ``catchUp(tenant:demand:)``.
+    ///   - lacking: a sentence for whoever reads the answer, when lines may be missing.
+    public func snapshot(tenant: String, peers: PeerRows = PeerRows(), lacking: String? = nil) -> StoreSnapshot {
+        StoreSnapshot(self, tenant: tenant, peers: peers, lacking: lacking)
     }
 
-    /// Tenants with data, sorted.
+    /// Tenants with segments or with unflushed entries on this node, sorted.
     public func tenants() -> [String] {
         state.withLock { state in
-            var names = Set(state.segments.byTenant.keys)
-            for head in state.wal.heads + state.cluster.heads { names.formUnion(head.tenants.keys) }
+            var names = Set(state.segments.index.tenants.keys)
+            for head in state.wal.heads { names.formUnion(head.tenants.keys) }
             return names.sorted()
         }
     }
@@ -231,7 +240,7 @@ public final class LogStore: Sendable {
     }
 
     public var metrics: StorageMetrics {
-        let queued = committer.queuedBytes
+        let (queued, reads) = (committer.queuedBytes, catalog.segmentObjects.scheduler?.counts ?? (running: 0, waiting: 0))
         return state.withLock { state in
             var metrics = state.metrics
             let heads = state.wal.heads
@@ -240,15 +249,16 @@ public final class LogStore: Sendable {
             metrics.headStreams = heads.reduce(0) { $0 + $1.tenants.values.reduce(0) { $0 + $1.streams.count } }
             metrics.sealedHeads = state.wal.sealed.count
             metrics.queuedBytes = queued
-            let segments = state.segments.all
+            let segments = state.segments.index
             metrics.retiredSegments = state.segments.lifecycle.retired.count
             metrics.damagedObjects =
                 state.segments.unreadable.values.count(where: \.isCorrupt) + (state.segments.unidentified?.count ?? 0)
                 + state.segments.lifecycle.damagedWAL.count
             metrics.segments = segments.count
-            metrics.segmentBytes = segments.reduce(0) { $0 + $1.record.storedBytes }
-            metrics.segmentRawBytes = segments.reduce(0) { $0 + $1.record.rawBytes }
-            metrics.segmentRows = segments.reduce(0) { $0 + $1.record.rows }
+            metrics.segmentBytes = segments.totals.storedBytes
+            metrics.segmentRawBytes = segments.totals.rawBytes
+            metrics.segmentRows = segments.totals.rows
+            (metrics.readsRunning, metrics.readsWaiting, metrics.peerCacheBytes) = (reads.running, reads.waiting, peers.cachedBytes)
             return metrics
         }
     }

@@ -36,6 +36,9 @@ public struct StorageMetrics: Sendable, Equatable {
     public var retiredSegments = 0
     public var damagedObjects = 0
     public var retentionHeldBytes = 0
+    public var readsRunning = 0
+    public var readsWaiting = 0
+    public var peerCacheBytes = 0
 
     public init() {}
 }

@@ -30,9 +30,13 @@ public struct StorageOptions: Sendable {
     public var queueBytesMax = 64 << 20
     /// A log in a bucket gets an object at most so often …
     public var logObjectInterval: Int64 = 250_000_000
-    /// … or when so much waits.
+    /// … or at once when so many bytes of entries wait.
+    public var logObjectFullBytes = 768 << 10
+    /// A WAL object is put a second time when the first request takes so long; nil: never.
+    public var logHedgeAfter: Int64? = 500_000_000
+    /// The maximum size of a WAL object with several pushes.
     public var logObjectBytesMax = 8 << 20
-    /// What other servers over the catalog have in no segment yet is held here, too: no more than this, queries are refused then.
+    /// The unflushed entries of peers that are cached between queries.
     public var othersBytesMax = 512 << 20
     /// Raw bytes of a block: the unit of compression and of reading.
     public var blockBytes = 2 << 20
@@ -49,6 +53,10 @@ public struct StorageOptions: Sendable {
     public var mergeSegmentsMin = 8
     /// A merged segment holds at most so many raw bytes.
     public var mergeBytesMax = 2 << 30
+    /// A day is finished when it is over and has had no new segment for so long.
+    public var daySettleTime: Int64 = 600 * .nanosecondsPerSecond
+    /// Concurrent reads from a bucket.
+    public var readRequestsMax = 64
     /// How often merging, retention and head age are looked at.
     public var maintenanceInterval: Int64 = 5 * Timestamp.nanosecondsPerSecond
     /// Pushes are refused (503) when the disk has less than this left.

@@ -10,9 +10,18 @@ public final class ObjectPart: ObjectReader {
     public func invalidate() { whole.invalidate() }
 
     public func read(at offset: Int, into buffer: UnsafeMutableRawBufferPointer) throws(ObjectStoreError) {
-        guard offset >= 0 && offset <= range.count - buffer.count else {
-            throw ObjectStoreError(.notFound, "the part ends at byte \(range.count), before byte \(offset + buffer.count)")
+        try whole.read(at: start(offset, count: buffer.count), into: buffer)
+    }
+
+    public func readUncached(_ part: Range<Int>) throws(ObjectStoreError) -> [UInt8] {
+        let start = try start(part.lowerBound, count: part.count)
+        return try whole.readUncached(start..<start + part.count)
+    }
+
+    private func start(_ offset: Int, count: Int) throws(ObjectStoreError) -> Int {
+        guard offset >= 0 && offset <= range.count - count else {
+            throw ObjectStoreError(.notFound, "the part ends at byte \(range.count), before byte \(offset + count)")
         }
-        try whole.read(at: range.lowerBound + offset, into: buffer)
+        return range.lowerBound + offset
     }
 }

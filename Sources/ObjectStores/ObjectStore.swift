@@ -1,3 +1,5 @@
+import LogModel
+
 /// Why an object could not be had or put. A kind exists only where the caller acts differently on it.
 public struct ObjectStoreError: Error, Equatable, Sendable, CustomStringConvertible {
     public enum Kind: Equatable, Sendable {
@@ -38,6 +40,10 @@ public protocol ObjectStore: Sendable {
     ///
     /// - Parameter name: only those behind it, in the order of their bytes; empty: all.
     func list(_ prefix: String, after name: String) throws(ObjectStoreError) -> [String]
+    /// The same up to and including `last`, so that a long listing can be made in parts.
+    func list(_ prefix: String, after name: String, through last: String?) throws(ObjectStoreError) -> [String]
+    /// Returns a small object of unknown size, with one request and regardless of any cache.
+    func readAll(_ name: String) throws(ObjectStoreError) -> [UInt8]
 }
 
 /// An object store with the capability to delete. Of a live store only the garbage collector holds it (decision 0031).
@@ -56,6 +62,12 @@ extension DeletableStore {
 
 extension ObjectStore {
     public func list(_ prefix: String) throws(ObjectStoreError) -> [String] { try list(prefix, after: "") }
+
+    public func list(_ prefix: String, after name: String, through last: String?) throws(ObjectStoreError) -> [String] {
+        try list(prefix, after: name).filter { name in last.map { !Labels.bytesLess($0, name) } ?? true }
+    }
+
+    public func readAll(_ name: String) throws(ObjectStoreError) -> [UInt8] { try open(name).readAll() }
 
     public func open(_ name: String, size: Int) throws(ObjectStoreError) -> any ObjectReader { try open(name) }
 
@@ -82,10 +94,18 @@ public protocol ObjectReader: AnyObject, Sendable {
     func read(at offset: Int, into buffer: UnsafeMutableRawBufferPointer) throws(ObjectStoreError)
     /// Discards cached bytes after they have failed a checksum, so that a repaired object is read from the store.
     func invalidate()
+    /// Whether the range is in a local cache; nil: there is no cache.
+    func isCached(_ range: Range<Int>) -> Bool?
+    /// Reads bytes that are not worth caching.
+    func readUncached(_ range: Range<Int>) throws(ObjectStoreError) -> [UInt8]
 }
 
 extension ObjectReader {
     public func invalidate() {}
+
+    public func isCached(_ range: Range<Int>) -> Bool? { nil }
+
+    public func readUncached(_ range: Range<Int>) throws(ObjectStoreError) -> [UInt8] { try read(range) }
 
     public func readAll() throws(ObjectStoreError) -> [UInt8] { try read(0..<size()) }
 

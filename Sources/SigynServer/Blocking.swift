@@ -16,6 +16,12 @@ enum Blocking {
         await run(body, on: enqueue)
     }
 
+    /// The same under the current budget, for calls that end with it.
+    static func runUnderBudget<T: Sendable, E: Error>(_ body: @escaping @Sendable () throws(E) -> T) async -> Result<T, E> {
+        let budget = Budget.current
+        return await run { () throws(E) in try Budget.$current.withValue(budget) { Result(catching: body) }.get() }
+    }
+
     /// Runs `body` on a thread of its own: for what exists once and must not wait, such as the heartbeat or closing the store.
     static func runDedicated<T: Sendable, E: Error>(_ body: @escaping @Sendable () throws(E) -> T) async -> Result<T, E> {
         await run(body, on: OwnThread.start)

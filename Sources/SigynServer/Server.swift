@@ -59,7 +59,7 @@ public struct Server: Sendable {
         let inner = try await innerListener()
         noteLongReplay()
         Task { [context] in
-            event.yield(.opened(await Blocking.runDedicated { () throws(StorageError) in try Services(context) }))
+            event.yield(.opened(await Blocking.runDedicated { () throws(StorageError) in try Services.open(context) }))
         }
         for await event in events {
             switch event {
@@ -119,13 +119,21 @@ public struct Server: Sendable {
             let plan = context.descriptors
             let connections = ConnectionCounts(limit: plan.peerConnections, byAddress: 0, rejectedMax: 0, isLimitedByOpenFiles: true)
             listener = try HTTPListener(
-                inner, connections: connections, log: context.log, front: HTTPFront(answer: ClusterRoutes(context).answer))
+                inner, peerIdentity: { [context] in context.services?.cluster?.session.key?.identity }, connections: connections,
+                log: context.log, front: HTTPFront(answer: ClusterRoutes(context).answer))
         } catch { throw ServerError("cluster.listen: \(error)") }
         let port: Int
         do throws(ServerError) { port = try await listener.start() } catch {
             throw ServerError("cluster.listen: \(error.description.replacing("--listen", with: "cluster.listen"))")
         }
-        context.clusterAddress = config.cluster.address.isEmpty ? config.clusterHost + ":\(port)" : config.cluster.address
+        let host = config.clusterHost
+        context.clusterAddress = config.cluster.address.isEmpty ? host.address + ":\(port)" : config.cluster.address
+        let metadata: Logger.Metadata = ["address": "\(context.clusterAddress)", "listen": "\(config.cluster.listen)"]
+        if config.cluster.address.isEmpty, let doubt = host.doubt {
+            context.log.warning("peers on other machines may not reach this node, as \(doubt): set cluster.address", metadata: metadata)
+        } else {
+            context.log.info("peers reach this node at its cluster address", metadata: metadata)
+        }
         return listener
     }
 

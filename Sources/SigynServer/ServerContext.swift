@@ -81,7 +81,8 @@ final class ServerContext: Sendable {
     var notReadyReason: String? {
         switch phase {
         case .starting: "Sigyn is starting: the write-ahead log is being replayed"
-        case .ready(let services): services.store.fault?.message
+        case .ready(let services):
+            services.store.fault?.message ?? (services.store.cannotWrite ? "Sigyn cannot write its WAL: see its log for the cause" : nil)
         case .stopping: "Sigyn is stopping"
         }
     }

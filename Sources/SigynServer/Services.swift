@@ -5,6 +5,7 @@ import LogStorage
 import Logging
 import LokiAPI
 import ObjectStores
+import SharedCatalog
 
 /// What requests are answered with once the store is open: the assembly of the layers below.
 final class Services: Sendable {
@@ -18,10 +19,15 @@ final class Services: Sendable {
     private let queryService: QueryService
     private let tenants: TenantTable
     let deletes: DeleteRequests
+    let source: QueryDataSource
     let deleteWorker: DeleteWorker
     let ruler: Ruler
 
     /// Opens the store; blocks until the write-ahead log is replayed.
+    static func open(_ context: ServerContext) throws(StorageError) -> Services {
+        try JournalCatalog.$isStarting.withValue(true) { Result { () throws(StorageError) in try Services(context) } }.get()
+    }
+
     init(_ context: ServerContext) throws(StorageError) {
         config = context.loaded.config
         let log = context.log
@@ -29,15 +35,18 @@ final class Services: Sendable {
         tenants = context.tenants
         tenants.follow { [store] in store.setRetention($0.retention) }
         // Peers delete nothing until they know this node's policy.
-        store.publishRetention()
+        store.publishRetention(isCatalogCurrent: true)
         deletes = try DeleteRequests(config.deletes, store: store, clock: clock, log: log, pool: context.scheduler.pools.state)
         deleteWorker = DeleteWorker(deletes, store: store, log: log) { [cluster, store] in cluster?.flushOthers(store) ?? [] }
         store.followDeletes { [deletes] in deletes.follow($0) }
+        source = QueryDataSource(store: store, deletes: deletes, acceptsGaps: config.cluster.partialAnswers)
         intake = PushIntake(config, tenants: tenants, store: store, clock: clock, metrics: context.metrics, bounds: context.bounds)
         let scheduler = context.scheduler
-        tails = TailService(config, store: store, deletes: deletes, scheduler: scheduler, clock: clock, metrics: context.metrics)
-        queryService = QueryService(config, scheduler: scheduler, clock: clock, metrics: context.metrics)
-        let rules = RuleQueries(queryService, tenants: tenants, store: store, deletes: deletes)
+        tails = TailService(config, source: source, scheduler: scheduler, clock: clock, metrics: context.metrics)
+        queryService = QueryService(config, scheduler: scheduler, clock: clock, metrics: context.metrics) { [cluster, store] in
+            cluster?.distributor(of: $0, in: store)
+        }
+        let rules = RuleQueries(queryService, tenants: tenants, source: QueryDataSource(store: store, deletes: deletes, acceptsGaps: false))
         ruler = try Ruler(
             context, catalog: cluster?.session.catalog, work: { [store] in store.work }, clock: clock, query: rules.answer,
             newestLine: rules.newestLine)
@@ -48,7 +57,7 @@ final class Services: Sendable {
         let (config, address, log) = (context.loaded.config, context.clusterAddress, context.log)
         var options = config.storageOptions
         (options.readMemory, options.maintenanceMemory) = (context.scheduler.pools.reads, context.scheduler.pools.maintenance)
-        options.openSegmentsMax = context.descriptors.segments
+        (options.openSegmentsMax, options.readRequestsMax) = (context.descriptors.segments, context.descriptors.bucketReads)
         func open(
             catalog: @escaping () throws(CatalogError) -> any Catalog, checkOwner: @escaping OwnerCheck, neighbours: Neighbours
         ) throws -> LogStore {
@@ -82,55 +91,12 @@ final class Services: Sendable {
         cluster?.start(store) { [ruler] in await ruler.follow() }
     }
 
-    /// What a request of these tenants sees: all that was acknowledged before it came, by whichever server.
-    ///
-    /// - Parameters:
-    ///   - isLabelled: whether streams carry their tenant, where there are several.
-    ///   - takesParts: whoever asks wants an answer with a warning rather than none.
-    /// - Throws: ``APIError`` 503 when lines of other servers may be missing.
-    func snapshot(of tenants: [String], isLabelled: Bool = true, takesParts: Bool = false) async throws(APIError) -> any LogSnapshot {
-        snapshot(of: tenants, isLabelled: isLabelled, lacking: try await catchUp(takesParts: takesParts))
-    }
-
-    /// The same, with the warnings that a query of this time range would carry.
-    func snapshot(of tenants: [String], gapsIn time: TimeRange, isLabelled: Bool) async throws(APIError) -> (any LogSnapshot, [String]) {
-        let lacking = try await catchUp(takesParts: false)
-        let snapshot = snapshot(of: tenants, isLabelled: isLabelled, lacking: lacking)
-        return (snapshot, tenants.flatMap { store.warnings(tenant: $0, in: time, lacking: lacking) })
-    }
-
-    /// Returns a warning if the newest lines of other servers may be missing and the caller accepts that.
-    private func catchUp(takesParts: Bool) async throws(APIError) -> String? {
-        do throws(APIError) { try await Self.catchUp(store) } catch {
-            guard takesParts || config.cluster.partialAnswers else { throw error }
-            return "the newest lines may be missing: \(error.message)"
-        }
-        return nil
-    }
-
-    private func snapshot(of tenants: [String], isLabelled: Bool, lacking: String?) -> any LogSnapshot {
-        let parts = tenants.map { ($0, Self.snapshot(ofOne: $0, in: store, deletes, lacking: lacking)) }
-        return parts.count == 1 ? parts[0].1 : TenantUnion(parts: parts, isLabelled: isLabelled)
-    }
-
-    static func catchUp(_ store: LogStore) async throws(APIError) {
-        if let fault = store.fault { throw refusal(fault) }
+    /// Brings what other nodes have changed in the catalog, such as their delete requests.
+    func readCatalog() async throws(APIError) {
         if store.node == 0 { return }
-        if case .failure(let error) = await Blocking.run({ () throws(StorageError) in try store.catchUp() }) { throw refusal(error) }
-    }
-
-    static func snapshot(of tenant: String, in store: LogStore, _ deletes: DeleteRequests) async throws(APIError) -> any LogSnapshot {
-        try await catchUp(store)
-        return snapshot(ofOne: tenant, in: store, deletes)
-    }
-
-    /// Without the entries that requests to delete cover.
-    private static func snapshot(
-        ofOne tenant: String, in store: LogStore, _ deletes: DeleteRequests, lacking: String? = nil
-    ) -> any LogSnapshot {
-        let tombstones = deletes.tombstones(tenant)
-        let snapshot = store.snapshot(tenant: tenant, lacking: lacking)
-        return tombstones.isEmpty ? snapshot : TombstonedSnapshot(snapshot, without: tombstones)
+        if case .failure(let error) = await Blocking.runUnderBudget({ [store] () throws(StorageError) in try store.readCatalog() }) {
+            throw Self.refusal(error)
+        }
     }
 
     /// Ends what runs in the background, flushes, and lets the folder go.

@@ -187,7 +187,7 @@ extension Catalog {
         state = try state.applying(change)
         #expect(change.isIn(state))
         for spoil: (inout CatalogState) -> Void in [
-            { $0.segments = [] }, { $0.segments.append(Self.record(1)) }, { $0.flushedLog = 3 }, { $0.deletes = [] },
+            { $0.segments = [] }, { $0.segments.insert(Self.record(1)) }, { $0.flushedLog = 3 }, { $0.deletes = [] },
             { $0.deletes.append(Self.delete("b", created: 1)) },
         ] {
             var other = state

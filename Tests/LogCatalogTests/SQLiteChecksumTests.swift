@@ -84,7 +84,7 @@ import Testing
         let catalog = try SQLiteCatalog(path: path)
         #expect(try catalog.load() == state && catalog.rules() == rules)
         var change = CatalogChange()
-        change.retire([state.segments[0]], .replaced, at: 1)
+        change.retire([state.segments.inArrivalOrder[0]], .replaced, at: 1)
         try catalog.make(change)
         catalog.close()
         #expect(try SQLiteCatalog.read(path: path) == state.applying(change))

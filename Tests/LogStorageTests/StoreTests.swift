@@ -147,7 +147,7 @@ import Testing
         for day in 0..<100 { entries.append(time: Int64(day - 50) * UTCDay.nanoseconds + 7, line: "day \(day)") }
         try await store.append([StreamBatch(labels: Self.labels(1), entries: entries)], tenant: "t")
         try await store.flush()
-        let records = store.state.withLock { $0.segments.all.map(\.record) }
+        let records = store.liveSegments.map(\.record)
         #expect(records.count <= Flusher.segmentsPerTenantMax && records.count > 20)
         let sorted = records.sorted { $0.firstTime < $1.firstTime }
         #expect(zip(sorted, sorted.dropFirst()).allSatisfy { UTCDay.number($0.lastTime) < UTCDay.number($1.firstTime) })

@@ -47,7 +47,7 @@ import Testing
             #expect(added == [] || added == ["crc"])
         }
         let checkpoint = try Checkpoint.decode(#require(try bytes.get(Checkpoint.name(4))).bytes, Checkpoint.name(4))
-        #expect(checkpoint.format == .initial && checkpoint.lifecycle == Lifecycle() && checkpoint.segments.keys.sorted() == [2])
+        #expect(checkpoint.format == .initial && checkpoint.lifecycle == Lifecycle() && checkpoint.segments.map(\.id) == [2])
     }
 
     @Test func `the level rises when the last old node has left, with an entry that stops an old one`() throws {

@@ -218,7 +218,7 @@ import Testing
         let journal = BucketJournal(bytes)
         func move(_ ids: ClosedRange<UInt64>) throws {
             var state = CatalogState()
-            state.segments = ids.map { Self.segment($0) }
+            state.segments = SegmentIndex(ids.map { Self.segment($0) })
             try JournalCatalog.found(journal, bytes, clock: .system, with: JournalState(state, rules: RuleState()))
         }
         try move(1...3)
@@ -264,7 +264,7 @@ import Testing
 
     @Test func `a state reads back as it was, and damage is seen`() throws {
         var catalog = CatalogState()
-        catalog.segments = (1...50).map { Self.segment($0) }
+        catalog.segments = SegmentIndex((1...50).map { Self.segment($0) })
         catalog.sought = [77]
         var state = JournalState(catalog, rules: RuleState())
         state.number = 4608

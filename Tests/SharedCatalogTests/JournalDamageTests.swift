@@ -34,7 +34,7 @@ import Testing
     /// Reads the catalog as a starting node does.
     private func read() throws(CatalogError) -> JournalCatalog {
         let catalog = try JournalCatalog.open(journal, bytes, clock: .system, first: nil)
-        try catalog.verifyComplete()
+        try catalog.verifyComplete(through: catalog.highestNumber())
         return catalog
     }
 
@@ -122,7 +122,7 @@ import Testing
         let stored = MemoryBytes { name in isOn.withLock { $0 } && name.hasPrefix(failing) ? .fails : nil }
         let bytes = NonconformingBytes(bytes: stored, flaw: failing == "If-Match" ? .rejectsIfMatch : nil)
         let catalog = try JournalCatalog.open(BucketJournal(bytes), bytes, clock: .system, checkpointsEvery: 4)
-        catalog.reportCheckpointFailures { _ in failures.change { $0 += 1 } }
+        catalog.writeCheckpoints(inBackground: false) { _ in failures.change { $0 += 1 } }
         try catalog.begin(about: "test")
         isOn.change { $0 = true }
         for id in 2...12 as ClosedRange<UInt64> { #expect(catalog.commit(Self.flush(id)) == .done) }

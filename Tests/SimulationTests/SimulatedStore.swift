@@ -29,6 +29,8 @@ final class SimulatedStore {
     let time: TestClock
     private(set) var catalog: any Catalog
     private(set) var store: LogStore
+    /// What the last ``catchUp(_:)`` has brought.
+    private(set) var peers = PeerRows()
     var events: [StorageEvent] { log.events }
     private let log = EventLog()
     private let open: (any Catalog) throws -> LogStore
@@ -109,9 +111,14 @@ final class SimulatedStore {
         store = try open(catalog)
     }
 
+    func catchUp(_ demand: RowDemand = .everything) throws(StorageError) {
+        peers = store.catchUp(tenant: "t", demand: demand)
+        if let failure = peers.failure { throw failure }
+    }
+
     /// "stream time line" of every row, sorted.
     func rows(tenant: String = "t", in time: TimeRange = .all) throws -> [String] {
-        let snapshot = store.snapshot(tenant: tenant)
+        let snapshot = store.snapshot(tenant: tenant, peers: peers)
         let scan = try snapshot.scan(ScanRequest(matching: LabelMatching([]), time: time))
         var rows: [String] = []
         var batch = LogBatch()

@@ -33,11 +33,11 @@ final class AWSCaller: Sendable {
         var isSigned = true
         /// Long polls take longer than others.
         var timeoutSeconds: Double?
-        /// Nobody wants the answer afterwards: attempts end by then, and no further one begins.
-        var deadline: ContinuousClock.Instant?
+        /// When it is exhausted, attempts end and no further one begins.
+        var budget: Budget?
 
         /// Seconds until the deadline, if there is one.
-        var secondsLeft: Double? { deadline.map { ($0 - ContinuousClock.now) / .seconds(1) } }
+        var secondsLeft: Double? { budget?.nanosecondsLeft.map { Double($0) / 1e9 } }
     }
 
     /// Where the body of an answer goes: `begin` once per attempt that succeeds so far, then its parts. Either may answer false to stop.
@@ -117,6 +117,7 @@ final class AWSCaller: Sendable {
             else { throw failure }
             if let left = call.secondsLeft, left <= pause { throw failure }
             surroundings.pause(pause)
+            if call.budget?.failure != nil { throw failure }
             attempt += 1
         }
     }
@@ -136,6 +137,7 @@ final class AWSCaller: Sendable {
             timeoutSeconds: isStreamed ? nil : call.timeoutSeconds ?? options.timeoutSeconds,
             stallSeconds: call.timeoutSeconds.map { Int($0) } ?? options.stallSeconds)
         request.connectTimeoutSeconds = min(10, options.timeoutSeconds)
+        if let budget = call.budget { request.isCancelled = { ![nil, .timedOut].contains(budget.failure) } }
         if let left = call.secondsLeft {
             let left = max(0.001, left)
             request.timeoutSeconds = min(request.timeoutSeconds ?? left, left)

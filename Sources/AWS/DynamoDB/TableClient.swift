@@ -13,6 +13,7 @@ public final class TableClient: Sendable {
 
     private let caller: AWSCaller
     private let endpoint: Endpoint
+    private let surroundings: Surroundings
     public let name: String
 
     /// - Throws: `refused` when the options' endpoint is no address.
@@ -21,7 +22,7 @@ public final class TableClient: Sendable {
     ) throws(AWSError) {
         let address = options.endpoint ?? "https://dynamodb.\(options.region).\(Region.domain(options.region))"
         endpoint = try Endpoint(address)
-        self.name = name
+        (self.name, self.surroundings) = (name, surroundings)
         caller = AWSCaller(options, service: "dynamodb", chain: credentials, surroundings: surroundings)
     }
 
@@ -88,12 +89,21 @@ public final class TableClient: Sendable {
     /// - Parameter keys: those that are not there are fine.
     public func delete(_ keys: [Item]) throws(AWSError) {
         var left = keys.map { key in JSONValue.members([("DeleteRequest", .members([("Key", Self.json(key))]))]) }
+        var throttled = 0
         while !left.isEmpty {
             let part = Array(left.prefix(Self.batchMax))
             let answer = try perform("BatchWriteItem", [("RequestItems", .members([(name, .array(part))]))])
             left.removeFirst(part.count)
-            // What the service had no time for.
-            left += answer["UnprocessedItems"]?[name]?.array ?? []
+            let unprocessed = answer["UnprocessedItems"]?[name]?.array ?? []
+            left += unprocessed
+            throttled = unprocessed.isEmpty ? 0 : throttled + 1
+            if throttled == 0 { continue }
+            // DynamoDB processes at least one item of each call, so the retries need no limit unless a server breaks that rule.
+            var retry = caller.options.retry
+            if unprocessed.count < part.count { retry.attemptsMax = .max }
+            guard let pause = retry.pauseSeconds(after: throttled - 1, isThrottled: true, retryAfter: nil, random: surroundings.random())
+            else { throw AWSError(.unreachable, "BatchWriteItem on \(name): no item was processed") }
+            surroundings.pause(pause)
         }
     }
 

@@ -1,19 +1,20 @@
 import HTTPTransport
+import LogModel
 
 extension S3Client {
     /// - Parameters:
     ///   - range: bytes of the object; cut at its end. Nil: all of it.
     ///   - entityTag: the object must still be this one.
-    ///   - deadline: how long the answer is of use; nil: as long as the attempts take.
+    ///   - budget: its deadline and its cancellation end the request.
     /// - Throws: `notFound`, `preconditionFailed`, `badAnswer` when fewer bytes came than the range has within the object.
     public func get(
         _ bucket: String, _ key: String, range: Range<Int64>? = nil, ifMatch entityTag: String? = nil,
-        by deadline: ContinuousClock.Instant? = nil
+        under budget: Budget? = nil
     ) throws(AWSError) -> S3Object {
         if let range, range.isEmpty { return S3Object(head: try head(bucket, key), bytes: []) }
         let answer = try send { () throws(AWSError) in
             var call = try call("get", .get, bucket, key, headers: Self.headers(range: range, entityTag))
-            call.deadline = deadline
+            call.budget = budget
             return call
         }
         let head = S3ObjectHead(answer)

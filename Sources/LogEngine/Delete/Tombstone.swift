@@ -9,6 +9,7 @@ public struct Tombstone: Sendable {
 
     /// Unique within the process.
     let id = Self.ids.wrappingAdd(1, ordering: .relaxed).newValue
+    public let query: LogQuery
     let plan: PipelinePlan
     public let time: TimeRange
     /// A line on which a stage fails is not what somebody meant to delete, unless the query speaks of errors.
@@ -17,7 +18,7 @@ public struct Tombstone: Sendable {
     /// - Throws: ``QueryError`` when a stage does not compile.
     public init(_ query: LogQuery, time: TimeRange) throws(QueryError) {
         plan = try PipelinePlan(query, for: PipelinePlan.Demand(labels: .error, readsLine: false), passes: PlanPass.passes(plain: false))
-        self.time = time
+        (self.query, self.time) = (query, time)
         takesFailedRows = query.stages.contains { stage in
             if case .labelFilter(let filter) = stage { NameSet(filter.names).withError.overlaps(.error) } else { false }
         }

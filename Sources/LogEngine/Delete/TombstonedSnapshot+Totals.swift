@@ -65,7 +65,10 @@ extension TombstonedSnapshot {
             var earlier = try Self.eraser(Array(group.tombstones[..<number]), scan.streams)
             var batch = LogBatch()
             var statistics = QueryStatistics()
+            let readAhead = scan.readAhead(mayStopEarly: false)
             for unit in scan.units.indices {
+                let held = try readAhead?.prepare(unit) { _ in true }
+                defer { withExtendedLifetime(held) {} }
                 try scan.read(unit, into: &batch, statistics: &statistics)
                 let metadataBytes = batch.metadataSets.map { MetadataCodec.encode($0).count }
                 let counted = try TombstonedScan.covered(&earlier, batch)

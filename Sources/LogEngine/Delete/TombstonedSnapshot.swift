@@ -129,6 +129,8 @@ struct TombstonedScan: LogScan {
     var units: [ScanUnit] { inner.units }
     var planning: QueryStatistics { inner.planning }
 
+    func readAhead(mayStopEarly: Bool) -> (any UnitReadAhead)? { inner.readAhead(mayStopEarly: mayStopEarly) }
+
     /// Covered rows would be counted.
     func time(ofRow rows: Int) -> Timestamp? { nil }
 

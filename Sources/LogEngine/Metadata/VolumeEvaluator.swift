@@ -22,7 +22,15 @@ struct VolumeEvaluator {
         let buckets = TimeBuckets(request.time, step: request.step)
         // What lacks one of the target labels belongs to none of their groups.
         let matchers = request.matchers + request.targetLabels.map { Matcher($0, .notEqual, "") }
-        let scan = try context.scan(try PipelinePlan(LogQuery(matchers: matchers), passes: context.passes).request(request.time), .none)
+        let plan = try PipelinePlan(LogQuery(matchers: matchers), passes: context.passes)
+        var groups: [Labels: [Int: Int]] = [:]
+        for slice in context.slices(of: request.time, in: context.snapshot) {
+            try await add(try context.scan(plan.request(slice), .none), buckets, to: &groups)
+        }
+        return answer(groups, buckets)
+    }
+
+    private func add(_ scan: any LogScan, _ buckets: TimeBuckets, to groups: inout [Labels: [Int: Int]]) async throws(QueryError) {
         let known = scan.knownVolumes(buckets)
         let workers = try await context.forEachUnit(
             scan, make: { (_) throws(QueryError) in Worker() },
@@ -32,7 +40,6 @@ struct VolumeEvaluator {
                 try context.reserve((worker.bytes.count - before) * 64)
             },
             isNeeded: { unit in known.rest[unit] != nil }, reason: .counted)
-        var groups: [Labels: [Int: Int]] = [:]
         var last = (stream: -1, groups: [Labels]())
         func add(_ bytes: Int, at place: Place) throws(QueryError) {
             if place.stream != last.stream {
@@ -47,8 +54,8 @@ struct VolumeEvaluator {
         for volume in known.volumes { try add(volume.bytes, at: Place(stream: volume.stream, bucket: volume.bucket)) }
         for worker in workers {
             for (place, bytes) in worker.bytes.sorted(by: { $0.key.stream < $1.key.stream }) { try add(bytes, at: place) }
+            context.release(worker.bytes.count * 64)
         }
-        return answer(groups, buckets)
     }
 
     /// Adds lines and metadata, as directories count them.

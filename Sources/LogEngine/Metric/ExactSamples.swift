@@ -11,9 +11,9 @@ final class ExactSamples: Sendable {
     let share: Int
     private let taken = Atomic(0)
 
-    init(_ context: QueryContext) {
+    init(_ context: QueryContext, countMax given: Int? = nil) {
         let (threads, memory) = (max(1, context.parallelism), context.limits.memoryBytes)
-        countMax = max(Self.perThread, min(threads * Self.perThread, memory > 0 ? memory / Self.sampleBytes : .max))
+        countMax = given ?? max(Self.perThread, min(threads * Self.perThread, memory > 0 ? memory / Self.sampleBytes : .max))
         share = countMax / threads
     }
 

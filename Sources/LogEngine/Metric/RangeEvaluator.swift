@@ -48,20 +48,48 @@ struct RangeEvaluator {
         return try evaluate(partial.series)
     }
 
+    /// - Parameter countMax: that of the node that has received the query.
+    func exactSamples(countMax: Int? = nil) -> ExactSamples? {
+        function.remainder == .near ? ExactSamples(context, countMax: countMax) : nil
+    }
+
     func gather() async throws(QueryError) -> RangePartial {
-        let exact = function.remainder == .near ? ExactSamples(context) : nil
+        let (exact, times) = (exactSamples(), aggregation.times(start: grid.start, end: grid.end))
         var all = RangePartial()
-        for slice in context.slices(of: aggregation.times(start: grid.start, end: grid.end)) {
-            try context.reserve(all.merge(try await partial(of: slice, exact), grid))
-            // All or none, whichever the workers have put together on their way.
-            if let exact, let panes, all.rows > exact.countMax { context.release(try all.condense(panes, context)) }
+        let kind = ShareTask.Kind.range(
+            number: context.traces.count - 1, range: aggregation.range, grid: grid, isInPieces: isInPieces,
+            exactSamplesMax: exact?.countMax ?? 0)
+        for round in context.rounds(of: times) {
+            try await context.evaluate(
+                round, matching: plan.pipeline.matching, task: { function.dependsOnOrder ? nil : context.task(kind, in: round) },
+                local: { snapshot async throws(QueryError) in try await gather(round, of: snapshot, exact, into: &all) },
+                receive: { reader in
+                    try all.merge(&reader, grid, context: context)
+                    try condenseIfTooMany(&all, exact)
+                })
         }
         return all
     }
 
+    /// Adds the rows of a snapshot, slice by slice.
+    func gather(_ time: TimeRange, of snapshot: any LogSnapshot, _ exact: ExactSamples?, into all: inout RangePartial)
+        async throws(QueryError)
+    {
+        for slice in context.slices(of: time, in: snapshot) {
+            try context.reserve(all.merge(try await partial(of: slice, in: snapshot, exact), grid))
+            try condenseIfTooMany(&all, exact)
+        }
+    }
+
+    /// All or none, whichever the workers have put together on their way.
+    private func condenseIfTooMany(_ all: inout RangePartial, _ exact: ExactSamples?) throws(QueryError) {
+        if let exact, let panes, all.rows > exact.countMax { context.release(try all.condense(panes, context)) }
+    }
+
     /// What the rows of one time slice come to.
-    private func partial(of time: TimeRange, _ exact: ExactSamples?) async throws(QueryError) -> RangePartial {
-        let scan = try context.scan(plan.pipeline.request(time), plan.pipeline.leeway)
+    private func partial(of time: TimeRange, in snapshot: any LogSnapshot, _ exact: ExactSamples?) async throws(QueryError) -> RangePartial
+    {
+        let scan = try context.scan(plan.pipeline.request(time), plan.pipeline.leeway, of: snapshot)
         let (evaluator, shared) = (self, Shared())
         let merge = { @Sendable [context, grid] (sink: inout RangeSink) throws(QueryError) in
             let batch = try sink.drain()
@@ -93,7 +121,7 @@ struct RangeEvaluator {
         }
         var partial = shared.partial.withLock { exchange(&$0, with: RangePartial()) }
         partial.rows = workers.reduce(0) { $0 + $1.sink.passed }
-        if !function.isAbsence { partial.atCuts = try leftOut(of: Set(workers.flatMap(\.cutUnits)), in: time) }
+        if !function.isAbsence { partial.atCuts = try leftOut(of: Set(workers.flatMap(\.cutUnits)), in: time, snapshot) }
         return partial
     }
 
@@ -135,12 +163,12 @@ struct RangeEvaluator {
     }
 
     /// What was counted of these blocks and is not to be: ``InstantSplit``. There is hardly ever any.
-    private func leftOut(of units: Set<Int>, in time: TimeRange) throws(QueryError) -> [RangeSink.Series] {
+    private func leftOut(of units: Set<Int>, in time: TimeRange, _ snapshot: any LogSnapshot) throws(QueryError) -> [RangeSink.Series] {
         guard let split, !units.isEmpty else { return [] }
         var worker = try worker()
         var (batch, statistics) = (LogBatch(), QueryStatistics())
         do {
-            let scan = try context.snapshot.scan(plan.pipeline.request(time))
+            let scan = try snapshot.scan(plan.pipeline.request(time))
             // Numbers differ from those of the first scan, which may have ruled units out.
             for unit in scan.units.indices where units.contains(scan.units[unit].arrival) {
                 try context.check()

@@ -13,6 +13,8 @@ struct StepCounts: Sendable {
         (changes[0], changes[range.count]) = (count, -count)
     }
 
+    init(changes: [Int64], from start: Int) { (self.changes, points) = (changes, start..<start + changes.count) }
+
     /// The number and its points, if it is the same at all of them and zero elsewhere.
     var single: (count: Int64, points: Range<Int>)? {
         guard let first = changes.first, changes.count > 1, changes[changes.count - 1] == -first else { return nil }

@@ -14,12 +14,14 @@ public struct QueryPlan: Sendable {
     }
 
     let root: Root
+    let query: Query
     let passes: Set<PlanPass>
 
     /// - Parameter passes: by default all, or none for a plain request.
     /// - Throws: `.badRequest` for a query that does not compile.
     public init(_ request: LogQueryRequest, passes: Set<PlanPass>? = nil) throws(QueryError) {
         self.passes = passes ?? PlanPass.passes(plain: request.plain)
+        query = .log(request.query)
         root = .log(request, try PipelinePlan(request, passes: self.passes))
     }
 
@@ -29,41 +31,79 @@ public struct QueryPlan: Sendable {
                 .badRequest, "exceeded maximum resolution of 11,000 points per time series. Try increasing the value of the step parameter")
         }
         self.passes = passes ?? PlanPass.passes(plain: request.plain)
+        query = .metric(request.query)
         root = .range(try MetricPlan(request.query, passes: self.passes), grid)
     }
 
     public init(_ request: InstantQueryRequest, passes: Set<PlanPass>? = nil) throws(QueryError) {
         self.passes = passes ?? PlanPass.passes(plain: request.plain)
+        query = .metric(request.query)
         root = .instant(try MetricPlan(request.query, passes: self.passes), StepGrid(at: request.time))
     }
 
-    /// Returns the raw bytes of the blocks that the plan would read. It blocks where segment directories are not in memory.
-    ///
-    /// - Parameter workers: each reads a block before the limit can be known to be reached.
-    public func estimatedBytes(in snapshot: any LogSnapshot, workers: Int) throws(StorageError) -> Int {
+    /// What it needs of the unflushed entries of peers.
+    public var rowDemand: RowDemand {
         switch root {
         case .log(let request, let pipeline):
-            let limit = pipeline.keepsAllRows && request.endsAtLimit ? request.limit : .max
+            let isLimited = pipeline.leeway.rowsMax != nil && request.interval <= 0 && (1...1 << 20).contains(request.limit)
+            let limit = isLimited ? RowDemand.Limit(rows: request.limit, isNewestFirst: request.direction == .backward) : nil
+            return RowDemand(selections: [pipeline.selection], in: request.time, .lines, limit: limit)
+        case .range(let plan, let grid), .instant(let plan, let grid):
+            var (selections, detail) = ([RowDemand.Selection](), RowDemand.Detail.lengths)
+            for pipeline in plan.ranges.map(\.pipeline) {
+                if !selections.contains(pipeline.selection) { selections.append(pipeline.selection) }
+                if pipeline.leeway.readsLines(for: pipeline.request(.all)) || !pipeline.fieldFilters.isEmpty { detail = .lines }
+            }
+            let times = plan.ranges.map { $0.aggregation.times(start: grid.start, end: grid.end) }
+            return RowDemand(
+                selections: selections, in: TimeRange(start: times.map(\.start).min() ?? 0, end: times.map(\.end).max() ?? 0), detail)
+        }
+    }
+
+    /// Returns the raw bytes that the plan would read, without a request to a bucket. They are those of the matching blocks if the query is one
+    /// slice whose directories are at hand, and otherwise those of all segments.
+    ///
+    /// - Parameter workers: each reads a block before the limit can be known to be reached.
+    public func estimatedBytes(in snapshot: any LogSnapshot, workers: Int, limits: QueryLimits = QueryLimits()) throws(StorageError) -> Int
+    {
+        func bytes(_ pipeline: PipelinePlan, _ time: TimeRange, order: ScanRequest.Order = .oldestFirst, limit: Int = .max)
+            throws(StorageError) -> Int
+        {
+            var extents = snapshot.extents(in: time)
+            var slices = limits.slicing(mayStopEarly: limit < .max).slices(of: time, extents, order: order)
+            if limit < .max {
+                slices = [slices[0]]
+                extents.removeAll { !slices[0].overlaps(first: $0.first, last: $0.last) }
+            }
+            guard slices.count == 1, extents.allSatisfy(\.isAtHand) else {
+                let all: Double = extents.reduce(0) { $0 + Double($1.rawBytes) * time.share(ofFirst: $1.first, last: $1.last) }
+                let forLimit = Double(workers) * Double(limits.workerBytes) + 1024 * Double(limit)
+                return Int(min(all, forLimit, 1e18))
+            }
             var (rows, bytes) = (0, 0)
-            for (number, unit) in try snapshot.scan(pipeline.request(request.time, order: request.order), pipeline.leeway).units
-                .enumerated()
-            {
+            for (number, unit) in try snapshot.scan(pipeline.request(slices[0], order: order), pipeline.leeway).units.enumerated() {
                 if rows >= limit && number >= workers { break }
                 (rows, bytes) = (rows + unit.rows, bytes &+ unit.bytes)
             }
             return bytes
+        }
+        switch root {
+        case .log(let request, let pipeline):
+            return try bytes(
+                pipeline, request.time, order: request.order, limit: pipeline.keepsAllRows && request.endsAtLimit ? request.limit : .max)
         case .range(let plan, let grid), .instant(let plan, let grid):
-            var bytes = 0
+            var sum = 0
             for range in plan.ranges {
-                let request = range.pipeline.request(range.aggregation.times(start: grid.start, end: grid.end))
-                for unit in try snapshot.scan(request, range.pipeline.leeway).units { bytes &+= unit.bytes }
+                sum = min(1 << 60, sum + (try bytes(range.pipeline, range.aggregation.times(start: grid.start, end: grid.end))))
             }
-            return bytes
+            return sum
         }
     }
 }
 
 extension PipelinePlan {
+    var selection: RowDemand.Selection { RowDemand.Selection(matching.matchers, conditions: conditions) }
+
     init(_ request: LogQueryRequest, passes: Set<PlanPass>) throws(QueryError) {
         try self.init(request.query, for: Demand(limit: request.limit), passes: passes)
     }

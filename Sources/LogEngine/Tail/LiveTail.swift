@@ -8,6 +8,8 @@ import LogStorage
 ///     while let delivery = await feed.next() { send(try tail.lines(of: delivery)) }
 public struct LiveTail {
     private let matching: LabelMatching
+    /// What it needs of the entries that peers acknowledge.
+    public let rowDemand: RowDemand
     private var pipeline: RowPipeline
     private let categorizeLabels: Bool
 
@@ -15,6 +17,7 @@ public struct LiveTail {
     public init(_ query: LogQuery, categorizeLabels: Bool) throws(QueryError) {
         let plan = try PipelinePlan(query, passes: PlanPass.passes(plain: false))
         (matching, pipeline) = (plan.matching, RowPipeline(plan))
+        rowDemand = RowDemand(selections: [plan.selection], in: .all, .lines)
         self.categorizeLabels = categorizeLabels
     }
 

@@ -15,6 +15,8 @@ public final class Budget: Sendable {
     public let overhead: MemoryPool
     /// Essential work, such as a flush, is counted but never denied memory.
     public let isEssential: Bool
+    /// Whose turn the work takes where tenants share a resource.
+    public let tenant: String
     private let own: MemoryPool
     private let shared = Atomic(0)
     private let origin = ContinuousClock.now
@@ -28,17 +30,25 @@ public final class Budget: Sendable {
     ///   - limit: the maximum of ``memory``, and its setting; 0 is no limit.
     ///   - timeout: nanoseconds; 0 is no deadline.
     public init(
-        pool: MemoryPool = MemoryPool(), limit: (bytes: Int, setting: String) = (0, ""), timeout: Int64 = 0, isEssential: Bool = false
+        pool: MemoryPool = MemoryPool(), limit: (bytes: Int, setting: String) = (0, ""), timeout: Int64 = 0, isEssential: Bool = false,
+        tenant: String = ""
     ) {
         own = MemoryPool(limit.setting, limit: limit.bytes, parent: pool)
         memory = Reservation(in: own)
         overhead = MemoryPool(parent: pool.root)
-        self.isEssential = isEssential
+        (self.isEssential, self.tenant) = (isEssential, tenant)
         expiry = Atomic(timeout > 0 ? timeout : .max)
     }
 
     /// Returns an empty reservation for overhead of the current work.
     public static func reservation() -> Reservation { Reservation(in: current?.overhead ?? MemoryPool()) }
+
+    /// Reserves overhead that the current work can do without, such as read-ahead; nil if that would leave little room for what it needs.
+    public static func spareReservation(_ bytes: Int) -> Reservation? {
+        if let root = current?.overhead.root, root.limit > 0, root.usedBytes + bytes > root.limit / 3 * 2 { return nil }
+        let reservation = reservation()
+        return reservation.reserveIfPossible(bytes) ? reservation : nil
+    }
 
     /// Checks the current budget, if there is one.
     public static func check() throws(BudgetError) { try current?.check() }

@@ -12,6 +12,7 @@ final class CatalogWriter: Sendable {
 
     let state: Monitor<StoreState>
     let objects: SegmentStore
+    let segmentObjects: SegmentObjects
     let cache: SegmentCache
     let clock: WallClock
     private let catalog: any Catalog
@@ -20,12 +21,14 @@ final class CatalogWriter: Sendable {
     private let undecided = Monitor<Commit?>(nil)
 
     init(
-        catalog: any Catalog, state: Monitor<StoreState>, objects: SegmentStore, cache: SegmentCache, clock: WallClock,
+        catalog: any Catalog, state: Monitor<StoreState>, objects: SegmentStore, scheduler: ReadScheduler?, cache: SegmentCache,
+        clock: WallClock,
         checkOwner: @escaping OwnerCheck
     ) {
         (self.catalog, self.state, self.objects, self.cache, self.clock, self.checkOwner) = (
             catalog, state, objects, cache, clock, checkOwner
         )
+        segmentObjects = SegmentObjects(objects, scheduler: scheduler)
     }
 
     /// The time for evidence, which ignores clock jumps.
@@ -88,9 +91,8 @@ final class CatalogWriter: Sendable {
     private func finish(_ commit: Commit, isCommitted: Bool) {
         let change = commit.change
         guard isCommitted else { return objects.abandon(commit.isWrittenHere ? change.adding.map(\.objectID) : []) }
-        let added = LiveSegment.make(change.adding, store: objects)
         state.change { state in
-            state.apply(change, added: added, clock: clock)
+            state.apply(change, clock: clock)
             commit.apply(&state)
         }
         for id in change.removing { cache.forget(id) }

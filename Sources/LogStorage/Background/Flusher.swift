@@ -24,8 +24,9 @@ struct Flusher: Sendable {
             var change = CatalogChange(adding: try write(head), flushedLog: head.lastLog)
             let storedBytes = change.adding.reduce(0) { $0 + $1.storedBytes }
             change.node = state.withLock { $0.cluster.node }
-            try catalog.commit(change, isWrittenHere: true) { [rawBytes = head.bytes] state in
-                state.wal.completeFlush()
+            try catalog.commit(change, isWrittenHere: true) { [rawBytes = head.bytes, clock = catalog.clock] state in
+                let flushed = state.wal.completeFlush()
+                if state.cluster.node > 0 { state.wal.flushed.add(flushed, headBytesMax: options.headBytesMax, now: clock.monotonic()) }
                 state.metrics.flushes += 1
                 state.metrics.flushedRawBytes += rawBytes
                 state.metrics.flushedStoredBytes += storedBytes
@@ -52,7 +53,9 @@ struct Flusher: Sendable {
     /// Entries of a head as segments that no catalog names yet.
     func write(_ head: Head) throws(StorageError) -> [SegmentRecord] {
         try repair.ensureStarted()
-        let hasOlderReaders = state.withLock { $0.cluster.format < .lifecycle }
+        let (cluster, highest) = state.withLock { ($0.cluster, $0.segments.index.highestOrder) }
+        let hasOlderReaders = cluster.format < .lifecycle
+        let order = ArrivalOrder.ofFlush(after: highest, node: cluster.node, isCluster: cluster.node > 0 && !hasOlderReaders)
         var parts = head.tenants.keys.sorted().flatMap { tenant in
             let entries = head.tenants[tenant]!
             let bytes = entries.streams.reduce(0) { $0 + $1.bytes }
@@ -68,7 +71,7 @@ struct Flusher: Sendable {
         do {
             return try budgets.run(.flush, memoryBytes: head.memoryBytes, rawBytes: head.bytes) {
                 for part in parts {
-                    let origin = { (id: UInt64) in SegmentOrigin.flushed(id, log: head.lastLog, logBytes: head.lastLogBytes) }
+                    let origin = { (id: UInt64) in SegmentOrigin.flushed(id, log: head.lastLog, logBytes: head.lastLogBytes, order: order) }
                     _ = try batch.write(tenant: part.tenant, bytes: part.bytes, options: options, version: part.version, origin: origin) {
                         try head.tenants[part.tenant]!.write(time: part.time, to: $0)
                     }

@@ -6,85 +6,121 @@ enum MergePlan {
     /// What one pass takes: many small groups go into one object, and are named by one change of the catalog.
     private static let batchBytes = 16 << 20
 
-    /// Groups that are due, no more than one of each tenant. Tenants come in order, so that none is forgotten while others push; those that have none
-    /// are not looked at again before something changes.
+    /// A day that has fewer raw bytes is merged into one segment, however small the gain.
+    private static let smallDayBytes = 16 << 20
+
+    /// What a plan depends on besides the segments.
+    struct Conditions {
+        var unreadable: Set<UInt64> = []
+        /// By segment, what merging it needs, as far as that is known.
+        var memory: [UInt64: Int] = [:]
+        /// Other nodes merge the same day. Runs then have a fixed length, so that all nodes cut them at the same places.
+        var isShared = false
+        /// No more segments are expected, so all that are small are merged, whatever their level.
+        var isFinished = false
+    }
+
+    /// Runs that are due and this node's, no more than one of each tenant. Tenants come in order, so that none is forgotten while others push.
     ///
-    /// - Parameter room: the maximum stored bytes of all groups.
-    static func due(_ state: inout StoreState, options: StorageOptions, room: Int) -> [[LiveSegment]] {
-        var groups: [[LiveSegment]] = []
+    /// - Parameter room: the maximum stored bytes of all runs.
+    static func due(_ state: inout StoreState, options: StorageOptions, room: Int, clock: WallClock) -> [[SegmentRecord]] {
+        var groups: [[SegmentRecord]] = []
         var (bytes, room) = (0, room)
-        let (work, unreadable) = (state.cluster.work, Set(state.segments.unreadable.keys))
-        for tenant in state.segments.unmerged.sorted() {
-            let segments = state.segments[tenant]
-            guard
-                let run = next(
-                    segments.map(\.record), options: options, unreadable: unreadable, memory: state.segments.mergeMemory,
-                    isOurs: { work.isOurs("\(tenant)/\($0)") })
-            else {
-                state.segments.unmerged.remove(tenant)
+        let work = state.cluster.work
+        var conditions = Conditions(
+            unreadable: Set(state.segments.unreadable.keys), memory: state.segments.mergeMemory, isShared: !state.cluster.peers.isEmpty)
+        for key in state.segments.schedule.due(at: clock.monotonic()) where key.tenant != groups.last?.first?.tenant {
+            let days = state.segments.days(of: key.tenant)
+            let wait = state.segments.schedule.timeUntilFinished(key, settleTime: options.daySettleTime, clock: clock)
+            conditions.isFinished = wait == 0
+            let runs = runs(of: key.day, among: days, options: options, conditions)
+            guard let run = runs.first(where: { work.isOurs("merge/\($0[0].id)") }) else {
+                if wait > 0 {
+                    state.segments.schedule.postpone(key, until: clock.monotonic().saturatingAdd(wait))
+                    continue
+                }
+                // The merges of other nodes bring the day back.
+                if runs.isEmpty { state.segments.schedule.finish(key) } else { state.segments.schedule.postpone(key, until: .max) }
+                if runs.isEmpty && days.day(key.day).map(LabelSummaries.isWorthwhile) == true {
+                    state.segments.schedule.unsummarized.insert(key)
+                }
                 continue
             }
             let stored = run.reduce(0) { $0 + $1.storedBytes }
             if stored > room { continue }
             room -= stored
-            let ids = Set(run.map(\.id))
-            groups.append(segments.filter { ids.contains($0.record.id) })
+            groups.append(run)
             bytes += run.reduce(0) { $0 + $1.rawBytes }
             if bytes >= batchBytes { break }
         }
         return groups
     }
 
-    /// Neighbours in arrival order, of one tenant, one level and one UTC day, enough of them and not too large together; nil when
-    /// nothing is due.
+    /// Returns the disjoint runs of one day that are due: neighbours in arrival order that are not too large together.
     ///
-    /// - Parameters:
-    ///   - segments: all of a tenant.
-    ///   - memory: by segment, what merging it needs, as far as that is known.
-    ///   - isOurs: whether this server merges those of a day.
-    static func next(
-        _ segments: [SegmentRecord], options: StorageOptions, unreadable: Set<UInt64> = [], memory: [UInt64: Int] = [:],
-        isOurs: (Int64) -> Bool = { _ in true }
-    ) -> [SegmentRecord]? {
-        for (_, sameDay) in Dictionary(grouping: segments, by: { UTCDay.number($0.firstTime) }).sorted(by: { $0.key < $1.key }) {
-            for readable in sameDay.split(whereSeparator: { unreadable.contains($0.id) }) {
-                if let run = dueRun(readable, options, memory), isSafe(run, among: segments), isOurs(UTCDay.number(run[0].firstTime)) {
-                    return run
-                }
-            }
+    /// - Parameter days: all of the tenant.
+    static func runs(of day: Int64, among days: [SegmentIndex.Day], options: StorageOptions, _ conditions: Conditions = Conditions())
+        -> [[SegmentRecord]]
+    {
+        let readable = (days.day(day)?.records ?? []).split { conditions.unreadable.contains($0.id) }
+        func admitted(_ runs: [[SegmentRecord]]) -> [[SegmentRecord]] {
+            runs.compactMap { fitting($0, options, conditions.memory) }.filter { isSafe($0, among: days) }
         }
-        return nil
+        let byLevel = admitted(readable.flatMap { runsOfOneLevel($0, options, isShared: conditions.isShared) })
+        return byLevel.isEmpty && conditions.isFinished ? admitted(readable.flatMap { remainders($0, options) }) : byLevel
     }
 
-    private static func dueRun(_ segments: ArraySlice<SegmentRecord>, _ options: StorageOptions, _ memory: [UInt64: Int])
-        -> [SegmentRecord]?
+    /// A run is due with `mergeSegmentsMin` segments, or with half as many if the next one would not fit.
+    private static func runsOfOneLevel(_ segments: ArraySlice<SegmentRecord>, _ options: StorageOptions, isShared: Bool)
+        -> [[SegmentRecord]]
     {
-        var run: [SegmentRecord] = []
-        /// The first two or more neighbours of a due run that fit into memory together.
-        func admitted() -> [SegmentRecord]? {
-            guard run.count >= options.mergeSegmentsMin else { return nil }
-            for start in run.indices {
-                var room = options.mergeMemoryMax
-                let fitting = run[start...].prefix { segment in
-                    room -= memory[segment.id] ?? 0
-                    return room >= 0
-                }
-                if fitting.count >= 2 { return Array(fitting) }
-            }
-            return nil
+        var (runs, run, bytes) = ([[SegmentRecord]](), [SegmentRecord](), 0)
+        func close(isFull: Bool) {
+            if run.count >= (isFull ? max(2, options.mergeSegmentsMin / 2) : options.mergeSegmentsMin) { runs.append(run) }
+            (run, bytes) = ([], 0)
         }
-        var bytes = 0
         for segment in segments {
             if let level = run.first?.level, level != segment.level || bytes + segment.rawBytes > options.mergeBytesMax {
-                if let admitted = admitted() { return admitted }
-                run = []
-                bytes = 0
+                close(isFull: level == segment.level)
             }
             if segment.rawBytes >= options.mergeBytesMax { continue }
             run.append(segment)
             bytes += segment.rawBytes
+            if isShared && run.count == options.mergeSegmentsMin { close(isFull: false) }
         }
-        return admitted()
+        close(isFull: false)
+        return runs
+    }
+
+    /// What is left of a finished day. A large segment is not rewritten just to add a few late entries.
+    private static func remainders(_ segments: ArraySlice<SegmentRecord>, _ options: StorageOptions) -> [[SegmentRecord]] {
+        var runs: [[SegmentRecord]] = []
+        for var rest in segments.split(whereSeparator: { $0.rawBytes >= options.mergeBytesMax / 2 }) {
+            while !rest.isEmpty {
+                var bytes = 0
+                let run = rest.prefix { segment in
+                    bytes += segment.rawBytes
+                    return bytes <= options.mergeBytesMax
+                }
+                rest = rest[run.endIndex...]
+                let total = run.reduce(0) { $0 + $1.rawBytes }
+                runs += run.split { total > smallDayBytes && $0.rawBytes > total / 8 * 7 }.filter { $0.count > 1 }.map(Array.init)
+            }
+        }
+        return runs
+    }
+
+    /// The first two or more neighbours of a run that fit into memory together.
+    private static func fitting(_ run: [SegmentRecord], _ options: StorageOptions, _ memory: [UInt64: Int]) -> [SegmentRecord]? {
+        for start in run.indices {
+            var room = options.mergeMemoryMax
+            let fitting = run[start...].prefix { segment in
+                room -= memory[segment.id] ?? 0
+                return room >= 0
+            }
+            if fitting.count >= 2 { return Array(fitting) }
+        }
+        return nil
     }
 
     /// An estimate of what a segment adds to a merge: its directory, its streams in the new one while that is built and encoded, and a block.
@@ -96,12 +132,17 @@ enum MergePlan {
 
     /// A segment that arrived between two of the run and shares their time would change places with one of them: lines of one
     /// timestamp would change their order.
-    private static func isSafe(_ run: [SegmentRecord], among all: [SegmentRecord]) -> Bool {
+    private static func isSafe(_ run: [SegmentRecord], among days: [SegmentIndex.Day]) -> Bool {
         let ids = Set(run.map(\.id))
         let orders = run.map(\.order).min()!...run.map(\.order).max()!
         let first = run.map(\.firstTime).min()!
         let last = run.map(\.lastTime).max()!
-        return !all.contains { !ids.contains($0.id) && orders.contains($0.order) && $0.firstTime <= last && $0.lastTime >= first }
+        return !days.contains { day in
+            day.first <= last && day.last >= first
+                && day.records[day.records.partition { $0.order < orders.lowerBound }...].prefix { orders.contains($0.order) }.contains {
+                    !ids.contains($0.id) && $0.firstTime <= last && $0.lastTime >= first
+                }
+        }
     }
 }
 
@@ -111,4 +152,10 @@ extension StorageOptions {
         let formatMax = 2 * SegmentFormat.directoryBytesMax
         return maintenanceMemory.limit == 0 ? formatMax : min(formatMax, maintenanceMemory.limit - headBytesMax)
     }
+
+    /// The values that the writer of a segment holds before it writes a group of the ID index; each takes about 16 bytes.
+    var idGroupKeysMax: Int { min(4 << 20, max(1 << 16, mergeMemoryMax / 128)) }
+
+    /// The bytes that a merge reads ahead in each of its sources, twice.
+    func readAheadBytes(sources: Int) -> Int { min(8 << 20, max(256 << 10, mergeMemoryMax / 8 / max(1, sources))) }
 }

@@ -30,12 +30,15 @@ struct Merger: Sendable {
         let room = try room(keeping: options.diskReserveBytes)
         let groups = state.withLock { state in
             state.segments.retryUnreadable(now: clock.monotonic())
-            return MergePlan.due(&state, options: options, room: room)
+            return MergePlan.due(&state, options: options, room: room, clock: clock)
         }
         if groups.isEmpty { return false }
-        try replace(groups.map { Group(sources: $0, level: $0.map(\.record.level).max()! + 1) })
+        try replace(groups.map { Group(sources: $0.map(live), level: $0.map(\.level).max()! + 1) })
         return true
     }
+
+    /// Needs no pin: only maintenance retires local segments.
+    private func live(_ record: SegmentRecord) -> LiveSegment { LiveSegment(record, in: catalog.segmentObjects) }
 
     /// Returns how many stored bytes may be rewritten; the result may be somewhat larger than its sources.
     func room(keeping reserve: Int = 0) throws(StorageError) -> Int { max(0, try catalog.objects.freeBytes() - reserve) / 5 * 4 }
@@ -53,14 +56,14 @@ struct Merger: Sendable {
             let (room, now, retired) = (try room(), catalog.now, Dictionary(grouping: set.lifecycle.retired.values, by: \.object))
             // After a merge the other segments of the object usually follow soon.
             let isDue = { (old: Retirement) in old.reason != .replaced || now.saturatingSubtract(old.time) >= 3600 * .nanosecondsPerSecond }
-            let candidates = set.partlyDeadObjects().filter { object, segments in
-                let isWanted =
-                    urgent?.contains(object) ?? (cluster.work.isOurs("\(object)") && retired[object]?.contains(where: isDue) != false)
-                return isWanted && segments.allSatisfy { set.unreadable[$0.record.id] == nil }
-                    && segments.reduce(0) { $0 + $1.record.storedBytes } <= room
+            let wanted = set.partlyDeadObjects.filter { object in
+                urgent?.contains(object) ?? (cluster.work.isOurs("\(object)") && retired[object]?.contains(where: isDue) != false)
+            }
+            let candidates = Dictionary(grouping: set.index.segments(inObjects: wanted), by: \.objectID).filter { _, segments in
+                segments.allSatisfy { set.unreadable[$0.id] == nil } && segments.reduce(0) { $0 + $1.storedBytes } <= room
             }
             guard let segments = candidates.min(by: { $0.key < $1.key })?.value else { return false }
-            try replace(segments.map { Group(sources: [$0], level: $0.record.level) })
+            try replace(segments.map { Group(sources: [live($0)], level: $0.level) })
             return true
         }
     }
@@ -69,9 +72,7 @@ struct Merger: Sendable {
     func moveCorrupt(outOf objects: Set<UInt64>) throws(StorageError) -> Bool {
         try maintain { () throws(StorageError) in
             let set = state.withLock { $0.segments }
-            let corrupt = set.byTenant.values.joined().filter {
-                objects.contains($0.record.objectID) && set.unreadable[$0.record.id]?.isCorrupt == true
-            }
+            let corrupt = set.index.segments(inObjects: objects).filter { set.unreadable[$0.id]?.isCorrupt == true }.map(live)
             for segment in corrupt {
                 var copy = segment.record
                 (copy.id, copy.place) = (state.withLock { $0.segments.takeIDs(1).lowerBound }, nil)
@@ -108,9 +109,10 @@ struct Merger: Sendable {
     private func rewriteNext() throws(StorageError) -> Bool {
         let (set, retention, cluster) = state.withLock { ($0.segments, $0.retention, $0.cluster) }
         let (view, room) = (retention.deletable(cluster, clock: clock), try roomForRemoval())
-        for (tenant, segments) in set.byTenant {
+        for (tenant, days) in set.index.tenants {
             let horizon = view.horizon(of: tenant)
             if horizon.isOff || !cluster.work.isOurs(tenant) { continue }
+            let segments = days.lazy.filter { horizon.periodsPassed(since: $0.first) > 0 }.flatMap(\.records).map(live)
             for segment in segments where set.unreadable[segment.record.id] == nil && segment.record.storedBytes <= room {
                 let last = segment.record.lastTime
                 let passed = horizon.periodsPassed(since: last)
@@ -180,6 +182,11 @@ struct Merger: Sendable {
 
     /// Opens the sources of a group and reserves the memory of their merge. Returns nil if several do not fit; the next plan knows their sizes.
     private func admit(_ sources: [LiveSegment], _ memory: Reservation) throws(StorageError) -> [SegmentReader]? {
+        let objects = sources.map(\.object)
+        let ahead = zip(sources, objects).map {
+            $0.isRemote && !cache.isOpen($0.record.id) ? $1.prefetch([$0.openingRange], caches: false) : []
+        }
+        defer { withExtendedLifetime((objects, ahead)) {} }
         var readers: [SegmentReader] = []
         for source in sources {
             let reader = try cache.reader(source)
@@ -217,7 +224,8 @@ struct Merger: Sendable {
                 }
                 let streams = readers.reduce(0) { $0 + $1.directory.streams.count }
                 let version = SegmentFormat.version(names: names.count, streams: streams, hasOlderReaders: hasOlderReaders)
-                let cursors = try readers.map { try SegmentCursor($0) }
+                let readAhead = readers.map { SequentialReadAhead($0, bytes: options.readAheadBytes(sources: readers.count)) }
+                let cursors = try zip(readers, readAhead).map { try SegmentCursor($0, readAhead: $1) }
                 let parts = zip(group.sources, cursors).map { ($0.record.id, $0.record.order, $1.reader.directory.origin) }
                 let origin = SegmentOrigin(replacing: parts, level: group.level, log: log)
                 let fill = { (writer: SegmentWriter) in

@@ -3,6 +3,7 @@ import LogModel
 /// Walks the rows of one segment in its own order, a block in memory at a time: for merging.
 final class SegmentCursor {
     let reader: SegmentReader
+    private let readAhead: SequentialReadAhead?
     private let scratch = Scratch()
     private var nextBlock = 0
     private var run = 0
@@ -14,8 +15,8 @@ final class SegmentCursor {
     /// Of the current rows.
     private(set) var labels = Labels()
 
-    init(_ reader: SegmentReader) throws(StorageError) {
-        self.reader = reader
+    init(_ reader: SegmentReader, readAhead: SequentialReadAhead? = nil) throws(StorageError) {
+        (self.reader, self.readAhead) = (reader, readAhead)
         try loadBlock()
     }
 
@@ -51,6 +52,7 @@ final class SegmentCursor {
             rows = 0..<0
             return
         }
+        readAhead?.advance(to: nextBlock)
         columns = try reader.readEntries(nextBlock, into: &entries, scratch: scratch, isMoving: true)
         run = 0
         enter(reader.directory.blocks[nextBlock].runs[0], at: 0)

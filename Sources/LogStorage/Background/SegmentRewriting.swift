@@ -29,6 +29,8 @@ public final class SegmentRewriting {
     private let reader: SegmentReader
     private let scratch = Scratch()
     private var nextBlock = 0
+    /// Once it is known that all blocks are read.
+    private var readAhead: SequentialReadAhead?
     private var output: Output?
 
     /// Whether the block read last is in the output.
@@ -72,6 +74,7 @@ public final class SegmentRewriting {
             nextBlock += 1
         }
         guard nextBlock < blocks else { return false }
+        readAhead?.advance(to: nextBlock)
         try reader.read(nextBlock, into: &batch, scratch: scratch)
         batch.selection = nil
         batch.openRows = .untested
@@ -93,6 +96,7 @@ public final class SegmentRewriting {
         if rows.isEmpty { return }
         if output == nil {
             try begin()
+            readAhead = SequentialReadAhead(reader, bytes: store.options.readAheadBytes(sources: 1))
             for block in 0..<nextBlock - 1 { try copy(block, without: []) }
         }
         try copy(nextBlock - 1, without: rows)
@@ -114,6 +118,7 @@ public final class SegmentRewriting {
 
     private func copy(_ number: Int, without rows: [UInt32]) throws(StorageError) {
         guard let output else { return }
+        readAhead?.advance(to: number)
         try reader.readEntries(number, into: &output.entries, scratch: scratch)
         var (start, next) = (0, 0)
         for run in reader.directory.blocks[number].runs {
@@ -160,7 +165,7 @@ public final class SegmentRewriting {
     }
 
     private func replace(_ old: SegmentRecord, with new: SegmentRecord?) throws(StorageError) -> Outcome {
-        let isThere = store.state.withLock { state in state.segments[old.tenant].contains { $0 === live } }
+        let isThere = store.state.withLock { $0.segments.index.contains(id: old.id) }
         guard isThere else {
             if let new { store.objects.abandon([new.objectID]) }
             return .superseded
@@ -180,15 +185,15 @@ extension LogStore {
     /// Numbers of a tenant's segments that have entries in `time`, in the order they arrived. Not in it: what is in memory, so ``flush()``
     /// comes first.
     public func segments(tenant: String, in time: TimeRange) -> [UInt64] {
-        state.withLock { state in
-            state.segments[tenant].map(\.record).filter { time.overlaps(first: $0.firstTime, last: $0.lastTime) }.map(\.id)
-        }
+        state.withLock { $0.segments.days(of: tenant) }.records(in: time).map(\.id)
     }
 
     /// Nil: there is no such segment any more.
     public func rewriting(segment id: UInt64, tenant: String) throws(StorageError) -> SegmentRewriting? {
-        let live = state.withLock { state in state.segments[tenant].first { $0.record.id == id } }
-        guard let live else { return nil }
+        let live = state.withLock { state in
+            state.segments.index[id: id].map { state.segments.pinned(tenant, in: catalog.segmentObjects).live($0) }
+        }
+        guard let live, live.record.tenant == tenant else { return nil }
         return try SegmentRewriting(self, live)
     }
 

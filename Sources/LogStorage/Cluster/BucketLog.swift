@@ -46,11 +46,7 @@ struct BucketLog: Sendable {
 
     /// Nil: nothing is there.
     private func read(_ number: UInt64) throws(ObjectStoreError) -> [UInt8]? {
-        do throws(ObjectStoreError) {
-            let reader = try objects.open(name(number))
-            let size = try reader.size()
-            return size == 0 ? [] : try reader.read(0..<size)
-        } catch {
+        do throws(ObjectStoreError) { return try objects.readAll(name(number)) } catch {
             if error.kind == .notFound { return nil }
             throw error
         }
@@ -99,7 +95,7 @@ struct BucketLog: Sendable {
         var contents = Contents(last: position)
         do throws(ObjectStoreError) {
             let found = try numbers(behind: position)
-            let read = try OwnThread.map(found, threads: 16) { (number) throws(ObjectStoreError) in try self.read(number) }
+            let read = try OwnThread.map(found, threads: 32) { (number) throws(ObjectStoreError) in try self.read(number) }
             var sizes: [UInt64: Int] = [:]
             for (number, bytes) in zip(found, read) {
                 if number != contents.last &+ 1 || bytes == nil { contents.missing.append(contents.last &+ 1) }

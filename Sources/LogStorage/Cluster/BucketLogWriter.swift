@@ -6,6 +6,7 @@ final class BucketLogWriter: LogWriter {
     private let log: BucketLog
     private let options: StorageOptions
     private let clock: WallClock
+    private let hedging: Hedging
     private(set) var end: LogPlace
     /// An object that was put, and nobody knows whether it is there.
     private var undecided: [UInt8]?
@@ -16,6 +17,7 @@ final class BucketLogWriter: LogWriter {
         self.end = end
         self.options = options
         self.clock = clock
+        hedging = Hedging(after: options.logHedgeAfter)
     }
 
     var bytesMax: Int { options.logObjectBytesMax }
@@ -47,7 +49,9 @@ final class BucketLogWriter: LogWriter {
             object.replaceSubrange(
                 ..<WALFormat.headerBytes, with: WALFormat.header(number: number, previous: end.number, previousLength: end.length))
             let standing: BucketLog.Standing
-            do throws(ObjectStoreError) { standing = try log.put(object, at: number) } catch {
+            // The put is conditional and both attempts have the same bytes, so it does not matter which of them arrives.
+            let outcome = hedging.run { [log, object] in Result { () throws(ObjectStoreError) in try log.put(object, at: number) } }
+            do throws(ObjectStoreError) { standing = try outcome.get() } catch {
                 throw LogFailure(
                     .unknown, "the log cannot be written to the bucket (\(error.message)): send this push again, a copy counts once")
             }

@@ -26,7 +26,7 @@ struct Failover: Sendable {
         }
         var head = Head(generation: 0, lastLog: contents.last)
         for piece in contents.pieces {
-            for record in try OtherLog.records(of: piece, node: node) { head.insert(record.entries, tenant: record.tenant, now: now) }
+            for record in try piece.records(ofNode: node) { head.insert(record.entries, tenant: record.tenant, now: now) }
         }
         var change = CatalogChange(adding: head.isEmpty ? [] : try flusher.write(head))
         change.takenLog = CatalogChange.TakenLog(of: node, from: peer.flushedLog, to: contents.last)

@@ -26,7 +26,7 @@ public struct LogExcerpt: Equatable, Sendable {
     }
 }
 
-/// What stands in this server's log and in no segment, as the bytes that were written: others ask for it, since a line counts from its 204 on.
+/// What stands in this server's log and in no segment, as the bytes that were written: for peers of an older release.
 final class LogCopies: Sendable {
     private struct Held {
         var end: LogPlace
@@ -53,18 +53,18 @@ final class LogCopies: Sendable {
 
     private let clock: WallClock
     private let state: Mutex<State>
-    private let isEnabled: Bool
+    private let isEnabled: Atomic<Bool>
 
-    /// - Parameter isEnabled: false on a single node, which no peer can join.
+    /// - Parameter isEnabled: false where no such peer can join.
     init(flushedLog: UInt64, pieces: [LogPiece] = [], clock: WallClock, isEnabled: Bool = true) {
-        self.isEnabled = isEnabled
+        self.isEnabled = Atomic(isEnabled)
         self.clock = clock
         state = Mutex(State(flushedLog: flushedLog, pieces: pieces.map { Held(end: $0.end, records: [$0.records]) }))
     }
 
     /// To be called before anybody hears that the records are there.
     func add(_ records: [[UInt8]], end: LogPlace) {
-        guard isEnabled else { return }
+        guard isEnabled.load(ordering: .relaxed) else { return }
         let now = clock.monotonic()
         state.withLock { state in
             state.pieces.append(Held(end: end, records: records))
@@ -82,7 +82,11 @@ final class LogCopies: Sendable {
         }
     }
 
-    func excerpt(behind place: LogPlace) -> LogExcerpt {
+    /// Call it when the last older node has gone.
+    func disable() { if isEnabled.exchange(false, ordering: .relaxed) { state.withLock { $0.pieces = [] } } }
+
+    func excerpt(behind place: LogPlace) -> LogExcerpt? {
+        guard isEnabled.load(ordering: .relaxed) else { return nil }
         let (flushedLog, held) = state.withLock { state in
             (state.flushedLog, state.pieces[state.pieces.partition { $0.end <= place }...])
         }

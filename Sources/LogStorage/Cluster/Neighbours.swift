@@ -8,8 +8,12 @@ public struct Neighbours: Sendable {
     public var logs: any DeletableStore
     /// This server's log lies on its own disk.
     public var keepsLog: Bool
-    /// What another server has in its log behind a place; nil: it does not answer.
-    public var ask: @Sendable (OtherServer, LogPlace) -> LogExcerpt?
+    /// Asks a peer for unflushed entries; nil: it does not answer.
+    public var ask: @Sendable (OtherServer, RowRequest) -> RowExcerpt?
+    /// Asks a node of an older release for all of its WAL after a place.
+    public var askLog: @Sendable (OtherServer, LogPlace) -> LogExcerpt? = { _, _ in nil }
+    /// Returns, once, the listing of the store that was made when this node joined.
+    public var listing: @Sendable () -> SegmentListing? = { nil }
     /// Another server has taken this one for dead: all that it had is in the catalog, and it has to begin anew.
     public var onTakenOver: @Sendable () -> Void
 
@@ -17,7 +21,8 @@ public struct Neighbours: Sendable {
     public static var singleNode: Neighbours { Neighbours(logs: MemoryStore(), keepsLog: true) }
 
     public init(
-        logs: any DeletableStore, keepsLog: Bool = false, ask: @escaping @Sendable (OtherServer, LogPlace) -> LogExcerpt? = { _, _ in nil },
+        logs: any DeletableStore, keepsLog: Bool = false,
+        ask: @escaping @Sendable (OtherServer, RowRequest) -> RowExcerpt? = { _, _ in nil },
         onTakenOver: @escaping @Sendable () -> Void = {}
     ) {
         self.logs = logs

@@ -18,6 +18,11 @@ public struct SharedWork: Equatable, Sendable {
         return living.allSatisfy { $0 == node || Self.weight(piece, $0) < ours }
     }
 
+    /// The nodes in the order in which they are responsible for a piece.
+    static func ranking(_ nodes: [UInt64], for piece: String) -> [UInt64] {
+        nodes.map { (weight(piece, $0), $0) }.sorted(by: >).map(\.1)
+    }
+
     /// The same in every process: FNV-1a, then the bits are spread.
     private static func weight(_ piece: String, _ node: UInt64) -> UInt64 {
         var hash: UInt64 = 0xCBF2_9CE4_8422_2325

@@ -9,6 +9,7 @@ final class ColumnBlockEncoder {
         var index: BlockIndex
         var grams: [UInt8]
         var keys: [UInt8]
+        var ids: [UInt64]
         /// Its columns were taken over from other blocks.
         var isMoved = false
     }
@@ -28,9 +29,10 @@ final class ColumnBlockEncoder {
     private let zstd: Zstd
     private let level: Int32
     private let version: UInt32
+    private let indexesIDs: Bool
 
-    init(zstd: Zstd, level: Int32, version: UInt32 = SegmentFormat.version) {
-        (self.zstd, self.level, self.version) = (zstd, level, version)
+    init(zstd: Zstd, level: Int32, version: UInt32 = SegmentFormat.version, indexesIDs: Bool = false) {
+        (self.zstd, self.level, self.version, self.indexesIDs) = (zstd, level, version, indexesIDs)
     }
 
     /// Of the segment, in the order they came.
@@ -42,6 +44,7 @@ final class ColumnBlockEncoder {
             times.withUnsafeBufferPointer { timesBuffer -> Encoded? in
                 guard let base = buffer.baseAddress, let firstTime = timesBuffer.baseAddress else { return nil }
                 var encoder = ColumnEncoder(lines: base, times: firstTime, version: version)
+                encoder.keys.indexesIDs = indexesIDs
                 Self.cut(base, ends, cut, &parser, &miner)
                 layout.beginBlock()
                 let codes = miner.codes(&layout)
@@ -63,6 +66,7 @@ final class ColumnBlockEncoder {
         guard let codes = rows.codes(&layout), rows.times == times else { return nil }
         return try? times.withUnsafeBufferPointer { timesBuffer -> Encoded? in
             var encoder = ColumnEncoder(lines: Stored<UInt8>.none.buffer.baseAddress!, times: timesBuffer.baseAddress!, version: version)
+            encoder.keys.indexesIDs = indexesIDs
             var index = BlockIndex(templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
             let columns = try rows.values(layout, codes: codes, lineBytes: lineBytes)
             for values in columns {
@@ -113,7 +117,9 @@ final class ColumnBlockEncoder {
             index.frames.append(ColumnFrames.Range(storedBytes: bytes.count, rawBytes: frame.bytes.count))
             stored.append(contentsOf: bytes)
         }
-        return Encoded(stored: stored, index: index, grams: encoder.grams.finish(), keys: encoder.keys.finish(), isMoved: isMoved)
+        return Encoded(
+            stored: stored, index: index, grams: encoder.grams.finish(), keys: encoder.keys.finish(), ids: encoder.keys.ids,
+            isMoved: isMoved)
     }
 
     /// Whether a reader of the columns gets the very lines.

@@ -83,7 +83,7 @@ final class ColumnIndex: Sendable {
         }
     }
 
-    func proof(_ number: Int, filters: [UInt8]) throws(FormatError) -> BlockProof? {
-        try block(number).map { BlockProof(index: $0, filters: filters, map: map, number: number) }
+    func proof(_ number: Int, filters: any SkipFilters) throws(FormatError) -> BlockProof? {
+        try block(number).map { BlockProof(index: $0, filters: filters, map: map, number: filters.isDryRun ? nil : number) }
     }
 }

@@ -1,3 +1,4 @@
+import LogCatalog
 import LogModel
 import Synchronization
 
@@ -24,18 +25,22 @@ public final class BatchFeed: Sendable {
         var bytes = 0
         var reader: CheckedContinuation<Void, Never>?
         var isClosed = false
+        /// By peer, the place in its WAL up to which its entries are in the snapshot or published.
+        var peerPlaces: [UInt64: LogPlace] = [:]
     }
 
     /// Dropped entries that a delivery names at most.
     public static let droppedNamedMax = 1000
 
     let tenant: String
+    /// What peers are asked for.
+    let demand: RowDemand
     private let bytesMax: Int
     private let pool: MemoryPool
     private let state = Mutex(State())
 
-    init(tenant: String, bytesMax: Int, pool: MemoryPool = MemoryPool()) {
-        self.pool = pool
+    init(tenant: String, demand: RowDemand = .everything, bytesMax: Int, pool: MemoryPool = MemoryPool()) {
+        (self.pool, self.demand) = (pool, demand)
         self.tenant = tenant
         self.bytesMax = bytesMax
     }
@@ -88,6 +93,19 @@ public final class BatchFeed: Sendable {
             defer { state.reader = nil }
             return state.reader
         }
+    }
+
+    var peerPlaces: [UInt64: LogPlace] { state.withLock { $0.peerPlaces } }
+
+    /// Continues after a snapshot that has these rows and these peers' segments.
+    func follow(_ rows: PeerRows, among peers: [OtherServer]) {
+        let places = peers.map { ($0.node, max(rows.logs[$0.node]?.end ?? LogPlace(after: 0), LogPlace(after: $0.flushedLog))) }
+        state.withLock { $0.peerPlaces = Dictionary(places) { $1 } }
+    }
+
+    func publish(_ rows: PeerRows, among peers: [OtherServer]) {
+        state.withLock { state in state.peerPlaces = rows.logs.mapValues(\.end).filter { node, _ in peers.contains { $0.node == node } } }
+        for (_, log) in rows.logs.sorted(by: { $0.key < $1.key }) { for piece in log.pieces { publish(piece.entries)?.resume() } }
     }
 
     func close() {

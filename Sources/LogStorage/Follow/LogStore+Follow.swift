@@ -6,11 +6,15 @@ extension LogStore {
     /// End it with ``unfollow(_:)``.
     ///
     /// - Parameters:
+    ///   - peers: from ``catchUp(tenant:demand:isTail:)``, for the snapshot.
+    ///   - demand: what the feed needs of the entries of peers.
     ///   - bytesMax: the memory of the pushes that wait for the reader; further ones are dropped.
     ///   - pool: shared by all feeds; pushes for which it has no room are dropped, too.
-    public func follow(tenant: String, bytesMax: Int, pool: MemoryPool = MemoryPool()) -> (snapshot: any LogSnapshot, feed: BatchFeed) {
-        let feed = BatchFeed(tenant: tenant, bytesMax: bytesMax, pool: pool)
-        return (StoreSnapshot(self, tenant: tenant, follower: feed), feed)
+    public func follow(
+        tenant: String, peers: PeerRows = PeerRows(), demand: RowDemand = .everything, bytesMax: Int, pool: MemoryPool = MemoryPool()
+    ) -> (snapshot: any LogSnapshot, feed: BatchFeed) {
+        let feed = BatchFeed(tenant: tenant, demand: demand, bytesMax: bytesMax, pool: pool)
+        return (StoreSnapshot(self, tenant: tenant, peers: peers, follower: feed), feed)
     }
 
     /// Forgets a feed; its reader gets nil.

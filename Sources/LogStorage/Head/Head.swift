@@ -28,13 +28,18 @@ struct Head: Sendable {
 
     var isEmpty: Bool { rows == 0 }
 
+    /// In the WAL, after its last entry.
+    var end: LogPlace { LogPlace(number: lastLog, length: lastLogBytes) }
+
     /// What `storage.head_max` is compared with. It also bounds the WAL, which a replay reads into memory.
     var size: Int { max(memoryBytes, walBytes / 2) }
 
-    mutating func insert(_ entries: PushedEntries, tenant: String, now: Timestamp) {
+    /// - Parameter end: of their write in the WAL, if peers may ask for what is new.
+    mutating func insert(_ entries: PushedEntries, tenant: String, now: Timestamp, end: LogPlace? = nil) {
         if entries.isEmpty { return }
         // A new tenant costs its dictionary entry and the headers of its arrays.
         let before = tenants[tenant]?.memoryBytes ?? -512
+        if let end { tenants[tenant, default: HeadColumns()].mark(end: end) }
         tenants[tenant, default: HeadColumns()].append(entries)
         memoryBytes += (tenants[tenant]?.memoryBytes ?? 0) - before
         bytes += entries.byteCount

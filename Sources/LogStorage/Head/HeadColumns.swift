@@ -36,6 +36,27 @@ struct HeadColumns: Sendable {
         var next: Int32 = -1
     }
 
+    /// The extent of the chunks at one moment.
+    struct Mark: Sendable {
+        fileprivate var chunks: Int32 = 0
+        fileprivate var open: Int32 = -1
+        fileprivate var openRows: Int32 = 0
+
+        /// Before all rows.
+        init() {}
+
+        fileprivate init(chunks: Int32, open: Int32, openRows: Int32) { (self.chunks, self.open, self.openRows) = (chunks, open, openRows) }
+
+        /// The rows of a run that were appended afterwards.
+        func newRows(of run: Run) -> Range<Int> {
+            run.chunk >= Int(chunks) ? run.rows : run.chunk == Int(open) ? run.rows.clamped(to: Int(openRows)..<Int.max) : 0..<0
+        }
+    }
+
+    /// Each line is replaced by its ``LineDigest``; sizes are those of the lines.
+    let isDigested: Bool
+    /// For each write to the WAL of a cluster node, its end and the extent before its entries.
+    private var marks: [(end: LogPlace, before: Mark)] = []
     private(set) var streams: [Stream] = []
     private(set) var chunks: [EntryColumns] = []
     /// An estimate of the memory of rows, labels and indexes.
@@ -44,6 +65,25 @@ struct HeadColumns: Sendable {
     private var links: [Link] = []
     /// The chunk that takes small pushes.
     private var open = -1
+
+    init(isDigested: Bool = false) { self.isDigested = isDigested }
+
+    /// Call it before appending the entries of a WAL write.
+    mutating func mark(end: LogPlace) {
+        if marks.last?.end == end { return }
+        marks.append((end, Mark(chunks: Int32(chunks.count), open: Int32(open), openRows: Int32(open < 0 ? 0 : chunks[open].count))))
+        memoryBytes += MemoryLayout<(LogPlace, Mark)>.stride
+    }
+
+    /// Where the entries after a place of the WAL begin; nil: there are none.
+    func mark(after place: LogPlace) -> Mark? { marks[marks.partition { $0.end <= place }...].first?.before }
+
+    /// Lines and metadata.
+    func byteCount(of run: Run) -> Int { byteCount(of: run.rows, in: chunks[run.chunk]) }
+
+    private func byteCount(of rows: Range<Int>, in entries: EntryColumns) -> Int {
+        isDigested ? LineDigest.byteCount(of: rows, in: entries) : entries.byteCount(of: rows)
+    }
 
     func has(_ labels: Labels) -> Bool { number(of: labels, hash: labels.hashValue) != nil }
 
@@ -59,7 +99,8 @@ struct HeadColumns: Sendable {
                 index.add(stream.hash)
                 streams.append(Stream(labels: stream.labels))
             }
-            streams[number].note(pushed.columns, stream.rows)
+            let bytes = byteCount(of: stream.rows, in: pushed.columns)
+            streams[number].note(pushed.columns, stream.rows, bytes: bytes)
             link(Run(chunk: chunk, rows: stream.rows.lowerBound + start..<stream.rows.upperBound + start), to: number)
         }
     }
@@ -111,13 +152,13 @@ struct HeadColumns: Sendable {
 }
 
 extension HeadColumns.Stream {
-    fileprivate mutating func note(_ entries: EntryColumns, _ added: Range<Int>) {
+    fileprivate mutating func note(_ entries: EntryColumns, _ added: Range<Int>, bytes addedBytes: Int) {
         for time in entries.timestamps[added] {
             if time <= last { isAscending = false }
             last = max(last, time)
             first = min(first, time)
         }
         rows += added.count
-        bytes += entries.byteCount(of: added)
+        bytes += addedBytes
     }
 }

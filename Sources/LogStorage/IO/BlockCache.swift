@@ -36,6 +36,8 @@ final class BlockCache: Sendable {
 
     var byteCount: Int { state.withLock { $0.bytes } }
 
+    func contains(_ key: Key) -> Bool { state.withLock { $0.places[key] != nil } }
+
     /// - Parameter make: reads or unpacks what is not there; two threads may do so at the same time.
     func bytes<E: Error>(_ key: Key, make: () throws(E) -> SharedBytes) throws(E) -> SharedBytes {
         let known = state.withLock { state -> SharedBytes? in

@@ -25,7 +25,7 @@ final class Scratch {
 final class ScratchPool: @unchecked Sendable {
     // Sendable: a scratch is either in `free`, under the lock, or with exactly one borrower.
     private let free = Mutex<[Unchecked]>([])
-    private let cache: BlockCache?
+    let cache: BlockCache?
     private struct Unchecked: @unchecked Sendable { let scratch: Scratch }
 
     init(cache: BlockCache? = nil) { self.cache = cache }

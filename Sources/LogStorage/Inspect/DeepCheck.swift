@@ -90,7 +90,7 @@ public struct DeepCheck {
     }
 
     private func segments() throws(StorageError) -> [SegmentRecord] {
-        do { return try catalog().segments } catch { throw StorageError(.cannotOpen, "\(error)") }
+        do { return try catalog().segments.inArrivalOrder } catch { throw StorageError(.cannotOpen, "\(error)") }
     }
 
     private func check(_ record: SegmentRecord, _ scratch: Scratch, _ outcome: inout Outcome) throws(StorageError) {
@@ -102,6 +102,7 @@ public struct DeepCheck {
         try reader.verify(is: record)
         _ = try reader.minuteCounts(scratch)
         _ = try reader.filters(scratch)
+        try reader.verifyIDIndex()
         var batch = LogBatch()
         var rows = 0
         for (number, block) in directory.blocks.enumerated() {

@@ -79,7 +79,8 @@ public enum Inspector {
         if directory.indexes.rawBytes > 0 {
             line(
                 "columns: \(directory.templates.count) templates, filters \(directory.filters.storedBytes), indexes "
-                    + "\(directory.indexes.storedBytes)/\(directory.indexes.rawBytes)")
+                    + "\(directory.indexes.storedBytes)/\(directory.indexes.rawBytes), ID index \(directory.idGroups.flatMap(\.pages).reduce(0) { $0 + $1.storedBytes })"
+            )
         }
         for (number, block) in directory.blocks.enumerated() {
             let columns = zip(["times", "lengths", "lines", "metadata"], block.columns).map { name, column in
@@ -100,7 +101,7 @@ public enum Inspector {
 
     public static func catalog(_ state: CatalogState, _ line: (String) -> Void) {
         line("log files up to \(state.flushedLog) are in segments; \(state.segments.count) segments")
-        for segment in state.segments {
+        for segment in state.segments.inArrivalOrder {
             line(
                 "\(segment.objectName): tenant \(segment.tenant), level \(segment.level), arrival \(segment.order), \(segment.rows) entries of "
                     + "\(segment.streams) streams, \(segment.rawBytes) raw bytes in \(segment.storedBytes), \(segment.firstTime) … \(segment.lastTime)"
@@ -134,8 +135,9 @@ public enum Inspector {
 
     /// One tenant's segments, as a catalog names them; what is only in the log is not seen.
     public static func snapshot(_ catalog: CatalogState, objects: any ObjectStore, tenant: String) -> any LogSnapshot {
-        let segments = LiveSegment.make(catalog.segments.filter { $0.tenant == tenant }, store: objects)
-        return StoreSnapshot(segments: segments, cache: SegmentCache(bytesMax: StorageOptions().directoryCacheBytes, blockBytesMax: 0))
+        let segments = TenantSegments(days: catalog.segments.tenants[tenant] ?? [], objects: SegmentObjects(objects))
+        return StoreSnapshot(
+            tenant: tenant, segments: segments, cache: SegmentCache(bytesMax: StorageOptions().directoryCacheBytes, blockBytesMax: 0))
     }
 
     private static func lastPart(_ path: String) -> String { split(path).name }

@@ -38,10 +38,14 @@ final class CatalogRepair: Sendable {
     /// - Parameters:
     ///   - recovered: the entries of a dead node's WAL, already committed.
     ///   - walLimit: the highest position that the flushed WAL position may be advanced to.
-    func run(recovered: [Head] = [], walLimit: UInt64 = 0) throws(StorageError) {
+    ///   - listing: made when the node has joined, which saves listing the store again.
+    func run(recovered: [Head] = [], walLimit: UInt64 = 0, listing: SegmentListing? = nil) throws(StorageError) {
         try progress.withLock { (progress) throws(StorageError) in
             try catalog.verifyOwnership()
-            let reconciler = try Reconciler(catalog.objects, after: catalog.load())
+            let reconciler =
+                if let listing { Reconciler(catalog.objects, listing: listing) } else {
+                    try Reconciler(catalog.objects, after: catalog.load())
+                }
             try StorageError.retryingConflicts { () throws(StorageError) in
                 let known = try following.load()
                 let heads = recovered + (progress.firstID == nil ? catalog.state.withLock { $0.wal.heads } : [])
@@ -64,7 +68,7 @@ final class CatalogRepair: Sendable {
     }
 
     /// An old catalog may name an object that was deleted for its erased lines, and that the page cache still holds.
-    private func discardCachedPages(of missing: [SegmentRecord]) throws(StorageError) {
+    private func discardCachedPages(of missing: SegmentIndex) throws(StorageError) {
         for record in missing {
             do throws(ObjectStoreError) { try catalog.objects.open(record.objectName, size: record.objectBytes).invalidate() } catch {
                 if error.kind != .notFound { throw StorageError(wrapping: error) }

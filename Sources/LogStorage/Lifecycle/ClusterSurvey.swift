@@ -34,8 +34,7 @@ public struct ClusterSurvey {
                 return try !BucketLog(objects: reconciler.objects, node: node).holdsRecords(next)
             }
         } catch { throw StorageError(wrapping: error) }
-        let missing = Set(reconciler.missing(catalog).map(\.id))
-        let named = Set(catalog.segments.map(\.id))
+        let missing = reconciler.missing(catalog)
         let uncommitted = reconciler.unknownObjects(catalog).filter { !catalog.hasEnded(OtherServer.node(ofSegment: $0)) }
         for segment in try StoredObject.read(uncommitted, from: reconciler.objects).flatMap(\.segments) {
             guard let origin = segment.origin else { continue }
@@ -44,13 +43,14 @@ public struct ClusterSurvey {
             let isRecovery = origin.parts.isEmpty && origin.logBytes == 0
             let isAhead = !isRecovery && peers[node].map { origin.log > $0 && nextWAL(node, $0) != $0 + 1 } == true
             let hasLostPart = origin.parts.contains { part in
-                !named.contains(part) && catalog.lifecycle.retired[part] == nil && !catalog.hasEnded(OtherServer.node(ofSegment: part))
+                !catalog.segments.contains(id: part) && catalog.lifecycle.retired[part] == nil
+                    && !catalog.hasEnded(OtherServer.node(ofSegment: part))
             }
             // A merge that lost a race has removed parts, too; but then a named segment has taken their place.
             let isUnexplained =
                 hasLostPart && catalog.format >= .lifecycle
-                && !catalog.segments.contains { $0.order <= origin.order && $0.order != $0.id && $0.extent.overlaps(segment.record.extent) }
-            if (isRecovery && hasSealAfterGap) || isAhead || isUnexplained || !missing.isDisjoint(with: origin.ancestors) {
+                && !catalog.segments.contains { $0.order <= origin.order && !$0.isFlushed && $0.extent.overlaps(segment.record.extent) }
+            if (isRecovery && hasSealAfterGap) || isAhead || isUnexplained || origin.ancestors.contains(where: missing.contains(id:)) {
                 return "it lacks \(segment.record.objectName), whose sources are already deleted"
             }
         }

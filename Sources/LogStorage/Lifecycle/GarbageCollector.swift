@@ -13,6 +13,8 @@ final class GarbageCollector: Sendable {
         var failures: [UInt64: Int] = [:]
         /// By ended node, the monotonic times at which its WAL was first and last deleted.
         var sweeps: [UInt64: (first: Int64, last: Int64)] = [:]
+        var hasStaleSummaries = false
+        var nextSummarySweep = Int64.min
     }
 
     /// The maximum time that a query delays the deletion of a local object.
@@ -54,6 +56,14 @@ final class GarbageCollector: Sendable {
             }
             logging { try retireAbandoned() }
             logging { try deleteRetired(&progress, count: &count) }
+            // A summary becomes stale when a segment of its day is retired.
+            let now = catalog.clock.monotonic()
+            if count > 0 { progress.hasStaleSummaries = true }
+            guard progress.hasStaleSummaries, now >= progress.nextSummarySweep else { return count }
+            logging {
+                try deleteStaleSummaries()
+                (progress.hasStaleSummaries, progress.nextSummarySweep) = (false, now.saturatingAdd(grace))
+            }
             return count
         }
     }
@@ -147,6 +157,19 @@ final class GarbageCollector: Sendable {
         report(StorageEvent(.warning, message, ["file": name, "kept": try copy(bytes)]))
     }
 
+    // MARK: label summaries
+
+    /// Deletes the summaries of days whose segments have changed. They are derived data, so a mistake costs only time.
+    func deleteStaleSummaries() throws {
+        if catalog.objects.isLocal { return }
+        let stored = try segments.list(LabelSummaries.prefix)
+        if stored.isEmpty { return }
+        try following.follow()
+        let tenants = catalog.state.withLock { $0.segments.index.tenants }
+        let current = Set(tenants.values.joined().lazy.filter(LabelSummaries.isWorthwhile).map(LabelSummaries.name))
+        for name in stored where LabelSummaries.isName(name) && !current.contains(name) { try segments.delete(name) }
+    }
+
     // MARK: segments
 
     private func retireAbandoned() throws {
@@ -156,7 +179,7 @@ final class GarbageCollector: Sendable {
         try following.follow()
         let (set, format) = catalog.state.withLock { ($0.segments, $0.cluster.format) }
         guard format >= .lifecycle else { return }
-        let known = set.all.map(\.record.objectID) + set.lifecycle.retired.values.map(\.object)
+        let known = set.index.segments(inObjects: abandoned).map(\.objectID) + set.lifecycle.retired.values.map(\.object)
         var change = CatalogChange()
         change.lifecycle.retiring = abandoned.subtracting(known).sorted().map { Retirement(object: $0, .abandoned, at: catalog.now) }
         if !change.isEmpty { try catalog.commit(change) }
@@ -198,7 +221,7 @@ final class GarbageCollector: Sendable {
     private func dueObjects(_ progress: inout Progress) -> [(key: UInt64, value: [Retirement])] {
         let (set, isCoordinator) = catalog.state.withLock { ($0.segments, $0.cluster.isCoordinator) }
         var dead = Dictionary(grouping: set.lifecycle.retired.values, by: \.object)
-        if !dead.isEmpty { for segment in set.byTenant.values.joined() { dead[segment.record.objectID] = nil } }
+        for record in set.index.segments(inObjects: Set(dead.keys)) { dead[record.objectID] = nil }
         let (now, elapsed, inUse) = (catalog.now, catalog.clock.monotonic(), set.objectsInUse)
         progress.seen = Dictionary(uniqueKeysWithValues: dead.keys.map { ($0, progress.seen[$0] ?? elapsed) })
         progress.failures = progress.failures.filter { dead[$0.key] != nil }

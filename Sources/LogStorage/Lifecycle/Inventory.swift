@@ -34,11 +34,12 @@ struct Inventory {
             count = undecided.count
             try decide(sorted.filter { !undecided.contains($0.record.objectID) }, evidence)
         } while undecided.count > count
-        superseded = evidence.catalog.segments.filter { covered[$0.tenant]?.contains($0.id) == true }
+        superseded = covered.isEmpty ? [] : evidence.catalog.segments.filter { covered[$0.tenant]?.contains($0.id) == true }
     }
 
     private mutating func decide(_ unknown: [StoredSegment], _ evidence: Evidence) throws {
         (adopted, redundant, covered) = ([], [], [:])
+        if unknown.isEmpty && evidence.successors.isEmpty { return }
         let named = Set(evidence.catalog.segments.map(\.id)).subtracting(evidence.missing)
         let present = named.union(unknown.map(\.record.id))
         let erased = evidence.catalog.erasedExtents

@@ -45,7 +45,10 @@ extension LogStore {
             state.withLock({ !$0.segments.lifecycle.retired.values.contains { stored.contains($0.object) } })
         else { return false }
         // A delayed upload may have brought a WAL object back.
-        do { try collector.deleteFlushedWALs() } catch { throw StorageError(wrapping: error) }
+        do {
+            try collector.deleteFlushedWALs()
+            try collector.deleteStaleSummaries()
+        } catch { throw StorageError(wrapping: error) }
         return true
     }
 
@@ -53,7 +56,7 @@ extension LogStore {
     /// of them; those that may hold erased lines become `erased`, so that a restored copy is never reinstated.
     private func skipMissingObjects(among retired: Set<UInt64>, erasing extent: Extent) throws -> Set<UInt64> {
         let set = state.withLock { $0.segments }
-        let missing = try Set(set.partlyDeadObjects().keys).intersection(retired).filter {
+        let missing = try set.partlyDeadObjects.intersection(retired).filter {
             try !objects.contains(SegmentRecord.objectName($0))
         }
         var change = CatalogChange()

@@ -27,12 +27,12 @@ public struct ObjectDrop {
         guard let id = SegmentRecord.id(ofObject: name) else {
             throw StorageError(.cannotOpen, "invalid object \"\(name)\": expected a name that `sigyn check --deep` reports")
         }
-        let named = catalog.segments.filter { $0.objectID == id }
+        let named = catalog.segments.segments(inObjects: [id])
         if named.isEmpty { return try addUnknown(id, name) }
         var damaged: [SegmentRecord] = []
         for record in named where try !DeepCheck(objects: objects).isIntact([record]) { damaged.append(record) }
         if damaged.isEmpty { throw StorageError(.cannotOpen, "cannot drop \(name): it is intact; use a delete request to remove lines") }
-        if found.missing.contains(damaged[0]) {
+        if found.missing.contains(id: damaged[0].id) {
             // Without a retirement, a copy that turns up later is adopted instead of deleted.
             change.removing += damaged.map(\.id)
         } else {

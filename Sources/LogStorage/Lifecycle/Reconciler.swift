@@ -6,7 +6,7 @@ import ObjectStores
 public struct Reconciliation {
     public var change = CatalogChange()
     /// Named by the catalog and not in the store. They stay named, so that queries fail instead of omitting them.
-    public var missing: [SegmentRecord] = []
+    public var missing = SegmentIndex()
     /// Corrupt objects that the catalog does not know, with the error.
     public var unidentified: [UInt64: String] = [:]
     /// Unknown objects that may hold erased lines.
@@ -45,20 +45,19 @@ public final class Reconciler {
     }
 
     let objects: any ObjectStore
-    /// The ids of the segment objects in the store.
-    let listed: Set<UInt64>
-    private let missingObjects: Set<UInt64>
+    public let listing: SegmentListing
     private var verified: [UInt64: Bool] = [:]
+
+    /// The ids of the segment objects in the store.
+    var listed: Set<UInt64> { listing.ids }
+
+    init(_ objects: any ObjectStore, listing: SegmentListing) { (self.objects, self.listing) = (objects, listing) }
 
     /// Lists the store.
     ///
     /// - Parameter earlier: the catalog as read before this call; what it names had been written by then.
-    public init(_ objects: any ObjectStore, after earlier: CatalogState) throws(StorageError) {
-        self.objects = objects
-        do { listed = Set(try objects.list("segments/").compactMap(SegmentRecord.id(ofObject:))) } catch {
-            throw StorageError(.unavailable, "cannot list the segments: \(error)")
-        }
-        missingObjects = Set(earlier.segments.map(\.objectID)).subtracting(listed)
+    public convenience init(_ objects: any ObjectStore, after earlier: CatalogState) throws(StorageError) {
+        self.init(objects, listing: try SegmentListing(objects, after: earlier))
     }
 
     /// - Parameter catalog: as read after the listing, if other processes change it.
@@ -72,7 +71,8 @@ public final class Reconciler {
         let misplaced = misplacedObjects(among: read, catalog)
         var unknown = read.filter { $0.damage == nil && misplaced[$0.id] == nil }.flatMap(\.segments)
         if case .rebuild = scope { unknown += try unknownSegments(ofKnownObjects: catalog) }
-        var evidence = Inventory.Evidence(catalog: catalog, missing: Set(missing(catalog).map(\.id)))
+        let missing = missing(catalog)
+        var evidence = Inventory.Evidence(catalog: catalog, missing: unknown.isEmpty ? [] : Set(missing.map(\.id)))
         evidence.successors = try successors(of: unknown, catalog, scope)
         evidence.mayPredate = { Self.mayPredate(catalog, $0, scope) }
         evidence.isIntact = isIntact
@@ -90,7 +90,7 @@ public final class Reconciler {
         result.change.restartErasures(of: catalog)
         result.change.basedOn = catalog.number
         let removed = Set(result.change.removing)
-        result.missing = missing(catalog).filter { !removed.contains($0.id) }
+        result.missing = missing.subset { !removed.contains($0.id) }
         for object in read {
             // A broken upload leaves an empty object on some stores. Only a catalog that may lack its commit cannot tell that from damage.
             if object.isEmpty && Self.wasNeverCommitted(object.id, catalog, scope) {
@@ -110,10 +110,12 @@ public final class Reconciler {
     /// Returns, with the error, the shared objects whose segments would take the ids of others: those follow from an object's name.
     private func misplacedObjects(among read: [StoredObject], _ catalog: CatalogState) -> [UInt64: String] {
         if read.isEmpty { return [:] }
-        let named = Set(catalog.segments.map(\.id))
         var errors: [UInt64: String] = [:]
         for object in read where object.damage == nil {
-            guard let id = object.segments.map(\.record.id).first(where: { named.contains($0) || ($0 != object.id && listed.contains($0)) })
+            guard
+                let id = object.segments.map(\.record.id).first(where: {
+                    catalog.segments.contains(id: $0) || ($0 != object.id && listed.contains($0))
+                })
             else { continue }
             let name = SegmentRecord.objectName(object.id)
             errors[object.id] = "\(name) conflicts with segment \(id), so one of them is under the wrong name: restore its original name"
@@ -131,7 +133,9 @@ public final class Reconciler {
         }
     }
 
-    func missing(_ catalog: CatalogState) -> [SegmentRecord] { catalog.segments.filter { missingObjects.contains($0.objectID) } }
+    func missing(_ catalog: CatalogState) -> SegmentIndex {
+        catalog.segments.subset { !listed.contains($0.objectID) && listing.earlier.contains(id: $0.id) }
+    }
 
     func unknownObjects(_ catalog: CatalogState) -> Set<UInt64> {
         listed.subtracting(catalog.segments.lazy.map(\.objectID)).subtracting(catalog.lifecycle.retired.values.lazy.map(\.object))
@@ -174,10 +178,10 @@ public final class Reconciler {
 
     /// Reads the named segments that may have replaced an unknown one; for a rebuild, all that have replaced any.
     private func successors(of unknown: [StoredSegment], _ catalog: CatalogState, _ scope: Scope) throws(StorageError) -> [StoredSegment] {
+        if case .settled = scope, unknown.isEmpty { return [] }
         let byTenant = Dictionary(grouping: unknown.map(\.record), by: \.tenant)
         let candidates = catalog.segments.filter { named in
-            // Only a flushed segment has its own id as its order.
-            guard named.order != named.id else { return false }
+            if named.isFlushed { return false }
             if case .rebuild = scope { return true }
             let days = UTCDay.number(named.firstTime)...UTCDay.number(max(named.firstTime, named.lastTime))
             return byTenant[named.tenant]?.contains { $0.extent.overlaps(named.extent) || days ~= UTCDay.number($0.firstTime) } == true
@@ -199,7 +203,7 @@ public final class Reconciler {
         let heads = heads.compactMap { $0.tenants[record.tenant] }
         guard !heads.isEmpty else { return false }
         do throws(StorageError) {
-            let cursor = try SegmentCursor(LiveSegment.make([record], store: objects)[0].open(Scratch()))
+            let cursor = try SegmentCursor(LiveSegment(record, in: SegmentObjects(objects)).open(Scratch()))
             while !cursor.atEnd { if try !Self.passStream(cursor, ifContainedIn: heads) { return false } }
             return true
         } catch {

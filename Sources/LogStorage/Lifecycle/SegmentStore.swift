@@ -26,6 +26,12 @@ final class SegmentStore: ObjectStore {
     func contains(_ name: String) throws(ObjectStoreError) -> Bool { try store.contains(name) }
     func list(_ prefix: String, after name: String) throws(ObjectStoreError) -> [String] { try store.list(prefix, after: name) }
 
+    func readAll(_ name: String) throws(ObjectStoreError) -> [UInt8] { try store.readAll(name) }
+
+    func list(_ prefix: String, after name: String, through last: String?) throws(ObjectStoreError) -> [String] {
+        try store.list(prefix, after: name, through: last)
+    }
+
     /// Reports objects that this process has written and will never commit.
     func abandon(_ objects: [UInt64]) { abandoned.withLock { $0.formUnion(objects) } }
 

@@ -12,8 +12,8 @@ final class SoleCopies {
 
     /// Returns the missing segment that may have replaced a retired one; nil if there is none, or a present one has replaced it.
     func missingSuccessor(of retirement: Retirement) throws -> SegmentRecord? {
-        guard let tenant = retirement.extent?.tenant else { return nil }
-        let successors = set[tenant].map(\.record).filter { $0.mayReplace(retirement) }
+        guard let extent = retirement.extent else { return nil }
+        let successors = set.days(of: extent.tenant).records(from: extent.first, through: extent.last).filter { $0.mayReplace(retirement) }
         guard let missing = try successors.first(where: { try !contains($0.objectID) }) else { return nil }
         let present = try successors.filter { try contains($0.objectID) }
         let isReplaced = try StoredObject.read(Set(present.map(\.objectID)), from: objects).flatMap(\.segments).contains { stored in

@@ -64,11 +64,13 @@ struct MetadataColumns {
     }
 
     /// Why no row can pass; nil: some may.
-    static func ruledOut(_ block: BlockIndex, by filter: MetadataFilter, _ index: ColumnIndex, filters: [UInt8]) -> BlockSkips.Reason? {
+    static func ruledOut(_ block: BlockIndex, by filter: MetadataFilter, _ index: ColumnIndex, filters: any SkipFilters) -> BlockSkips
+        .Reason?
+    {
         if filter.mayPass(nil) { return nil }
         let name = Array(filter.name.utf8)
         // Metadata of version 3 has no filters.
-        let value = block.grams.isEmpty && block.keys.isEmpty || filter.value?.isEmpty == true ? nil : filter.value
+        let value = block.grams.isEmpty && block.keys.isEmpty && !filters.indexesIDs || filter.value?.isEmpty == true ? nil : filter.value
         let look = value.map { PieceProof(index.map(LineNeedle($0)), block, filters: filters) }
         for template in block.templates {
             let known = index.templates[template.number]

@@ -11,7 +11,7 @@ struct StoreOpening {
     private(set) var firstLog: UInt64?
     /// The WAL files that are corrupt, truncated or missing, by number.
     private(set) var damaged: [UInt64: WALDamage] = [:]
-    /// What was replayed, for other servers over the same catalog.
+    /// What was replayed, for nodes of an older release.
     private(set) var pieces: [LogPiece] = []
     let catalog: any Catalog
     let options: StorageOptions
@@ -33,7 +33,7 @@ struct StoreOpening {
             // The folder itself may be new: its name must survive a power loss too.
             try disk.syncDirectory(Self.parent(of: directory))
             known = try catalog.load()
-            state = StoreState(wal: WALState(flushedLog: known.flushedLog))
+            state = StoreState(wal: WALState(flushedLog: known.flushedLog), segments: SegmentSet(known.segments, now: clock.monotonic()))
         } catch {
             throw StorageError(.cannotOpen, "data directory \(directory) cannot be used: \(error)")
         }
@@ -129,12 +129,13 @@ struct StoreOpening {
     ) throws -> LogPlace {
         let name = WALFormat.fileName(file.number)
         let limit = next.flatMap { $0.previous == file.number ? $0.previousLength : nil }
-        let (now, isShared) = (clock.now(), known.node > 0)
+        let (now, isShared, keepsCopies) = (clock.now(), known.node > 0, known.node > 0 && known.format < .lifecycle)
         var (head, records) = (exchange(&state.wal.active, with: Head(generation: 0, lastLog: 0)), [UInt8]())
         func take(_ record: WALRecord, _ range: Range<Int>) {
-            head.insert(record.entries, tenant: record.tenant, now: now)
+            let end = isShared ? LogPlace(number: file.number, length: range.upperBound) : nil
+            head.insert(record.entries, tenant: record.tenant, now: now, end: end)
             head.walBytes += range.count
-            if isShared { records += file.bytes[range] }
+            if keepsCopies { records += file.bytes[range] }
         }
         let contents = WALReplay.read(file.bytes, file: name, limit: limit, isLast: next == nil, take: take)
         state.wal.active = head
@@ -159,7 +160,7 @@ struct StoreOpening {
                         ]))
             }
         }
-        if isShared { pieces.append(LogPiece(end: LogPlace(number: file.number, length: contents.end), records: records)) }
+        if keepsCopies { pieces.append(LogPiece(end: LogPlace(number: file.number, length: contents.end), records: records)) }
         (state.wal.active.lastLog, state.wal.active.lastLogBytes) = (file.number, contents.end)
         if state.wal.active.size >= headBytesMax { state.wal.seal(lastLog: file.number) }
         return LogPlace(number: file.number, length: contents.end)

@@ -18,11 +18,14 @@ extension LogStore {
     }
 
     /// Commits this node's policy and the trusted time if they have changed; blocks. A failure is logged, and postpones deletion.
-    public func publishRetention() {
+    ///
+    /// - Parameter isCatalogCurrent: it has just been read.
+    public func publishRetention(isCatalogCurrent: Bool = false) {
+        var isStale = !isCatalogCurrent
         do throws(StorageError) {
             try StorageError.retryingConflicts { () throws(StorageError) in
                 guard historyChange() != nil else { return }
-                try following.follow()
+                if exchange(&isStale, with: true) { try following.follow() }
                 if let change = historyChange() { try catalog.commit(change) }
             }
         } catch { report(StorageEvent(.warning, "cannot record the retention policy, retrying", ["error": error.message])) }
@@ -68,7 +71,7 @@ extension LogStore {
     }
 
     private func selectExpired() throws(StorageError) -> (segments: [SegmentRecord], isEarly: Bool) {
-        let (segments, retention, cluster) = state.withLock { ($0.segments.all.map(\.record), $0.retention, $0.cluster) }
+        let (segments, retention, cluster) = state.withLock { ($0.segments.index, $0.retention, $0.cluster) }
         reportHeld(retention.held(segments, cluster, clock: clock))
         let expired = retention.deletable(cluster, clock: clock).expired(segments).filter { cluster.work.isOurs($0.tenant) }
         guard expired.isEmpty else { return (expired, false) }
@@ -76,7 +79,7 @@ extension LogStore {
     }
 
     /// When disk space is short, the grace period ends for the oldest segments, but only for as many as necessary.
-    private func selectForSpace(_ view: RetentionView, among segments: [SegmentRecord]) throws(StorageError) -> [SegmentRecord] {
+    private func selectForSpace(_ view: RetentionView, among segments: SegmentIndex) throws(StorageError) -> [SegmentRecord] {
         // A mistyped reserve must not make a half-empty disk count as full.
         let (free, reserve) = (try objects.freeBytes(), min(max(options.diskReserveBytes, 1 << 20), 1 << 30))
         guard free < reserve else { return [] }

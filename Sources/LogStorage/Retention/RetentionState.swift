@@ -9,7 +9,7 @@ struct RetentionView {
     func horizon(of tenant: String) -> RetentionHorizon { RetentionHorizon(longestOf: policies.map { $0.rules(of: tenant) }, now: now) }
 
     /// Returns the segments that have expired as a whole.
-    func expired(_ segments: [SegmentRecord]) -> [SegmentRecord] {
+    func expired(_ segments: SegmentIndex) -> [SegmentRecord] {
         let limits = policies.map(\.bytesMax)
         return Retention.expired(segments, bytesMax: limits.contains(0) ? 0 : limits.max() ?? 0, horizon: horizon)
     }
@@ -104,14 +104,14 @@ struct RetentionState {
     }
 
     /// Returns the segments with entries that only the grace period keeps.
-    func held(_ segments: [SegmentRecord], _ cluster: Membership, clock: WallClock) -> [SegmentRecord] {
+    func held(_ segments: SegmentIndex, _ cluster: Membership, clock: WallClock) -> [SegmentRecord] {
         let (wall, trusted) = reportedTimes(clock)
         guard let history, trusted < wall || history.entries.contains(where: { $0.policy != policy }) else { return [] }
-        let expired = Set(visible(cluster, now: wall).expired(segments).map(\.id))
+        let expired = visible(cluster, now: wall).expired(segments)
         let routine = Set(RetentionView(policies: history.entries.map(\.policy), now: min(wall, trusted)).expired(segments).map(\.id))
-        return Dictionary(grouping: segments, by: \.tenant).flatMap { tenant, segments in
-            let limit = heldBefore(tenant: tenant, cluster, clock: clock) ?? .min
-            return segments.filter { !routine.contains($0.id) && ($0.firstTime < limit || expired.contains($0.id)) }
+        let hidden = segments.tenants.flatMap { tenant, days in
+            days.records(in: TimeRange(start: .min, end: heldBefore(tenant: tenant, cluster, clock: clock) ?? .min))
         }
+        return Set(hidden + expired).filter { !routine.contains($0.id) }
     }
 }

@@ -21,7 +21,7 @@ public struct RetentionStatus {
     /// - Parameter policy: the configured one, treated as that of a node starting now.
     public init(_ catalog: CatalogState, policy: RetentionPolicy, grace: Int64, clock: WallClock) {
         var (state, cluster) = (RetentionState(), Membership())
-        cluster.follow(catalog, peerWALs: [:])
+        cluster.follow(catalog)
         (state.policy, state.grace, state.isNewStore) = (policy, grace, catalog.segments.isEmpty)
         state.follow(catalog.lifecycle.retention, clock: clock)
         let (wall, trusted) = state.times(clock)

@@ -47,6 +47,9 @@ public struct Arrivals: Sendable {
 public struct SnapshotHistory: Sendable {
     public let tenant: String
     public let arrivals: Arrivals
+    /// Every entry that the snapshot lacks arrives after this mark. In a cluster it is taken before the peers are asked, since another query
+    /// may fetch newer entries meanwhile.
+    public let mark: UInt64
     /// Since then nothing has expired.
     public let keptSince: Timestamp
     /// Tells apart views of the same data that hide different entries.

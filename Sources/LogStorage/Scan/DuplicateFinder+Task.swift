@@ -18,15 +18,23 @@ extension DuplicateFinder {
             return at < shared.count && shared[at] + first < rows.upperBound
         }
 
-        /// - Parameter shift: what makes a number in the source of one in the columns.
-        mutating func hash(_ columns: EntryColumns, _ rows: Range<Int>, shift: Int) {
+        /// - Parameters:
+        ///   - shift: what makes a number in the source of one in the columns.
+        ///   - digests: lines are compared as their ``LineDigest``, which another source has in their place.
+        mutating func hash(_ columns: EntryColumns, _ rows: Range<Int>, shift: Int, digests: Bool) {
             while hashes.count < shared.count {
                 let row = shared[hashes.count] + first - shift
                 guard rows.contains(row) else { return }
                 var hasher = Hasher()
                 let line = columns.lineRange(row)
-                hasher.combine(line.count)
-                columns.lines.withUnsafeBytes { hasher.combine(bytes: UnsafeRawBufferPointer(rebasing: $0[line])) }
+                func combine(_ text: UnsafeRawBufferPointer) {
+                    hasher.combine(text.count)
+                    hasher.combine(bytes: text)
+                }
+                columns.lines.withUnsafeBytes { lines in
+                    let text = UnsafeRawBufferPointer(rebasing: lines[line])
+                    if digests { LineDigest.with(text, combine) } else { combine(text) }
+                }
                 columns.metadata.withUnsafeBytes { hasher.combine(bytes: UnsafeRawBufferPointer(rebasing: $0[columns.metadataRange(row)])) }
                 hashes.append(hasher.finalize())
             }
@@ -36,6 +44,8 @@ extension DuplicateFinder {
     func find(_ task: Int) throws(StorageError) -> Found {
         var streams: [Int: [Rows]] = [:]
         let runs = heads.indices.map { self.runs(ofHead: $0, task) }
+        var held = prefetch([.times]) { stream, _, _, run in time(of: stream, in: task).overlaps(first: run.first, last: run.last) }
+        defer { withExtendedLifetime(held) {} }
         for source in numbers.indices {
             let take = { (stream: Int, shift: Int, columns: EntryColumns, rows: Range<Int>) in
                 if rows.isEmpty { return }
@@ -52,13 +62,20 @@ extension DuplicateFinder {
             }
             if streams[stream]!.allSatisfy(\.shared.isEmpty) { streams[stream] = nil }
         }
+        if !streams.isEmpty {
+            held += prefetch(SegmentFormat.Column.allCases) { stream, source, rows, _ in
+                streams[stream]?.first { $0.source == source }?.hasShared(in: rows) == true
+            }
+        }
+        let hasDigests = heads.contains(where: \.isDigested)
         for source in numbers.indices where streams.values.contains(where: { $0.contains { $0.source == source } }) {
+            let digests = hasDigests && (source < readers.count || !heads[source - readers.count].isDigested)
             let place = streams.mapValues { rows in rows.firstIndex { $0.source == source } }
             let isWanted = { (stream: Int, rows: Range<Int>) in
                 if let place = place[stream] ?? nil { streams[stream]![place].hasShared(in: rows) } else { false }
             }
             let take = { (stream: Int, shift: Int, columns: EntryColumns, rows: Range<Int>) in
-                if let place = place[stream] ?? nil { streams[stream]![place].hash(columns, rows, shift: shift) }
+                if let place = place[stream] ?? nil { streams[stream]![place].hash(columns, rows, shift: shift, digests: digests) }
             }
             try forEachRun(of: source, task, columns: .all, runs, where: isWanted, take)
         }

@@ -1,4 +1,5 @@
 import LogModel
+import ObjectStores
 
 /// Finds rows that an earlier source holds too: exact duplicates (stream, time, line, metadata) count once, also across segments.
 ///
@@ -95,11 +96,41 @@ final class DuplicateFinder: Sendable {
         tasksOf[stream].contains(task) ? contests.times[stream].intersection(tasks[task]) : TimeRange(start: 0, end: 0)
     }
 
+    /// Requests columns of the remote blocks that have a wanted run.
+    ///
+    /// - Parameter isWanted: asked with the stream, the source, the numbers of the run's rows among those of the stream there, and the run.
+    func prefetch(_ columns: [SegmentFormat.Column], where isWanted: (Int, Int, Range<Int>, SegmentDirectory.Run) -> Bool) -> [Prefetch] {
+        var held: [Prefetch] = []
+        for (source, reader) in readers.enumerated() where reader.remote != nil {
+            var (ranges, previous, before) = ([Range<Int>](), -1, 0)
+            for (number, block) in reader.directory.blocks.enumerated() {
+                var isNeeded = false
+                for run in block.runs {
+                    if run.stream != previous { (previous, before) = (run.stream, 0) }
+                    let stream = Int(numbers[source][run.stream])
+                    isNeeded = isNeeded || stream >= 0 && isWanted(stream, source, before..<before + run.rows, run)
+                    before += run.rows
+                }
+                if isNeeded { ranges += reader.missingRanges(of: number, columns, cache: scratch.cache) }
+            }
+            if !ranges.isEmpty { held += reader.prefetch(ranges + (columns.count > 1 ? [reader.unloadedIndex] : [])) }
+        }
+        return held
+    }
+
     /// Looks for everything, if that is not too much: ``mayRepeat(_:in:)`` knows it then.
     func findAll() throws(StorageError) {
         if tasks.isEmpty || tasks.count > Self.tasksAhead { return }
-        _ = try OwnThread.map(Array(tasks.indices), threads: Self.threadsAhead) { [self] (task) throws(StorageError) in
-            _ = try found(by: task)
+        let open = progress.withLock { progress in tasks.indices.filter { progress[$0] == nil } }
+        let held =
+            open.isEmpty
+            ? [] : prefetch([.times]) { stream, _, _, run in contests.times[stream].overlaps(first: run.first, last: run.last) }
+        defer { withExtendedLifetime(held) {} }
+        // These threads take the place of the caller's.
+        _ = try PoolThreads.blocking { () throws(StorageError) in
+            try OwnThread.map(Array(tasks.indices), threads: Self.threadsAhead) { [self] (task) throws(StorageError) in
+                _ = try found(by: task)
+            }
         }
     }
 
@@ -173,15 +204,17 @@ final class DuplicateFinder: Sendable {
 
     /// Whoever comes while somebody is at it waits for the same answer.
     private func found(by task: Int) throws(StorageError) -> Found {
-        let known = progress.wait { progress -> Found?? in
-            switch progress[task] {
-            case .done(let found): return .some(found)
-            case .running: return nil
-            case nil:
-                progress[task] = .running
-                return .some(nil)
+        let known = try StorageError.underBudget { () throws(BudgetError) in
+            try progress.waitUnderBudget { progress -> Found?? in
+                switch progress[task] {
+                case .done(let found): return .some(found)
+                case .running: return nil
+                case nil:
+                    progress[task] = .running
+                    return .some(nil)
+                }
             }
-        }!
+        }
         if let known { return known }
         do throws(StorageError) {
             try StorageError.underBudget(Budget.check)

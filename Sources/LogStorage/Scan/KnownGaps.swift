@@ -11,7 +11,7 @@ struct KnownGaps: Sendable {
 
     init() {}
 
-    init(_ state: StoreState, tenant: String, lacking: String?, clock: WallClock) {
+    init(_ state: StoreState, tenant: String, peers: PeerRows = PeerRows(), lacking: String?, clock: WallClock) {
         if let lacking { warnings.append((.all, lacking)) }
         guard Safeguard.gapReporting.isEnabled else { return }
         if state.segments.unidentified == nil {
@@ -31,10 +31,10 @@ struct KnownGaps: Sendable {
             if let extent = damage.extent, extent.tenant == tenant { failures.append((extent, damage.message)) }
         }
         if let end = state.retention.heldBefore(tenant: tenant, state.cluster, clock: clock) {
-            let unflushed = (state.cluster.heads + state.wal.heads).compactMap { $0.tenants[tenant] }.compactMap {
+            let unflushed = (peers.logs.values.map(\.head) + state.wal.heads.compactMap { $0.tenants[tenant] }).compactMap {
                 $0.streams.lazy.map(\.first).min()
             }
-            if let oldest = (state.segments[tenant].map(\.record.firstTime) + unflushed).min(), oldest < end {
+            if let oldest = (state.segments.days(of: tenant).prefix(1).map(\.first) + unflushed).min(), oldest < end {
                 let text =
                     "lines before \(JournalTime.text(end)) are hidden by a recent retention change or clock jump: see `sigyn retention status`"
                 warnings.append((TimeRange(start: oldest, end: end), text))
@@ -51,7 +51,7 @@ struct KnownGaps: Sendable {
 
 extension LogStore {
     /// Returns the warnings that a query of this time range carries.
-    public func warnings(tenant: String, in time: TimeRange, lacking: String?) -> [String] {
-        state.withLock { KnownGaps($0, tenant: tenant, lacking: lacking, clock: clock) }.warnings(in: time)
+    public func warnings(tenant: String, in time: TimeRange, peers: PeerRows = PeerRows(), lacking: String?) -> [String] {
+        state.withLock { KnownGaps($0, tenant: tenant, peers: peers, lacking: lacking, clock: clock) }.warnings(in: time)
     }
 }

@@ -119,10 +119,21 @@ public protocol LogScan: Sendable {
     ///   - groups: of each stream the number of its group; nil: its rows are to be read.
     func knownCounts(_ uses: MinuteUses, names: Set<String>?, groups: [Int?]) throws(StorageError) -> KnownCounts
 
+    /// Returns what requests the bytes of units before they are read; nil: they are at hand.
+    ///
+    /// - Parameter mayStopEarly: only the first few units may be needed.
+    func readAhead(mayStopEarly: Bool) -> (any UnitReadAhead)?
+
     /// Reads unit number `unit`, replacing what `batch` held (its buffers are reused). Blocks on I/O.
     ///
     /// - Parameter time: rows outside it are of no use any more, and may be left out.
     func read(_ unit: Int, within time: TimeRange, into batch: inout LogBatch, statistics: inout QueryStatistics) throws(StorageError)
+}
+
+/// Keeps the next units of a scan in flight.
+public protocol UnitReadAhead: Sendable {
+    /// Call it before reading a unit, in about their order, and hold the result until the unit is read. It may block.
+    func prepare(_ unit: Int, isNeeded: (_ unit: Int) -> Bool) throws(StorageError) -> any Sendable
 }
 
 extension LogScan {
@@ -166,12 +177,4 @@ public protocol LogSnapshot: Sendable {
 extension LogSnapshot {
     /// Whole rows.
     public func scan(_ request: ScanRequest) throws(StorageError) -> any LogScan { try scan(request, .none) }
-}
-
-/// So many raw bytes lie at or after a time before which hardly any block begins and ends later.
-public struct StoredExtent: Sendable {
-    public var start: Timestamp
-    public var bytes: Int
-
-    public init(start: Timestamp, bytes: Int) { (self.start, self.bytes) = (start, bytes) }
 }

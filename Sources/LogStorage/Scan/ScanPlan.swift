@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import ObjectStores
 import Synchronization
 
 /// The streams that a selector picks of a snapshot, numbered across its segments and heads.
@@ -11,6 +12,10 @@ final class ScanPlan: Sendable {
     let readers: [SegmentReader]
     /// Per source, readers before heads: its stream number → number in `streams`, -1 where it does not match.
     let numbers: [[Int32]]
+    /// Per segment, for each stream whether it is in the snapshot's share; nil: all are. The others count as not matching.
+    let owned: [[Bool]?]
+    /// Per source, its place in the arrival order, which all shares of a query agree on.
+    let ranks: [Int]
     /// By stream: the first time that counts, all before it has expired.
     let starts: [Timestamp]
     let duplicates: DuplicateFinder
@@ -18,6 +23,8 @@ final class ScanPlan: Sendable {
     let skips: BlockSkips
     /// Their files must not be deleted while a reader may reopen them.
     private let segments: [LiveSegment]
+    /// Small segments as a whole, where no page cache has them.
+    private let prefetched: [Prefetch]
     private let memory = Budget.reservation()
     private let budget = Budget.current
     private let sharedBytes: Int
@@ -49,14 +56,17 @@ final class ScanPlan: Sendable {
             places.add(number, source: numbers.count, local: local)
             return Int32(number)
         }
-        for segment in snapshot.segments where time.overlaps(first: segment.record.firstTime, last: segment.record.lastTime) {
-            let reader = try snapshot.cache.reader(segment)
+        let sources = snapshot.sources(in: time)
+        var (owned, ranks, prefetched) = ([[Bool]?](), [Int](), [Prefetch]())
+        let unflushedRank = 1 << 30
+        try snapshot.cache.forEachReader(of: sources.map(\.segment)) { source, reader, prefetch throws(StorageError) in
+            let (segment, part) = (sources[source].segment, sources[source].part)
             let table = reader.directory.streams
             let selected = table.select(matching)
             try StorageError.underBudget { () throws(BudgetError) in
                 try Budget.check()
                 if selected?.contains(true) == false {
-                    for block in reader.directory.blocks {
+                    for block in reader.directory.blocks where part?.owned.contains(0) != false {
                         skips[time.overlaps(first: block.first, last: block.last) ? .stream : .time] += 1
                     }
                     return
@@ -75,6 +85,9 @@ final class ScanPlan: Sendable {
                 numbers.append(map)
                 readers.append(reader)
                 segments.append(segment)
+                owned.append(part.flatMap { $0.owned.count == $0.pieces ? nil : $0.ownedStreams(of: table) })
+                ranks.append(part?.rank ?? unflushedRank + source)
+                if let prefetch, reader.remote?.isCached(reader.tail) == nil { prefetched.append(prefetch) }
             }
         }
         places.heads = snapshot.heads
@@ -95,7 +108,12 @@ final class ScanPlan: Sendable {
         }
         streams =
             held.count == places.count ? StreamList(held) : StreamList(count: places.count, held: held) { [places] in places.labels($0) }
+        for (source, owned) in owned.enumerated() {
+            if let owned { numbers[source] = zip(numbers[source], owned).map { $1 ? $0 : -1 } }
+        }
+        self.ranks = ranks + snapshot.heads.indices.map { unflushedRank + sources.count + $0 }
         (self.readers, self.segments, self.numbers, self.starts) = (readers, segments, numbers, starts)
+        (self.owned, self.prefetched) = (owned, prefetched)
         (self.skips, self.sharedBytes) = (skips, sharedBytes)
     }
 

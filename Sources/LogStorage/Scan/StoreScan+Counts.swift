@@ -7,7 +7,10 @@ extension StoreScan {
         try duplicates.findAll()
         var bySource: [MinuteCounts?] = []
         try cache.scratch.with { (scratch) throws(StorageError) in
-            for reader in readers { bySource.append(try reader.minuteCounts(scratch)) }
+            let isUsed = numbers.map { $0.contains { $0 >= 0 } }
+            let held = zip(readers, isUsed).map { $1 ? $0.prefetch([$0.unloadedCounts]) : [] }
+            for (reader, isUsed) in zip(readers, isUsed) { bySource.append(isUsed ? try reader.minuteCounts(scratch) : nil) }
+            withExtendedLifetime(held) {}
         }
         let hasEmptyLines = bySource.contains { $0?.hasEmptyLines == true }
         var uses = asked

@@ -9,8 +9,12 @@ extension StoreScan {
         var last: Timestamp?
         var batch = LogBatch()
         var statistics = QueryStatistics()
-        for (unit, part) in zip(units, parts) {
-            if let last, (isNewestFirst ? ~unit.last : unit.first) > last { break }
+        func isNeeded(_ unit: Int) -> Bool { (isNewestFirst ? ~units[unit].last : units[unit].first) <= last ?? .max }
+        let readAhead = BlockReadAhead(self, readsRows: false, mayStopEarly: true)
+        for (unit, part) in parts.enumerated() {
+            guard isNeeded(unit) else { break }
+            let held = try readAhead?.prepare(unit, isNeeded: isNeeded)
+            defer { withExtendedLifetime(held) {} }
             let within =
                 last.map { isNewestFirst ? TimeRange(start: ~$0, end: .max) : TimeRange(start: .min, end: $0 == .max ? .max : $0 + 1) }
                 ?? .all

@@ -14,7 +14,7 @@ extension StoreScan {
         func take(_ source: Int, _ local: Int, first: Timestamp, last: Timestamp, bytes: Int) {
             let stream = Int(numbers[source][local])
             guard stream >= 0 else { return }
-            let isInside = buckets.time.contains(first) && buckets.time.contains(last) && first >= starts[stream]
+            let isInside = request.time.contains(first) && request.time.contains(last) && first >= starts[stream]
             if isInside, !duplicates.mayRepeat(stream, in: source), buckets.index(of: first) == buckets.index(of: last) {
                 known.volumes.append(KnownVolumes.Volume(stream: stream, bucket: buckets.index(of: first), bytes: bytes))
             } else {

@@ -17,7 +17,7 @@ struct StoreScan: LogScan {
     }
 
     let request: ScanRequest
-    private let leeway: ScanLeeway
+    let leeway: ScanLeeway
     private(set) var units: [ScanUnit] = []
     private(set) var planning = QueryStatistics()
     let heads: [HeadColumns]
@@ -56,6 +56,7 @@ struct StoreScan: LogScan {
             let known = reader.reasonsKnown(request)
             for (number, block) in reader.directory.blocks.enumerated() {
                 var (rows, first, last) = (0, Timestamp.max, Timestamp.min)
+                if let owned = plan.owned[source], !block.runs.contains(where: { owned[$0.stream] }) { continue }
                 guard request.time.overlaps(first: block.first, last: block.last) else {
                     planning.skips[.time] += 1
                     continue
@@ -71,7 +72,7 @@ struct StoreScan: LogScan {
                 }
                 let unit = ScanUnit(
                     first: first, last: last, rows: rows, bytes: block[.lines].rawBytes * rows / max(1, block.rows),
-                    arrival: source << 32 | number)
+                    arrival: plan.ranks[source] << 32 | number)
                 if let reason = known.isEmpty ? nil : known[number] {
                     planning.skips[reason] += 1
                     Self.count(unit, readsLines: readsLines, &planning)
@@ -105,14 +106,14 @@ struct StoreScan: LogScan {
     /// Small streams share a unit; a large one whose times ascend is cut into several.
     private mutating func listHead(_ source: Int, _ head: HeadColumns) {
         var made = 0
-        var open = ScanUnit(first: .max, last: .min, rows: 0, bytes: 0, arrival: source << 32)
+        var open = ScanUnit(first: .max, last: .min, rows: 0, bytes: 0, arrival: plan.ranks[source] << 32)
         var slices: [HeadSlice] = []
         func close() {
             if slices.isEmpty { return }
             units.append(open)
             parts.append(.head(source: source, slices: slices))
             made += 1
-            open = ScanUnit(first: .max, last: .min, rows: 0, bytes: 0, arrival: source << 32 | made)
+            open = ScanUnit(first: .max, last: .min, rows: 0, bytes: 0, arrival: plan.ranks[source] << 32 | made)
             slices = []
         }
         func note(first: Timestamp, last: Timestamp, rows: Int, bytes: Int) {
@@ -130,7 +131,7 @@ struct StoreScan: LogScan {
                     if !request.time.overlaps(first: first, last: last) { return }
                     if slices.last?.stream != id { slices.append(HeadSlice(stream: id, runs: [])) }
                     slices[slices.count - 1].runs!.append(run)
-                    note(first: first, last: last, rows: run.rows.count, bytes: chunk.byteCount(of: run.rows))
+                    note(first: first, last: last, rows: run.rows.count, bytes: head.byteCount(of: run))
                 }
             } else {
                 slices.append(HeadSlice(stream: id))
@@ -139,6 +140,8 @@ struct StoreScan: LogScan {
         }
         close()
     }
+
+    func readAhead(mayStopEarly: Bool) -> (any UnitReadAhead)? { BlockReadAhead(self, readsRows: true, mayStopEarly: mayStopEarly) }
 
     func read(_ unit: Int, within time: TimeRange, into batch: inout LogBatch, statistics: inout QueryStatistics) throws(StorageError) {
         switch parts[unit] {
@@ -220,6 +223,7 @@ struct StoreScan: LogScan {
             }
             if columns.count > start { batch.runs.append(LogBatch.Run(stream: stream, rows: start..<columns.count)) }
         }
+        if head.isDigested && leeway.readsLines(for: request) { LineDigest.expand(&columns) }
         var selection = RowSelection(total: columns.count)
         for run in batch.runs {
             let copies = try duplicates.duplicates(
@@ -243,7 +247,9 @@ struct StoreScan: LogScan {
 
     /// Entries, bytes and streams inside the range, as far as the directories know: of a stream that the range cuts through, the share of
     /// its time that lies inside. Only where copies have to be told apart rows are read.
-    func totals() throws(StorageError) -> IndexTotals {
+    ///
+    /// - Returns: also for each stream whether it has entries.
+    func totals() throws(StorageError) -> (IndexTotals, [Bool]) {
         try duplicates.findAll()
         var totals = IndexTotals()
         var seen = [Bool](repeating: false, count: streams.count)
@@ -279,7 +285,7 @@ struct StoreScan: LogScan {
                     head.forEachSortedRun(of: id, in: time(of: number)) { run in
                         seen[number] = true
                         totals.entries += run.rows.count
-                        totals.bytes += head.chunks[run.chunk].byteCount(of: run.rows)
+                        totals.bytes += head.byteCount(of: run)
                     }
                     continue
                 }
@@ -290,7 +296,7 @@ struct StoreScan: LogScan {
         }
         try countRows(of: repeated, into: &totals, &seen)
         totals.streams = seen.count { $0 }
-        return totals
+        return (totals, seen)
     }
 
     /// What the request asks of a stream, without what has expired there.
@@ -309,14 +315,20 @@ struct StoreScan: LogScan {
     private func countRows(of wanted: [[Bool]], into totals: inout IndexTotals, _ seen: inout [Bool]) throws(StorageError) {
         var batch = LogBatch()
         var statistics = QueryStatistics()
-        for unit in parts.indices {
+        func streams(of unit: Int) -> Set<Int> {
             let (source, locals) = place(of: unit)
-            let streams = Set(locals.filter { wanted[source][$0] }.map { Int(numbers[source][$0]) })
-            if streams.isEmpty { continue }
+            return Set(locals.filter { wanted[source][$0] }.map { Int(numbers[source][$0]) })
+        }
+        let readAhead = readAhead(mayStopEarly: false)
+        for unit in parts.indices {
+            let wantedStreams = streams(of: unit)
+            if wantedStreams.isEmpty { continue }
+            let held = try readAhead?.prepare(unit) { !streams(of: $0).isEmpty }
+            defer { withExtendedLifetime(held) {} }
             try read(unit, into: &batch, statistics: &statistics)
             let selected = batch.selection.map(Set.init)
             let metadataBytes = batch.metadataSets.map { MetadataCodec.encode($0).count }
-            for run in batch.runs where streams.contains(run.stream) {
+            for run in batch.runs where wantedStreams.contains(run.stream) {
                 for row in run.rows where selected?.contains(UInt32(row)) != false {
                     seen[run.stream] = true
                     totals.entries += 1

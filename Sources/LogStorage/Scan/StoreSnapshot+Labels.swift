@@ -3,7 +3,7 @@ import LogModel
 
 /// Lists of streams and labels. Segments are visited one at a time, so only the result has to fit into memory.
 extension StoreSnapshot {
-    func streams(matching: LabelMatching?, in time: TimeRange) throws(StorageError) -> [Labels] {
+    public func streams(matching: LabelMatching?, in time: TimeRange) throws(StorageError) -> [Labels] {
         var found = DistinctStreams()
         try forEachTable(matching, time) { (table, selected) throws(BudgetError) in
             for stream in selected { try found.insert(table.labels(Int(stream))) }
@@ -12,7 +12,7 @@ extension StoreSnapshot {
         return try StorageError.underBudget { () throws(BudgetError) in try found.sorted() }
     }
 
-    func collectLabels(into found: inout DistinctLabels, matching: LabelMatching?, in time: TimeRange) throws(StorageError) {
+    public func collectLabels(into found: inout DistinctLabels, matching: LabelMatching?, in time: TimeRange) throws(StorageError) {
         try forEachTable(matching, time) { (table, selected) throws(BudgetError) in
             var names = 0..<table.names.count
             if case .values(let name) = found.scope {
@@ -51,15 +51,12 @@ extension StoreSnapshot {
         try forEachHeadStream(matching, time) { labels throws(BudgetError) in try found.insert(labels) }
     }
 
-    /// Calls `body` with the table of each segment and its streams that match and have not expired, ascending.
+    /// Calls `body` with the table of each segment or summarized day, and its streams that match and have not expired, ascending.
     private func forEachTable(
         _ matching: LabelMatching?, _ time: TimeRange, _ body: (StreamTable, [UInt32]) throws(BudgetError) -> Void
     ) throws(StorageError) {
         try gaps.check(time)
-        for segment in segments where time.overlaps(first: segment.record.firstTime, last: segment.record.lastTime) {
-            let reader = try cache.reader(segment)
-            defer { withExtendedLifetime(reader) {} }
-            let table = reader.directory.streams
+        func visit(_ table: StreamTable) throws(StorageError) {
             let marks = table.select(matching)
             let keptSince = horizon.isOff ? .min : horizon.lastStart
             let selected = (0..<UInt32(table.count)).filter { number in
@@ -71,6 +68,18 @@ extension StoreSnapshot {
                 try Budget.check()
                 try body(table, selected)
             }
+        }
+        // A summary has only the first and last time of a stream in its day.
+        let days = stored.days.filter { time.contains($0.first) && time.contains($0.last) && UTCDay.end($0.number) <= now }
+        let summarized = try cache.summaries.forEach(of: days, in: stored.objects, now: clock.monotonic(), visit)
+        var rest = stored
+        rest.days.removeAll { summarized.contains($0.number) }
+        let segments =
+            rest.days.records(in: time).map(stored.live)
+            + indexed.filter { time.overlaps(first: $0.record.firstTime, last: $0.record.lastTime) }
+        try cache.forEachReader(of: segments) { _, reader, _ throws(StorageError) in
+            try visit(reader.directory.streams)
+            withExtendedLifetime(reader) {}
         }
     }
 

@@ -27,6 +27,8 @@ extension UnindexedScan {
         KnownCounts(units: units.indices)
     }
 
+    public func readAhead(mayStopEarly: Bool) -> (any UnitReadAhead)? { nil }
+
     public func time(ofRow rows: Int) throws(StorageError) -> Timestamp? { nil }
 
     public func knownVolumes(_ buckets: TimeBuckets) -> KnownVolumes {

@@ -25,7 +25,8 @@ final class BlockEncoder {
 
     init(options: StorageOptions, version: UInt32, zstd: Zstd = Zstd()) {
         (self.options, self.zstd) = (options, zstd)
-        encoder = ColumnBlockEncoder(zstd: zstd, level: options.compressionLevel, version: version)
+        encoder = ColumnBlockEncoder(
+            zstd: zstd, level: options.compressionLevel, version: version, indexesIDs: version >= SegmentFormat.fieldsVersion)
     }
 
     /// Returns the ranges of a block in the order of ``SegmentFormat/Column``.

@@ -22,6 +22,10 @@ enum DirectoryCodec {
         encode(directory.indexes, &out)
         directory.origin?.encode(&out)
         encode(directory.counts, &out)
+        for group in directory.idGroups {
+            for number in [group.blocks.lowerBound, group.blocks.count, group.pages.count] { out.append(varint: number) }
+            for page in group.pages { encode(page, &out) }
+        }
         return out
     }
 
@@ -75,6 +79,14 @@ enum DirectoryCodec {
             if version >= 4 {
                 directory.origin = try SegmentOrigin.decode(&reader)
                 directory.counts = try decodeRange(&reader)
+            }
+            while version >= SegmentFormat.fieldsVersion && !reader.atEnd {
+                let (first, count, pages) = (try reader.wholeNumber(), try reader.wholeNumber(), try reader.elementCount())
+                guard pages > 0 && first + count <= directory.blocks.count else {
+                    throw FormatError(.invalid("a group of the ID index"), at: reader.offset)
+                }
+                let ranges = try (0..<pages).map { _ throws(FormatError) in try decodeRange(&reader) }
+                directory.idGroups.append(IDIndex.Group(blocks: first..<first + count, pages: ranges))
             }
             guard reader.atEnd else { throw FormatError(.invalid("\(reader.left) bytes behind the directory"), at: reader.offset) }
             return directory

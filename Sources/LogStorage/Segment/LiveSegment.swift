@@ -2,36 +2,54 @@ import LogCatalog
 import LogModel
 import ObjectStores
 
-/// A segment that the catalog names, or that a snapshot still reads.
-final class LiveSegment: Sendable {
+/// A segment and the means to read it.
+struct LiveSegment: Sendable {
     let record: SegmentRecord
-    private let object: SegmentObject
-    /// Of a segment in memory, whose reader must not outlive it there.
-    private let cache: SegmentCache?
+    private let objects: SegmentObjects
+    /// Delays the deletion of a local object, or evicts a segment in memory from the cache when it is released.
+    private let pin: (any AnyObject & Sendable)?
 
-    private init(_ record: SegmentRecord, _ object: SegmentObject) { (self.record, self.object, cache) = (record, object, nil) }
+    private final class Eviction: Sendable {
+        let id: UInt64
+        let cache: SegmentCache
+
+        init(id: UInt64, cache: SegmentCache) { (self.id, self.cache) = (id, cache) }
+
+        deinit { cache.forget(id) }
+    }
+
+    init(_ record: SegmentRecord, in objects: SegmentObjects, pin: SegmentPin? = nil) {
+        (self.record, self.objects, self.pin) = (record, objects, pin)
+    }
 
     /// A segment of a ``HeadIndex``.
     init(inMemory record: SegmentRecord, store: any ObjectStore, cache: SegmentCache) {
-        (self.record, object, self.cache) = (record, SegmentObject(record, store: store), cache)
+        (self.record, objects, pin) = (record, SegmentObjects(store), Eviction(id: record.id, cache: cache))
     }
 
-    deinit { cache?.forget(record.id) }
+    var isRemote: Bool { objects.scheduler != nil }
 
-    static func make(_ records: [SegmentRecord], store: any ObjectStore) -> [LiveSegment] {
-        var shared: [UInt64: SegmentObject] = [:]
-        return records.map { record in
-            guard let place = record.place else { return LiveSegment(record, SegmentObject(record, store: store)) }
-            let object = shared[place.object] ?? SegmentObject(record, store: store)
-            shared[place.object] = object
-            return LiveSegment(record, object)
-        }
+    var object: SegmentObject { objects.object(of: record) }
+
+    /// What ``open(_:memory:)`` reads of the object; of a small segment all of it, which takes no longer.
+    var openingRange: Range<Int> {
+        record.storedBytes <= 256 << 10 ? record.range : record.range.dropFirst(record.tailOffset)
     }
 
     func open(_ scratch: Scratch, memory: Reservation? = nil) throws(StorageError) -> SegmentReader {
-        try SegmentReader(record, tail: record.tailOffset..<record.storedBytes, scratch: scratch, id: record.id, memory: memory) {
-            () throws(ObjectStoreError) in
-            try object.open()
-        }
+        let object = object
+        return try SegmentReader(
+            record, tail: record.tailOffset..<record.storedBytes, scratch: scratch, id: record.id, memory: memory,
+            remote: isRemote ? RemoteSegment(object: object, offset: record.range.lowerBound) : nil
+        ) { object }
     }
+}
+
+/// The stored segments of one tenant at one moment.
+struct TenantSegments: Sendable {
+    var days: [SegmentIndex.Day]
+    var objects: SegmentObjects
+    var pin: SegmentPin?
+
+    func live(_ record: SegmentRecord) -> LiveSegment { LiveSegment(record, in: objects, pin: pin) }
 }

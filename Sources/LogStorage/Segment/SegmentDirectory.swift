@@ -28,6 +28,8 @@ struct SegmentDirectory: Equatable {
         var checksum: UInt32
 
         static let none = ColumnRange(codec: .plain, offset: 0, storedBytes: 0, rawBytes: 0, checksum: 0)
+
+        var range: Range<Int> { offset..<offset + storedBytes }
     }
 
     struct Block: Equatable {
@@ -58,6 +60,8 @@ struct SegmentDirectory: Equatable {
     var indexes = ColumnRange.none
     /// Rows by stream and minute; no bytes: they are not kept.
     var counts = ColumnRange.none
+    /// Empty: the Bloom filters of the blocks have all hexadecimal values.
+    var idGroups: [IDIndex.Group] = []
     /// Nil: written by a version that did not tell.
     var origin: SegmentOrigin?
 

@@ -7,7 +7,7 @@ enum SegmentFormat {
     /// "SIGYNSEG": first bytes of the file and last of the footer.
     static let magic: [UInt8] = Array("SIGYNSEG".utf8)
     static let version: UInt32 = 5
-    /// Adds columns of fields and of blobs, and sparse stream tables.
+    /// Adds columns of fields and of blobs, sparse stream tables, and the ID index.
     static let fieldsVersion: UInt32 = 5
     /// What readers know.
     static let versions: ClosedRange<UInt32> = 1...5

@@ -3,50 +3,88 @@ import LogModel
 import ObjectStores
 import Synchronization
 
-/// The object of a segment, or of several.
-final class SegmentObject: Sendable {
-    private struct Opened { weak var reader: (any ObjectReader)? }
+/// Opens the objects of a store's segments. The segments of one object share its handle.
+final class SegmentObjects: Sendable {
+    private struct Reference { weak var object: SegmentObject? }
 
-    private let name: String
-    private let bytes: Int
-    private let store: any ObjectStore
-    /// Who reads one of its segments reads the others through the same handle.
-    private let opened = Mutex(Opened())
+    let store: any ObjectStore
+    /// Nil for a store that is not worth reading ahead.
+    let scheduler: ReadScheduler?
+    private let opened = Mutex<[UInt64: Reference]>([:])
 
-    init(_ record: SegmentRecord, store: any ObjectStore) {
-        (name, bytes, self.store) = (record.objectName, record.objectBytes, store)
+    init(_ store: any ObjectStore, scheduler: ReadScheduler? = nil) { (self.store, self.scheduler) = (store, scheduler) }
+
+    func object(of record: SegmentRecord) -> SegmentObject {
+        opened.withLock { opened in
+            if let object = opened[record.objectID]?.object { return object }
+            let object = SegmentObject(record, in: self)
+            opened[record.objectID] = Reference(object: object)
+            return object
+        }
     }
 
-    func open() throws(ObjectStoreError) -> any ObjectReader {
-        if let reader = opened.withLock({ $0.reader }) { return reader }
-        let reader = try ReopeningReader { [store, name, bytes] () throws(ObjectStoreError) in try store.open(name, size: bytes) }
-        opened.withLock { $0.reader = reader }
-        return reader
+    fileprivate func closed(_ id: UInt64) {
+        // A successor is released outside of the lock.
+        let successor = opened.withLock { opened in
+            let successor = opened[id]?.object
+            if successor == nil { opened[id] = nil }
+            return successor
+        }
+        withExtendedLifetime(successor) {}
     }
 }
 
-/// Opens its object again after damage was found: a file handle or an entity tag would keep it on the version that an operator has replaced.
-private final class ReopeningReader: ObjectReader {
-    private let open: @Sendable () throws(ObjectStoreError) -> any ObjectReader
-    private let current: Mutex<(any ObjectReader)?>
+/// The object of one or several segments. It is opened again after damage was found: a file handle or an entity tag would keep it on the
+/// version that an operator has replaced.
+final class SegmentObject: ObjectReader {
+    private let id: UInt64
+    private let bytes: Int
+    private let objects: SegmentObjects
+    private let current = Mutex<(any ObjectReader)?>(nil)
 
-    init(open: @escaping @Sendable () throws(ObjectStoreError) -> any ObjectReader) throws(ObjectStoreError) {
-        self.open = open
-        current = Mutex(try open())
+    fileprivate init(_ record: SegmentRecord, in objects: SegmentObjects) {
+        (id, bytes, self.objects) = (record.objectID, record.objectBytes, objects)
     }
+
+    deinit { objects.closed(id) }
 
     private func reader() throws(ObjectStoreError) -> any ObjectReader {
         if let reader = current.withLock({ $0 }) { return reader }
-        let reader = try open()
-        current.withLock { $0 = reader }
-        return reader
+        let direct = try objects.store.open(SegmentRecord.objectName(id), size: bytes)
+        let reader = objects.scheduler.map { ScheduledReader(direct, scheduler: $0) } ?? direct
+        return current.withLock { current in
+            current = current ?? reader
+            return current ?? reader
+        }
     }
 
     func size() throws(ObjectStoreError) -> Int { try reader().size() }
     func read(at offset: Int, into buffer: UnsafeMutableRawBufferPointer) throws(ObjectStoreError) {
         try reader().read(at: offset, into: buffer)
     }
+    func readUncached(_ range: Range<Int>) throws(ObjectStoreError) -> [UInt8] { try reader().readUncached(range) }
+    func isCached(_ range: Range<Int>) -> Bool? { current.withLock { $0 }?.isCached(range) }
     func invalidate() { current.withLock { $0.take() }?.invalidate() }
+
+    /// See ``ScheduledReader/prefetch(_:caches:requestBytesMax:)``. An object that cannot be opened is reported by the read that follows.
+    func prefetch(_ ranges: [Range<Int>], caches: Bool = true, requestBytesMax: Int = 4 << 20) -> [Prefetch?] {
+        guard case .success(let scheduled as ScheduledReader) = Result(catching: reader) else { return ranges.map { _ in nil } }
+        return scheduled.prefetch(ranges, caches: caches, requestBytesMax: requestBytesMax)
+    }
+}
+
+/// A segment in a bucket, for reading ahead. Ranges are relative to the segment.
+struct RemoteSegment: Sendable {
+    let object: SegmentObject
+    let offset: Int
+
+    private func shifted(_ range: Range<Int>) -> Range<Int> { range.lowerBound + offset..<range.upperBound + offset }
+
+    func isCached(_ range: Range<Int>) -> Bool? { object.isCached(shifted(range)) }
+
+    func prefetch(_ ranges: [Range<Int>], caches: Bool = true, requestBytesMax: Int = 4 << 20) -> [Prefetch?] {
+        object.prefetch(ranges.map(shifted), caches: caches, requestBytesMax: requestBytesMax)
+    }
 }
 
 extension SegmentRecord {
@@ -65,8 +103,8 @@ extension SegmentRecord {
 extension CatalogState {
     /// Of each object that it names one segment.
     var objects: [SegmentRecord] {
-        var seen = Set<String>()
-        return segments.filter { seen.insert($0.objectName).inserted }
+        var seen = Set<UInt64>()
+        return segments.inArrivalOrder.filter { seen.insert($0.objectID).inserted }
     }
 }
 

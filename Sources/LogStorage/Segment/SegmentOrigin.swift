@@ -1,3 +1,4 @@
+import LogCatalog
 import LogModel
 
 /// Where the entries of a segment came from (docs/format/segment.md, "Origin"): with it a lost catalog is made anew from the segments, and
@@ -15,8 +16,8 @@ struct SegmentOrigin: Equatable, Sendable {
     /// Those whose place the parts had taken, ascending.
     var older: [UInt64] = []
 
-    static func flushed(_ id: UInt64, log: UInt64, logBytes: Int) -> SegmentOrigin {
-        var origin = SegmentOrigin(order: id, level: 0, log: log)
+    static func flushed(_ id: UInt64, log: UInt64, logBytes: Int, order: UInt64? = nil) -> SegmentOrigin {
+        var origin = SegmentOrigin(order: order ?? id, level: 0, log: log)
         origin.logBytes = logBytes
         return origin
     }
@@ -29,7 +30,7 @@ struct SegmentOrigin: Equatable, Sendable {
     ///   - sources: number, order in arrival, and origin if it is known.
     init(replacing sources: [(id: UInt64, order: UInt64, origin: SegmentOrigin?)], level: Int, log: UInt64) {
         self.init(
-            order: sources.map(\.order).min()!, level: level, log: log, parts: sources.map(\.id).sorted(),
+            order: ArrivalOrder.replacing(sources.map(\.order).min()!), level: level, log: log, parts: sources.map(\.id).sorted(),
             older: Set(sources.flatMap { ($0.origin?.parts ?? []) + ($0.origin?.older ?? []) }).sorted())
     }
 

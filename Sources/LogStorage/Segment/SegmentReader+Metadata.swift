@@ -3,17 +3,18 @@ import LogModel
 /// The structured metadata of a block: which rows it lets pass, and the sets of those that count.
 extension SegmentReader {
     /// Why the filters leave no row of the block; nil: they may leave some.
-    func ruledOut(_ number: Int, by filters: [MetadataFilter], _ scratch: Scratch) throws(StorageError) -> BlockSkips.Reason? {
+    func ruledOut(_ number: Int, by filters: [MetadataFilter], _ skip: SegmentFilters, _ scratch: Scratch) throws(StorageError)
+        -> BlockSkips.Reason?
+    {
         if filters.isEmpty { return nil }
         let metadata = directory.blocks[number][.metadata]
         if metadata.rawBytes == 0 { return filters.contains { !$0.mayPass(nil) } ? .template : nil }
         guard metadata.codec == .columns else { return nil }
         let index = try index(scratch)
-        let bytes = filters.contains { $0.value != nil } ? try self.filters(scratch) : []
         var reason: BlockSkips.Reason?
         try decoding(number) {
             guard let block = try index.block(number, .metadata) else { return }
-            reason = filters.lazy.compactMap { MetadataColumns.ruledOut(block, by: $0, index, filters: bytes) }.first
+            reason = filters.lazy.compactMap { MetadataColumns.ruledOut(block, by: $0, index, filters: skip) }.first
         }
         return reason
     }

@@ -10,12 +10,16 @@ final class SegmentReader: Sendable {
     /// Where directory and footer are; the object ends there.
     let tail: Range<Int>
     /// Nil: what is read of it is not kept.
-    private let id: UInt64?
-    private let object: any ObjectReader
+    let id: UInt64?
+    /// Nil: it is not worth reading ahead.
+    let remote: RemoteSegment?
+    let object: any ObjectReader
     /// The directory and the indexes that were loaded, for as long as a cache or a query holds the reader; nil: not counted.
     let memory: Reservation?
     private let columnIndex = Mutex<ColumnIndex?>(nil)
-    private let knownFilters = Mutex<[UInt8]?>(nil)
+    let knownFilters = Mutex<[UInt8]?>(nil)
+    /// By the hashes that were looked up recently, the blocks that the ID index names.
+    let knownIDs = Mutex<[UInt64: [Int]]>([:])
     private let knownCounts = Mutex<MinuteCounts?>(nil)
     private let knownStreams = Mutex<[(labels: Labels, hash: Int)]?>(nil)
     /// The label sets of so many streams are kept.
@@ -25,9 +29,9 @@ final class SegmentReader: Sendable {
     /// - Throws: ``StorageError`` with the object's name and the byte where it does not check out; `unavailable` when it cannot be read now.
     init(
         name: String, tail: Range<Int>? = nil, scratch: Scratch, id: UInt64? = nil, memory: Reservation? = nil,
-        open: () throws(ObjectStoreError) -> any ObjectReader
+        remote: RemoteSegment? = nil, open: () throws(ObjectStoreError) -> any ObjectReader
     ) throws(StorageError) {
-        (self.name, self.id, self.memory) = (name, id, memory)
+        (self.name, self.id, self.memory, self.remote) = (name, id, memory, remote)
         var opened: (any ObjectReader)?
         do {
             let object = try open()
@@ -54,9 +58,10 @@ final class SegmentReader: Sendable {
     /// - Parameter object: gives the one that the record names.
     convenience init(
         _ record: SegmentRecord, tail: Range<Int>? = nil, scratch: Scratch, id: UInt64? = nil, memory: Reservation? = nil,
-        object: () throws(ObjectStoreError) -> any ObjectReader
+        remote: RemoteSegment? = nil, object: () throws(ObjectStoreError) -> any ObjectReader
     ) throws(StorageError) {
-        try self.init(name: record.displayName, tail: tail, scratch: scratch, id: id, memory: memory) { () throws(ObjectStoreError) in
+        try self.init(name: record.displayName, tail: tail, scratch: scratch, id: id, memory: memory, remote: remote) {
+            () throws(ObjectStoreError) in
             record.part(of: try object())
         }
         try verify(is: record)
@@ -190,16 +195,6 @@ final class SegmentReader: Sendable {
         }
     }
 
-    /// Why no row of the block can pass the request's conditions; nil: some may.
-    func ruledOut(_ number: Int, by request: ScanRequest, scratch: Scratch) throws(StorageError) -> BlockSkips.Reason? {
-        if request.isPlain { return nil }
-        if let reason = try ruledOut(number, by: request.metadataFilters, scratch) { return reason }
-        guard directory.blocks[number][.lines].codec == .columns && !request.conditions.isEmpty else { return nil }
-        var reason: BlockSkips.Reason?
-        try decoding(number) { reason = try index(scratch).proof(number, filters: filters(scratch))?.ruledOut(by: request.conditions) }
-        return reason
-    }
-
     /// By block why none of its rows can pass the request's conditions, as far as that is known without work; empty: nothing is.
     func reasonsKnown(_ request: ScanRequest) -> [BlockSkips.Reason?] {
         if request.isPlain || request.conditions.isEmpty { return [] }
@@ -212,10 +207,11 @@ final class SegmentReader: Sendable {
     ) throws(StorageError) {
         let index = try index(scratch)
         let rows = batch.selection?.count ?? batch.count
+        let filters = request.conditions.isEmpty ? nil : SegmentFilters(self, block: number, scratch: scratch)
         try decoding(number) {
             var search = ColumnSearch(
                 block: try columnBlock(number, times: batch.timestamps, scratch),
-                filters: request.conditions.isEmpty ? nil : try filters(scratch),
+                filters: filters,
                 lineBytes: directory.blocks[number][.lines].rawBytes, map: index.map)
             search.number = number
             try search.apply(request, leeway, to: &batch)
@@ -225,6 +221,7 @@ final class SegmentReader: Sendable {
             statistics.pruned.byLines += rows - (batch.selection?.count ?? batch.count) - search.rowsFailed
             statistics.bytesRendered += search.bytesRendered
         }
+        try filters?.check()
     }
 
     func columnBlock(_ number: Int, _ column: SegmentFormat.Column = .lines, times: [Timestamp], _ scratch: Scratch) throws -> ColumnBlock {
@@ -254,12 +251,12 @@ final class SegmentReader: Sendable {
         return index
     }
 
-    /// The skip filters of all blocks; only a search needs them.
-    func filters(_ scratch: Scratch) throws(StorageError) -> [UInt8] {
-        if let filters = knownFilters.withLock({ $0 }) { return filters }
-        let filters = try reading("filters", bytes: directory.filters.rawBytes) { try Array(unpack(directory.filters, scratch)) }
-        if knownFilters.withLock({ exchange(&$0, with: filters) }) != nil { memory?.release(directory.filters.rawBytes) }
-        return filters
+    /// The ranges that ``index(_:)`` and ``minuteCounts(_:)`` would read.
+    var unloadedIndex: Range<Int> { columnIndex.withLock { $0 == nil } ? directory.indexes.range : 0..<0 }
+    var unloadedCounts: Range<Int> { knownCounts.withLock { $0 == nil } ? directory.counts.range : 0..<0 }
+
+    func prefetch(_ ranges: [Range<Int>], caches: Bool = true) -> [Prefetch] {
+        remote?.prefetch(ranges, caches: caches).compactMap(\.self) ?? []
     }
 
     /// Nil: the segment does not keep them.
@@ -279,7 +276,7 @@ final class SegmentReader: Sendable {
     }
 
     /// Loads a part that is not a block, and reserves its memory.
-    private func reading<T>(_ part: String, bytes: Int, _ body: () throws -> T) throws(StorageError) -> T {
+    func reading<T>(_ part: String, bytes: Int, _ body: () throws -> T) throws(StorageError) -> T {
         try StorageError.underBudget { () throws(BudgetError) in try memory?.reserve(bytes) }
         Budget.current?.countShared(bytes)
         do {
@@ -402,7 +399,11 @@ final class SegmentReader: Sendable {
 
     private func load(_ range: SegmentDirectory.ColumnRange, into buffer: UnsafeMutableRawBufferPointer) throws {
         try object.read(at: range.offset, into: buffer)
-        let computed = CRC32C.checksum(UnsafeRawBufferPointer(buffer))
+        try Self.verify(UnsafeRawBufferPointer(buffer), are: range)
+    }
+
+    static func verify(_ bytes: UnsafeRawBufferPointer, are range: SegmentDirectory.ColumnRange) throws(FormatError) {
+        let computed = CRC32C.checksum(bytes)
         guard computed == range.checksum else {
             throw FormatError(.badChecksum(stored: range.checksum, computed: computed), at: range.offset)
         }

@@ -23,6 +23,9 @@ final class SegmentWriter {
     private var indexes: [UInt8] = []
     private var filters: [UInt8] = []
     private var counts = MinuteCounts()
+    private var ids = IDIndex.Builder()
+    /// The first block that `ids` covers.
+    private var idsStart = 0
 
     /// Raw bytes taken so far.
     var rawBytes: Int { directory.rawBytes }
@@ -116,6 +119,7 @@ final class SegmentWriter {
             let (columns, times) = (try ranges.map { (range) throws(ObjectStoreError) in try write(range) }, job.block.timestamps)
             directory.blocks.append(
                 SegmentDirectory.Block(rows: times.count, first: times.min()!, last: times.max()!, columns: columns, runs: job.block.runs))
+            if ids.count >= options.idGroupKeysMax || directory.blocks.count - idsStart == IDIndex.groupBlocksMax { try writeIDs() }
         }
         // Its buffer serves the next block.
         jobs[0].block.removeAll()
@@ -131,6 +135,15 @@ final class SegmentWriter {
         return range
     }
 
+    private func writeIDs() throws(ObjectStoreError) {
+        defer { idsStart = directory.blocks.count }
+        if ids.count == 0 { return }
+        let pages = try ids.finish().map { page throws(ObjectStoreError) in
+            try write(BlockEncoder.Packed(codec: .plain, stored: page, rawBytes: page.count))
+        }
+        directory.idGroups.append(IDIndex.Group(blocks: idsStart..<directory.blocks.count, pages: pages))
+    }
+
     /// Gives the templates of a block their numbers in the segment, and its filters their places.
     private func keepIndex(_ encoded: ColumnBlockEncoder.Encoded, _ texts: [TemplateText]) {
         var index = encoded.index
@@ -144,6 +157,7 @@ final class SegmentWriter {
         index.grams = filters.count..<filters.count + encoded.grams.count
         index.keys = index.grams.upperBound..<index.grams.upperBound + encoded.keys.count
         filters += encoded.grams + encoded.keys
+        ids.add(encoded.ids, block: directory.blocks.count - idsStart)
         var bytes: [UInt8] = []
         index.encode(&bytes)
         indexes.append(counted: bytes)
@@ -154,6 +168,7 @@ final class SegmentWriter {
         directory.origin = origin
         try closeBlock()
         try encodeWaiting()
+        try writeIDs()
         directory.streams = streams.finish()
         if !indexes.isEmpty {
             directory.filters = try write(encoders[0].packed(filters))

@@ -1,31 +1,24 @@
 import LogCatalog
 
-/// The nodes of the store and their unflushed entries. A single node is node 0 of a cluster without peers.
+/// The nodes of the store. A single node is node 0 of a cluster without peers.
 struct Membership {
     private(set) var node: UInt64 = 0
     /// ``CatalogState/number`` at the last read of the catalog.
     private(set) var catalogNumber: UInt64 = 0
     private(set) var format = FormatLevel.current
     private(set) var peers: [OtherServer] = []
-    /// The unflushed entries of peers, as far as they have been fetched.
-    var peerWALs: [UInt64: OtherLog] = [:]
     var work = SharedWork()
 
     var nodes: Set<UInt64> { Set(peers.map(\.node) + [node]) }
-    var heads: [Head] { peerWALs.sorted { $0.key < $1.key }.map(\.value.head) }
-    var peerBytes: Int { peerWALs.values.reduce(0) { $0 + $1.bytes } }
 
     /// Whether this node does the tasks that one node should do for all. Two nodes may briefly both think so.
     var isCoordinator: Bool { node == (work.living.min() ?? nodes.min()) }
 
     func peer(_ number: UInt64) -> OtherServer? { peers.first { $0.node == number } }
 
-    mutating func follow(_ catalog: CatalogState, peerWALs: [UInt64: OtherLog]) {
-        (node, catalogNumber, format, peers, self.peerWALs) = (catalog.node, catalog.number, catalog.format, catalog.others, peerWALs)
+    mutating func follow(_ catalog: CatalogState) {
+        (node, catalogNumber, format, peers) = (catalog.node, catalog.number, catalog.format, catalog.others)
     }
 
-    mutating func remove(_ peer: UInt64) {
-        peers.removeAll { $0.node == peer }
-        peerWALs[peer] = nil
-    }
+    mutating func remove(_ peer: UInt64) { peers.removeAll { $0.node == peer } }
 }

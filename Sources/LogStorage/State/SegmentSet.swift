@@ -1,16 +1,17 @@
 import LogCatalog
 import LogModel
 
+/// Held by whoever reads a tenant's segments as they were at one moment.
+final class SegmentPin: Sendable {}
+
 /// The segments that the catalog names, those it has retired, and what maintenance knows about them.
 struct SegmentSet {
-    private struct Reference { weak var segment: LiveSegment? }
+    private struct Pin { weak var pin: SegmentPin? }
 
-    /// In arrival order.
-    private(set) var byTenant: [String: [LiveSegment]] = [:]
+    private(set) var index: SegmentIndex
     private(set) var lifecycle = Lifecycle()
     private(set) var nextID: UInt64 = 1
-    /// Tenants whose segments have changed since merges were last planned.
-    var unmerged = Set<String>()
+    var schedule: MergeSchedule
     /// Segments that maintenance could not read, and the monotonic time of the next attempt.
     private(set) var unreadable: [UInt64: (retry: Int64, isCorrupt: Bool)] = [:]
     /// The memory that a segment needs as a source of a merge, once a merge has opened it.
@@ -19,12 +20,28 @@ struct SegmentSet {
     var unidentified: Set<UInt64>?
     /// Unknown segments that may hold erased lines, and the only copy of others.
     var undecided: [SegmentRecord] = []
-    /// Removed segments, for as long as a snapshot holds them.
-    private var removed: [Reference] = []
+    /// Of each shared object with both live and removed segments, the bytes of the removed ones.
+    private var deadBytes: [UInt64: Int] = [:]
+    /// By tenant, the pin of those who have come since a segment was last removed.
+    private var pins: [String: Pin] = [:]
+    /// By tenant and oldest first, earlier pins with the objects that were removed next. A pin holds those of later removals, too.
+    private var removals: [String: [(pin: Pin, objects: [UInt64])]] = [:]
 
-    subscript(tenant: String) -> [LiveSegment] { byTenant[tenant] ?? [] }
+    init(_ index: SegmentIndex, now: Int64) {
+        self.index = index
+        schedule = MergeSchedule(index, now: now)
+        for record in index { countDead(record, times: -1) }
+    }
 
-    var all: [LiveSegment] { byTenant.values.flatMap { $0 } }
+    func days(of tenant: String) -> [SegmentIndex.Day] { index.tenants[tenant] ?? [] }
+
+    /// The local objects of the result are not deleted while it, or one of its segments, is held.
+    mutating func pinned(_ tenant: String, in objects: SegmentObjects) -> TenantSegments {
+        guard let days = index.tenants[tenant] else { return TenantSegments(days: [], objects: objects) }
+        let pin = pins[tenant]?.pin ?? SegmentPin()
+        pins[tenant] = Pin(pin: pin)
+        return TenantSegments(days: days, objects: objects, pin: pin)
+    }
 
     mutating func takeIDs(_ count: Int) -> Range<UInt64> {
         defer { nextID += UInt64(count) }
@@ -33,28 +50,42 @@ struct SegmentSet {
 
     mutating func skipIDs(below id: UInt64) { nextID = max(nextID, id) }
 
-    mutating func add(_ added: [LiveSegment]) {
-        for segment in added {
-            let record = segment.record
-            unmerged.insert(record.tenant)
-            let previous = byTenant[record.tenant]?.lastIndex { ($0.record.order, $0.record.id) < (record.order, record.id) }
-            byTenant[record.tenant, default: []].insert(segment, at: previous.map { $0 + 1 } ?? 0)
-        }
+    /// Returns the records that were removed.
+    mutating func replace(_ ids: [UInt64], with added: [SegmentRecord], now: Int64) -> [SegmentRecord] {
+        let removed = index.remove(ids)
+        for record in added { index.insert(record) }
+        note(added: added, removed: removed, now: now)
+        return removed
     }
 
-    mutating func remove(_ list: [UInt64]) -> [SegmentRecord] {
-        if list.isEmpty { return [] }
-        let ids = Set(list)
-        var gone: [LiveSegment] = []
-        for (tenant, segments) in byTenant where segments.contains(where: { ids.contains($0.record.id) }) {
-            gone += segments.filter { ids.contains($0.record.id) }
-            let kept = segments.filter { !ids.contains($0.record.id) }
-            byTenant[tenant] = kept.isEmpty ? nil : kept
-            unmerged.insert(tenant)
+    /// Takes over the catalog's index, whose memory it then shares.
+    mutating func follow(_ new: SegmentIndex, now: Int64) -> (added: [SegmentRecord], removed: [SegmentRecord]) {
+        let (added, removed) = new.changes(since: exchange(&index, with: new))
+        note(added: added, removed: removed, now: now)
+        return (added, removed)
+    }
+
+    private mutating func note(added: [SegmentRecord], removed: [SegmentRecord], now: Int64) {
+        for record in removed {
+            (unreadable[record.id], mergeMemory[record.id]) = (nil, nil)
+            countDead(record, times: 1)
+            schedule.changed(record, hasNewEntries: false, now: now)
         }
-        for id in list { (unreadable[id], mergeMemory[id]) = (nil, nil) }
-        removed = removed.filter { $0.segment != nil } + gone.map { Reference(segment: $0) }
-        return gone.map(\.record)
+        for record in added {
+            countDead(record, times: -1)
+            schedule.changed(record, hasNewEntries: record.isFlushed, now: now)
+        }
+        for (tenant, records) in Dictionary(grouping: removed, by: \.tenant) {
+            removals[tenant, default: []].append((pins.removeValue(forKey: tenant) ?? Pin(), records.map(\.objectID)))
+        }
+        if removed.isEmpty { return }
+        removals = removals.mapValues { Array($0.drop { $0.pin.pin == nil }) }.filter { !$0.value.isEmpty }
+    }
+
+    private mutating func countDead(_ record: SegmentRecord, times factor: Int) {
+        guard let place = record.place else { return }
+        let bytes = (deadBytes[place.object] ?? (factor < 0 ? place.objectBytes : 0)) &+ factor &* record.storedBytes
+        deadBytes[place.object] = bytes > 0 && bytes < place.objectBytes ? bytes : nil
     }
 
     mutating func follow(_ lifecycle: Lifecycle) {
@@ -63,8 +94,11 @@ struct SegmentSet {
         if unidentified?.isEmpty == false { unidentified?.subtract(lifecycle.retired.values.map(\.object)) }
     }
 
-    /// The objects of removed segments that a query still reads.
-    var objectsInUse: Set<UInt64> { Set(removed.compactMap { $0.segment?.record.objectID }) }
+    /// The objects of removed segments that a query may still read.
+    var objectsInUse: Set<UInt64> { Set(removals.values.flatMap { $0.drop { $0.pin.pin == nil }.flatMap(\.objects) }) }
+
+    /// The shared objects that hold both live and removed segments.
+    var partlyDeadObjects: Set<UInt64> { Set(deadBytes.keys) }
 
     mutating func markUnreadable(_ id: UInt64, isCorrupt: Bool, now: Int64) {
         unreadable[id] = (now + (isCorrupt ? 600 : 30) * .nanosecondsPerSecond, isCorrupt)
@@ -72,21 +106,14 @@ struct SegmentSet {
 
     /// Lets maintenance try again: an operator may have put an object back.
     mutating func retryUnreadable(now: Int64) {
-        guard unreadable.values.contains(where: { $0.retry <= now }) else { return }
-        unreadable = unreadable.filter { $0.value.retry > now }
-        unmerged = Set(byTenant.keys)
+        for (id, entry) in unreadable where entry.retry <= now {
+            unreadable[id] = nil
+            if let record = index[id: id] { schedule.changed(record, hasNewEntries: false, now: now) }
+        }
     }
 
     /// The same at once, for objects that a delete request is waiting for.
     mutating func retryUnreadable(in objects: Set<UInt64>) {
-        if unreadable.isEmpty { return }
-        for segment in byTenant.values.joined() where objects.contains(segment.record.objectID) { unreadable[segment.record.id] = nil }
-    }
-
-    /// Returns the remaining segments of each shared object that also holds removed ones.
-    func partlyDeadObjects() -> [UInt64: [LiveSegment]] {
-        Dictionary(grouping: byTenant.values.joined().filter { $0.record.place != nil }, by: \.record.objectID).filter { _, segments in
-            segments.reduce(0) { $0 + $1.record.storedBytes } < segments[0].record.objectBytes
-        }
+        for id in unreadable.keys where index[id: id].map({ objects.contains($0.objectID) }) == true { unreadable[id] = nil }
     }
 }

@@ -5,7 +5,7 @@ import LogModel
 /// heads, segments and peers.
 struct StoreState {
     var wal: WALState
-    var segments = SegmentSet()
+    var segments: SegmentSet
     var cluster = Membership()
     var retention = RetentionState()
     var subscribers = Subscribers()
@@ -14,24 +14,24 @@ struct StoreState {
     var fault: StorageError?
     var stopping = false
 
-    /// Returns all entries of a tenant, each kind oldest first: stored segments, then those of head indexes, then the unflushed entries of all
-    /// nodes that are in neither.
-    func sources(of tenant: String) -> (segments: [LiveSegment], heads: [HeadColumns]) {
-        var (segments, own) = (segments[tenant], [HeadColumns]())
+    /// Returns this node's unflushed entries of a tenant, oldest first: the segments of head indexes, then the entries that are in none.
+    func unflushed(of tenant: String) -> (segments: [LiveSegment], heads: [HeadColumns]) {
+        var (segments, heads) = ([LiveSegment](), [HeadColumns]())
         for head in wal.heads {
             // Entries of one timestamp keep their order only if no segment overtakes an older head.
-            if own.isEmpty, let index = head.indexes[tenant] {
-                (segments, own) = (segments + index.segments, index.heads)
+            if heads.isEmpty, let index = head.indexes[tenant] {
+                (segments, heads) = (segments + index.segments, index.heads)
             } else if let entries = head.tenants[tenant] {
-                own.append(entries)
+                heads.append(entries)
             }
         }
-        return (segments, cluster.heads.compactMap { $0.tenants[tenant] } + own)
+        return (segments, heads)
     }
 
     /// Applies a change that this node has committed.
-    mutating func apply(_ change: CatalogChange, added: [LiveSegment], clock: WallClock) {
-        replace(change.removing, with: added, isFlush: change.flushedLog != nil)
+    mutating func apply(_ change: CatalogChange, clock: WallClock) {
+        let removed = segments.replace(change.removing, with: change.adding, now: clock.monotonic())
+        note(added: change.adding, removed: removed, isFlush: change.flushedLog != nil)
         if let node = change.takenLog?.of { cluster.remove(node) }
         guard cluster.format >= .lifecycle else { return }
         var lifecycle = segments.lifecycle
@@ -42,13 +42,12 @@ struct StoreState {
     /// Replaces what is known of the catalog.
     ///
     /// - Returns: the ids of the segments that it no longer names.
-    mutating func follow(_ catalog: CatalogState, peerWALs: [UInt64: OtherLog], objects: SegmentStore, clock: WallClock) -> [UInt64] {
-        cluster.follow(catalog, peerWALs: peerWALs)
-        let held = Set(segments.all.map(\.record.id))
-        let removed = held.subtracting(catalog.segments.lazy.map(\.id)).sorted()
-        replace(removed, with: LiveSegment.make(catalog.segments.filter { !held.contains($0.id) }, store: objects), isFlush: false)
+    mutating func follow(_ catalog: CatalogState, clock: WallClock) -> [UInt64] {
+        cluster.follow(catalog)
+        let (added, removed) = segments.follow(catalog.segments, now: clock.monotonic())
+        note(added: added, removed: removed, isFlush: false)
         follow(catalog.lifecycle, clock: clock)
-        return removed
+        return removed.map(\.id)
     }
 
     private mutating func follow(_ lifecycle: Lifecycle, clock: WallClock) {
@@ -56,13 +55,11 @@ struct StoreState {
         retention.follow(lifecycle.retention, clock: clock)
     }
 
-    private mutating func replace(_ ids: [UInt64], with added: [LiveSegment], isFlush: Bool) {
-        let removed = segments.remove(ids)
-        segments.add(added)
-        retention.forget(ids)
+    private mutating func note(added: [SegmentRecord], removed: [SegmentRecord], isFlush: Bool) {
+        retention.forget(removed.map(\.id))
         if isFlush { return }
         // Cached query results stay valid only if the tenant has exactly the same entries, as after a local merge.
-        let (before, after) = (Dictionary(grouping: removed, by: \.tenant), Dictionary(grouping: added.map(\.record), by: \.tenant))
+        let (before, after) = (Dictionary(grouping: removed, by: \.tenant), Dictionary(grouping: added, by: \.tenant))
         let rows = { (records: [SegmentRecord]?) in (records ?? []).reduce(0) { $0 + $1.rows } }
         for tenant in Set(before.keys).union(after.keys) {
             let new = after[tenant] ?? []

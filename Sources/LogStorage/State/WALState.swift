@@ -11,6 +11,7 @@ struct WALState {
     /// The catalog records that WAL files up to this number are in segments.
     private(set) var flushedLog: UInt64
     private(set) var flushedGeneration: UInt64 = 0
+    var flushed = FlushedHeads()
     /// Why the last flush failed; nil if it succeeded.
     var flushFailure: String?
     /// The backoff after a failed flush, in nanoseconds.
@@ -33,9 +34,10 @@ struct WALState {
     }
 
     /// Releases the oldest sealed head after its flush is committed.
-    mutating func completeFlush() {
+    mutating func completeFlush() -> Head {
         let head = sealed.removeFirst()
         (flushedGeneration, flushedLog, flushFailure, flushRest) = (head.generation, head.lastLog, nil, 0)
+        return head
     }
 
     /// Continues after a position that the reconciler has committed, so that WAL file numbers are not reused.

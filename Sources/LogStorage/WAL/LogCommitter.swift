@@ -16,6 +16,8 @@ final class LogCommitter: Sendable {
     private struct Queue {
         var appends: [Append] = []
         var bytes = 0
+        /// The uncompressed size of their entries.
+        var rawBytes = 0
         /// Callers that want the head sealed; they are told the last log file of what was sealed.
         var seals: [@Sendable () -> Void] = []
         var stopping = false
@@ -24,7 +26,7 @@ final class LogCommitter: Sendable {
         /// The oldest pushes, no more bytes than these or one.
         mutating func take(_ bytesMax: Int) -> [Append] {
             if bytes <= bytesMax {
-                defer { (appends, bytes) = ([], 0) }
+                defer { (appends, bytes, rawBytes) = ([], 0, 0) }
                 return appends
             }
             var (count, taken) = (0, 0)
@@ -33,6 +35,7 @@ final class LogCommitter: Sendable {
                 count += 1
             }
             defer {
+                rawBytes -= appends.prefix(count).reduce(0) { $0 + $1.entries.byteCount }
                 appends.removeFirst(count)
                 bytes -= taken
             }
@@ -41,6 +44,7 @@ final class LogCommitter: Sendable {
     }
 
     private let queue = Monitor(Queue())
+    private let health = Mutex(WriteHealth())
     private let state: Monitor<StoreState>
     private let options: StorageOptions
     private let clock: WallClock
@@ -79,12 +83,16 @@ final class LogCommitter: Sendable {
                     .overloaded, "\(queue.bytes) bytes wait for the write-ahead log already: slow down, or raise storage.push_queue_max")
             }
             queue.bytes += append.record.count
+            queue.rawBytes += append.entries.byteCount
             queue.appends.append(append)
             return nil
         }
     }
 
     var queuedBytes: Int { queue.withLock { $0.bytes } }
+
+    /// Whether no push has been written for a while, although it was tried.
+    var isFailing: Bool { health.withLock { $0.isFailing(at: clock.monotonic()) } }
 
     /// Seals the head (unless it is empty), then calls `done`.
     func seal(_ done: @escaping @Sendable () -> Void) {
@@ -114,7 +122,9 @@ final class LogCommitter: Sendable {
         let bytesMax = work.log.bytesMax
         let pause = work.log.pause
         if pause > 0 {
-            _ = queue.wait(nanoseconds: pause) { $0.bytes >= bytesMax || !$0.seals.isEmpty || $0.stopping ? true : nil }
+            _ = queue.wait(nanoseconds: pause) {
+                $0.bytes >= bytesMax || $0.rawBytes >= options.logObjectFullBytes || !$0.seals.isEmpty || $0.stopping ? true : nil
+            }
         }
         let patience = work.undecided.isEmpty ? work.log.patience : Timestamp.nanosecondsPerSecond
         let due = queue.wait(nanoseconds: patience) { queue -> ([Append], [@Sendable () -> Void], Bool)? in
@@ -141,7 +151,9 @@ final class LogCommitter: Sendable {
 
     private func commit(_ appends: [Append], _ work: inout Work) {
         keepPace()
+        health.withLock { $0.begin(at: clock.monotonic()) }
         if let refusal = waitForRoom() {
+            health.withLock { $0.fail(at: clock.monotonic()) }
             state.withLock { $0.metrics.refusedAppends += appends.count }
             for append in appends { append.done(refusal) }
             return
@@ -156,13 +168,18 @@ final class LogCommitter: Sendable {
 
     /// What may be in the log already comes before anything else.
     private func settle(_ work: inout Work) -> LogFailure? {
-        do throws(LogFailure) { try work.log.settle() } catch { return error }
+        health.withLock { $0.begin(at: clock.monotonic()) }
+        do throws(LogFailure) { try work.log.settle() } catch {
+            health.withLock { $0.fail(at: clock.monotonic()) }
+            return error
+        }
         insert(work.undecided, work.log) { _ in }
         work.undecided = []
         return nil
     }
 
     private func refuse(_ appends: [Append], _ failure: LogFailure) {
+        health.withLock { $0.fail(at: clock.monotonic()) }
         state.withLock { $0.metrics.walFailures += 1 }
         report(StorageEvent(.error, "write-ahead log failed", ["error": failure.message]))
         for append in appends { append.done(StorageError(.unavailable, failure.message)) }
@@ -172,12 +189,13 @@ final class LogCommitter: Sendable {
     /// Puts what the log has into the head, where queries find it.
     private func insert(_ appends: [Append], _ log: any LogWriter, done: (Append) -> Void) {
         let end = log.end
+        health.withLock { $0.succeed() }
         copies.add(appends.map(\.record), end: end)
         let now = clock.now()
         var readers: [CheckedContinuation<Void, Never>] = []
         let full = state.withLock { state in
             for append in appends {
-                state.wal.active.insert(append.entries, tenant: append.tenant, now: now)
+                state.wal.active.insert(append.entries, tenant: append.tenant, now: now, end: state.cluster.node > 0 ? end : nil)
                 readers += state.subscribers.tell(append.entries, tenant: append.tenant)
                 state.wal.active.walBytes += append.record.count
                 state.metrics.appendedRecords += 1

@@ -28,6 +28,15 @@ final class CachedReader: ObjectReader {
 
     func invalidate() { cache.forget(object: name) }
 
+    func isCached(_ range: Range<Int>) -> Bool? {
+        range.isEmpty
+            || (range.lowerBound / PageFormat.pageBytes...(range.upperBound - 1) / PageFormat.pageBytes).allSatisfy {
+                cache.has(PageKey(object: name, number: $0))
+            }
+    }
+
+    func readUncached(_ range: Range<Int>) throws(ObjectStoreError) -> [UInt8] { try behind().read(range) }
+
     private func learn(_ size: Int) -> Int {
         knownSize.withLock { $0 = size }
         return size

@@ -19,6 +19,12 @@ public struct CachedStore: DeletableStore {
 
     public func contains(_ name: String) throws(ObjectStoreError) -> Bool { try store.contains(name) }
 
+    public func readAll(_ name: String) throws(ObjectStoreError) -> [UInt8] { try store.readAll(name) }
+
+    public func list(_ prefix: String, after name: String, through last: String?) throws(ObjectStoreError) -> [String] {
+        try store.list(prefix, after: name, through: last)
+    }
+
     public func overwrite(_ name: String) throws(ObjectStoreError) -> any ObjectWriter {
         cache.forget(object: name)
         return try store.overwrite(name)

@@ -112,6 +112,7 @@ public final class PageCache: Sendable {
 
     /// Removes the pages of an object that is gone.
     func forget(object: String) {
+        if state.withLock({ $0.queue.count }) == 0 { return }
         let ours = PageKey(object: object, number: 0).fileNamePrefix
         let names = state.withLock { state in
             let names = state.queue.names { $0.hasPrefix(ours) }

@@ -28,7 +28,7 @@ public final class S3Store: DeletableStore {
     let partBytes: Int
     private let requiresConditions: Bool
     private let lacksConditions = Atomic(false)
-    private let hedging: HedgedReads
+    private let hedging: Hedging
     private let state = Mutex(Counts())
     /// How often a read is repeated whose answer is not what was asked for.
     private static let badAnswersMax = 3
@@ -44,7 +44,7 @@ public final class S3Store: DeletableStore {
         client = try options.client(credentials, surroundings)
         partBytes = max(S3Client.partBytesMin, options.partBytes)
         requiresConditions = options.requiresConditions
-        hedging = HedgedReads(afterSeconds: options.hedgeAfterSeconds)
+        hedging = Hedging(after: options.hedgeAfterSeconds.map { Int64(min($0, 1e9) * 1e9) })
     }
 
     public var counts: Counts {
@@ -68,16 +68,24 @@ public final class S3Store: DeletableStore {
         S3ObjectReader(self, name, size: size, entityTag: nil)
     }
 
+    public func readAll(_ name: String) throws(ObjectStoreError) -> [UInt8] { try get(name, nil, nil).bytes }
+
     public func delete(_ name: String) throws(ObjectStoreError) {
         do throws(AWSError) { try client.delete(location.bucket, location.key(name)) } catch { throw ObjectStoreError(error) }
     }
 
     public func list(_ prefix: String, after name: String) throws(ObjectStoreError) -> [String] {
+        try list(prefix, after: name, through: nil)
+    }
+
+    public func list(_ prefix: String, after name: String, through last: String?) throws(ObjectStoreError) -> [String] {
         var names: [String] = []
         do throws(AWSError) {
             let startAfter = name.isEmpty ? nil : location.key(name)
             try client.listAll(location.bucket, prefix: location.key(prefix), startAfter: startAfter) { object in
-                if let name = location.name(object.key) { names.append(name) }
+                guard let name = location.name(object.key) else { return true }
+                if let last, Labels.bytesLess(last, name) { return false }
+                names.append(name)
                 return true
             }
         } catch { throw ObjectStoreError(error) }
@@ -93,18 +101,18 @@ public final class S3Store: DeletableStore {
         lacksConditions.store(true, ordering: .relaxed)
     }
 
-    /// A range of an object, whole.
+    /// A range of an object, whole; nil: all of the object.
     ///
     /// - Parameter entityTag: the object must still be this one.
-    func get(_ name: String, _ range: Range<Int>, _ entityTag: String?) throws(ObjectStoreError) -> S3Object {
+    func get(_ name: String, _ range: Range<Int>?, _ entityTag: String?) throws(ObjectStoreError) -> S3Object {
         let (client, bucket, key) = (client, location.bucket, location.key(name))
-        let wanted = Int64(range.lowerBound)..<Int64(range.upperBound)
+        let wanted = range.map { Int64($0.lowerBound)..<Int64($0.upperBound) }
         // Attempts run on threads of their own, which know nothing of the caller's task.
-        let deadline = Budget.current?.deadline
+        let budget = Budget.current
         var attempt = 0
         while true {
             let answer = hedging.run { () -> Result<S3Object, AWSError> in
-                do throws(AWSError) { return .success(try client.get(bucket, key, range: wanted, ifMatch: entityTag, by: deadline)) } catch
+                do throws(AWSError) { return .success(try client.get(bucket, key, range: wanted, ifMatch: entityTag, under: budget)) } catch
                 {
                     return .failure(error)
                 }

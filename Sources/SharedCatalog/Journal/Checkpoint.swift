@@ -7,8 +7,9 @@ import LogModel
 enum Checkpoint {
     static let prefix = "catalog/checkpoints/"
     private static let suffix = ".json.gz"
-    /// Unpacked; a million segments take a quarter of it.
-    private static let bytesMax = 1 << 30
+    /// The text of one gzip member.
+    private static let memberBytes = 4 << 20
+    private static let lineBytesMax = 1 << 30
 
     static func name(_ number: UInt64) -> String { prefix + BucketJournal.digits(number) + suffix }
 
@@ -32,7 +33,7 @@ enum Checkpoint {
             let ended = state.lifecycle.endedWALs.sorted { $0.key < $1.key }
             head.set("ended_wals", ended.map { .array([.number("\($0.key)"), .number("\($0.value)")]) })
         }
-        var text = head.value.text + "\n"
+        var (text, packed) = (head.value.text + "\n", [UInt8]())
         func line(_ kind: String, _ value: JSONValue) { text += JSONValue.members([(kind, value)]).text + "\n" }
         for (number, node) in state.nodes.sorted(by: { $0.key < $1.key }) {
             var json = JSONMembers()
@@ -48,7 +49,14 @@ enum Checkpoint {
         for record in state.deletes.values.sorted(by: { $0.id < $1.id }) { line("delete", record.json) }
         for record in state.rules.groups { line("rules", record.json) }
         for (key, body) in state.memories.sorted(by: { $0.key < $1.key }) { line("rules_state", key.json(with: "body", body)) }
-        for record in state.segments.values.sorted(by: { $0.id < $1.id }) { line("segment", record.json) }
+        for record in state.segments {
+            if text.utf8.count >= memberBytes { packed += try gzip(exchange(&text, with: "")) }
+            line("segment", record.json)
+        }
+        return packed + (try gzip(text))
+    }
+
+    private static func gzip(_ text: String) throws(CatalogError) -> [UInt8] {
         var out: UnsafeMutablePointer<UInt8>?
         var count = 0
         let bytes = Array(text.utf8)
@@ -60,21 +68,20 @@ enum Checkpoint {
     }
 
     static func decode(_ packed: [UInt8], _ name: String) throws(CatalogError) -> JournalState {
-        var out: UnsafeMutablePointer<UInt8>?
-        var count = 0
-        let status = packed.withUnsafeBytes { shim_inflate($0.baseAddress, $0.count, 31, bytesMax, &out, &count) }
-        defer { free(out) }
+        var (head, state) = (JSONValue?.none, JournalState())
+        var isUnderstood = true
+        let isIntact = forEachLine(of: packed) { json in
+            if head == nil { head = json } else if !take(json, into: &state) { isUnderstood = false }
+        }
         let damaged = CatalogError.needsRebuild("\(name) is corrupt")
-        guard status == 0 else { throw damaged }
-        let lines = Array(UnsafeBufferPointer(start: out, count: count)).split(separator: 0x0A)
-        guard let head = lines.first.flatMap({ try? JSONValue(parsing: Array($0)) }), let number = head["number"]?.unsigned,
-            let next = head["next_node"]?.unsigned, let log = head["log"]?.unsigned, let sought = head.list("sought", \.unsigned)
+        guard isIntact, let head, let number = head["number"]?.unsigned, let next = head["next_node"]?.unsigned,
+            let log = head["log"]?.unsigned,
+            let sought = head.list("sought", \.unsigned)
         else { throw damaged }
         guard let format = head["v"]?.integer.flatMap({ FormatLevel(rawValue: Int($0)) }) else {
             throw CatalogError(.incompatible, "\(name) is of a later version: run the newest program that has written to it")
         }
-        var state = JournalState()
-        guard name == Self.name(number), let lifecycle = LifecycleChange(head["lifecycle"] ?? .null) else { throw damaged }
+        guard isUnderstood, name == Self.name(number), let lifecycle = LifecycleChange(head["lifecycle"] ?? .null) else { throw damaged }
         state.lifecycle.apply(lifecycle)
         for pair in head["ended_wals"]?.array ?? [] {
             guard let node = pair[0]?.unsigned, let last = pair[1]?.unsigned else { throw damaged }
@@ -83,16 +90,40 @@ enum Checkpoint {
         (state.format, state.epoch, state.lastEntry) = (format, head["epoch"]?.unsigned ?? 0, head["last_entry"]?.unsigned ?? 0)
         state.log = log
         (state.number, state.nextNode, state.sought, state.isClosed) = (number, next, Set(sought), head["closed"] == .boolean(true))
-        for line in lines.dropFirst() {
-            guard let json = try? JSONValue(parsing: Array(line)), take(json, into: &state) else { throw damaged }
-        }
         guard head["segments"]?.integer == Int64(state.segments.count) else { throw damaged }
         return state
     }
 
+    /// Unpacks and parses one line at a time. Returns false if the file is corrupt.
+    private static func forEachLine(of packed: [UInt8], _ body: (JSONValue) -> Void) -> Bool {
+        let unpacker = Unpacker(.gzip)
+        var (line, isValid) = ([UInt8](), true)
+        func endLine() {
+            defer { line.removeAll(keepingCapacity: true) }
+            do { if !line.isEmpty { body(try JSONValue(parsing: line)) } } catch { isValid = false }
+        }
+        do {
+            let isComplete = try packed.withUnsafeBytes { bytes in
+                try unpacker.take(bytes) { part in
+                    var rest = part[...]
+                    while let end = rest.firstIndex(of: 0x0A) {
+                        line += UnsafeRawBufferPointer(rebasing: rest[..<end])
+                        endLine()
+                        rest = rest[(end + 1)...]
+                    }
+                    line += rest
+                    return line.count <= lineBytesMax
+                }
+            }
+            try unpacker.end()
+            endLine()
+            return isComplete && isValid
+        } catch { return false }
+    }
+
     private static func take(_ json: JSONValue, into state: inout JournalState) -> Bool {
         if let record = json["segment"].flatMap(SegmentRecord.init) {
-            state.segments[record.id] = record
+            state.segments.insert(record)
         } else if let record = json["delete"].flatMap(DeleteRecord.init) {
             state.deletes[record.id] = record
         } else if let record = json["rules"].flatMap(RuleGroupRecord.init) {

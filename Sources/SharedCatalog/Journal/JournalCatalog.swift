@@ -19,12 +19,15 @@ public final class JournalCatalog: Catalog, RuleCatalog {
         var pending: Pending?
     }
 
+    /// Set while a server assembles its parts. Each of them reads the catalog, which is current from the node's own `begin`; so these reads
+    /// make no requests.
+    @TaskLocal public static var isStarting = false
+
     private let journal: any Journal
     private let storage: JournalStorage
-    private let onCheckpointFailure = Mutex<@Sendable (CatalogError) -> Void>({ _ in })
+    private let checkpointer: Checkpointer
     private let clock: WallClock
     private let held: Monitor<Held>
-    private let checkpointsEvery: UInt64
     /// Set by ``begin(about:address:continuing:remember:)``; 0: whoever administers the catalog.
     private let ourNode = Atomic<UInt64>(0)
 
@@ -32,7 +35,7 @@ public final class JournalCatalog: Catalog, RuleCatalog {
         self.journal = journal
         storage = JournalStorage(journal: journal, bytes: bytes)
         self.clock = clock
-        self.checkpointsEvery = checkpointsEvery
+        checkpointer = Checkpointer(storage, every: checkpointsEvery)
         held = Monitor(Held(state: JournalState()))
     }
 
@@ -41,12 +44,14 @@ public final class JournalCatalog: Catalog, RuleCatalog {
     /// - Parameters:
     ///   - first: what a new one holds; nil: it must be there already.
     ///   - checkpointsEvery: so many entries, or more of a large catalog.
+    ///   - known: the pointer, if it has just been read.
     /// - Throws: ``CatalogError`` `.corrupt` when there are parts of one: whoever wrote them would be forgotten.
     public static func open(
         _ journal: any Journal, _ bytes: any NamedBytes, clock: WallClock, first: JournalState? = JournalState(),
-        checkpointsEvery: UInt64 = 512
+        checkpointsEvery: UInt64 = 512, pointer known: JournalPointer? = nil
     ) throws(CatalogError) -> JournalCatalog {
-        if try journal.pointer() == nil {
+        let pointer = if let known { known } else { try journal.pointer() }
+        if pointer == nil {
             guard let first else { throw CatalogError(.unavailable, "there is no shared catalog at this place") }
             let name = Checkpoint.name(first.number)
             let parts = try bytes.list(Checkpoint.prefix)
@@ -61,7 +66,7 @@ public final class JournalCatalog: Catalog, RuleCatalog {
             }
         }
         let catalog = JournalCatalog(journal, bytes, clock: clock, checkpointsEvery: checkpointsEvery)
-        try catalog.held.withLock { (held) throws(CatalogError) in held.state = try catalog.storage.load() }
+        try catalog.held.withLock { (held) throws(CatalogError) in held.state = try catalog.storage.load(from: pointer) }
         return catalog
     }
 
@@ -107,15 +112,19 @@ public final class JournalCatalog: Catalog, RuleCatalog {
     /// What each server said last.
     public func beats() throws(CatalogError) -> [UInt64: String] { try journal.beats() }
 
-    /// A failed checkpoint does not fail the commit that triggered it, but the journal grows until one succeeds.
-    public func reportCheckpointFailures(to handler: @escaping @Sendable (CatalogError) -> Void) {
-        onCheckpointFailure.withLock { $0 = handler }
+    /// - Parameter inBackground: for a server. A command writes the checkpoint before its commit returns.
+    public func writeCheckpoints(inBackground: Bool, onFailure: @escaping @Sendable (CatalogError) -> Void) {
+        checkpointer.configure(inBackground: inBackground, onFailure: onFailure)
     }
 
+    /// Returns the number of the last entry or checkpoint that is stored, even after a gap.
+    public func highestNumber() throws(CatalogError) -> UInt64 { try storage.highestNumber() }
+
     /// Throws if entries or checkpoints exist beyond the readable end of the journal.
-    public func verifyComplete() throws(CatalogError) {
-        let last = try storage.highestNumber()
-        let end = try load().number
+    ///
+    /// - Parameter last: ``highestNumber()``, as read before the journal was last read.
+    public func verifyComplete(through last: UInt64) throws(CatalogError) {
+        let end = state.number
         if last > end {
             throw .needsRebuild("the shared catalog ends at entry \(end), but entry \(last) was written: it is old or incomplete")
         }
@@ -212,16 +221,14 @@ public final class JournalCatalog: Catalog, RuleCatalog {
 
     public func load() throws(CatalogError) -> CatalogState {
         try held.withLock { (held) throws(CatalogError) in
-            _ = try settle(&held)
-            try refresh(&held)
+            try read(&held)
             return held.state.catalog(of: node)
         }
     }
 
     public func load(after number: UInt64) throws(CatalogError) -> CatalogState? {
         try held.withLock { (held) throws(CatalogError) in
-            _ = try settle(&held)
-            try refresh(&held)
+            try read(&held)
             return held.state.number == number ? nil : held.state.catalog(of: node)
         }
     }
@@ -247,8 +254,7 @@ public final class JournalCatalog: Catalog, RuleCatalog {
 
     public func rules() throws(CatalogError) -> RuleState {
         try held.withLock { (held) throws(CatalogError) in
-            _ = try settle(&held)
-            try refresh(&held)
+            try read(&held)
             return held.state.rules
         }
     }
@@ -259,6 +265,10 @@ public final class JournalCatalog: Catalog, RuleCatalog {
         return commit { state in
             var entry = self.entry(change.putting.isEmpty && change.removing.isEmpty ? "state of rules" : "rules", of: node, in: state)
             entry.rules = change
+            for (key, text) in change.remembering where state.format >= .lifecycle && !change.removing.contains(key) {
+                guard let edit = state.memories[key].flatMap({ PrefixEdit(from: $0, to: text) }) else { continue }
+                (entry.stateEdits[key], entry.rules.remembering[key]) = (edit, nil)
+            }
             return entry
         }
     }
@@ -287,7 +297,9 @@ public final class JournalCatalog: Catalog, RuleCatalog {
 
     /// - Parameter decide: makes the entry for a state; asked again when somebody else was first.
     private func commit(_ decide: (JournalState) throws(CatalogError) -> JournalEntry) -> CommitOutcome {
-        held.withLock { held in
+        var committed: JournalState?
+        defer { if let committed { checkpointer.committed(committed) } }
+        return held.withLock { held in
             // It may be this very change that is still undecided.
             do throws(CatalogError) { _ = try settle(&held) } catch { return .unknown(error) }
             // What is known may be old: only what has just been read is a reason to refuse.
@@ -302,13 +314,12 @@ public final class JournalCatalog: Catalog, RuleCatalog {
                         isFresh = true
                         continue
                     }
-                    held.pending = Pending(entry: entry, text: try storage.encode(entry), number: held.state.number + 1)
+                    let number = held.state.number + 1
+                    held.pending = Pending(entry: entry, text: try storage.encode(entry, number: number), number: number)
                 } catch { return .refused(error) }
                 do throws(CatalogError) {
                     if try settle(&held) == true {
-                        do throws(CatalogError) { try storage.checkpointIfDue(held.state, every: checkpointsEvery) } catch {
-                            onCheckpointFailure.withLock { $0 }(error)
-                        }
+                        committed = held.state
                         return .done
                     }
                 } catch { return .unknown(error) }
@@ -339,6 +350,11 @@ public final class JournalCatalog: Catalog, RuleCatalog {
         held.pending = nil
         // Only we make changes under this number.
         return held.state.nodes[pending.entry.node].map { $0.sequence >= pending.entry.sequence } ?? false
+    }
+
+    private func read(_ held: inout Held) throws(CatalogError) {
+        if try settle(&held) == nil && Self.isStarting && node > 0 { return }
+        try refresh(&held)
     }
 
     /// Takes what others have put meanwhile.

@@ -40,6 +40,9 @@ extension JournalEntry {
         json.set("rules", rules.putting.map(\.json))
         json.set("rules_gone", rules.removing.sorted(by: <).map(\.json))
         json.set("rules_state", rules.remembering.sorted { $0.key < $1.key }.map { $0.key.json(with: "body", $0.value) })
+        json.set(
+            "rules_state_edit",
+            stateEdits.sorted { $0.key < $1.key }.map { .array([$0.key.json, .text($0.value.prefix), .number("\($0.value.kept)")]) })
         if isClosing { json.set("close", .boolean(true)) }
         if !lifecycle.isEmpty { json.set("lifecycle", lifecycle.json) }
         return ChecksummedJSON.encode(json.value)
@@ -97,6 +100,12 @@ extension JournalEntry {
         self.rules.putting = rules
         self.rules.removing = gone
         self.rules.remembering = Dictionary(memories, uniquingKeysWith: { $1 })
+        for edit in json["rules_state_edit"]?.array ?? [] {
+            guard let key = edit[0].flatMap(RuleGroupRecord.Key.init), let prefix = edit[1]?.string, let kept = edit[2]?.unsigned else {
+                return nil
+            }
+            stateEdits[key] = PrefixEdit(prefix: prefix, kept: Int(clamping: kept))
+        }
         isClosing = json["close"] == .boolean(true)
     }
 

@@ -44,6 +44,7 @@ public struct JournalEntry: Equatable, Sendable {
     var puttingDeletes: [DeleteRecord] = []
     var removingDeletes: [String] = []
     var rules = RuleChange()
+    var stateEdits: [RuleGroupRecord.Key: PrefixEdit] = [:]
     /// The catalog has moved elsewhere: nobody begins here any more.
     var isClosing = false
     var lifecycle = LifecycleChange()

@@ -36,7 +36,7 @@ public struct JournalState: Equatable, Sendable {
     /// No segment that there was is of a later file of any node's log, but for flushes that were cut off: a new node's log begins behind it.
     var log: UInt64 = 0
     public internal(set) var nodes: [UInt64: Node] = [:]
-    var segments: [UInt64: SegmentRecord] = [:]
+    var segments = SegmentIndex()
     var deletes: [String: DeleteRecord] = [:]
     var sought: Set<UInt64> = []
     var groups: [RuleGroupRecord.Key: RuleGroupRecord] = [:]
@@ -49,7 +49,7 @@ public struct JournalState: Equatable, Sendable {
 
     /// What a single server has had so far.
     public init(_ catalog: CatalogState, rules: RuleState) {
-        segments = Dictionary(catalog.segments.map { ($0.id, $0) }) { $1 }
+        segments = catalog.segments
         deletes = Dictionary(catalog.deletes.map { ($0.id, $0) }) { $1 }
         sought = catalog.sought
         lifecycle = catalog.lifecycle
@@ -77,8 +77,8 @@ public struct JournalState: Equatable, Sendable {
         }
         if let end = entry.end, nodes[end] == nil { return "there is no node \(end)" }
         if let log = entry.log, nodes[log.of]?.log != log.from { return "the log of node \(log.of) does not stand at \(log.from)" }
-        for id in entry.removing where segments[id] == nil { return "the catalog has no segment \(id) that could be replaced" }
-        for record in entry.adding where segments[record.id] != nil { return "the catalog has segment \(record.id) already" }
+        for id in entry.removing where !segments.contains(id: id) { return "the catalog has no segment \(id) that could be replaced" }
+        for record in entry.adding where segments.contains(id: record.id) { return "the catalog has segment \(record.id) already" }
         return nil
     }
 
@@ -112,8 +112,8 @@ public struct JournalState: Equatable, Sendable {
             log = max(log, flushed.to)
         }
         if let end = entry.end, let node = nodes.removeValue(forKey: end), !node.keepsLog { lifecycle.endedWALs[end] = node.log }
-        for id in entry.removing { segments[id] = nil }
-        for record in entry.adding { segments[record.id] = record }
+        segments.remove(entry.removing)
+        for record in entry.adding { segments.insert(record) }
         sought.formUnion(entry.seeking)
         sought.subtract(entry.adding.map(\.id))
         for record in entry.puttingDeletes { deletes[record.id] = record }
@@ -121,24 +121,27 @@ public struct JournalState: Equatable, Sendable {
         for record in entry.rules.putting { groups[record.key] = record }
         for key in entry.rules.removing { (groups[key], memories[key]) = (nil, nil) }
         memories.merge(entry.rules.remembering) { $1 }
+        for (key, edit) in entry.stateEdits { memories[key] = memories[key].flatMap(edit.applied) }
         if entry.isClosing { isClosed = true }
     }
 
     /// What the store of a node needs to know.
     public func catalog(of node: UInt64) -> CatalogState {
         var state = CatalogState()
-        state.segments = segments.values.sorted { ($0.order, $0.id) < ($1.order, $1.id) }
+        state.segments = segments
         state.deletes = deletes.values.sorted { ($0.created, $0.id) < ($1.created, $1.id) }
         state.sought = sought
         state.flushedLog = nodes[node]?.log ?? log
         let first = node * OtherServer.segmentsMax + 1
-        let last = segments.keys.lazy.filter { $0 >= first && $0 < first + OtherServer.segmentsMax }.max()
+        let last = segments.highestID(in: first..<first + OtherServer.segmentsMax)
         state.nextSegment = last.map { $0 + 1 } ?? first
         state.number = number
         state.node = nodes[node] == nil || node < epoch ? 0 : node
         (state.nextNode, state.format, state.lifecycle) = (nextNode, format, lifecycle)
         state.others = nodes.lazy.filter { $0.key != node }.sorted { $0.key < $1.key }.map { number, other in
-            OtherServer(node: number, address: other.address, flushedLog: other.log, keepsLog: other.keepsLog, isFenced: number < epoch)
+            OtherServer(
+                node: number, address: other.address, flushedLog: other.log, keepsLog: other.keepsLog, isFenced: number < epoch,
+                format: FormatLevel(rawValue: other.readableFormat) ?? .current)
         }
         return state
     }

@@ -14,10 +14,10 @@ struct JournalStorage: Sendable {
     let bytes: any NamedBytes
 
     /// Returns the text to put into the journal.
-    func encode(_ entry: JournalEntry) throws(CatalogError) -> [UInt8] {
+    func encode(_ entry: JournalEntry, number: UInt64) throws(CatalogError) -> [UInt8] {
         let text = entry.text
         if text.count <= Self.entryBytesMax { return text }
-        let name = Self.largePrefix + JournalEntry.hex(entry.id) + ".json"
+        let name = Self.largePrefix + BucketJournal.digits(number) + "-" + JournalEntry.hex(entry.id) + ".json"
         _ = try bytes.put(name, text, .always)
         return Array(JSONValue.members([("v", .number("\(entry.format.rawValue)")), ("in", .text(name))]).text.utf8)
     }
@@ -37,12 +37,18 @@ struct JournalStorage: Sendable {
 
     func checkpoints() throws(CatalogError) -> [UInt64] { try bytes.list(Checkpoint.prefix).compactMap(Checkpoint.number).sorted() }
 
-    func highestNumber() throws(CatalogError) -> UInt64 { try (checkpoints() + journal.numbers()).max() ?? 0 }
+    func highestNumber() throws(CatalogError) -> UInt64 {
+        let lists = try OwnThread.map([true, false], threads: 2) { ofCheckpoints throws(CatalogError) in
+            if ofCheckpoints { try checkpoints() } else { try journal.numbers() }
+        }
+        return lists.joined().max() ?? 0
+    }
 
     /// Reads the newest checkpoint and the entries after it.
-    func load() throws(CatalogError) -> JournalState {
+    func load(from known: JournalPointer? = nil) throws(CatalogError) -> JournalState {
+        var known = known
         while true {
-            guard let pointer = try journal.pointer() else { throw Self.pointerIsMissing }
+            guard let pointer = try pointer(known.take()) else { throw Self.pointerIsMissing }
             let name = Checkpoint.name(pointer.checkpoint)
             guard let (compressed, _) = try bytes.get(name) else {
                 // Two newer checkpoints may have been written since the pointer was read.
@@ -51,6 +57,10 @@ struct JournalStorage: Sendable {
             }
             if let state = try applyingNewEntries(to: Checkpoint.decode(compressed, name)) { return state }
         }
+    }
+
+    private func pointer(_ known: JournalPointer?) throws(CatalogError) -> JournalPointer? {
+        if let known { known } else { try journal.pointer() }
     }
 
     func advance(_ state: JournalState) throws(CatalogError) -> JournalState {
@@ -75,19 +85,35 @@ struct JournalStorage: Sendable {
         throw .needsRebuild("the shared catalog no longer has entry \(number): it was restored or replaced while this node was running")
     }
 
-    /// Writes a checkpoint, then deletes what precedes the previous one.
-    func checkpointIfDue(_ state: JournalState, every minimum: UInt64) throws(CatalogError) {
+    static func isCheckpointDue(_ state: JournalState, every minimum: UInt64) -> Bool {
         var interval = minimum
         while interval <= UInt64(state.segments.count / 16) { interval *= 2 }
-        guard state.number % interval == 0, let old = try journal.pointer(), old.checkpoint < state.number else { return }
+        return state.number % interval == 0
+    }
+
+    /// Writes a checkpoint, then deletes what precedes the previous one.
+    func checkpoint(_ state: JournalState) throws(CatalogError) {
+        guard let old = try journal.pointer(), old.checkpoint < state.number else { return }
         _ = try bytes.put(Checkpoint.name(state.number), try Checkpoint.encode(state), .always)
         guard try journal.move(from: old, to: JournalPointer(checkpoint: state.number, removed: old.checkpoint)) else {
             if try journal.pointer() == old { throw CatalogError(.unavailable, "the conditional write of the pointer was rejected") }
             return
         }
-        let replaced = try journal.entries(behind: old.removed).filter { $0.number <= old.checkpoint }
+        let large = try largeEntries(replacedBy: old)
         try journal.remove(through: old.checkpoint)
-        for name in replaced.compactMap({ Self.largeName(in: $0.text) }) { try bytes.delete(name) }
+        _ = try OwnThread.map(large, threads: 8) { name throws(CatalogError) in try bytes.delete(name) }
         for number in try checkpoints() where number < old.checkpoint { try bytes.delete(Checkpoint.name(number)) }
+    }
+
+    private func largeEntries(replacedBy pointer: JournalPointer) throws(CatalogError) -> [String] {
+        let stored = try bytes.list(Self.largePrefix).map { name in
+            let parts = name.dropFirst(Self.largePrefix.count).split(separator: "-")
+            return (name: name, number: parts.count == 2 ? UInt64(parts[0]) : nil)
+        }
+        let numbered = stored.filter { $0.number ?? .max <= pointer.checkpoint }.map(\.name)
+        if stored.allSatisfy({ $0.number != nil }) { return numbered }
+        // Earlier releases did not put the number into the name.
+        let entries = try journal.entries(behind: pointer.removed).filter { $0.number <= pointer.checkpoint }
+        return Set(numbered + entries.compactMap { Self.largeName(in: $0.text) }).sorted()
     }
 }

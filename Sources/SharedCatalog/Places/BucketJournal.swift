@@ -7,9 +7,11 @@ public struct BucketJournal: Journal {
     private static let pointerName = "catalog/pointer.json"
 
     private let bytes: any NamedBytes
+    private let requestsMax: Int
 
-    public init(_ bytes: any NamedBytes) {
-        self.bytes = bytes
+    /// - Parameter requestsMax: concurrent ones.
+    public init(_ bytes: any NamedBytes, requestsMax: Int = 64) {
+        (self.bytes, self.requestsMax) = (bytes, max(1, requestsMax))
     }
 
     /// Sixteen, so that names sort by number.
@@ -22,10 +24,18 @@ public struct BucketJournal: Journal {
 
     public func entries(behind number: UInt64) throws(CatalogError) -> [(number: UInt64, text: [UInt8])] {
         var found: [(number: UInt64, text: [UInt8])] = []
-        while let (text, _) = try bytes.get(Self.name(number + UInt64(found.count) + 1)) {
-            found.append((number + UInt64(found.count) + 1, text))
+        while true {
+            // Most readings find nothing or one entry; a node that finds more than a few has hundreds to read.
+            let count = min(requestsMax, found.count < 3 ? found.count + 1 : found.count < 7 ? 4 : .max)
+            let numbers = (0..<UInt64(count)).map { number + UInt64(found.count) + 1 + $0 }
+            let results = OwnThread.map(numbers, threads: count) { [bytes] number in
+                Result { () throws(CatalogError) in try bytes.get(Self.name(number))?.bytes }
+            }
+            for (number, result) in zip(numbers, results) {
+                guard let text = try result.get() else { return found }
+                found.append((number, text))
+            }
         }
-        return found
     }
 
     public func put(_ text: [UInt8], at number: UInt64, _ label: JournalLabel) throws(CatalogError) -> [UInt8] {
@@ -64,7 +74,9 @@ public struct BucketJournal: Journal {
     }
 
     public func remove(through number: UInt64) throws(CatalogError) {
-        for found in try numbers() where found <= number { try bytes.delete(Self.name(found)) }
+        _ = try OwnThread.map(try numbers().filter { $0 <= number }, threads: min(8, requestsMax)) { [bytes] found throws(CatalogError) in
+            try bytes.delete(Self.name(found))
+        }
     }
 
     public func numbers() throws(CatalogError) -> [UInt64] {

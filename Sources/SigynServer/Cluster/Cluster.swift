@@ -1,5 +1,6 @@
 import Glibc
 import LogCatalog
+import LogEngine
 import LogModel
 import LogStorage
 import Logging
@@ -15,17 +16,34 @@ final class Cluster: Sendable {
     private let clock: WallClock
     private let log: Logger
     private let isStopping = Atomic(false)
+    private let shares = Mutex((onPeer: 0, takenBack: 0))
     private let worker = Mutex<Task<Void, Never>?>(nil)
 
     init(_ config: Config, address: String, clock: WallClock, log: Logger) throws(CatalogError) {
         let session = try SharedCatalogSession(config, address: address, clock: clock, log: log)
-        client = ClusterClient(key: { session.key }, clock: clock, timeout: config.cluster.headTimeout)
+        client = ClusterClient(key: { session.key }, clock: clock, timeout: config.cluster.headTimeout, log: log)
         (self.session, self.config, self.clock, self.log) = (session, config.cluster, clock, log)
     }
 
     /// For the store.
     func neighbours(logs: any DeletableStore, keepsLog: Bool) -> Neighbours {
-        Neighbours(logs: logs, keepsLog: keepsLog, ask: client.log) { [log] in Restart.now(log) }
+        var neighbours = Neighbours(logs: logs, keepsLog: keepsLog, ask: client.rows) { [log] in Restart.now(log) }
+        (neighbours.askLog, neighbours.listing) = (client.log, session.takeListing)
+        return neighbours
+    }
+
+    /// Returns nil if no peer can take a share of a query.
+    func distributor(of data: QueryData, in store: LogStore) -> (any QueryDistributor)? {
+        let peers = store.neighbours.filter { $0.format >= .lifecycle && !$0.isFenced && !client.isSilent($0.node) }
+        if peers.isEmpty { return nil }
+        return ClusterDistributor(
+            data, home: store.node, peers: peers.map(\.node), bytesMin: config.distributeAbove, patience: config.headTimeout
+        ) {
+            [client] request, node in
+            if let peer = peers.first(where: { $0.node == node }) { await client.run(request, on: peer) } else { nil }
+        } finished: { [self] onPeer in
+            shares.withLock { if onPeer { $0.onPeer += 1 } else { $0.takenBack += 1 } }
+        }
     }
 
     /// - Parameter follow: called now and then, for what else others may have changed.
@@ -52,8 +70,8 @@ final class Cluster: Sendable {
     }
 
     private func step(_ store: LogStore, _ detector: FailureDetector) {
-        // Queries bring the lines of others, and should not have to wait for room.
-        if let other = store.fullestNeighbour { OwnThread.start { [client] in _ = client.flush(other) } }
+        // A query whose entries do not fit into the cache fetches all of them each time.
+        if let other = store.takeFullestNeighbour() { OwnThread.start { [client] in _ = client.flush(other) } }
         do {
             for (peer, error) in try detector.step() {
                 log.warning(
@@ -80,6 +98,10 @@ final class Cluster: Sendable {
         page.family("sigyn_head_requests_total", .counter, "Logs of other servers that were asked for, by who told them.")
         page.sample("sigyn_head_requests_total", Double(asked.answered), ["result": "answered"])
         page.sample("sigyn_head_requests_total", Double(asked.fromBucket), ["result": "from_bucket"])
+        let shares = cluster?.shares.withLock { $0 } ?? (onPeer: 0, takenBack: 0)
+        page.family("sigyn_query_shares_total", .counter, "Shares of distributed queries that were sent to peers, by where they ran.")
+        page.sample("sigyn_query_shares_total", Double(shares.onPeer), ["result": "on_peer"])
+        page.sample("sigyn_query_shares_total", Double(shares.takenBack), ["result": "taken_back"])
         page.counter(
             "sigyn_logs_taken_over_total", "Logs of servers that did not answer any more.", store.metrics.logsTakenOver)
         page.counter(

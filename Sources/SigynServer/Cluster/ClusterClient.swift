@@ -2,61 +2,121 @@ import HTTPTransport
 import LogCatalog
 import LogModel
 import LogStorage
+import Logging
 import Synchronization
 
-/// Asks the other servers. All calls block, and none for long.
+/// Asks the other servers. All calls but ``run(_:on:)`` block, and none for long.
 final class ClusterClient: Sendable {
     /// Who did not answer is not asked again for so long: its log is read from the bucket.
     private static let restAfterSilence: Int64 = 10 * .nanosecondsPerSecond
 
-    private let http = HTTPClient(connectionsMax: 64)
+    /// By address: libcurl keeps few connections for each handle, and a new one costs a handshake.
+    private let clients = Mutex(RecentlyUsed<String, HTTPClient>(bytesMax: 256))
     /// Returns nil until this node has joined.
     private let key: @Sendable () -> ClusterKey?
     private let clock: WallClock
     private let timeoutSeconds: Double
+    private let log: Logger
     private let silent = Mutex<[UInt64: Timestamp]>([:])
     private let counts = Mutex<(answered: Int, fromBucket: Int)>((0, 0))
 
-    init(key: @escaping @Sendable () -> ClusterKey?, clock: WallClock, timeout: Int64) {
-        self.key = key
-        self.clock = clock
+    init(key: @escaping @Sendable () -> ClusterKey?, clock: WallClock, timeout: Int64, log: Logger) {
+        (self.key, self.clock, self.log) = (key, clock, log)
         timeoutSeconds = Double(timeout) / 1e9
     }
 
     /// How often a log was told by its server, and how often it was not.
     var asked: (answered: Int, fromBucket: Int) { counts.withLock { $0 } }
 
-    /// Nil: it does not answer.
-    @Sendable func log(of other: OtherServer, behind place: LogPlace) -> LogExcerpt? {
-        let now = clock.now()
-        let isSilent = silent.withLock { silent in
-            guard let since = silent[other.node] else { return false }
-            if now >= since && now - since < Self.restAfterSilence { return true }
-            silent[other.node] = nil
-            return false
+    func isSilent(_ node: UInt64) -> Bool {
+        let now = clock.monotonic()
+        return silent.withLock { silent in
+            silent = silent.filter { now - $0.value < Self.restAfterSilence }
+            return silent[node] != nil
         }
+    }
+
+    /// Nil: it does not answer.
+    @Sendable func rows(of other: OtherServer, _ request: RowRequest) -> RowExcerpt? {
+        unflushed(of: other) {
+            try RowExcerpt(send(.post, "/cluster/v2/rows?node=\(other.node)", request.bytes, to: other, seconds: timeoutSeconds))
+        }
+    }
+
+    /// The same of a node of an older release.
+    @Sendable func log(of other: OtherServer, behind place: LogPlace) -> LogExcerpt? {
         let target = "/cluster/v1/log?node=\(other.node)&file=\(place.number)&length=\(place.length)"
-        let excerpt = isSilent ? nil : send(.get, target, to: other, seconds: timeoutSeconds).flatMap { LogExcerpt($0) }
-        if excerpt == nil && !isSilent { silent.withLock { $0[other.node] = now } }
-        counts.withLock { if excerpt == nil { $0.fromBucket += 1 } else { $0.answered += 1 } }
-        return excerpt
+        return unflushed(of: other) {
+            guard let excerpt = LogExcerpt(try send(.get, target, to: other, seconds: timeoutSeconds)) else {
+                throw FormatError(.badMagic, at: 0)
+            }
+            return excerpt
+        }
+    }
+
+    private func unflushed<T>(of other: OtherServer, _ ask: () throws -> T) -> T? {
+        var result: T?
+        do { if !isSilent(other.node) { result = try ask() } } catch {
+            // A query that has ended says nothing about the peer.
+            if !Budget.isExhausted, silent.withLock({ $0.updateValue(clock.monotonic(), forKey: other.node) }) == nil {
+                log.warning(
+                    "a peer does not answer, queries read its WAL from the bucket",
+                    metadata: ["node": "\(other.node)", "address": "\(other.address)", "error": "\(error)"])
+            }
+        }
+        counts.withLock { [isAnswered = result != nil] in if isAnswered { $0.answered += 1 } else { $0.fromBucket += 1 } }
+        return result
     }
 
     func isAlive(_ other: OtherServer) -> Bool {
-        send(.get, "/cluster/v1/alive?node=\(other.node)", to: other, seconds: timeoutSeconds) != nil
+        (try? send(.get, "/cluster/v1/alive?node=\(other.node)", to: other, seconds: timeoutSeconds)) != nil
     }
 
     /// Whether all that it acknowledged before is in segments.
-    func flush(_ other: OtherServer) -> Bool { send(.post, "/cluster/v1/flush?node=\(other.node)", to: other, seconds: 60) != nil }
+    func flush(_ other: OtherServer) -> Bool { (try? send(.post, "/cluster/v1/flush?node=\(other.node)", to: other, seconds: 60)) != nil }
 
-    private func send(_ method: HTTPRequest.Method, _ target: String, to other: OtherServer, seconds: Double) -> [UInt8]? {
-        guard let key = key(), !other.address.isEmpty else { return nil }
+    /// Returns the result of a ``ShareRequest``, or nil. Cancelling the task closes the connection, which cancels the peer's work.
+    func run(_ share: [UInt8], on other: OtherServer) async -> [UInt8]? {
+        let (results, result) = AsyncStream.makeStream(of: [UInt8].self)
+        let (wanted, budget) = (Budget(), Budget.current)
+        defer { wanted.stop(.cancelled) }
+        OwnThread.start { [self] in
+            defer { result.finish() }
+            Budget.$current.withValue(wanted) {
+                do {
+                    let seconds = budget?.nanosecondsLeft.map { Double($0) / 1e9 }
+                    result.yield(try send(.post, "/cluster/v2/share?node=\(other.node)", share, to: other, seconds: seconds))
+                } catch { log.debug("a peer has not run its share of a query", metadata: ["node": "\(other.node)", "error": "\(error)"]) }
+            }
+        }
+        return await results.first { _ in true }
+    }
+
+    private func send(_ method: HTTPRequest.Method, _ target: String, _ body: [UInt8] = [], to other: OtherServer, seconds: Double?) throws
+        -> [UInt8]
+    {
+        guard let key = key(), !other.address.isEmpty else { throw ServerError("it has no address") }
         let signature = key.authorization(method.rawValue, target, at: clock.now())
+        let origin = (other.format >= .lifecycle ? "https://" : "http://") + other.address
         var request = HTTPRequest(
-            method, "http://\(other.address)\(target)", headers: [HTTPHeader("Authorization", signature)], timeoutSeconds: seconds)
-        request.connectTimeoutSeconds = min(seconds, timeoutSeconds)
-        request.isDirect = true
-        guard let answer = try? http.send(request), answer.isSuccess else { return nil }
-        return answer.body
+            method, origin + target, headers: [HTTPHeader("Authorization", signature)], body: body, timeoutSeconds: seconds)
+        (request.connectTimeoutSeconds, request.turnTimeoutSeconds, request.isDirect) = (timeoutSeconds, timeoutSeconds, true)
+        if let budget = Budget.current { request.isCancelled = { budget.failure != nil } }
+        let response = try client(origin, key).send(request)
+        guard response.isSuccess else {
+            throw ServerError("\(response.status) \(String(decoding: response.body.prefix(200), as: UTF8.self))")
+        }
+        return response.body
+    }
+
+    private func client(_ origin: String, _ key: ClusterKey) -> HTTPClient {
+        clients.withLock { clients in
+            if let known = clients.value(origin) { return known }
+            var tls = TLSOptions()
+            tls.pinnedKey = key.pin
+            let made = HTTPClient(connectionsMax: 64, tls: tls)
+            clients.keep(made, for: origin, bytes: 1)
+            return made
+        }
     }
 }

@@ -2,7 +2,7 @@ import LogCatalog
 import LogModel
 import SharedCatalog
 
-/// Signs what servers over one catalog ask each other. The key lies beside the segments: who may read it may read them all, so that nothing has
+/// Signs what servers over one catalog ask each other, and gives them their TLS key. The key lies beside the segments: who may read it may read them all, so that nothing has
 /// to be set up.
 struct ClusterKey: Sendable {
     /// So far two clocks may be apart.
@@ -13,12 +13,22 @@ struct ClusterKey: Sendable {
 
     private let bytes: [UInt8]
 
-    init(bytes: [UInt8]) { self.bytes = bytes }
+    /// The same on all nodes, so that a client knows which key to expect.
+    let identity: TLSIdentity
+    /// For ``TLSOptions/pinnedKey``.
+    let pin: String
+
+    init(bytes: [UInt8]) throws(CatalogError) {
+        guard let (identity, pin) = TLSIdentity.derived(from: SecretHash.hmac(Array("tls".utf8), key: bytes)) else {
+            throw CatalogError(.incompatible, "cannot create the TLS key of the cluster: OpenSSL lacks Ed25519 or TLS 1.3")
+        }
+        (self.bytes, self.identity, self.pin) = (bytes, identity, Base64.encoded(pin))
+    }
 
     /// The first server makes the key.
     init(_ place: any NamedBytes) throws(CatalogError) {
         if let (known, _) = try place.get(Self.name), !known.isEmpty {
-            bytes = known
+            try self.init(bytes: known)
             return
         }
         var random = SystemRandomNumberGenerator()
@@ -26,7 +36,7 @@ struct ClusterKey: Sendable {
         guard let (made, _) = try place.get(Self.name), made.count == 32 else {
             throw CatalogError(.unavailable, "\(Self.name) in the bucket is no key: delete it, and the next start makes a new one")
         }
-        bytes = made
+        try self.init(bytes: made)
     }
 
     /// For the header `Authorization`.
@@ -43,7 +53,7 @@ struct ClusterKey: Sendable {
         return SecretHash.isEqual(Array(parts[2].utf8), Array(signature(method, target, second).utf8))
     }
 
-    /// Requests have no bodies.
+    /// A body is not signed: requests that have one are accepted only over TLS.
     private func signature(_ method: String, _ target: String, _ second: Int64) -> String {
         SecretHash.hmac(Array("\(method)\n\(target)\n\(second)".utf8), key: bytes).map { byte in
             (byte < 16 ? "0" : "") + String(byte, radix: 16)

@@ -2,29 +2,71 @@ import HTTPTypes
 import LogModel
 import LogStorage
 import LokiAPI
+import NIOCore
 
 /// What other servers over the same catalog ask, at an address that no load balancer knows.
 struct ClusterRoutes: Sendable {
+    private static let bodyMax = 64 << 20
+
     private let context: ServerContext
 
     init(_ context: ServerContext) { self.context = context }
 
     func answer(_ request: RouteRequest) async -> Reply {
         guard let services = context.services, let key = services.cluster?.session.key else { return Reply(APIError(503, "starting")) }
+        let isEncrypted = Connection.current?.isEncrypted == true
         let target = request.query.isEmpty ? request.path : request.path + "?" + request.query
         let isSigned = key.accepts(
             request.header("Authorization"), request.method.rawValue, target, at: services.clock.now())
         guard isSigned else {
             return Reply(APIError(401, "servers of this cluster only: its key lies in the bucket, and clocks may be five minutes apart"))
         }
+        guard isEncrypted || request.path.hasPrefix("/cluster/v1/") && services.store.mayHaveOlderPeers else {
+            return Reply(APIError(403, "requests between nodes need TLS"))
+        }
         guard let form = try? FormValues(query: request.query, body: nil), let node = form["node"].flatMap({ UInt64($0) }),
             node == services.store.node
         else { return Reply(APIError(410, "another server runs here by now")) }
+        if request.method == .post && request.path == "/cluster/v2/rows" {
+            return await respond(to: request) { try await rows($0, services) }
+        }
+        if request.method == .post && request.path == "/cluster/v2/share" {
+            return await respond(to: request) { try await share($0, services) }
+        }
         // Peers do not queue: their requests are bounded by their own admission, and a late response counts as a failure of this node.
         let work = context.scheduler.work(.status, limits: context.loaded.config.limits)
         do { return try await work.run { await answer(request, form, services, node: node) } } catch {
             return Reply(APIError(503, "\(error)"))
         }
+    }
+
+    /// The work is cancelled when the peer disconnects.
+    private func respond(to request: RouteRequest, _ body: @escaping @Sendable ([UInt8]) async throws -> (Work, [UInt8])) async -> Reply {
+        do {
+            let bytes = Array(try await request.collect(upTo: Self.bodyMax).readableBytesView)
+            let (work, response) = try await (Connection.current ?? Connection()).cancelling { try await body(bytes) }
+            var reply = Reply(.ok, contentType: "application/octet-stream", body: .bytes(response))
+            reply.work = work
+            return reply
+        } catch { return Reply(error as? APIError ?? APIError(error is FormatError ? 400 : 503, "\(error)")) }
+    }
+
+    private func rows(_ body: [UInt8], _ services: Services) async throws -> (Work, [UInt8]) {
+        let request = try RowRequest(body)
+        let work = context.scheduler.work(.peerRows, tenant: request.tenant, limits: context.loaded.config.limits)
+        return (work, try await work.run { try services.store.rows(for: request).bytes })
+    }
+
+    private func share(_ body: [UInt8], _ services: Services) async throws -> (Work, [UInt8]) {
+        let request = try ShareRequest(body)
+        guard request.build == ShareRequest.ownBuild else { throw APIError(409, "this node runs \(ShareRequest.ownBuild)") }
+        if let reason = context.notReadyReason { throw APIError(503, reason) }
+        let names = request.tenants.map(\.name)
+        let queries = services.queries(of: names)
+        let work = queries.work(.peerShare, tenant: names.joined(separator: "|"))
+        return (
+            work, try await work.run { try await queries.runShare(request.task, over: request.data(in: services.store).snapshot, in: work) }
+        )
     }
 
     private func answer(_ request: RouteRequest, _ form: FormValues, _ services: Services, node: UInt64) async -> Reply {

@@ -3,8 +3,9 @@ import Glibc
 /// Under which address other machines reach this one.
 enum LocalAddress {
     /// The one from which a host is reached. Nothing is sent there.
-    static func reaching(_ host: String, port: Int) -> String? {
+    static func reaching(_ host: String, port: Int, onlyIPv4: Bool = false) -> String? {
         var hints = addrinfo()
+        if onlyIPv4 { hints.ai_family = AF_INET }
         hints.ai_socktype = Int32(SOCK_DGRAM.rawValue)
         var found: UnsafeMutablePointer<addrinfo>?
         guard getaddrinfo(host, "\(port)", &hints, &found) == 0, let found else { return nil }

@@ -22,8 +22,7 @@ extension SettingsTable {
     static let cluster = [
         Setting(
             key: "cluster.listen", kind: .address(\.cluster.listen),
-            meaning: "Where other servers over the same catalog ask this one; not for clients, and unencrypted: keep it inside your "
-                + "network."),
+            meaning: "The address for requests of other nodes, over TLS with a key from the bucket; not for clients."),
         Setting(
             key: "cluster.address", kind: .optionalPath(\.cluster.address),
             meaning: "Under which address they find it, HOST:PORT; nothing: the one from which the bucket is reached."),
@@ -35,8 +34,11 @@ extension SettingsTable {
             meaning: "Who has given no sign of life for so long is dead: another server takes over what it had."),
         Setting(
             key: "cluster.heads_max", kind: .size(\.cluster.headsMax, in: (1 << 20)...Int.max),
-            meaning: "Memory for lines of other servers that are in no segment yet. At half of it the fullest one is told to write its "
-                + "segments, and queries that need more are refused."),
+            meaning: "Cache for the unflushed entries of other nodes that recent queries have needed. What does not fit counts as memory "
+                + "of its query, and the fullest node is told to flush."),
+        Setting(
+            key: "cluster.distribute_above", kind: .size(\.cluster.distributeAbove, in: 0...Int.max),
+            meaning: "A query over more raw bytes of segments runs on all nodes; 0 distributes every query."),
         Setting(
             key: "cluster.partial_answers", kind: .flag(\.cluster.partialAnswers),
             meaning: "When lines of other servers cannot be had, answer without them, with a warning, instead of 503. Grafana's log "
@@ -84,7 +86,7 @@ extension Config {
         if catalog.store.isEmpty { return nil }
         let bytes = try prefixBytes()
         do throws(ObjectStoreError) {
-            guard let (table, cluster) = catalogTable else { return (BucketJournal(bytes), bytes) }
+            guard let (table, cluster) = catalogTable else { return (BucketJournal(bytes, requestsMax: s3.connectionsMax), bytes) }
             var options = s3Options
             options.endpoint = catalog.endpoint.isEmpty ? nil : catalog.endpoint
             if !catalog.region.isEmpty { options.region = catalog.region }
@@ -101,14 +103,18 @@ extension Config {
 }
 
 extension Config {
-    /// Of this machine, as other servers reach it.
-    var clusterHost: String {
-        if let listen = ListenAddress(cluster.listen), listen.host != "0.0.0.0", listen.host != "::" {
-            return listen.host.contains(":") ? "[\(listen.host)]" : listen.host
-        }
-        let endpoint = s3.endpoint.isEmpty ? "https://s3.amazonaws.com" : s3.endpoint
+    /// Of this machine, as other servers reach it: the one it listens on, or the one from which it reaches the bucket.
+    ///
+    /// - Returns: also why that is probably wrong for other machines.
+    var clusterHost: (address: String, doubt: String?) {
+        let listen = ListenAddress(cluster.listen)?.host ?? "0.0.0.0"
+        if listen != "0.0.0.0" && listen != "::" { return (listen.contains(":") ? "[\(listen)]" : listen, nil) }
+        let endpoint = s3.endpoint.isEmpty ? "https://s3.\(s3.region.isEmpty ? "" : s3.region + ".")amazonaws.com" : s3.endpoint
         let host = endpoint.split(separator: "/", omittingEmptySubsequences: true).dropFirst().first ?? ""
-        let name = host.last == "]" ? host : host.prefix { $0 != ":" }
-        return LocalAddress.reaching(String(name), port: 443) ?? "127.0.0.1"
+        let name = String(host.first == "[" ? host.dropFirst().prefix { $0 != "]" } : host.prefix { $0 != ":" })
+        guard let address = LocalAddress.reaching(name, port: 443, onlyIPv4: listen == "0.0.0.0") else {
+            return ("127.0.0.1", "there is no route to \(name) in the address family of cluster.listen")
+        }
+        return (address, address.hasPrefix("127.") || address == "[::1]" ? "the bucket is reached over loopback" : nil)
     }
 }

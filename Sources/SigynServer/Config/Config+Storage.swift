@@ -26,6 +26,9 @@ extension Config {
         options.blockCacheBytes = storage.blockCache
         options.diskReserveBytes = storage.diskReserve
         options.logObjectInterval = wal.objectInterval
+        options.logObjectFullBytes = wal.objectFull
+        options.logHedgeAfter = s3.hedgeAfter == 0 ? nil : options.logHedgeAfter.map { min($0, s3.hedgeAfter) }
+        options.daySettleTime = storage.daySettleTime
         options.logObjectBytesMax = wal.objectMax
         options.othersBytesMax = cluster.headsMax
         options.orphanGrace = storage.store.isEmpty ? 0 : s3.orphanGrace

@@ -78,6 +78,7 @@ public struct Config: Sendable, Equatable {
         public var compressionLevel = Int(options.compressionLevel)
         public var mergeSegmentsMin = options.mergeSegmentsMin
         public var mergeMax = options.mergeBytesMax
+        public var daySettleTime = options.daySettleTime
         public var maintenanceInterval = options.maintenanceInterval
         public var directoryCache = options.directoryCacheBytes
         public var blockCache = options.blockCacheBytes
@@ -89,7 +90,7 @@ public struct Config: Sendable, Equatable {
         public var endpoint = ""
         public var addressing = "auto"
         public var caFile = ""
-        public var connectionsMax = 16
+        public var connectionsMax = 96
         public var timeout: Int64 = 30 * .nanosecondsPerSecond
         public var stallTimeout: Int64 = 10 * .nanosecondsPerSecond
         public var attemptsMax = 4
@@ -112,12 +113,14 @@ public struct Config: Sendable, Equatable {
         public var headTimeout: Int64 = .nanosecondsPerSecond
         public var deadAfter: Int64 = 30 * .nanosecondsPerSecond
         public var headsMax = Storage.options.othersBytesMax
+        public var distributeAbove = 256 << 20
         public var partialAnswers = false
     }
 
     public struct WAL: Sendable, Equatable {
         public var ack = "auto"
         public var objectInterval = Storage.options.logObjectInterval
+        public var objectFull = Storage.options.logObjectFullBytes
         public var objectMax = Storage.options.logObjectBytesMax
         public var sync = "always"
         public var syncInterval: Int64 = .nanosecondsPerSecond

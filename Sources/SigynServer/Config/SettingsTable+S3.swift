@@ -27,7 +27,9 @@ extension SettingsTable {
             meaning: "Attempts of a request that fails for a while: no connection, 5xx, SlowDown."),
         Setting(
             key: "s3.hedge_after", kind: .duration(\.s3.hedgeAfter, in: 0...Int64.max),
-            meaning: "A read without an answer for so long is asked for once more, at most one read in ten; 0: never."),
+            meaning:
+                "A read without an answer for so long is asked for once more, at most one read in ten; likewise the write of a WAL object, after at most 500ms. 0: never."
+        ),
         Setting(
             key: "s3.part_size", kind: .size(\.s3.partSize, in: (5 << 20)...(1 << 30)),
             meaning: "Segments of more than two such parts are uploaded part by part."),

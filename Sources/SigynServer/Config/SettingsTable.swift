@@ -153,6 +153,10 @@ enum SettingsTable {
             key: "storage.merge_max", kind: .size(\.storage.mergeMax, in: (1 << 20)...Int.max),
             meaning: "Most raw bytes in a merged segment."),
         Setting(
+            key: "storage.day_settle_time", kind: .duration(\.storage.daySettleTime, in: 1_000_000...Int64.max),
+            meaning:
+                "When a UTC day is over and has had no new segment for so long, its small segments are merged and its labels summarized."),
+        Setting(
             key: "storage.maintenance_interval", kind: .duration(\.storage.maintenanceInterval, in: 1_000_000...Int64.max),
             meaning: "How often merging, retention and the age of the head are looked at."),
         Setting(
@@ -182,7 +186,11 @@ enum SettingsTable {
             key: "wal.object_interval", kind: .duration(\.wal.objectInterval, in: 0...(60 * .nanosecondsPerSecond)),
             meaning: "A log in the bucket gets an object at most so often: pushes wait for company. Each is a request that costs money."),
         Setting(
-            key: "wal.object_max", kind: .size(\.wal.objectMax, in: (64 << 10)...(256 << 20)), meaning: "… or when so much waits."),
+            key: "wal.object_full", kind: .size(\.wal.objectFull, in: (1 << 10)...Int.max),
+            meaning: "A WAL object is written at once when so many bytes of entries are waiting. Smaller values cost more requests."),
+        Setting(
+            key: "wal.object_max", kind: .size(\.wal.objectMax, in: (64 << 10)...(256 << 20)),
+            meaning: "Maximum size of a WAL object with several pushes."),
     ]
 
     private static let retention = [

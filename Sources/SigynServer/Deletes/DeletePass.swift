@@ -66,7 +66,8 @@ struct DeletePass: Sendable {
         if let other = flushOthers().first {
             throw StorageError(.unavailable, "\(other.address) does not answer, and may have lines that are to go")
         }
-        try store.catchUp()
+        if let fault = store.fault { throw fault }
+        try store.readCatalog()
         try store.prepareErasure()
     }
 

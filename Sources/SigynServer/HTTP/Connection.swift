@@ -4,6 +4,7 @@ import Synchronization
 final class Connection: Sendable {
     private struct State {
         var isClosed = false
+        var isEncrypted = false
         var cancel: (@Sendable () -> Void)?
     }
 
@@ -11,6 +12,11 @@ final class Connection: Sendable {
     @TaskLocal static var current: Connection?
 
     private let state = Mutex(State())
+
+    /// Only on the cluster's listener.
+    var isEncrypted: Bool { state.withLock { $0.isEncrypted } }
+
+    func markEncrypted() { state.withLock { $0.isEncrypted = true } }
 
     func closed() {
         let cancel = state.withLock { state in

@@ -27,6 +27,8 @@ struct ConnectionChannel: Sendable {
     let config: Config.Server
     /// Nil: plain HTTP.
     let tls: ServerTLS?
+    /// Set for the cluster's listener, which speaks both.
+    var peerIdentity: (@Sendable () -> TLSIdentity?)?
     let counts: ConnectionCounts
     let bounds: BoundMetrics
     let front: HTTPFront
@@ -51,6 +53,7 @@ struct ConnectionChannel: Sendable {
             try channel.syncOptions?.setOption(.tcpOption(.tcp_nodelay), value: 1)
             let pipeline = channel.pipeline.syncOperations
             if let tls { try pipeline.addHandler(TLSHandler(tls.identity)) }
+            if let peerIdentity { try pipeline.addHandler(TLSDetector(connection, identity: peerIdentity)) }
             try pipeline.addHandler(ReadProbe(hasHandshake: tls != nil))
             try pipeline.addHandler(ClientGoneHandler(connection))
             var limits = NIOHTTPDecoderLimitConfiguration()

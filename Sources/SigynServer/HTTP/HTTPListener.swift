@@ -13,7 +13,8 @@ final class HTTPListener: Sendable {
 
     /// - Parameter connections: nil counts for this listener alone.
     init(
-        _ config: Config.Server, tls: ServerTLS? = nil, connections: ConnectionCounts? = nil, bounds: BoundMetrics = BoundMetrics(),
+        _ config: Config.Server, tls: ServerTLS? = nil, peerIdentity: (@Sendable () -> TLSIdentity?)? = nil,
+        connections: ConnectionCounts? = nil, bounds: BoundMetrics = BoundMetrics(),
         log: Logger, front: HTTPFront
     ) throws {
         guard let address = ListenAddress(config.listen) else { throw ServerError("server.listen: \(config.listen) is no HOST:PORT") }
@@ -21,7 +22,8 @@ final class HTTPListener: Sendable {
         self.log = log
         let counts =
             connections ?? ConnectionCounts(limit: config.connectionsMax, byAddress: config.connectionsPerAddressMax)
-        self.connections = ConnectionChannel(config: config, tls: tls, counts: counts, bounds: bounds, front: front)
+        self.connections = ConnectionChannel(
+            config: config, tls: tls, peerIdentity: peerIdentity, counts: counts, bounds: bounds, front: front)
     }
 
     /// Returns the port once connections are accepted.

@@ -31,6 +31,9 @@ extension StorageMetrics {
         page.gauge("sigyn_segment_raw_bytes", "Raw bytes of all segments.", Double(segmentRawBytes))
         page.gauge("sigyn_segment_entries", "Entries in all segments.", Double(segmentRows))
         page.gauge("sigyn_retired_segments", "Obsolete segments whose objects are not deleted yet.", Double(retiredSegments))
+        page.gauge("sigyn_bucket_reads_running", "Reads of segments from the bucket that are in flight.", Double(readsRunning))
+        page.gauge("sigyn_bucket_reads_waiting", "Reads of segments that wait for their turn.", Double(readsWaiting))
+        page.gauge("sigyn_peer_cache_bytes", "Cached unflushed entries of other nodes.", Double(peerCacheBytes))
         page.gauge("sigyn_damaged_objects", "Segments and WAL objects that are known to be corrupt or missing.", Double(damagedObjects))
         page.gauge("sigyn_retention_held_bytes", "Stored bytes that only retention.grace_period keeps.", Double(retentionHeldBytes))
     }

@@ -7,7 +7,17 @@ import LokiAPI
 /// Runs queries inside of admitted ``Work``: limits before the engine, metrics after it.
 struct QueryService: Sendable {
     /// Takes a snapshot. It is called after admission, so that a waiting query holds no data.
-    typealias Source = @Sendable () async throws(APIError) -> any LogSnapshot
+    typealias Source = @Sendable (RowDemand) async throws(APIError) -> Input
+
+    struct Input: Sendable {
+        let snapshot: any LogSnapshot
+        /// What the snapshot is made of; nil: it cannot be distributed.
+        let data: QueryData?
+
+        init(_ data: QueryData) { (snapshot, self.data) = (data.snapshot, data) }
+
+        init(_ snapshot: any LogSnapshot) { (self.snapshot, data) = (snapshot, nil) }
+    }
 
     private let scheduler: WorkScheduler
     private var limits: QueryLimits
@@ -17,8 +27,13 @@ struct QueryService: Sendable {
     private let clock: WallClock
     /// A block, compressed and decoded.
     private let workerBytes: Int
+    private let distributor: @Sendable (QueryData) -> (any QueryDistributor)?
 
-    init(_ config: Config, scheduler: WorkScheduler, clock: WallClock, metrics: ServerMetrics) {
+    init(
+        _ config: Config, scheduler: WorkScheduler, clock: WallClock, metrics: ServerMetrics,
+        distributor: @escaping @Sendable (QueryData) -> (any QueryDistributor)? = { _ in nil }
+    ) {
+        self.distributor = distributor
         self.scheduler = scheduler
         limits = config.limits.query
         checks = QueryChecks(limits: config.limits)
@@ -128,16 +143,17 @@ struct QueryService: Sendable {
         return (streams, statistics)
     }
 
-    /// `/tail`: the query, held against the limits.
-    func tailed(_ parameters: TailParameters) throws(APIError) -> LogQuery {
+    /// `/tail`: the query, held against the limits, and what its history and its live part need from peers.
+    func tailed(_ parameters: TailParameters) throws(APIError) -> (query: LogQuery, history: RowDemand, live: RowDemand) {
         guard case .log(let query) = try parse(parameters.query, limit: parameters.limit) else {
             throw APIError(400, "only log selector is supported")
         }
         // What only the engine refuses, such as a template, is refused now.
-        do throws(QueryError) { _ = try LiveTail(query, categorizeLabels: false) } catch {
+        let history = try Self.plan(
+            LogQueryRequest(query: query, time: TimeRange(start: parameters.start, end: .max), limit: parameters.limit))
+        do throws(QueryError) { return (query, history.rowDemand, try LiveTail(query, categorizeLabels: false).rowDemand) } catch {
             throw APIError(error)
         }
-        return query
     }
 
     /// What a tail begins with.
@@ -174,8 +190,9 @@ struct QueryService: Sendable {
         // Directories know most of it.
         let sample = try Self.plan(LogQueryRequest(query: LogQuery(matchers: matchers), time: asked.time, limit: 1, plain: plain))
         return Self.response(
-            try await measured([sample], source, work) { (engine, snapshot) async throws(QueryError) in
-                try await engine.runVolume(asked, over: snapshot)
+            try await measured([sample], RowDemand(matchers, in: asked.time, .lengths), source, work) {
+                (engine, input) async throws(QueryError) in
+                try await engine.runVolume(asked, over: input.snapshot)
             })
     }
 
@@ -189,8 +206,8 @@ struct QueryService: Sendable {
         let time = TimeRange(start: try checks.start(parameters.range, now: clock.now()), end: parameters.range.end)
         let request = FieldRequest(query: log, time: time, lineLimit: parameters.lineLimit, plain: plain)
         let sample = try Self.plan(LogQueryRequest(query: log, time: time, limit: parameters.lineLimit, plain: plain))
-        return try await measured([sample], source, work) { (engine, snapshot) async throws(QueryError) in
-            try await engine.detectFields(request, over: snapshot)
+        return try await measured([sample], sample.rowDemand, source, work) { (engine, input) async throws(QueryError) in
+            try await engine.detectFields(request, over: input.snapshot)
         }.0
     }
 
@@ -202,8 +219,8 @@ struct QueryService: Sendable {
         try checks.check(.log(LogQuery(matchers: matchers)), limit: nil)
         let request = PatternRequest(matchers: matchers, time: time, step: parameters.step, plain: plain)
         let all = try Self.plan(LogQueryRequest(query: LogQuery(matchers: matchers), time: time, limit: .max, plain: plain))
-        return try await measured([all], source, work) { (engine, snapshot) async throws(QueryError) in
-            try await engine.minePatterns(request, over: snapshot)
+        return try await measured([all], RowDemand(matchers, in: time, .lines), source, work) { (engine, input) async throws(QueryError) in
+            try await engine.minePatterns(request, over: input.snapshot)
         }.0
     }
 
@@ -227,17 +244,37 @@ struct QueryService: Sendable {
         let samples = try [request.lines, request.base].map { (side) throws(APIError) in
             try Self.plan(LogQueryRequest(query: side.query, time: side.time, limit: ChangeRequest.linesMax, plain: plain))
         }
-        return try await measured(samples, source, work) { (engine, snapshot) async throws(QueryError) in
-            try await engine.findChanges(request, over: snapshot)
+        let sides = [request.lines, request.base]
+        let time = TimeRange(start: min(sides[0].time.start, sides[1].time.start), end: max(sides[0].time.end, sides[1].time.end))
+        let demand = RowDemand(selections: sides.map { RowDemand.Selection($0.query.matchers) }, in: time, .lines)
+        return try await measured(samples, demand, source, work) { (engine, input) async throws(QueryError) in
+            try await engine.findChanges(request, over: input.snapshot)
         }.0
     }
 
     private func run(_ plan: QueryPlan, _ mode: Mode, _ source: Source, _ work: Work) async throws(APIError) -> (
         QueryResult, QueryStatistics
     ) {
-        try await measured([plan], source, work) { (engine, snapshot) async throws(QueryError) in
-            try await (mode.takesParts ? engine.answeringPartly : engine).run(plan, over: snapshot, explains: mode.explains)
+        try await measured([plan], plan.rowDemand, source, work) { (engine, input) async throws(QueryError) in
+            try await (mode.takesParts ? engine.answeringPartly : engine).run(
+                plan, over: input.snapshot, explains: mode.explains, distributor: input.data.flatMap(distributor))
         }
+    }
+
+    /// Runs a peer's task over its share of a query.
+    func runShare(_ task: [UInt8], over snapshot: any LogSnapshot, in work: Work) async throws(APIError) -> [UInt8] {
+        do throws(QueryError) { return try await engine(work).runShare(task, over: snapshot) } catch { throw APIError(error) }
+    }
+
+    private var engineLimits: QueryLimits {
+        var limits = limits
+        limits.workerBytes = workerBytes
+        return limits
+    }
+
+    private func engine(_ work: Work) -> QueryEngine {
+        guard let executor = work.executor else { preconditionFailure("a query runs without threads") }
+        return QueryEngine(pool: executor, parallelism: scheduler.queryThreads, limits: engineLimits, parts: parts)
     }
 
     private static func response(_ outcome: (QueryResult, QueryStatistics), _ flags: EncodingFlags = EncodingFlags()) -> QueryResponse {
@@ -248,19 +285,16 @@ struct QueryService: Sendable {
 
     /// Estimates what the plans would read, waits among the heavy queries if it has to, runs it and counts it.
     private func measured<T>(
-        _ plans: [QueryPlan], _ source: Source, _ work: Work,
-        _ body: (QueryEngine, any LogSnapshot) async throws(QueryError) -> (T, QueryStatistics)
+        _ plans: [QueryPlan], _ demand: RowDemand, _ source: Source, _ work: Work,
+        _ body: (QueryEngine, Input) async throws(QueryError) -> (T, QueryStatistics)
     ) async throws(APIError) -> (T, QueryStatistics) {
-        guard let ticket = Work.ticket, let executor = work.executor else { preconditionFailure("a query runs without admission") }
-        let (planned, bytes) = try await estimate(plans, source, ticket)
+        guard let ticket = Work.ticket else { preconditionFailure("a query runs without admission") }
+        let (planned, bytes) = try estimate(plans, try await source(demand), ticket)
         if planned == nil { try await ticket.requeue(bytes: bytes, patience: work.budget.nanosecondsLeft.map { .nanoseconds($0) }) }
-        let snapshot = if let planned { planned } else { try await source() }
+        let input = if let planned { planned } else { try await source(demand) }
         let waited = work.budget.elapsed
-        var limits = limits
-        limits.workerBytes = workerBytes
         do throws(QueryError) {
-            var (result, statistics) = try await body(
-                QueryEngine(pool: executor, parallelism: scheduler.queryThreads, limits: limits, parts: parts), snapshot)
+            var (result, statistics) = try await body(engine(work), input)
             statistics.queueSeconds = Double(waited) / 1e9
             metrics.queried(statistics)
             return (result, statistics)
@@ -268,14 +302,13 @@ struct QueryService: Sendable {
     }
 
     /// Returns the bytes that the query would read, and its snapshot if it may run at once.
-    private func estimate(_ plans: [QueryPlan], _ source: Source, _ ticket: QueryAdmission.Ticket) async throws(APIError) -> (
-        (any LogSnapshot)?, Int
-    ) {
-        let snapshot = try await source()
+    private func estimate(_ plans: [QueryPlan], _ input: Input, _ ticket: QueryAdmission.Ticket) throws(APIError) -> (Input?, Int) {
         do throws(StorageError) {
             var bytes = 0
-            for plan in plans { bytes &+= try plan.estimatedBytes(in: snapshot, workers: scheduler.queryThreads) }
-            return (ticket.reclassify(bytes: bytes) ? snapshot : nil, bytes)
+            for plan in plans {
+                bytes &+= try plan.estimatedBytes(in: input.snapshot, workers: scheduler.queryThreads, limits: engineLimits)
+            }
+            return (ticket.reclassify(bytes: bytes) ? input : nil, bytes)
         } catch { throw Services.refusal(error) }
     }
 }

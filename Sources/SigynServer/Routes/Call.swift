@@ -28,11 +28,10 @@ struct Call: Sendable {
     }
 
     /// Returns the tenants' data for a route that does not report a query's warnings itself; known gaps are added to its response.
-    func snapshot(in time: TimeRange, isLabelled: Bool = true) async throws(APIError) -> any LogSnapshot {
-        let services = try ready()
-        let (snapshot, gaps) = try await services.snapshot(of: tenants, gapsIn: time, isLabelled: isLabelled)
-        warnings.add(gaps)
-        return snapshot
+    func data(for demand: RowDemand, in time: TimeRange, isLabelled: Bool = true) async throws(APIError) -> QueryData {
+        let data = try await ready().source.data(of: tenants, for: demand, isLabelled: isLabelled, warningsIn: time)
+        warnings.add(data.tenants.flatMap(\.warnings))
+        return data
     }
 
     /// The tenant of a request that may name only one.
@@ -47,14 +46,16 @@ struct Call: Sendable {
     /// - Throws: ``APIError`` 400 where several tenants are named.
     func tenantLimits() throws(APIError) -> TenantLimits { server.tenants.limits(of: try tenant()) }
 
-    /// ``snapshot(in:isLabelled:)`` for a query, which takes it when it is about to run.
+    /// ``data(for:in:isLabelled:)`` for a query, which takes it when it is about to run.
     func source(in time: TimeRange, isLabelled: Bool = true) -> QueryService.Source {
-        { () async throws(APIError) in try await snapshot(in: time, isLabelled: isLabelled) }
+        { demand async throws(APIError) in QueryService.Input(try await data(for: demand, in: time, isLabelled: isLabelled)) }
     }
 
     /// The same for a query that reports known gaps itself.
     func source(isLabelled: Bool = true, takesParts: Bool = false) -> QueryService.Source {
-        { () async throws(APIError) in try await ready().snapshot(of: tenants, isLabelled: isLabelled, takesParts: takesParts) }
+        { demand async throws(APIError) in
+            QueryService.Input(try await ready().source.data(of: tenants, for: demand, isLabelled: isLabelled, takesParts: takesParts))
+        }
     }
 
     /// Runs queries within the limits of the tenants.

@@ -24,7 +24,8 @@ enum DrilldownRoutes {
         let matchers = try Selector.anyMatchers(parameters.query ?? "{}")
         let matching: LabelMatching
         do throws(RegexError) { matching = try LabelMatching(matchers) } catch { throw APIError(400, "parse error : \(error.description)") }
-        let snapshot = try await call.snapshot(in: parameters.range, isLabelled: false)
+        let demand = RowDemand(matchers, in: parameters.range.wholeDays, .streams)
+        let snapshot = try await call.data(for: demand, in: parameters.range, isLabelled: false).snapshot
         var found = DistinctLabels(.pairs)
         try snapshot.collectLabels(into: &found, matching: matching, in: parameters.range.wholeDays)
         return .json(DrilldownResponses.labels(try DetectedLabels.of(found.texts)))

@@ -21,18 +21,22 @@ enum LabelRoutes {
         let parameters = try LabelParameters(try call.form(), now: call.ready().clock.now())
         let matching = try parameters.query.map { try Selector.matching($0) }
         var found = DistinctLabels(scope)
-        try await call.snapshot(in: parameters.range).collectLabels(into: &found, matching: matching, in: parameters.range.wholeDays)
+        let demand = RowDemand(matching?.matchers ?? [], in: parameters.range.wholeDays, .streams)
+        try await call.data(for: demand, in: parameters.range).snapshot.collectLabels(
+            into: &found, matching: matching, in: parameters.range.wholeDays)
         return .pieces(MetadataResponses.labels(found.texts), warnings: call.warnings)
     }
 
     private static func series(_ call: Call) async throws -> Reply {
         let parameters = try SeriesParameters(try call.form(), now: call.ready().clock.now())
         // Compiled again one at a time below: a form may hold thousands.
-        for selector in parameters.selectors {
+        var demand = RowDemand([], in: parameters.range, .streams)
+        for (number, selector) in parameters.selectors.enumerated() {
             try Budget.check()
-            _ = try Selector.matching(selector)
+            let selection = RowDemand.Selection(try Selector.matching(selector).matchers)
+            if parameters.selectors.count <= 16 { demand.selections = demand.selections.prefix(number) + [selection] }
         }
-        let snapshot = try await call.snapshot(in: parameters.range)
+        let snapshot = try await call.data(for: demand, in: parameters.range).snapshot
         guard parameters.selectors.count > 1 else {
             let matching = try parameters.selectors.first.map { try Selector.matching($0) }
             return .pieces(
@@ -52,7 +56,8 @@ enum LabelRoutes {
     private static func stats(_ call: Call) async throws -> Reply {
         let parameters = try IndexStatsParameters(try call.form(), now: call.ready().clock.now())
         let matching = try Selector.matching(parameters.query)
-        let totals = try await call.snapshot(in: parameters.range).totals(matching: matching, in: parameters.range)
+        let data = try await call.data(for: RowDemand(matching.matchers, in: parameters.range, .lengths), in: parameters.range)
+        let totals = try data.snapshot.totals(matching: matching, in: parameters.range)
         return .json(
             MetadataResponses.indexStats(streams: totals.streams, chunks: totals.chunks, bytes: totals.bytes, entries: totals.entries))
     }

@@ -122,7 +122,7 @@ struct RouteTable: Sendable {
         case .status where request.hasForm: return try await request.collect(upTo: min(config.formBodyMax, 64 << 10), bounds: server.bounds)
         case .query where request.hasForm, .admin where request.method != .get:
             return try await request.collect(upTo: config.formBodyMax, bounds: server.bounds, reserve: work.reserve)
-        case .status, .query, .admin, .tail, .rule: return ByteBuffer()
+        case .status, .query, .admin, .tail, .rule, .peerRows, .peerShare: return ByteBuffer()
         }
     }
 

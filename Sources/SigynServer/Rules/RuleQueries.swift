@@ -10,21 +10,19 @@ import Rules
 struct RuleQueries: Sendable {
     private let queries: QueryService
     private let tenants: TenantTable
-    private let store: LogStore
-    private let deletes: DeleteRequests
+    private let dataSource: QueryDataSource
 
-    init(_ queries: QueryService, tenants: TenantTable, store: LogStore, deletes: DeleteRequests) {
+    init(_ queries: QueryService, tenants: TenantTable, source: QueryDataSource) {
         self.queries = queries
         self.tenants = tenants
-        self.store = store
-        self.deletes = deletes
+        dataSource = source
     }
 
     /// No tenant's name has a slash.
     private static func line(_ tenant: String) -> String { tenant + "/rules" }
 
     private func source(_ tenant: String) -> QueryService.Source {
-        { () async throws(APIError) in try await Services.snapshot(of: tenant, in: store, deletes) }
+        { demand async throws(APIError) in QueryService.Input(try await dataSource.data(of: [tenant], for: demand)) }
     }
 
     @Sendable func answer(_ metric: MetricQuery, at time: Timestamp, for tenant: String) async -> RuleAnswer {

@@ -16,6 +16,7 @@ final class SharedCatalogSession: Sendable {
     private let store: SharedStore
     private let log: Logger
     private let joined = Mutex<(catalog: JournalCatalog, owner: StoreOwner, key: ClusterKey)?>(nil)
+    private let listing = Mutex<SegmentListing?>(nil)
     private let checkpointFailures = Atomic(0)
 
     init(_ config: Config, address: String, clock: WallClock, log: Logger) throws(CatalogError) {
@@ -38,24 +39,30 @@ final class SharedCatalogSession: Sendable {
                 .unavailable,
                 "\(directory) has a catalog of its own: `sigyn catalog move` with this configuration brings it to \(config.catalog.store)")
         }
-        let (condition, knownID) = try CatalogError.wrapping(store.examine)
+        // The probe takes seven round trips, so it runs beside the examination.
+        var early: (owner: StoreOwner, probe: OwnThread.Job<Void, CatalogError>)?
+        defer { _ = early.map { early in Result { try early.probe.wait() } } }
+        let (condition, knownID, examined) = try CatalogError.wrapping { try store.examine { early = ($0, OwnThread.Job(store.probe)) } }
         let firstWAL = try CatalogError.wrapping { try LogStore.firstWALFile(in: directory) }
         if firstWAL != nil, let local = try StoreOwner.read(directory: directory), local.store != knownID {
             throw .otherStore("\(directory) has unflushed lines of a different store than \(store.location)")
         }
-        try store.probe()
-        let owner = StoreOwner(store: try store.claim(id: knownID), catalog: store.catalogName)
+        if let early { try early.probe.wait() } else { try store.probe() }
+        let owner = StoreOwner(store: try store.claim(id: knownID, by: early?.owner), catalog: store.catalogName)
         try owner.write(directory: directory)
         let (catalog, key) = (try open(condition, id: owner.store), try ClusterKey(store.prefix))
-        catalog.reportCheckpointFailures { [weak self] error in
+        catalog.writeCheckpoints(inBackground: true) { [weak self] error in
             self?.checkpointFailures.add(1, ordering: .relaxed)
             self?.log.error("cannot write a checkpoint of the catalog, its journal keeps growing", metadata: ["error": "\(error)"])
         }
         try begin(catalog, firstWAL: firstWAL)
         joined.withLock { $0 = (catalog, owner, key) }
+        listing.withLock { $0 = examined }
         try upgradeFormat()
         return catalog
     }
+
+    @Sendable func takeListing() -> SegmentListing? { listing.withLock { $0.take() } }
 
     private func open(_ condition: SharedStore.Condition, id: Int64) throws(CatalogError) -> JournalCatalog {
         var first = JournalState()
@@ -96,7 +103,8 @@ final class SharedCatalogSession: Sendable {
 
     /// Throws unless the prefix still belongs to this catalog, and the catalog still has what this node has read.
     func checkOwner() throws(CatalogError) {
-        guard let (catalog, owner, _) = joined.withLock({ $0 }) else { return }
+        // Joining has just checked the same.
+        guard !JournalCatalog.isStarting, let (catalog, owner, _) = joined.withLock({ $0 }) else { return }
         let found = try StoreOwner.read(prefix: store.prefix)
         if let found, found != owner, Safeguard.storeIdentity.isEnabled {
             throw CatalogError(

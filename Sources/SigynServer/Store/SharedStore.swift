@@ -44,18 +44,24 @@ struct SharedStore: Sendable {
 
     /// Reads the catalog and compares it with the bucket, without changing either.
     ///
-    /// - Returns: also the id of the store, if it has one.
-    func examine() throws -> (condition: Condition, id: Int64?) {
-        if try journal.pointer() == nil {
+    /// - Parameter onOwned: called as soon as the prefix is known to belong to this catalog.
+    /// - Returns: also the id of the store, if it has one, and the listing that the catalog was compared with.
+    func examine(onOwned: (StoreOwner) -> Void = { _ in }) throws -> (condition: Condition, id: Int64?, listing: SegmentListing?) {
+        let earlyOwner = OwnThread.Job { () throws(CatalogError) in try verifiedOwner() }
+        var pointer = try journal.pointer()
+        if pointer == nil {
             let result = Result { try examineWithoutCatalog() }
             // Another node may be creating or rebuilding the catalog: it writes checkpoint 0, and then the pointer.
             if case .failure = result, try prefix.list("catalog/checkpoints/").count == 1 {
                 for _ in 0..<20 where try journal.pointer() == nil { usleep(100_000) }
             }
-            if try journal.pointer() == nil { return try result.get() }
+            pointer = try journal.pointer()
+            if pointer == nil { return try result.map { ($0.condition, $0.id, nil) }.get() }
         }
-        let owner = try verifiedOwner()
-        let catalog = try JournalCatalog.open(journal, prefix, clock: clock, first: nil)
+        // An owner is written before the pointer, but may have been read before either.
+        let owner = try earlyOwner.wait() ?? verifiedOwner()
+        owner.map(onOwned)
+        let catalog = try JournalCatalog.open(journal, prefix, clock: clock, first: nil, pointer: pointer)
         if catalog.state.isClosed {
             throw CatalogError(.incompatible, "the shared catalog was exported: `sigyn catalog move` brings it back")
         }
@@ -67,8 +73,7 @@ struct SharedStore: Sendable {
                 throw CatalogError.otherStore("none of the \(state.segments.count) segments that \(catalogName) names is in \(location)")
             }
         }
-        if Safeguard.rollbackDetection.isEnabled { try verifyCurrent(catalog) }
-        return (.present(catalog), owner?.store ?? id)
+        return (.present(catalog), owner?.store ?? id, Safeguard.rollbackDetection.isEnabled ? try verifyCurrent(catalog) : nil)
     }
 
     private func examineWithoutCatalog() throws -> (condition: Condition, id: Int64?) {
@@ -90,14 +95,17 @@ struct SharedStore: Sendable {
     }
 
     /// Running nodes change the bucket while it is listed, so only evidence that persists counts.
-    private func verifyCurrent(_ catalog: JournalCatalog) throws(CatalogError) {
-        try catalog.verifyComplete()
+    private func verifyCurrent(_ catalog: JournalCatalog) throws -> SegmentListing {
+        let highest = OwnThread.Job { () throws(CatalogError) in try catalog.highestNumber() }
         var evidence: String?
         for _ in 0..<3 {
-            evidence = try CatalogError.wrapping { try ClusterSurvey(objects, after: catalog.load()).rollback(of: catalog.load()) }
-            if evidence == nil { return }
+            let survey = Result { try ClusterSurvey(objects, after: catalog.state.catalog(of: 0)) }
+            let (last, known) = (try highest.wait(), try catalog.load())
+            try catalog.verifyComplete(through: last)
+            evidence = try CatalogError.wrapping { try survey.get().rollback(of: known) }
+            if evidence == nil { return try survey.get().reconciler.listing }
         }
-        throw .needsRebuild("the shared catalog is older than the bucket: \(evidence ?? "")")
+        throw CatalogError.needsRebuild("the shared catalog is older than the bucket: \(evidence ?? "")")
     }
 
     /// Returns the catalog for a command, which never creates one.
@@ -110,7 +118,7 @@ struct SharedStore: Sendable {
     }
 
     /// Throws unless the bucket enforces conditional writes, on which fencing and the journal depend.
-    func probe() throws(CatalogError) {
+    @Sendable func probe() throws(CatalogError) {
         guard Safeguard.conditionProbe.isEnabled, let problem = try ConditionProbe.problem(of: prefix, needsIfMatch: catalogName == "s3")
         else { return }
         throw CatalogError(.incompatible, "\(problem), which a cluster needs: upgrade the object store, or run a single node")
@@ -118,9 +126,11 @@ struct SharedStore: Sendable {
 
     /// Claims an unowned prefix.
     ///
+    /// - Parameter known: its owner, if that has just been read.
     /// - Returns: the id of the store.
-    func claim(id: Int64?) throws(CatalogError) -> Int64 {
-        let owner = try StoreOwner(store: id ?? StoreOwner.newID(), catalog: catalogName).claim(prefix: prefix)
+    func claim(id: Int64?, by known: StoreOwner? = nil) throws(CatalogError) -> Int64 {
+        let owner =
+            if let known { known } else { try StoreOwner(store: id ?? StoreOwner.newID(), catalog: catalogName).claim(prefix: prefix) }
         if owner.catalog != catalogName && Safeguard.storeIdentity.isEnabled { throw owner.rejection(of: location) }
         if try journal.storeID() == nil { try journal.setStoreID(owner.store) }
         return owner.store

@@ -1,6 +1,7 @@
 import LogCatalog
 import LogModel
 import LogStorage
+import Logging
 import ObjectStores
 import SharedCatalog
 
@@ -75,7 +76,7 @@ public struct StoreBackups {
         let nodes = try catalog.load().others.filter(\.keepsLog)
         if nodes.isEmpty { return [] }
         let key = try ClusterKey(config.prefixBytes())
-        let client = ClusterClient(key: { key }, clock: clock, timeout: config.cluster.headTimeout)
+        let client = ClusterClient(key: { key }, clock: clock, timeout: config.cluster.headTimeout, log: Logger(label: "sigyn"))
         return nodes.filter { !client.flush($0) }.map {
             "node \($0.node) at \($0.address) does not respond, and only it has its unflushed lines"
         }

@@ -45,6 +45,15 @@ final class TLSIdentity: @unchecked Sendable {
         self.notAfter = Int(notAfter)
     }
 
+    private init(_ context: OpaquePointer) { (self.context, notAfter) = (context, .max) }
+
+    /// Returns the identity that follows from 32 secret bytes, and the SHA-256 of its public key.
+    static func derived(from seed: [UInt8]) -> (identity: TLSIdentity, pin: [UInt8])? {
+        var pin = [UInt8](repeating: 0, count: 32)
+        guard seed.count == 32, let context = shim_tls_context_from_seed(seed, &pin) else { return nil }
+        return (TLSIdentity(context), pin)
+    }
+
     deinit { shim_tls_context_free(context) }
 }
 

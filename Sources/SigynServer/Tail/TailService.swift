@@ -11,6 +11,7 @@ final class TailService: Sendable {
     /// One tail that was let in.
     struct Tail: Sendable {
         fileprivate let query: LogQuery
+        fileprivate let demands: (history: RowDemand, live: RowDemand)
         fileprivate let queries: QueryService
         fileprivate let parameters: TailParameters
         fileprivate let flags: EncodingFlags
@@ -25,8 +26,8 @@ final class TailService: Sendable {
         case failed(String)
     }
 
-    private let store: LogStore
-    private let deletes: DeleteRequests
+    private let source: QueryDataSource
+    private var store: LogStore { source.store }
     private let places: TailPlaces
     private let clock: WallClock
     private let metrics: ServerMetrics
@@ -36,10 +37,9 @@ final class TailService: Sendable {
     /// Nanoseconds for the pipeline of one delivery: all tails share a thread.
     private static let deliveryTimeout = 10 * Int64.nanosecondsPerSecond
 
-    init(_ config: Config, store: LogStore, deletes: DeleteRequests, scheduler: WorkScheduler, clock: WallClock, metrics: ServerMetrics) {
+    init(_ config: Config, source: QueryDataSource, scheduler: WorkScheduler, clock: WallClock, metrics: ServerMetrics) {
         memory = scheduler.pools.tails
-        self.store = store
-        self.deletes = deletes
+        self.source = source
         self.clock = clock
         self.metrics = metrics
         places = TailPlaces(perTenant: config.limits.maxConcurrentTailRequests)
@@ -52,16 +52,16 @@ final class TailService: Sendable {
     /// - Throws: ``APIError`` 400 for the query, 429 when the tenant has too many tails, 503 when the server stops.
     /// - Parameter queries: with the limits of the tenant.
     func admit(_ parameters: TailParameters, tenant: String, flags: EncodingFlags, queries: QueryService) throws(APIError) -> Tail {
-        let query = try queries.tailed(parameters)
-        return Tail(query: query, queries: queries, parameters: parameters, flags: flags, tenant: tenant, place: try places.take(tenant))
+        let (query, history, live) = try queries.tailed(parameters)
+        return Tail(
+            query: query, demands: (history, live), queries: queries, parameters: parameters, flags: flags, tenant: tenant,
+            place: try places.take(tenant))
     }
 
     func run(_ tail: Tail, on socket: WebSocketConnection) async {
         guard places.occupy(tail.place, socket) else { return socket.drop() }
         metrics.tailBegan()
-        // Without the others' last lines a tail is still worth more than none.
-        try? await Services.catchUp(store)
-        let (snapshot, feed) = subscribe(tail.tenant)
+        let (snapshot, feed) = await subscribe(tail)
         let outbox = TailOutbox(bytesMax: bufferBytes, delay: tail.parameters.delay, clock: clock, memory: memory)
         let work = tail.queries.work(.tail, tenant: tail.tenant)
         await withTaskGroup(of: End.self) { group in
@@ -102,9 +102,16 @@ final class TailService: Sendable {
         init(_ snapshot: any LogSnapshot) { self.snapshot = Mutex(snapshot) }
     }
 
-    private func subscribe(_ tenant: String) -> (HistorySnapshot, BatchFeed) {
-        let tombstones = deletes.tombstones(tenant)
-        let (snapshot, feed) = store.follow(tenant: tenant, bytesMax: bufferBytes, pool: memory)
+    /// Without the others' last lines a tail is still worth more than none: those that cannot be fetched now come with the feed.
+    private func subscribe(_ tail: Tail) async -> (HistorySnapshot, BatchFeed) {
+        var history = tail.demands.history
+        if !source.deletes.tombstones(tail.tenant).isEmpty { history.limit = nil }
+        let peers = await Budget.$current.withValue(tail.queries.work(.query, tenant: tail.tenant).budget) { [history] in
+            await source.fetch([tail.tenant], history, isTail: true)[0]
+        }
+        let tombstones = source.deletes.tombstones(tail.tenant)
+        let (snapshot, feed) = store.follow(
+            tenant: tail.tenant, peers: peers, demand: tail.demands.live, bytesMax: bufferBytes, pool: memory)
         return (HistorySnapshot(TombstonedSnapshot(snapshot, without: tombstones)), feed)
     }
 
@@ -141,7 +148,8 @@ final class TailService: Sendable {
         do {
             history = try await work.run {
                 guard let snapshot = held.snapshot.withLock({ $0.take() }) else { return [] }
-                return try await tail.queries.history(tail.query, tail.parameters, flags: tail.flags, over: { snapshot }, in: work)
+                return try await tail.queries.history(
+                    tail.query, tail.parameters, flags: tail.flags, over: { _ in QueryService.Input(snapshot) }, in: work)
             }
         } catch { return Self.failed(error) }
         for start in stride(from: 0, to: history.count, by: TailBacklog.messageLinesMax) {

@@ -133,6 +133,26 @@ private struct TenantUnionScan: LogScan {
         for run in batch.runs.indices { batch.runs[run].stream += source.firstStream }
     }
 
+    func readAhead(mayStopEarly: Bool) -> (any UnitReadAhead)? {
+        let parts = scans.map { $0.readAhead(mayStopEarly: mayStopEarly) }
+        if parts.allSatisfy({ $0 == nil }) { return nil }
+        var numbers = scans.map { [Int](repeating: 0, count: $0.units.count) }
+        for (unit, source) in sources.enumerated() { numbers[source.scan][source.unit] = unit }
+        return ReadAhead(parts: parts, sources: sources, numbers: numbers)
+    }
+
+    private struct ReadAhead: UnitReadAhead {
+        let parts: [(any UnitReadAhead)?]
+        let sources: [(scan: Int, unit: Int, firstStream: Int)]
+        /// By scan and its unit, the unit of the union.
+        let numbers: [[Int]]
+
+        func prepare(_ unit: Int, isNeeded: (Int) -> Bool) throws(StorageError) -> any Sendable {
+            let source = sources[unit]
+            return try parts[source.scan]?.prepare(source.unit) { isNeeded(numbers[source.scan][$0]) }
+        }
+    }
+
     /// What one tenant alone has enough rows for, all have.
     func time(ofRow rows: Int) throws(StorageError) -> Timestamp? {
         let times = try scans.map { (scan) throws(StorageError) in try scan.time(ofRow: rows) }.compactMap(\.self)

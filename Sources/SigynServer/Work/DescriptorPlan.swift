@@ -3,6 +3,8 @@ struct DescriptorPlan: Equatable {
     let limit: Int
     /// Segment files that stay open between reads.
     let segments: Int
+    /// Concurrent reads of segments; the other connections to the bucket are for writes and hedged requests.
+    let bucketReads: Int
     let connections: Int
     /// For the cluster's listener.
     let peerConnections: Int
@@ -14,7 +16,9 @@ struct DescriptorPlan: Equatable {
     init(_ config: Config, limit: Int, threads: Int) {
         self.limit = limit
         // The WAL, the catalog, segments being written, event loops, each thread's current read, and connections to AWS and receivers.
-        let reserved = min(max(40, limit / 3), 128 + 6 * threads + 4 * config.s3.connectionsMax)
+        let reserved = min(max(40, limit / 3), 128 + 6 * threads + 6 * (config.storage.store.isEmpty ? 10 : config.s3.connectionsMax))
+        // A connection takes three descriptors.
+        bucketReads = max(1, min(config.s3.connectionsMax - config.s3.connectionsMax / 8, reserved / 6))
         segments = max(4, min(4096, (limit - reserved) / 4))
         let rest = max(0, limit - reserved - segments)
         rejected = min(256, rest / 8)

@@ -49,7 +49,7 @@ final class Work: Sendable {
                 budget.stop(.cancelled)
             }
             // An interrupted read has an arbitrary result; a write that has succeeded stays a success.
-            if kind == .query { try budget.check() }
+            if [.query, .peerRows, .peerShare].contains(kind) { try budget.check() }
             return result
         } catch { throw explained(error) }
     }

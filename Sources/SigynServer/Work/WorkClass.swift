@@ -12,4 +12,8 @@ enum WorkClass: Sendable {
     case tail
     /// The evaluation of a rule group around its queries, which are admitted as queries.
     case rule
+    /// Selects unflushed entries for a peer. It never waits: the peer's admission bounds it, and a late response counts as a failure.
+    case peerRows
+    /// A share of a peer's query. It is declined when there is no free slot, and the peer runs it itself.
+    case peerShare
 }

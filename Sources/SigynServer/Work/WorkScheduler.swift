@@ -15,6 +15,8 @@ final class WorkScheduler: Sendable {
     let queryThreads: Int
     private let queries: QueryAdmission
     private let admin: QueryAdmission
+    /// Apart from queries, whose slots may all be waiting for the shares of peers.
+    private let shares: QueryAdmission
     private let queryPool: FairPool
     private let pushPool: WorkerPool
     /// One thread each: however much tails and rule templates have to do, pushes and queries have the other cores.
@@ -31,6 +33,8 @@ final class WorkScheduler: Sendable {
             AdmissionLine.Limits(runningMax: query.concurrentMax, bytesMax: query.bytesInFlightMax, waitingMax: query.queueMax),
             bounds: bounds)
         admin = QueryAdmission(AdmissionLine.Limits(runningMax: 16, bytesMax: .max, waitingMax: max(1000, query.queueMax)), bounds: bounds)
+        shares = QueryAdmission(
+            AdmissionLine.Limits(runningMax: query.concurrentMax, bytesMax: .max, waitingMax: 0), bounds: BoundMetrics())
         queryPool = FairPool(threads: plan.queryThreads)
         pushPool = WorkerPool(threads: plan.decodingThreads)
         self.bounds = bounds
@@ -44,8 +48,11 @@ final class WorkScheduler: Sendable {
         let limit = (limits.maxQueryMemory, QueryError.memorySetting)
         switch kind {
         case .status: (budget, executor) = (Budget(timeout: Self.adminTimeout), nil)
-        case .query:
-            (budget, executor) = (Budget(pool: pools.queries, limit: limit, timeout: limits.queryTimeout), queryPool.share(tenant: tenant))
+        case .query, .peerShare:
+            budget = Budget(pool: pools.queries, limit: limit, timeout: limits.queryTimeout, tenant: tenant)
+            executor = queryPool.share(tenant: tenant)
+        case .peerRows:
+            (budget, executor) = (Budget(pool: pools.reads, timeout: Self.pushTimeout), queryPool.share(tenant: tenant + "/peers"))
         // The deadline is set when the body has arrived; until then `server.body_rate_min` applies.
         case .push: (budget, executor) = (Budget(pool: pools.pushes), pushPool)
         case .admin:
@@ -60,14 +67,17 @@ final class WorkScheduler: Sendable {
         switch kind {
         case .query: queries
         case .admin: admin
+        case .peerShare: shares
         // Pushes are admitted by their memory, tails by `max_concurrent_tail_requests`, and a rule group is evaluated once at a time.
-        case .status, .push, .tail, .rule: nil
+        case .status, .push, .tail, .rule, .peerRows: nil
         }
     }
 
-    func began(_ work: Work) { if work.kind == .query { running.withLock { $0[ObjectIdentifier(work)] = work.budget } } }
+    func began(_ work: Work) {
+        if work.kind == .query || work.kind == .peerShare { running.withLock { $0[ObjectIdentifier(work)] = work.budget } }
+    }
 
-    func ended(_ work: Work) { if work.kind == .query { running.withLock { $0[ObjectIdentifier(work)] = nil } } }
+    func ended(_ work: Work) { if work.kind == .query || work.kind == .peerShare { running.withLock { $0[ObjectIdentifier(work)] = nil } } }
 
     /// Stops the query that has run longest: it has had the most time to accumulate uncounted memory, such as heads that were flushed since.
     func shedQuery() {

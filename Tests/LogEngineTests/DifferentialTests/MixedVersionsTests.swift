@@ -1,3 +1,4 @@
+import LogCatalog
 import LogEngine
 import LogModel
 import LogQL
@@ -45,7 +46,10 @@ struct MixedVersionsTests {
         let (folder, isJSON) = (TemporaryFolder(), random.oneIn(2))
         let store = try await Self.store(folder, &random, isJSON: isJSON)
         func versions() throws -> Set<UInt32> {
-            Set(try store.state.withLock { $0.segments["t"] }.map { try store.cache.reader($0).directory.version })
+            Set(
+                try store.state.withLock { $0.segments.index }.map {
+                    try store.cache.reader(LiveSegment($0, in: store.catalog.segmentObjects)).directory.version
+                })
         }
         let deleted = LogQuery(
             matchers: [Matcher("app", .equal, "1")],

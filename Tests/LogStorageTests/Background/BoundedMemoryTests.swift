@@ -33,7 +33,7 @@ import Testing
         #expect(try store.merger.mergeSome())
         try store.close()
         let again = try StoreTests.open(folder, Self.options())
-        let directory = try again.cache.reader(try #require(again.state.withLock { $0.segments["t"].first })).directory
+        let directory = try again.cache.reader(try #require(again.liveSegments.first)).directory
         #expect(directory.version == SegmentFormat.version && directory.streams.count == 6000 && directory.memoryBytes < 6000 * 200)
         let snapshot = again.snapshot(tenant: "t")
         #expect(

@@ -34,7 +34,7 @@ import Testing
         let before = try store.snapshot(tenant: "t").rows()
         while try store.merger.mergeSome() {}
         #expect(try store.snapshot(tenant: "t").rows().sorted() == before.sorted(), "seed \(seed)")
-        let segments = store.state.withLock { $0.segments.all }
+        let segments = store.liveSegments
         #expect(segments.count <= 1, "seed \(seed)")
         var merged: [Labels: EntryColumns] = [:]
         for segment in segments {

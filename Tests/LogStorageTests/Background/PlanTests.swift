@@ -20,7 +20,11 @@ import Testing
         return options
     }
 
-    static func next(_ records: [SegmentRecord]) -> [UInt64]? { MergePlan.next(records, options: options)?.map(\.id) }
+    static func runs(_ records: [SegmentRecord], _ conditions: MergePlan.Conditions = MergePlan.Conditions()) -> [[UInt64]] {
+        MergePlan.runs(of: 0, among: SegmentIndex(records).tenants["t"] ?? [], options: options, conditions).map { $0.map(\.id) }
+    }
+
+    static func next(_ records: [SegmentRecord]) -> [UInt64]? { runs(records).first }
 
     @Test func `enough neighbours of a level are merged`() {
         #expect(Self.next([Self.record(1), Self.record(2)]) == nil)
@@ -30,9 +34,30 @@ import Testing
     }
 
     @Test func `a merged segment keeps below the bound`() {
-        #expect(Self.next((1...4).map { Self.record($0, bytes: 40) }) == nil)
+        #expect(Self.next((1...4).map { Self.record($0, bytes: 40) }) == [1, 2], "a full run is due")
+        #expect(Self.next((1...4).map { Self.record($0, bytes: 60) }) == nil)
         #expect(Self.next((1...4).map { Self.record($0, bytes: 30) }) == [1, 2, 3])
         #expect(Self.next([Self.record(1, bytes: 100), Self.record(2), Self.record(3), Self.record(4)]) == [2, 3, 4])
+    }
+
+    @Test func `nodes that see different ends of a day cut the same runs`() {
+        for count in 6...8 as ClosedRange<UInt64> {
+            #expect(Self.runs((1...count).map { Self.record($0) }, MergePlan.Conditions(isShared: true)) == [[1, 2, 3], [4, 5, 6]])
+        }
+    }
+
+    @Test func `what is left of a finished day is merged across levels`() {
+        let records = [Self.record(1, level: 3, bytes: 70), Self.record(2, level: 2), Self.record(3, level: 1), Self.record(4)]
+        #expect(Self.runs(records).isEmpty)
+        #expect(Self.runs(records, MergePlan.Conditions(isFinished: true)) == [[2, 3, 4]])
+    }
+
+    @Test func `a large segment is not rewritten for a few late entries`() {
+        var options = Self.options
+        options.mergeBytesMax = 2 << 30
+        let days = SegmentIndex([Self.record(1, level: 2, bytes: 900 << 20), Self.record(2, level: 1), Self.record(3)]).tenants["t"] ?? []
+        let runs = MergePlan.runs(of: 0, among: days, options: options, MergePlan.Conditions(isFinished: true))
+        #expect(runs.map { $0.map(\.id) } == [[2, 3]])
     }
 
     @Test func `days stay apart`() {
@@ -48,7 +73,8 @@ import Testing
     @Test func `retention drops by age, then by size, oldest first`() {
         let records = (1...4).map { Self.record($0, first: Int64($0) * 100, last: Int64($0) * 100 + 9) }
         func expired(_ now: Timestamp, age: Int64 = 0, bytes: Int = 0) -> [UInt64] {
-            Retention.expired(records, bytesMax: bytes) { _ in RetentionHorizon(RetentionRules(period: age), now: now) }.map(\.id)
+            Retention.expired(SegmentIndex(records), bytesMax: bytes) { _ in RetentionHorizon(RetentionRules(period: age), now: now) }.map(
+                \.id)
         }
         #expect(expired(709, age: 500) == [1])
         #expect(expired(710, age: 500) == [1, 2])

@@ -34,7 +34,7 @@ import Testing
         let store = try open()
         #expect(try store.merger.mergeSome())
         let state = try store.catalog.load()
-        let merged = try #require(state.segments.first).objectName
+        let merged = try #require(state.segments.inArrivalOrder.first).objectName
         try files.delete(merged)
         #expect(store.collector.collect() == 0)
         let found = try Reconciler(files, after: state).reconcile(state, .settled(below: .max), now: 0)
@@ -72,7 +72,7 @@ import Testing
         bytes[SegmentFormat.headerBytes] ^= 1
         try files.replace(shared, with: bytes)
         let store = try open()
-        try store.merger.commit([], replacing: store.state.withLock { $0.segments["b"] }, .erased)
+        try store.merger.commit([], replacing: store.liveSegments.filter { $0.record.tenant == "b" }, .erased)
         #expect(try store.purge([1], erasing: Extent(tenant: "b", first: 1, last: 1)))
         #expect(try !files.contains(shared))
         #expect(throws: StorageError.self) { try store.snapshot(tenant: "a").rows() }

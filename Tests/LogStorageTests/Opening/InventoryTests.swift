@@ -67,7 +67,7 @@ import Testing
 
     @Test(arguments: cases) func `an unknown segment is adopted unless there is evidence against it`(given: Case) throws {
         var catalog = CatalogState()
-        catalog.segments = given.named.map(\.record)
+        catalog.segments = SegmentIndex(given.named.map(\.record))
         if given.hasErased {
             catalog.deletes = [DeleteRecord(id: "d", tenant: "t", query: "", start: 0, end: 9, created: 0, state: .processed)]
         }

@@ -18,7 +18,7 @@ import Testing
         }
         try store.close()
         var catalog = try SQLiteCatalog.read(path: folder.path + "/data/catalog.sqlite")
-        let (known, forgotten) = (catalog.segments[0], catalog.segments[1])
+        let (known, forgotten) = (catalog.segments.inArrivalOrder[0], catalog.segments.inArrivalOrder[1])
         try #require(known.objectID == forgotten.objectID)
         catalog.segments = isRetired ? [] : [known]
         if isRetired { catalog.lifecycle.retired[known.id] = Retirement(known, .expired, at: 0) }

@@ -25,7 +25,7 @@ import Testing
         for fails in [0, 1] {
             remote.proxy.reset()
             remote.proxy.set { $0.number < fails ? .refuse(status: 503, code: "SlowDown") : .none }
-            let segment = try #require(again.state.withLock { $0.segments.all.first })
+            let segment = try #require(again.liveSegments.first)
             again.cache.forget(segment.record.id)
             _ = try again.snapshot(tenant: "t").streams(matching: nil, in: .all)
             let wanted = isCached && fails == 1 ? 0 : 1 + fails
@@ -143,7 +143,7 @@ import Testing
         remote.turn(RemoteFolder.hour - 1)
 
         let store = try remote.open()
-        let named = store.state.withLock { $0.segments.all.map(\.record.objectName) }
+        let named = store.liveSegments.map(\.record.objectName)
         #expect(named.count == 1 && store.collector.collect() == 0)
         #expect(try remote.objects.list("segments/").sorted() == before + named)
         remote.turn(1)
@@ -165,7 +165,7 @@ import Testing
         var second = store
         if kind == "older, of the same run" {
             let state = try SQLiteCatalog.read(path: path)
-            var change = CatalogChange(adding: state.segments, flushedLog: state.flushedLog)
+            var change = CatalogChange(adding: state.segments.inArrivalOrder, flushedLog: state.flushedLog)
             change.reservingSegments = state.nextSegment
             let older = try SQLiteCatalog(path: path + ".older")
             try older.commit(change).get()

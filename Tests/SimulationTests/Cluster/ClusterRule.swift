@@ -39,6 +39,12 @@ enum ClusterRule: CaseIterable, Sendable {
     case deletionNeedsEvidence
     /// Lines are deleted when all servers have put into segments what they had.
     case othersFlushFirst
+    /// A node looks for duplicates in the earlier segments that overlap its share of a query.
+    case sharesSeeEarlierSegments
+    /// The share of a peer that does not respond is run by the node that has the query.
+    case lostSharesAreRunAgain
+    /// A subscription continues where the peer's last response has ended, and no later.
+    case subscriptionsLeaveNoGap
 
     /// Whether it matters only to a node that sleeps for long and is not fenced meanwhile.
     var protectsSleepers: Bool {

@@ -71,7 +71,8 @@ import Testing
             }
             #expect(second.push("one", at: 1, stream: 0))
             #expect((try? first.lines()) == ["one"])
-            followed = first.store.follow(tenant: SimulatedServer.tenant, bytesMax: 1 << 20).feed
+            let peers = first.store.catchUp(tenant: SimulatedServer.tenant, demand: .everything, isTail: true)
+            followed = first.store.follow(tenant: SimulatedServer.tenant, peers: peers, bytesMax: 1 << 20).feed
             #expect(second.push("two", at: 2, stream: 0))
             // It may be in a segment before anybody has asked for it.
             #expect(throws: Never.self) { try second.store.flushBlocking() }

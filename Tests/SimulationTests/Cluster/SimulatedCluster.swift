@@ -89,22 +89,31 @@ final class SimulatedCluster: @unchecked Sendable {
 
     // MARK: what servers ask each other
 
-    func ask(_ other: OtherServer, _ place: LogPlace, by wire: SimulatedWire) -> LogExcerpt? {
-        if broken == .othersAreAsked { return LogExcerpt(flushedLog: other.flushedLog, pieces: []) }
+    func ask(_ other: OtherServer, _ request: RowRequest, by wire: SimulatedWire) -> RowExcerpt? {
+        if broken == .othersAreAsked { return RowExcerpt(flushedLog: other.flushedLog, end: request.after) }
         guard let server = byNode[other.node], !server.isDead, !simulation.isPaused(server.group) else {
             simulation.sleep(100_000_000)
             return nil
         }
         // Some questions are longer under way than it takes to read the catalog.
         if simulation.oneIn(4) { sleep(milliseconds: 20...200) }
-        let answer = try? wire.send { server.store.excerpt(behind: place, of: other.node) }
+        let answer = try? wire.send { try? RowExcerpt(server.store.rows(for: RowRequest(request.bytes)).bytes) }
         guard var excerpt = answer ?? nil else { return nil }
-        // What was flushed stays for some seconds: as if they had passed.
-        if simulation.oneIn(2) && broken != .flushedLinesLeave { excerpt.pieces.removeAll { $0.end.number <= excerpt.flushedLog } }
+        if broken == .subscriptionsLeaveNoGap { excerpt.end = LogPlace(after: excerpt.end.number + 1) }
         // Otherwise the late positions of `flushedLinesLeave` would be taken for a restored catalog, and queries would fail.
         if broken == .movedLogsAreNoticed || broken == .flushedLinesLeave { excerpt.flushedLog = 0 }
         count("asked")
         return excerpt
+    }
+
+    /// Nil: the peer has failed, or has died or fallen asleep meanwhile.
+    func run(_ share: SnapshotShare, on node: UInt64, _ body: (StoreSnapshot) throws -> [String]) -> [String]? {
+        sleep(milliseconds: 1...20)
+        guard let server = byNode[node], isReachable(node) else { return nil }
+        // On the caller's thread, which a pause of the peer does not hold up.
+        let lines = try? body(server.store.snapshot(tenant: SimulatedServer.tenant, share: share))
+        count("shares run")
+        return isReachable(node) ? lines : nil
     }
 
     func isReachable(_ node: UInt64) -> Bool { byNode[node].map { !$0.isOver && !simulation.isPaused($0.group) } ?? false }
@@ -128,7 +137,9 @@ final class SimulatedCluster: @unchecked Sendable {
         sent.insert(line)
         // Some are late.
         let time = Int64(number * 10 - number % 7 * 35)
-        if server.push(line, at: time, stream: number % 3) {
+        // Some are sent again, as by a client that has missed the response.
+        let servers = [server] + (simulation.oneIn(8) ? [anyServer ?? server] : [])
+        if servers.allSatisfy({ $0.push(line, at: time, stream: number % 3) }) {
             due.insert(line)
             count("acknowledged")
         }
@@ -136,14 +147,16 @@ final class SimulatedCluster: @unchecked Sendable {
 
     private func ask() {
         sleep(milliseconds: 1...150)
-        if let server = anyServer { check(server) }
+        if let server = anyServer {
+            check(server, stream: simulation.oneIn(2) ? simulation.int(in: 0...2) : nil, isDistributed: simulation.oneIn(3))
+        }
     }
 
-    private func check(_ server: SimulatedServer) {
-        let (due, start) = (due, simulation.now)
+    private func check(_ server: SimulatedServer, stream: Int? = nil, isDistributed: Bool = false) {
+        let (due, start) = (due.filter { stream == nil || Int($0.prefix { $0 != " " }).map { $0 % 3 } == stream }, simulation.now)
         let gone = deletions.values.filter(\.isDone).reduce(into: Set<String>()) { $0.formUnion($1.covered) }
         let found: [String]
-        do { found = try server.lines() } catch {
+        do { found = try server.lines(stream: stream, distributedIn: isDistributed ? self : nil) } catch {
             // Rather none than a wrong one. But what the catalog names has to be there, as long as a query may take.
             let mayBeGone = server.isOver || simulation.now - start > SimulatedServer.options.orphanGrace / 2
             if (error as? StorageError)?.kind == .corrupt && !mayBeGone { fault("no answer: \(error)") }

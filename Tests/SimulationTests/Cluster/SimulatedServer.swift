@@ -40,6 +40,7 @@ final class SimulatedServer: @unchecked Sendable {
         options.diskReserveBytes = 0
         options.logObjectInterval = 20_000_000
         options.maintenanceInterval = 500_000_000
+        options.daySettleTime = .nanosecondsPerSecond
         options.orphanGrace = 5 * .nanosecondsPerSecond
         return options
     }
@@ -50,7 +51,7 @@ final class SimulatedServer: @unchecked Sendable {
         let wire = SimulatedWire(simulation, cluster.bucket)
         wire.isUnsure = cluster.isUnsure
         let bytes = BrokenBytes(bytes: SimulatedBytes(wire: wire), broken: broken)
-        let journal = BrokenJournal(journal: BucketJournal(bytes), broken: broken) {
+        let journal = BrokenJournal(journal: BucketJournal(bytes, requestsMax: 3), broken: broken) {
             // Between writing a segment and committing it is the worst moment to sleep.
             guard wire.isUnsure, simulation.oneIn(broken?.protectsSleepers == true ? 8 : 200) else { return }
             simulation.pause(group, nanoseconds: 7 * .nanosecondsPerSecond)
@@ -59,12 +60,13 @@ final class SimulatedServer: @unchecked Sendable {
         (self.wire, self.group, self.state) = (wire, group, state)
         (catalog, store, deletes, passes) = try simulation.within(group) {
             let catalog = try JournalCatalog.open(journal, bytes, clock: simulation.clock, checkpointsEvery: 4)
+            catalog.writeCheckpoints(inBackground: true) { _ in }
             try catalog.begin(about: "test", address: "server\(group)")
             let known = BrokenCatalog(catalog, without: broken, simulation)
             var logs = SimulatedObjects(wire: wire, broken: broken)
             logs.onList = { known.hasReadLog = true }
-            let neighbours = Neighbours(logs: logs) { [unowned cluster] other, place in
-                cluster.ask(other, place, by: wire)
+            let neighbours = Neighbours(logs: logs) { [unowned cluster] other, request in
+                cluster.ask(other, request, by: wire)
             } onTakenOver: {
                 state.isTakenOver = true
             }
@@ -139,25 +141,42 @@ final class SimulatedServer: @unchecked Sendable {
         return failure == nil
     }
 
-    /// All lines there are.
-    func lines() throws -> [String] {
+    /// The lines of one stream, or of all.
+    ///
+    /// - Parameter cluster: its nodes get shares of the query.
+    func lines(stream: Int? = nil, distributedIn cluster: SimulatedCluster? = nil) throws -> [String] {
         try wire.simulation.within(group) {
-            try store.catchUp()
-            let tombstones = deletes.tombstones(Self.tenant)
-            let snapshot = TombstonedSnapshot(store.snapshot(tenant: Self.tenant), without: tombstones)
-            let scan = try snapshot.scan(ScanRequest(matching: LabelMatching([]), time: .all))
-            var lines: [String] = []
-            var batch = LogBatch()
-            var statistics = QueryStatistics()
-            for unit in scan.units.indices {
-                try scan.read(unit, into: &batch, statistics: &statistics)
-                let selected = batch.selection.map(Set.init)
-                for row in batch.runs.flatMap(\.rows) where selected?.contains(UInt32(row)) != false {
-                    lines.append(String(decoding: batch.lines[batch.lineRange(row)], as: UTF8.self))
-                }
+            let matching = try LabelMatching(stream.map { [Matcher("stream", .equal, "\($0)")] } ?? [])
+            let peers = store.catchUp(tenant: Self.tenant, demand: RowDemand(matching.matchers, in: .all, .lines))
+            if let failure = peers.failure { throw failure }
+            let (tombstones, snapshot) = (deletes.tombstones(Self.tenant), store.snapshot(tenant: Self.tenant, peers: peers))
+            guard let cluster else { return try Self.lines(of: snapshot, matching, without: tombstones) }
+            let nodes = [store.node] + store.neighbours.map(\.node)
+            let shares = snapshot.shares(of: .all, matching: matching, among: nodes, home: store.node, pieceBytes: 300)
+            return try shares.sorted { $0.key < $1.key }.flatMap { node, share in
+                var share = share
+                if cluster.broken == .sharesSeeEarlierSegments { share.parts.removeAll(where: \.owned.isEmpty) }
+                let fromPeer =
+                    node == store.node ? nil : cluster.run(share, on: node) { try Self.lines(of: $0, matching, without: tombstones) }
+                if fromPeer == nil && node != store.node && cluster.broken == .lostSharesAreRunAgain { return [String]() }
+                return try fromPeer ?? Self.lines(of: snapshot.restricted(to: share), matching, without: tombstones)
             }
-            return lines
         }
+    }
+
+    private static func lines(of snapshot: StoreSnapshot, _ matching: LabelMatching, without tombstones: [Tombstone]) throws -> [String] {
+        let scan = try TombstonedSnapshot(snapshot, without: tombstones).scan(ScanRequest(matching: matching, time: .all))
+        var lines: [String] = []
+        var batch = LogBatch()
+        var statistics = QueryStatistics()
+        for unit in scan.units.indices {
+            try scan.read(unit, into: &batch, statistics: &statistics)
+            let selected = batch.selection.map(Set.init)
+            for row in batch.runs.flatMap(\.rows) where selected?.contains(UInt32(row)) != false {
+                lines.append(String(decoding: batch.lines[batch.lineRange(row)], as: UTF8.self))
+            }
+        }
+        return lines
     }
 
     /// Returns when lines with this word are in no answer of this server any more.

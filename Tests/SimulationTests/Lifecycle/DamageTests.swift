@@ -56,7 +56,7 @@ import Testing
         let tenants = ["t", "u", "v"]
         for tenant in tenants { try await simulation.push([(1, "line of \(tenant)")], tenant: tenant) }
         try await simulation.flush()
-        let record = try simulation.catalog.load().segments[damaged]
+        let record = try simulation.catalog.load().segments.inArrivalOrder[damaged]
         var bytes = try simulation.objects.open(record.objectName).readAll()
         bytes[record.range.lowerBound + record.tailOffset + 1] ^= 1
         try simulation.objects.replace(record.objectName, with: bytes)
@@ -92,7 +92,7 @@ import Testing
         }
         if fault == .missing { try cluster.bucket.delete(name) } else { try cluster.bucket.replace(name, with: bytes) }
 
-        if isByQuery { try survivor.store.catchUp() } else { try survivor.store.takeOver(dead.store.node) }
+        if isByQuery { try survivor.catchUp() } else { try survivor.store.takeOver(dead.store.node) }
         #expect(try survivor.lines(in: TimeRange(start: 3 * day, end: .max)) == ["line 3"])
         if fault != .flippedHeader {
             #expect(survivor.warnings().count == 1 && survivor.warnings().first?.contains("sigyn catalog drop \(name)") == true)

@@ -42,7 +42,7 @@ struct ManualCluster {
     func join(reaching peer: LogStore? = nil) throws -> SimulatedStore {
         let catalog = try openCatalog()
         try catalog.begin(about: "test")
-        let neighbours = Neighbours(logs: bucket, ask: { other, place in peer?.excerpt(behind: place, of: other.node) })
+        let neighbours = Neighbours(logs: bucket, ask: { other, request in peer?.node == other.node ? try? peer?.rows(for: request) : nil })
         return try SimulatedStore(catalog: catalog, bucket: bucket, time: time, neighbours: neighbours)
     }
 
@@ -72,7 +72,7 @@ enum Damage: CaseIterable {
 }
 
 extension SimulatedStore {
-    var namedObjects: [String] { Set(store.state.withLock { $0.segments.all.map(\.record.objectName) }).sorted() }
+    var namedObjects: [String] { Set(store.state.withLock { $0.segments.index.map(\.objectName) }).sorted() }
     var storedObjects: [String] { get throws { try objects.list("segments/").sorted() } }
 
     /// Writes one segment with one line, and returns its object.
@@ -80,7 +80,7 @@ extension SimulatedStore {
     func flush(_ line: String, at time: Timestamp, tenant: String = "t") async throws -> String {
         try await push([(time, line)], tenant: tenant)
         try await flush()
-        return store.state.withLock { $0.segments[tenant].last?.record.objectName ?? "" }
+        return store.state.withLock { $0.segments.index.inArrivalOrder.last { $0.tenant == tenant }?.objectName ?? "" }
     }
 
     /// The lines alone, sorted.
@@ -88,7 +88,7 @@ extension SimulatedStore {
         try rows(tenant: tenant, in: time).map { String($0.split(separator: " ", maxSplits: 2)[2]) }.sorted()
     }
 
-    func warnings(tenant: String = "t") -> [String] { store.warnings(tenant: tenant, in: .all, lacking: nil) }
+    func warnings(tenant: String = "t") -> [String] { store.warnings(tenant: tenant, in: .all, peers: peers, lacking: nil) }
 
     /// Does what `sigyn catalog drop` does.
     ///

@@ -23,10 +23,10 @@ import Testing
         try await writer.flush("line", at: 1)
         if isRestored {
             try cluster.restoreCatalog(to: entry)
-            let error = #expect(throws: StorageError.self) { try reader.store.catchUp() }
+            let error = #expect(throws: StorageError.self) { try reader.catchUp() }
             #expect(error?.message.contains("sigyn catalog rebuild") == true)
         } else {
-            try reader.store.catchUp()
+            try reader.catchUp()
             #expect(try reader.lines() == ["line"])
         }
     }

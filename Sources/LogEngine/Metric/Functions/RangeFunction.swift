@@ -21,6 +21,8 @@ struct RangeFunction: Sendable {
     var whole: VectorAggregation.Operation?
     /// It asks whether there are rows at all.
     var isAbsence = false
+    /// The order of samples with one timestamp shows in the result, so it is not distributed.
+    var dependsOnOrder = false
 }
 
 extension RangeAggregation.Operation {

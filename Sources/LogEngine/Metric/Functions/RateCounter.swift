@@ -1,7 +1,8 @@
 import LogModel
 
 extension RangeFunction {
-    static let rateCounter = RangeFunction(ofSamples: .windows { samples, _, result in samples.counterRates(&result) })
+    static let rateCounter = RangeFunction(
+        ofSamples: .windows { samples, _, result in samples.counterRates(&result) }, dependsOnOrder: true)
 }
 
 extension SampleWindows {

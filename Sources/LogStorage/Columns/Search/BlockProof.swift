@@ -8,7 +8,7 @@ struct BlockProof {
     }
 
     let index: BlockIndex
-    let filters: [UInt8]?
+    let filters: (any SkipFilters)?
     let map: (LineNeedle) -> NeedleMap
     /// Of the block in its segment; nil: what is found out is not kept.
     var number: Int?

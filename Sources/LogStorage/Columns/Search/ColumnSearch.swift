@@ -10,7 +10,7 @@ struct ColumnSearch {
 
     let block: ColumnBlock
     /// Nil: they were not loaded.
-    let filters: [UInt8]?
+    let filters: (any SkipFilters)?
     let map: (LineNeedle) -> NeedleMap
     /// Raw bytes of the block's lines.
     let lineBytes: Int
@@ -23,7 +23,7 @@ struct ColumnSearch {
     /// By value filters.
     private(set) var rowsFailed = 0
 
-    init(block: ColumnBlock, filters: [UInt8]?, lineBytes: Int, map: @escaping (LineNeedle) -> NeedleMap) {
+    init(block: ColumnBlock, filters: (any SkipFilters)?, lineBytes: Int, map: @escaping (LineNeedle) -> NeedleMap) {
         (self.block, self.filters, self.lineBytes, self.map) = (block, filters, lineBytes, map)
     }
 

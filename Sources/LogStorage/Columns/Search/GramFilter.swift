@@ -62,12 +62,19 @@ enum GramFilter {
 /// Whole values of hexadecimal columns, and the long words of texts (``WordGrams``), hashed: an id that is nowhere is known to be nowhere.
 struct KeyBuilder {
     private var hashes: [UInt64] = []
+    /// For the ``IDIndex``, if the segment has one.
+    private(set) var ids: [UInt64] = []
+    var indexesIDs = false
 
     @inline(__always)
     mutating func add(_ packed: UnsafePointer<UInt8>, _ bytes: Int, width: Int) {
         let hash = KeyFilter.hash(packed, bytes, width: width)
         // Lines of one request stand together.
-        if hashes.last != hash { hashes.append(hash) }
+        if indexesIDs && width >= IDIndex.digitsMin {
+            if ids.last != hash { ids.append(hash) }
+        } else if hashes.last != hash {
+            hashes.append(hash)
+        }
     }
 
     mutating func add(_ hash: UInt64) { hashes.append(hash) }

@@ -4,15 +4,15 @@ import LogModel
 final class PieceProof {
     private let map: NeedleMap
     /// Nil: they were not loaded, and rule nothing out.
-    private let filters: (grams: ArraySlice<UInt8>, keys: ArraySlice<UInt8>)?
+    private let filters: (any SkipFilters)?
+    private let ranges: (grams: Range<Int>, keys: Range<Int>)
     /// A filter has ruled something out.
     private(set) var usedFilter = false
 
     var needle: LineNeedle { map.needle }
 
-    /// - Parameter filters: of the segment.
-    init(_ map: NeedleMap, _ block: BlockIndex, filters: [UInt8]?) {
-        (self.map, self.filters) = (map, filters.map { ($0[block.grams], $0[block.keys]) })
+    init(_ map: NeedleMap, _ block: BlockIndex, filters: (any SkipFilters)?) {
+        (self.map, self.filters, ranges) = (map, filters, (block.grams, block.keys))
     }
 
     /// Whether a value can hold all of the needle.
@@ -37,9 +37,9 @@ final class PieceProof {
 
     /// Whether the filters have the piece in some text of the block.
     func mayStandInTexts(_ piece: ArraySlice<UInt8>) -> Bool {
-        guard let (grams, keys) = filters else { return true }
-        if GramFilter.mayHold(grams, isAll(piece) ? map.grams : GramFilter.bits(piece))
-            && KeyFilter.mayHold(keys, isAll(piece) ? map.words : KeyFilter.words(piece))
+        guard let bytes = filters?.bytes() else { return filters?.isDryRun != true }
+        if GramFilter.mayHold(bytes[ranges.grams], isAll(piece) ? map.grams : GramFilter.bits(piece))
+            && KeyFilter.mayHold(bytes[ranges.keys], isAll(piece) ? map.words : KeyFilter.words(piece))
         {
             return true
         }
@@ -50,11 +50,15 @@ final class PieceProof {
     /// Whether the filters have it as a value of hexadecimal digits.
     func mayBeKey(_ piece: ArraySlice<UInt8>) -> Bool {
         guard let hash = isAll(piece) ? map.digits : KeyFilter.hash(digits: piece) else { return true }
-        return mayHaveKeys([hash])
+        guard let filters, filters.indexesIDs, piece.count >= IDIndex.digitsMin else { return mayHaveKeys([hash]) }
+        if filters.mayHaveID(hash) { return true }
+        usedFilter = true
+        return false
     }
 
     func mayHaveKeys(_ hashes: [UInt64]) -> Bool {
-        if filters.map({ KeyFilter.mayHold($0.keys, hashes) }) != false { return true }
+        guard let bytes = filters?.bytes() else { return filters?.isDryRun != true }
+        if KeyFilter.mayHold(bytes[ranges.keys], hashes) { return true }
         usedFilter = true
         return false
     }

@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-@testable import LogParsing
+@testable import LogModel
 
 @Suite struct UnpackerTests {
     private static func packed(_ packing: Packing) throws -> [UInt8] { try #require(PackedText.bytes[packing.rawValue]) }

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import ObjectStores
+@testable import LogModel
 
 @Suite struct HedgeBudgetTests {
     @Test func `a few at once, then one in ten`() {

@@ -1,25 +1,23 @@
-import AWS
-import LogModel
 import Synchronization
 
 /// Asks once more where an answer is slow, and takes the answer that comes first (Dean and Barroso, The Tail at Scale, 2013).
 ///
 /// Each attempt has a thread of its own, so that the caller can leave with the second answer while the first attempt still hangs; its
 /// time-out ends it.
-final class HedgedReads: Sendable {
+public final class Hedging: Sendable {
     private struct State {
         var budget = HedgeBudget()
         var hedges = 0
         var hedgesWon = 0
     }
 
-    private struct Race<Value: Sendable>: Sendable {
+    private struct Race<Value: Sendable, Failure: Error>: Sendable {
         var running = 0
         var success: (value: Value, attempt: Int)?
-        var failure: AWSError?
+        var failure: Failure?
 
         /// Nil: an answer may still come.
-        var outcome: Result<Value, AWSError>? {
+        var outcome: Result<Value, Failure>? {
             if let success { return .success(success.value) }
             return running == 0 ? failure.map { .failure($0) } : nil
         }
@@ -28,16 +26,14 @@ final class HedgedReads: Sendable {
     private let after: Int64?
     private let state = Mutex(State())
 
-    /// - Parameter afterSeconds: how long the first attempt is waited for; nil: for ever, on the caller's thread.
-    init(afterSeconds: Double?) {
-        after = afterSeconds.map { Int64($0 * 1e9) }
-    }
+    /// - Parameter after: the nanoseconds that the first attempt is waited for; nil: for ever, on the caller's thread.
+    public init(after: Int64?) { self.after = after }
 
-    var counts: (hedges: Int, hedgesWon: Int) { state.withLock { ($0.hedges, $0.hedgesWon) } }
+    public var counts: (hedges: Int, hedgesWon: Int) { state.withLock { ($0.hedges, $0.hedgesWon) } }
 
-    func run<Value: Sendable>(_ attempt: @escaping @Sendable () -> Result<Value, AWSError>) -> Result<Value, AWSError> {
+    public func run<Value: Sendable, Failure>(_ attempt: @escaping @Sendable () -> Result<Value, Failure>) -> Result<Value, Failure> {
         guard let after else { return attempt() }
-        let race = Monitor(Race<Value>())
+        let race = Monitor(Race<Value, Failure>())
         state.withLock { $0.budget.earn() }
         start(attempt, number: 0, in: race)
         if let early = race.wait(nanoseconds: after, { $0.outcome }) { return early }
@@ -52,8 +48,8 @@ final class HedgedReads: Sendable {
         return result
     }
 
-    private func start<Value: Sendable>(
-        _ attempt: @escaping @Sendable () -> Result<Value, AWSError>, number: Int, in race: Monitor<Race<Value>>
+    private func start<Value: Sendable, Failure>(
+        _ attempt: @escaping @Sendable () -> Result<Value, Failure>, number: Int, in race: Monitor<Race<Value, Failure>>
     ) {
         race.change { $0.running += 1 }
         OwnThread.start {

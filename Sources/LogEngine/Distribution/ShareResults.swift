@@ -1,0 +1,132 @@
+import LogModel
+
+// The results of a ``ShareTask`` as bytes (docs/format/peers.md).
+
+extension QueryStatistics {
+    private static var counters: [WritableKeyPath<QueryStatistics, Int>] {
+        [
+            \.pruned.byMetadata, \.pruned.byLines, \.pruned.byFields, \.evaluations, \.linesProcessed, \.bytesProcessed,
+            \.metadataBytesProcessed,
+            \.linesAfterFilters, \.blocksRead, \.rowsDecided, \.bytesRendered, \.compressedBytesRead, \.duplicates,
+        ] + BlockSkips.Reason.allCases.map { \QueryStatistics.skips[$0] }
+    }
+
+    func encode(_ out: inout [UInt8]) {
+        for counter in Self.counters { out.append(varint: max(0, self[keyPath: counter])) }
+        out.append(varint: warnings.count)
+        for warning in warnings { out.append(string: warning) }
+    }
+
+    init(_ reader: inout ByteReader) throws(FormatError) {
+        self.init()
+        for counter in Self.counters { self[keyPath: counter] = min(1 << 50, try reader.wholeNumber()) }
+        for _ in 0..<(try reader.elementCount()) { warnings.append(try reader.string()) }
+    }
+}
+
+extension Labels {
+    fileprivate init(_ reader: inout ByteReader) throws(FormatError) {
+        let bytes = try reader.bytes(count: reader.varintCount())
+        var pairs = ByteReader(bytes)
+        while !pairs.atEnd { for _ in 0..<2 { try pairs.skip(pairs.varintCount()) } }
+        self.init(encodedUnchecked: bytes)
+    }
+}
+
+extension LogFindings {
+    func encode(_ out: inout [UInt8]) {
+        out.append(varint: labelSets.count)
+        for set in labelSets { for labels in [set.stream, set.metadata, set.parsed] { out.append(counted: labels.encoded) } }
+        out.append(varint: entries.count)
+        for entry in entries {
+            out.append(int64: entry.time)
+            for number in [entry.arrival, entry.row, entry.labels] { out.append(varint: number) }
+            out.append(counted: entry.line)
+        }
+    }
+
+    init(_ reader: inout ByteReader, context: QueryContext) throws {
+        var (labelSets, entries, reserved) = ([LogSink.LabelSet](), [LogSink.Entry](), 0)
+        func reserve(_ bytes: Int) throws(QueryError) {
+            try context.reserve(bytes)
+            reserved += bytes
+        }
+        for _ in 0..<(try reader.elementCount()) {
+            labelSets.append(LogSink.LabelSet(stream: try Labels(&reader), metadata: try Labels(&reader), parsed: try Labels(&reader)))
+            try reserve(labelSets[labelSets.count - 1].reservedBytes)
+        }
+        for _ in 0..<(try reader.elementCount()) {
+            let (time, arrival) = (try reader.int64(), Int(clamping: try reader.varint()))
+            let (row, labels, line) = (try reader.wholeNumber(), try reader.wholeNumber(), try reader.bytes(count: reader.varintCount()))
+            guard labels < labelSets.count else { throw FormatError(.invalid("label set \(labels)"), at: reader.offset) }
+            try reserve(line.count + LogSink.entryBytes)
+            entries.append(LogSink.Entry(time: time, arrival: arrival, row: row, line: Array(line), labels: labels))
+        }
+        self.init(entries: entries, labelSets: labelSets, reserved: reserved)
+    }
+}
+
+extension RangePartial {
+    func encode(_ out: inout [UInt8]) {
+        out.append(varint: rows)
+        out.append(varint: atCuts.count)
+        for one in atCuts { one.encode(&out) }
+        out.append(varint: series.count)
+        for one in series { one.encode(&out) }
+    }
+
+    /// Merges the partial result of a peer, a few series at a time.
+    mutating func merge(_ reader: inout ByteReader, _ grid: StepGrid, context: QueryContext) throws {
+        var other = RangePartial()
+        other.rows = min(1 << 50, try reader.wholeNumber())
+        for _ in 0..<(try reader.elementCount()) { other.atCuts.append(try RangeSink.Series(&reader, grid)) }
+        try context.reserve(merge(other, grid))
+        var left = try reader.elementCount()
+        while left > 0 {
+            try context.check()
+            var batch = Batch()
+            while left > 0 && batch.series.count < 1024 {
+                let one = try RangeSink.Series(&reader, grid)
+                let bytes = one.countedBytes + one.times.count * RangeSink.sampleBytes
+                try context.reserve(bytes)
+                batch.series.append(one)
+                (batch.reserved, left) = (batch.reserved + bytes, left - 1)
+            }
+            try context.reserve(merge(batch, grid))
+        }
+    }
+}
+
+extension RangeSink.Series {
+    fileprivate func encode(_ out: inout [UInt8]) {
+        out.append(counted: labels.encoded)
+        for numbers in [counts, bytes] {
+            out.append(varint: numbers.points.lowerBound)
+            out.append(varint: numbers.points.count)
+            for point in numbers.points { out.append(varint: Varint.zigzag(numbers[change: point])) }
+        }
+        out.append(varint: times.count)
+        var previous: Timestamp = 0
+        for (time, value) in zip(times, values) {
+            out.append(varint: Varint.zigzag(time &- exchange(&previous, with: time)))
+            out.append(uint64: value.bitPattern)
+        }
+        out.append(weights.isEmpty ? 0 : 1)
+        for weight in weights { out.append(varint: weight) }
+    }
+
+    fileprivate init(_ reader: inout ByteReader, _ grid: StepGrid) throws(FormatError) {
+        self.init(labels: try Labels(&reader))
+        for path in [\Self.counts, \.bytes] {
+            let (start, count) = (try reader.wholeNumber(), try reader.elementCount())
+            guard start + count <= grid.count + 1 else { throw FormatError(.invalid("points of a series"), at: reader.offset) }
+            let changes = try (0..<count).map { _ throws(FormatError) in Varint.unzigzag(try reader.varint()) }
+            self[keyPath: path] = StepCounts(changes: changes, from: start)
+        }
+        for _ in 0..<(try reader.elementCount()) {
+            times.append((times.last ?? 0) &+ Varint.unzigzag(try reader.varint()))
+            values.append(Double(bitPattern: try reader.uint64()))
+        }
+        if try reader.uint8() == 1 { for _ in times { weights.append(try reader.wholeNumber()) } }
+    }
+}

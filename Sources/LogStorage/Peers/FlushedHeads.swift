@@ -1,0 +1,28 @@
+import LogModel
+
+/// Heads that were flushed a moment ago. The tails of peers poll several times a second, and must find the entries that were written and flushed
+/// between two polls. Times are monotonic.
+struct FlushedHeads {
+    private static let staysFor: Int64 = 10 * .nanosecondsPerSecond
+
+    /// Oldest first.
+    private var entries: [(head: Head, since: Int64)] = []
+    var lastTailPoll: Int64?
+
+    var heads: [Head] { entries.map(\.head) }
+
+    mutating func add(_ head: Head, headBytesMax: Int, now: Int64) {
+        entries.append((head, now))
+        trim(headBytesMax: headBytesMax, now: now)
+    }
+
+    /// Without a tail only small heads stay, for one that is just beginning.
+    mutating func trim(headBytesMax: Int, now: Int64) {
+        let hasTails = lastTailPoll.map { now - $0 < Self.staysFor } ?? false
+        var bytes = entries.reduce(0) { $0 + $1.head.memoryBytes }
+        while let oldest = entries.first, now - oldest.since >= Self.staysFor || bytes > (hasTails ? 2 * headBytesMax : headBytesMax / 4) {
+            if hasTails && entries.count == 1 && now - oldest.since < Self.staysFor { return }
+            bytes -= entries.removeFirst().head.memoryBytes
+        }
+    }
+}

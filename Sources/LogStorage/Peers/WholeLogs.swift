@@ -1,0 +1,86 @@
+import LogCatalog
+import LogModel
+import Synchronization
+
+/// The WALs of peers that cannot select entries themselves: a silent one's is read from the bucket, and an older release sends all of it. They
+/// are cached, so that each query reads only what is new. All calls block.
+final class WholeLogs: Sendable {
+    private struct Cached {
+        var pieces: [(piece: LogPiece, memory: Reservation)] = []
+        var end: LogPlace
+        /// The flushed position at the previous sweep: a tail gets until the next one to read what was flushed.
+        var swept: UInt64 = 0
+    }
+
+    private let failover: Failover
+    private let askLog: @Sendable (OtherServer, LogPlace) -> LogExcerpt?
+    private let pool: MemoryPool
+    private let cached = Mutex<[UInt64: Cached]>([:])
+    private let turns = Mutex<[UInt64: Turn]>([:])
+
+    init(_ failover: Failover, askLog: @escaping @Sendable (OtherServer, LogPlace) -> LogExcerpt?, pool: MemoryPool) {
+        (self.failover, self.askLog, self.pool) = (failover, askLog, pool)
+    }
+
+    /// Returns nil if a part of it has gone, since it is in segments.
+    func excerpt(of peer: OtherServer) throws(StorageError) -> LogExcerpt? {
+        let turn = turns.withLock { turns in
+            if let known = turns[peer.node] { return known }
+            let made = Turn()
+            turns[peer.node] = made
+            return made
+        }
+        try StorageError.underBudget(turn.take)
+        defer { turn.release() }
+        var held = cached.withLock { $0[peer.node] } ?? Cached(end: LogPlace(after: peer.flushedLog))
+        let told = peer.format < .lifecycle ? askLog(peer, held.end) : nil
+        guard var excerpt = told != nil ? told : try readBucket(peer, after: held.end) else { return nil }
+        let new = excerpt.pieces.filter { $0.end > held.end }
+        excerpt.pieces = held.pieces.map(\.piece) + new
+        for piece in new {
+            let memory = Reservation(in: pool)
+            guard memory.reserveIfPossible(piece.records.count + 128) else { break }
+            held.pieces.append((piece, memory))
+            held.end = piece.end
+        }
+        cached.withLock { [held] in $0[peer.node] = held }
+        return excerpt
+    }
+
+    private func readBucket(_ peer: OtherServer, after place: LogPlace) throws(StorageError) -> LogExcerpt? {
+        if peer.keepsLog {
+            throw StorageError(
+                .unavailable,
+                "\(peer.address) does not answer, and only it has the lines that it took last: start it, or, if its disk is lost, `sigyn catalog "
+                    + "forget \(peer.node)`")
+        }
+        let contents = try BucketLog(objects: failover.walObjects, node: peer.node).contents(after: max(place.number, peer.flushedLog))
+        guard contents.isIntact else {
+            // Unless a flush explains it, the WAL is damaged. Recovering it now confines the damage to the queries that need it.
+            if try failover.following.refreshed(peer: peer.node) == peer { try failover.takeOver(peer.node) }
+            return nil
+        }
+        // Its end may have gone before we looked: the catalog has to be read once more in any case.
+        return LogExcerpt(flushedLog: .max, pieces: contents.pieces + [LogPiece(end: LogPlace(after: contents.last), records: [])])
+    }
+
+    func sweep(peers: [OtherServer]) {
+        let flushed = Dictionary(peers.map { ($0.node, $0.flushedLog) }) { $1 }
+        turns.withLock { $0 = $0.filter { flushed[$0.key] != nil } }
+        cached.withLock { cached in
+            for (node, var held) in cached {
+                held.pieces.removeAll { [swept = held.swept] in $0.piece.end.number <= swept }
+                held.swept = flushed[node] ?? 0
+                cached[node] = flushed[node] == nil ? nil : held
+            }
+        }
+    }
+}
+
+extension LogPiece {
+    func records(ofNode node: UInt64) throws(StorageError) -> [WALRecord] {
+        do throws(FormatError) { return try WALReplay.records(records) } catch {
+            throw StorageError(.corrupt, "file \(end.number) of the log of node \(node) is damaged: \(error)")
+        }
+    }
+}

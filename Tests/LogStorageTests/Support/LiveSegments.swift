@@ -1,0 +1,9 @@
+import LogCatalog
+import LogModel
+
+@testable import LogStorage
+
+extension LogStore {
+    /// In arrival order.
+    var liveSegments: [LiveSegment] { state.withLock { $0.segments.index.inArrivalOrder }.map { LiveSegment($0, in: catalog.segmentObjects) } }
+}

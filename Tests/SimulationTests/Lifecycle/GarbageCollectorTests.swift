@@ -85,12 +85,12 @@ import Testing
         let read = try await simulation.flush("first", at: 1)
         var snapshots = [simulation.store.snapshot(tenant: "t")]
         try await simulation.flush("second", at: 2)
-        #expect(try simulation.merge() && simulation.store.collector.collect() == 1)
+        #expect(try simulation.merge() && simulation.store.collector.collect() == 0)
         simulation.turn(hour - 1)
         #expect(try simulation.store.collector.collect() == 0 && simulation.storedObjects.contains(read))
         #expect(try snapshots[0].totals(matching: LabelMatching([]), in: .all).entries == 1)
         if isStuck { simulation.turn(1) } else { snapshots = [] }
-        #expect(try simulation.store.collector.collect() == 1 && simulation.storedObjects == simulation.namedObjects)
+        #expect(try simulation.store.collector.collect() == 2 && simulation.storedObjects == simulation.namedObjects)
         withExtendedLifetime(snapshots) {}
     }
 

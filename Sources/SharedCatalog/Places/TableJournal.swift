@@ -32,7 +32,7 @@ public struct TableJournal: Journal {
         try calling { () throws(AWSError) in
             try table.query(
                 partition: ("cluster", cluster), sort: "key", from: BucketJournal.digits(number + 1), to: Self.pointerKey,
-                attributes: ["key", "change"])
+                attributes: ["key", "change", "node"])
         }
     }
 
@@ -41,8 +41,8 @@ public struct TableJournal: Journal {
         for item in items {
             // Behind a gap stands what was put at numbers that had been removed.
             guard item["key"].flatMap({ UInt64($0) }) == number + UInt64(found.count) + 1 else { break }
-            // An item is written atomically, so an empty one is damage, unlike an empty object.
-            let text = item["change"].flatMap { $0.isEmpty ? nil : $0 } ?? "empty"
+            // An item is written atomically, so one that names its writer and has no change is damaged. A bare one only takes its number.
+            let text = item["change"].flatMap { $0.isEmpty && item["node"] != nil ? nil : $0 } ?? "empty"
             found.append((number + UInt64(found.count) + 1, Array(text.utf8)))
         }
         return found

@@ -52,7 +52,7 @@ struct LogEvaluator {
             }
             let kind = ShareTask.Kind.log(limit: left, isForward: isForward, categorizesLabels: request.categorizeLabels)
             try await context.evaluate(
-                round, matching: plan.matching, isLight: plan.keepsAllRows, task: { context.task(kind, in: round) },
+                round, of: plan, isLight: plan.keepsAllRows, task: { context.task(kind, in: round) },
                 local: { snapshot async throws(QueryError) in take(try await entries(of: snapshot, in: round, limit: left)) },
                 receive: { take(try LogFindings(&$0, context: context)) })
             all.append(found)
@@ -63,8 +63,8 @@ struct LogEvaluator {
     /// The same of one snapshot, slice by slice until there are enough.
     func entries(of snapshot: any LogSnapshot, in time: TimeRange, limit: Int) async throws(QueryError) -> LogFindings {
         var all = LogFindings()
-        for slice in context.slices(of: time, in: snapshot, order: request.order, mayStopEarly: true) where all.entries.count < limit {
-            let scan = try context.scan(plan.request(slice, order: request.order), plan.leeway, of: snapshot)
+        var scans = SliceScans(time, of: snapshot, context, order: request.order, mayStopEarly: true)
+        while all.entries.count < limit, let (slice, scan) = try scans.next(plan, plan.leeway) {
             all.append(try await entries(of: scan, in: slice, limit: limit - all.entries.count))
         }
         return all

@@ -103,13 +103,6 @@ final class QueryContext: Sendable {
 
     var traces: [PipelineTrace] { pipelines.withLock { $0 } }
 
-    /// Cuts `time` into the slices that are scanned one after the other.
-    func slices(of time: TimeRange, in snapshot: any LogSnapshot, order: ScanRequest.Order = .oldestFirst, mayStopEarly: Bool = false)
-        -> [TimeRange]
-    {
-        limits.slicing(mayStopEarly: mayStopEarly).slices(of: time, snapshot.extents(in: time), order: order)
-    }
-
     /// Cuts `time` into the parts that are distributed one after the other; each has about four slices for every node.
     func rounds(of time: TimeRange, order: ScanRequest.Order = .oldestFirst, mayStopEarly: Bool = false) -> [TimeRange] {
         guard let distributor else { return [time] }
@@ -125,13 +118,18 @@ final class QueryContext: Sendable {
         return ShareTask(query: text, passes: passes, time: time, kind: kind)
     }
 
-    func scan(_ request: ScanRequest, _ leeway: ScanLeeway, of part: (any LogSnapshot)? = nil) throws(QueryError) -> any LogScan {
-        trace { $0.slices += 1 }
+    func scan(_ request: ScanRequest, _ leeway: ScanLeeway) throws(QueryError) -> any LogScan {
         let scan: any LogScan
-        do throws(StorageError) { scan = try (part ?? snapshot).scan(request, leeway) } catch { throw failure(error) }
-        add(scan.planning)
-        if leeway.readsLines(for: request) { try countScanned(scan.units.reduce(0) { $0 + $1.bytes }) }
+        do throws(StorageError) { scan = try snapshot.scan(request, leeway) } catch { throw failure(error) }
+        try count(scan, readsLines: leeway.readsLines(for: request))
         return scan
+    }
+
+    /// Adds a new scan to the statistics and to the bytes that are limited.
+    func count(_ scan: any LogScan, readsLines: Bool) throws(QueryError) {
+        trace { $0.slices += 1 }
+        add(scan.planning)
+        if readsLines { try countScanned(scan.units.reduce(0) { $0 + $1.bytes }) }
     }
 
     /// The raw bytes of the lines that the current pipeline's scans cover.

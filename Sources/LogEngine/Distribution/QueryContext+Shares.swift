@@ -12,22 +12,33 @@ extension QueryContext {
         }
 
         let replies = Mutex<[Int: Reply]>([:])
-        /// The nanoseconds that the finished shares have taken.
-        let durations = Mutex<[Int64]>([])
+        let finished = Mutex<[(rawBytes: Int, nanoseconds: Int64)]>([])
+
+        /// The time that a share should take, judging by the finished ones. A small one says little about a much larger one.
+        func expectedNanoseconds(rawBytes: Int) -> Int64 {
+            let estimates = finished.withLock { $0 }.filter { $0.rawBytes > 0 && $0.rawBytes >= rawBytes / 8 }.map {
+                $0.nanoseconds * Int64(max(1, rawBytes / $0.rawBytes))
+            }
+            // Without any, a cold read of 100 MB/s is assumed.
+            return estimates.isEmpty ? Int64(rawBytes).saturatingMultiply(by: 10) : estimates.sorted()[estimates.count / 2]
+        }
     }
 
     /// Evaluates the rows in `time`: in one piece, or share by share on several nodes. The share of a peer that fails, or is much slower than the
     /// others, is run here; so an error of the query is always this node's own.
     ///
     /// - Parameters:
+    ///   - isLight: the query reads little, however much there is.
     ///   - task: what a peer has to do; nil: it cannot be distributed.
     ///   - local: evaluates a snapshot and keeps the result.
     ///   - receive: keeps the result of a peer.
     func evaluate(
-        _ time: TimeRange, matching: LabelMatching, isLight: Bool = false, task: () -> ShareTask?,
+        _ time: TimeRange, of pipeline: PipelinePlan, isLight: Bool = false, task: () -> ShareTask?,
         local: (any LogSnapshot) async throws(QueryError) -> Void, receive: (inout ByteReader) throws -> Void
     ) async throws(QueryError) {
-        guard let distributor, let shares = distributor.shares(of: time, matching: matching, isLight: isLight), let task = task()?.bytes
+        let weight = isLight ? 0 : pipeline.steps.allSatisfy(\.isLineFilter) ? 1 : 4
+        guard let distributor, let shares = distributor.shares(of: time, matching: pipeline.matching, weight: weight),
+            let task = task()?.bytes
         else {
             return try await local(snapshot)
         }
@@ -40,7 +51,7 @@ extension QueryContext {
                 group.addTask {
                     let reply = Mailbox.Reply(bytes: await shares[number].send?(task), memory: Reservation(in: budget.overhead))
                     reply.memory.charge(reply.bytes?.count ?? 0)
-                    if reply.bytes != nil { mailbox.durations.withLock { $0.append(budget.elapsed - start) } }
+                    if reply.bytes != nil { mailbox.finished.withLock { $0.append((shares[number].rawBytes, budget.elapsed - start)) } }
                     mailbox.replies.withLock { $0[number] = reply }
                     wake.yield()
                 }
@@ -48,17 +59,19 @@ extension QueryContext {
             group.addTask { while (try? await Task.sleep(for: .milliseconds(50))) != nil { wake.yield() } }
             do throws(QueryError) {
                 for share in shares where share.send == nil { try await local(share.snapshot) }
-                mailbox.durations.withLock { $0.append(budget.elapsed - start) }
+                mailbox.finished.withLock { $0.append((shares[0].rawBytes, budget.elapsed - start)) }
                 var iterator = events.makeAsyncIterator()
-                while let first = open.first {
+                while !open.isEmpty {
                     try check()
                     let arrived = mailbox.replies.withLock { $0.popFirst() }
-                    let median = mailbox.durations.withLock { $0.sorted()[$0.count / 2] }
-                    guard arrived != nil || budget.elapsed - start > distributor.patience.saturatingAdd(3 * median) else {
+                    let overdue = open.first { number in
+                        let expected = mailbox.expectedNanoseconds(rawBytes: shares[number].rawBytes)
+                        return budget.elapsed - start > distributor.patience.saturatingAdd(expected.saturatingMultiply(by: 3))
+                    }
+                    guard let number = arrived?.key ?? overdue else {
                         await iterator.next()
                         continue
                     }
-                    let number = arrived?.key ?? first
                     // A late reply to a share that was run here is ignored.
                     guard let place = open.firstIndex(of: number) else { continue }
                     open.remove(at: place)

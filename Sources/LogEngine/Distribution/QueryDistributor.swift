@@ -5,13 +5,13 @@ import LogStorage
 public protocol QueryDistributor: Sendable {
     /// The nodes that may get a share, this one included.
     var nodeCount: Int { get }
-    /// The nanoseconds that a peer may take on top of three times the median, before its share is run here.
+    /// The nanoseconds that a peer may take on top of three times what its share should, before its share is run here.
     var patience: Int64 { get }
 
     /// Returns shares that have each row in `time` once, this node's first; nil if that is not worth it.
     ///
-    /// - Parameter isLight: the query reads little, however much there is.
-    func shares(of time: TimeRange, matching: LabelMatching, isLight: Bool) -> [DataShare]?
+    /// - Parameter weight: the cost of a byte, relative to that of searching it; 0: the query reads little, however much there is.
+    func shares(of time: TimeRange, matching: LabelMatching, weight: Int) -> [DataShare]?
 }
 
 /// The rows that one node evaluates.
@@ -21,12 +21,14 @@ public struct DataShare: Sendable {
 
     /// For running it on this node.
     public var snapshot: any LogSnapshot
+    /// Of its segments.
+    public var rawBytes: Int
     /// Nil for this node's own.
     public var send: Send?
     /// Told whether the peer's result was used.
     public var finished: @Sendable (_ onPeer: Bool) -> Void
 
-    public init(_ snapshot: any LogSnapshot, send: Send? = nil, finished: @escaping @Sendable (Bool) -> Void = { _ in }) {
-        (self.snapshot, self.send, self.finished) = (snapshot, send, finished)
+    public init(_ snapshot: any LogSnapshot, rawBytes: Int, send: Send? = nil, finished: @escaping @Sendable (Bool) -> Void = { _ in }) {
+        (self.snapshot, self.rawBytes, self.send, self.finished) = (snapshot, rawBytes, send, finished)
     }
 }

@@ -24,9 +24,8 @@ struct VolumeEvaluator {
         let matchers = request.matchers + request.targetLabels.map { Matcher($0, .notEqual, "") }
         let plan = try PipelinePlan(LogQuery(matchers: matchers), passes: context.passes)
         var groups: [Labels: [Int: Int]] = [:]
-        for slice in context.slices(of: request.time, in: context.snapshot) {
-            try await add(try context.scan(plan.request(slice), .none), buckets, to: &groups)
-        }
+        var scans = SliceScans(request.time, of: context.snapshot, context)
+        while let (_, scan) = try scans.next(plan, .none) { try await add(scan, buckets, to: &groups) }
         return answer(groups, buckets)
     }
 

@@ -61,7 +61,7 @@ struct RangeEvaluator {
             exactSamplesMax: exact?.countMax ?? 0)
         for round in context.rounds(of: times) {
             try await context.evaluate(
-                round, matching: plan.pipeline.matching, task: { function.dependsOnOrder ? nil : context.task(kind, in: round) },
+                round, of: plan.pipeline, task: { function.dependsOnOrder ? nil : context.task(kind, in: round) },
                 local: { snapshot async throws(QueryError) in try await gather(round, of: snapshot, exact, into: &all) },
                 receive: { reader in
                     try all.merge(&reader, grid, context: context)
@@ -75,8 +75,9 @@ struct RangeEvaluator {
     func gather(_ time: TimeRange, of snapshot: any LogSnapshot, _ exact: ExactSamples?, into all: inout RangePartial)
         async throws(QueryError)
     {
-        for slice in context.slices(of: time, in: snapshot) {
-            try context.reserve(all.merge(try await partial(of: slice, in: snapshot, exact), grid))
+        var scans = SliceScans(time, of: snapshot, context)
+        while let (slice, scan) = try scans.next(plan.pipeline, plan.pipeline.leeway) {
+            try context.reserve(all.merge(try await partial(of: scan, slice, in: snapshot, exact), grid))
             try condenseIfTooMany(&all, exact)
         }
     }
@@ -87,9 +88,9 @@ struct RangeEvaluator {
     }
 
     /// What the rows of one time slice come to.
-    private func partial(of time: TimeRange, in snapshot: any LogSnapshot, _ exact: ExactSamples?) async throws(QueryError) -> RangePartial
+    private func partial(of scan: any LogScan, _ time: TimeRange, in snapshot: any LogSnapshot, _ exact: ExactSamples?)
+        async throws(QueryError) -> RangePartial
     {
-        let scan = try context.scan(plan.pipeline.request(time), plan.pipeline.leeway, of: snapshot)
         let (evaluator, shared) = (self, Shared())
         let merge = { @Sendable [context, grid] (sink: inout RangeSink) throws(QueryError) in
             let batch = try sink.drain()

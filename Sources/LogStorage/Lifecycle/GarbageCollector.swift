@@ -13,7 +13,8 @@ final class GarbageCollector: Sendable {
         var failures: [UInt64: Int] = [:]
         /// By ended node, the monotonic times at which its WAL was first and last deleted.
         var sweeps: [UInt64: (first: Int64, last: Int64)] = [:]
-        var hasStaleSummaries = false
+        /// Two sweeps follow a deletion: another node may have been writing a summary during the first.
+        var summarySweepsLeft = 1
         var nextSummarySweep = Int64.min
     }
 
@@ -58,11 +59,11 @@ final class GarbageCollector: Sendable {
             logging { try deleteRetired(&progress, count: &count) }
             // A summary becomes stale when a segment of its day is retired.
             let now = catalog.clock.monotonic()
-            if count > 0 { progress.hasStaleSummaries = true }
-            guard progress.hasStaleSummaries, now >= progress.nextSummarySweep else { return count }
+            if count > 0 { progress.summarySweepsLeft = 2 }
+            guard progress.summarySweepsLeft > 0, now >= progress.nextSummarySweep else { return count }
             logging {
                 try deleteStaleSummaries()
-                (progress.hasStaleSummaries, progress.nextSummarySweep) = (false, now.saturatingAdd(grace))
+                (progress.summarySweepsLeft, progress.nextSummarySweep) = (progress.summarySweepsLeft - 1, now.saturatingAdd(grace))
             }
             return count
         }

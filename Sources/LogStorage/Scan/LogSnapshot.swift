@@ -28,6 +28,8 @@ public struct ScanRequest: Sendable {
     public var valueFilters: [any ValueFilter] = []
     /// No short-cuts and no caches (`X-Sigyn-Plain: 1`): everything is read, the conditions are left to the caller.
     public var isPlain = false
+    /// If the segments need more memory than this while they are open, the scan throws ``StorageError/sliceTooLarge``.
+    public var directoryBytesMax = Int.max
 
     public init(matching: LabelMatching, time: TimeRange, order: Order = .oldestFirst) {
         self.matching = matching

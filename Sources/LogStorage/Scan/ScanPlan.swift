@@ -32,8 +32,9 @@ final class ScanPlan: Sendable {
     /// Per stream, at the peak while arrays grow: its places, start, hash, and what the duplicate finder and the evaluator keep of it.
     private static let streamBytes = 104
 
-    /// - Parameter isPlain: nothing counts that earlier scans have found.
-    init(_ snapshot: StoreSnapshot, matching: LabelMatching, time: TimeRange, isPlain: Bool) throws(StorageError) {
+    /// Of a plain request, nothing counts that earlier scans have found.
+    init(_ snapshot: StoreSnapshot, _ request: ScanRequest) throws(StorageError) {
+        let (matching, time, isPlain) = (request.matching, request.time, request.isPlain)
         try snapshot.gaps.check(time)
         var (readers, segments, skips, sharedBytes) = ([SegmentReader](), [LiveSegment](), BlockSkips(), 0)
         var (places, index, meter) = (StreamPlaces(), HashIndex(), Meter(memory))
@@ -61,6 +62,10 @@ final class ScanPlan: Sendable {
         let unflushedRank = 1 << 30
         try snapshot.cache.forEachReader(of: sources.map(\.segment)) { source, reader, prefetch throws(StorageError) in
             let (segment, part) = (sources[source].segment, sources[source].part)
+            if sharedBytes > request.directoryBytesMax {
+                Budget.current?.countShared(-sharedBytes)
+                throw .sliceTooLarge
+            }
             let table = reader.directory.streams
             let selected = table.select(matching)
             try StorageError.underBudget { () throws(BudgetError) in
@@ -131,14 +136,15 @@ final class LastPlan: Sendable {
 
     private let last = Mutex<Made?>(nil)
 
-    func plan(_ snapshot: StoreSnapshot, _ matching: LabelMatching, _ time: TimeRange, isPlain: Bool) throws(StorageError) -> ScanPlan {
+    func plan(_ snapshot: StoreSnapshot, _ request: ScanRequest) throws(StorageError) -> ScanPlan {
+        let (matching, time, isPlain) = (request.matching, request.time, request.isPlain)
         let known = last.withLock { known in
             // Another plan's memory is released before the new one needs its own.
             if known?.time != time || known?.isPlain != isPlain || known?.matchers != matching.matchers { known = nil }
             return known?.plan
         }
         if let known { return known }
-        let plan = try ScanPlan(snapshot, matching: matching, time: time, isPlain: isPlain)
+        let plan = try ScanPlan(snapshot, request)
         last.withLock { $0 = Made(matchers: matching.matchers, time: time, isPlain: isPlain, plan: plan) }
         return plan
     }

@@ -32,6 +32,8 @@ public struct SnapshotShare: Equatable, Sendable {
     var hasUnflushed = false
     var now: Timestamp
 
+    public func rawBytes(in time: TimeRange) -> Int { parts.reduce(0) { $0 &+ $1.record.rawBytes(in: time) / $1.pieces * $1.owned.count } }
+
     /// Returns a share without any rows.
     public func emptied() -> SnapshotShare { SnapshotShare(now: now) }
 }

@@ -104,7 +104,7 @@ public struct StoreSnapshot: LogSnapshot {
     }
 
     func plan(_ request: ScanRequest) throws(StorageError) -> ScanPlan {
-        try lastPlan.plan(self, request.matching, request.time, isPlain: request.isPlain)
+        try lastPlan.plan(self, request)
     }
 
     public func extents(in time: TimeRange) -> [StoredExtent] {

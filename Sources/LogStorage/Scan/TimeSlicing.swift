@@ -16,6 +16,11 @@ public struct StoredExtent: Sendable {
     }
 }
 
+extension StorageError {
+    /// The caller has set ``ScanRequest/directoryBytesMax``, and continues with a shorter time.
+    public static let sliceTooLarge = StorageError(.overloaded, "the segments of a time slice need too much memory")
+}
+
 /// Cuts the time of a query into slices, of which only one has its segments open at a time. Copies of an entry have one timestamp, so they meet
 /// in one slice.
 public struct TimeSlicing: Sendable {

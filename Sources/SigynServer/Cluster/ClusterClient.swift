@@ -18,6 +18,7 @@ final class ClusterClient: Sendable {
     private let timeoutSeconds: Double
     private let log: Logger
     private let silent = Mutex<[UInt64: Timestamp]>([:])
+    private let probed = Mutex<Set<UInt64>>([])
     private let counts = Mutex<(answered: Int, fromBucket: Int)>((0, 0))
 
     init(key: @escaping @Sendable () -> ClusterKey?, clock: WallClock, timeout: Int64, log: Logger) {
@@ -58,14 +59,23 @@ final class ClusterClient: Sendable {
         var result: T?
         do { if !isSilent(other.node) { result = try ask() } } catch {
             // A query that has ended says nothing about the peer.
-            if !Budget.isExhausted, silent.withLock({ $0.updateValue(clock.monotonic(), forKey: other.node) }) == nil {
-                log.warning(
-                    "a peer does not answer, queries read its WAL from the bucket",
-                    metadata: ["node": "\(other.node)", "address": "\(other.address)", "error": "\(error)"])
-            }
+            if Budget.isExhausted { return nil }
+            suspect(other, after: error)
         }
         counts.withLock { [isAnswered = result != nil] in if isAnswered { $0.answered += 1 } else { $0.fromBucket += 1 } }
         return result
+    }
+
+    /// A request may have failed for the size of one tenant's data. Then the peer passes a probe, and other queries keep asking it.
+    private func suspect(_ other: OtherServer, after error: any Error) {
+        guard probed.withLock({ $0.insert(other.node).inserted }) else { return }
+        OwnThread.start { [self] in
+            defer { probed.withLock { _ = $0.remove(other.node) } }
+            let metadata: Logger.Metadata = ["node": "\(other.node)", "address": "\(other.address)", "error": "\(error)"]
+            if isAlive(other) { return log.debug("a peer has not sent its unflushed entries", metadata: metadata) }
+            silent.withLock { $0[other.node] = clock.monotonic() }
+            log.warning("a peer does not respond\(other.keepsLog ? "" : ", queries read its WAL from the bucket")", metadata: metadata)
+        }
     }
 
     func isAlive(_ other: OtherServer) -> Bool {

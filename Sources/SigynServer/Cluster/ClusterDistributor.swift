@@ -31,9 +31,10 @@ final class ClusterDistributor: QueryDistributor {
 
     var nodeCount: Int { peers.withLock { $0.count } + 1 }
 
-    func shares(of time: TimeRange, matching: LabelMatching, isLight: Bool) -> [DataShare]? {
+    func shares(of time: TimeRange, matching: LabelMatching, weight: Int) -> [DataShare]? {
         let nodes = [home] + peers.withLock { $0 }
-        guard nodes.count > 1, bytesMin == 0 || !isLight && data.tenants.reduce(0, { $0 &+ $1.stored.storedBytes(in: time) }) > bytesMin
+        guard nodes.count > 1,
+            bytesMin == 0 || weight > 0 && data.tenants.reduce(0, { $0 &+ $1.stored.storedBytes(in: time) }) > bytesMin / weight
         else {
             return nil
         }
@@ -51,8 +52,9 @@ final class ClusterDistributor: QueryDistributor {
                 part.tenants[place].stored = data.tenants[place].stored.restricted(to: share)
                 tenants.append(ShareRequest.Tenant(name: data.tenants[place].name, share: share, deletions: deletions[place]))
             }
-            if node == home { return DataShare(part.snapshot) }
-            return DataShare(part.snapshot) { [self, tenants] task in
+            let rawBytes = tenants.reduce(0) { $0 &+ $1.share.rawBytes(in: time) }
+            if node == home { return DataShare(part.snapshot, rawBytes: rawBytes) }
+            return DataShare(part.snapshot, rawBytes: rawBytes) { [self, tenants] task in
                 await send(ShareRequest(tenants: tenants, isLabelled: data.isLabelled, task: task).bytes, node)
             } finished: { [self] onPeer in
                 if !onPeer { peers.withLock { $0.removeAll { $0 == node } } }

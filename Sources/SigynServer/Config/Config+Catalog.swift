@@ -38,7 +38,9 @@ extension SettingsTable {
                 + "of its query, and the fullest node is told to flush."),
         Setting(
             key: "cluster.distribute_above", kind: .size(\.cluster.distributeAbove, in: 0...Int.max),
-            meaning: "A query over more raw bytes of segments runs on all nodes; 0 distributes every query."),
+            meaning:
+                "A query over more raw bytes of segments, or a quarter as many if it parses lines, runs on all nodes; 0 distributes every query."
+        ),
         Setting(
             key: "cluster.partial_answers", kind: .flag(\.cluster.partialAnswers),
             meaning: "When lines of other servers cannot be had, answer without them, with a warning, instead of 503. Grafana's log "

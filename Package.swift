@@ -176,7 +176,7 @@ let package = Package(
         .testTarget(
             name: "SimulationTests",
             dependencies: [
-                "LogCatalog", "LogEngine", "LogModel", "LogStorage", "ObjectStores", "SharedCatalog", "SigynServer", "TestSupport",
+                "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "ObjectStores", "SharedCatalog", "SigynServer", "TestSupport",
                 .product(name: "Logging", package: "swift-log"),
             ],
             swiftSettings: house),

@@ -75,7 +75,7 @@ class Way:
 
 
 class Pair:
-    """Two servers as one address: what is pushed goes to one, everything else to the other.
+    """Two servers as one address: what is pushed goes to one, everything else to the other, which distributes every query.
 
     With `kills` the first one is killed when it has taken everything, and nothing of it is in a segment; questions wait until the other has taken over.
     """
@@ -83,7 +83,8 @@ class Pair:
     def __init__(self, binary, config, work, name, kills=False, plain=False):
         place = "%s-%d" % (name, os.getpid())
         self.name, self.kills = name, kills
-        self.nodes = [Node(binary, config, work, "%s-%s" % (name, part), place, SIGYN_CLUSTER_DEAD_AFTER="2s") for part in ("a", "b")]
+        settings = {"SIGYN_CLUSTER_DEAD_AFTER": "2s", "SIGYN_CLUSTER_DISTRIBUTE_ABOVE": "0"}
+        self.nodes = [Node(binary, config, work, "%s-%s" % (name, part), place, **settings) for part in ("a", "b")]
         self.url = Proxy(self.choose, {"X-Sigyn-Plain": "1"} if plain else {}).url
         self.has_pushed = False
 

@@ -6,7 +6,7 @@ Three servers over one bucket. Several clients push to any of them, and send aga
 everything that was acknowledged before the question. A round does one thing to one server: kill -9 and a start on an empty disk; SIGSTOP for longer
 than `cluster.dead_after`, so that another takes its log over while it lives; a way to the bucket, or to the other servers, on which nothing moves.
 
-Every answer must have every line that was due, once. A refusal (503) is none: it is counted, and after each round every server must answer.
+Every query is distributed over all nodes. Every answer must have every line that was due, once. A refusal (503) is none: it is counted, and after each round every server must answer.
 """
 import argparse
 import collections
@@ -145,6 +145,7 @@ def main():
         to_bucket, inner = Way(bucket), free_port()
         to_node = Way(inner)
         nodes.append(Node(os.path.join(a.binaries, "sigyn"), config, work, "node-" + name, place, SIGYN_CLUSTER_DEAD_AFTER="3s",
+                          SIGYN_CLUSTER_DISTRIBUTE_ABOVE="0",
                           SIGYN_S3_ENDPOINT="http://127.0.0.1:%d" % to_bucket.port, SIGYN_CLUSTER_LISTEN="127.0.0.1:%d" % inner,
                           SIGYN_CLUSTER_ADDRESS="127.0.0.1:%d" % to_node.port))
         ways.append((to_bucket, to_node))

@@ -33,17 +33,22 @@ final class TestBucket: DeletableStore {
 /// Nodes over one bucket and catalog that do only what a test tells them.
 struct ManualCluster {
     let bucket = TestBucket()
-    let time = TestClock(1000 * day)
+    var time = TestClock(1000 * day)
     var bytes: any NamedBytes = MemoryBytes()
 
     func openCatalog() throws -> JournalCatalog { try JournalCatalog.open(BucketJournal(bytes), bytes, clock: time.clock) }
 
     /// - Parameter peer: responds to the new node. Other peers are unreachable.
-    func join(reaching peer: LogStore? = nil) throws -> SimulatedStore {
+    func join(reaching peer: LogStore? = nil, options: StorageOptions = SimulatedStore.options) throws -> SimulatedStore {
+        try join(options: options) { peer?.node == $0 ? peer : nil }
+    }
+
+    /// - Parameter peers: returns a node if it is reachable.
+    func join(options: StorageOptions = SimulatedStore.options, peers: @escaping @Sendable (UInt64) -> LogStore?) throws -> SimulatedStore {
         let catalog = try openCatalog()
         try catalog.begin(about: "test")
-        let neighbours = Neighbours(logs: bucket, ask: { other, request in peer?.node == other.node ? try? peer?.rows(for: request) : nil })
-        return try SimulatedStore(catalog: catalog, bucket: bucket, time: time, neighbours: neighbours)
+        let neighbours = Neighbours(logs: bucket, ask: { other, request in try? peers(other.node)?.rows(for: request) })
+        return try SimulatedStore(catalog: catalog, options: options, bucket: bucket, time: time, neighbours: neighbours)
     }
 
     /// Removes the later entries of the journal, as a point-in-time restore does.

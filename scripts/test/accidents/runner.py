@@ -59,6 +59,8 @@ def _run_round(program: Program, work: Path, plan: Plan) -> Result:
     start = time.monotonic()
     error: Exception | None = None
     deployment = Deployment(program, work / str(plan.seed), plan.layout, plan.node_count)
+    if plan.layout.is_cluster:
+        deployment.settings["cluster.distribute_above"] = 0
     round = Round(deployment)
     try:
         plan.carry_out(round)

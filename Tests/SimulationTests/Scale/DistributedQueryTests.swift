@@ -1,0 +1,137 @@
+import LogCatalog
+import LogEngine
+import LogModel
+import LogQL
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import LogStorage
+@testable import SigynServer
+
+/// Random pushes, repeats, flushes and merges on three nodes. A query that asks peers only for what it needs, and gives them shares, must
+/// return what it returns when one node reads everything.
+@Suite struct DistributedQueryTests {
+    private static let engine = QueryEngine(threads: 2)
+    private static let second = Timestamp.nanosecondsPerSecond
+    private static let queries = [
+        #"{s=~".+"}"#, #"{s="1"}"#, #"{s=~"[0-3]"} |= "error""#, #"{s=~".+"} != "error" |~ "took=1\\d""#, #"{s!="2",s=~".+"} | trace="7""#,
+        #"{s=~".+"} | logfmt | took > 20 | line_format "{{.level}}""#, #"count_over_time({s=~".+"}[7s])"#,
+        #"sum(bytes_over_time({s=~"[1-4]"}[10s] offset 3s))"#, #"sum by (trace) (count_over_time({s=~".+"}[5s]))"#,
+        #"sum by (level) (rate({s=~".+"} | logfmt [10s]))"#, #"quantile_over_time(0.9, {s=~".+"} | logfmt | unwrap took [20s]) by (level)"#,
+        #"sum(count_over_time({s="1"} |= "error" [9s])) / sum(count_over_time({s=~".+"}[9s]))"#, #"absent_over_time({s="3"}[2s])"#,
+        #"max_over_time({s=~".+"} | logfmt | unwrap took [6s]) by (s)"#, #"avg_over_time({s=~".+"} | logfmt | unwrap took [6s]) by (level)"#,
+        #"topk(2, sum by (took) (sum_over_time({s=~".+"} | logfmt | label_format n=took | unwrap n [30s])))"#,
+    ]
+
+    private enum Peer: CaseIterable { case responds, fails, sendsGarbage, hangs }
+
+    private final class Nodes: Sendable {
+        let stores = Mutex<[UInt64: LogStore]>([:])
+        let sharesOnPeers = Atomic(0)
+
+        subscript(node: UInt64) -> LogStore? { stores.withLock { $0[node] } }
+    }
+
+    private static func fill(_ members: [SimulatedStore], _ random: inout SeededRandom) async throws {
+        var sent: [(stream: String, rows: [(Int64, String)], metadata: [Int: [Label]])] = []
+        for _ in 0..<60 {
+            let member = members[Int.random(in: members.indices, using: &random)]
+            if sent.isEmpty || !random.oneIn(5) {
+                let start = Int64.random(in: 0...90, using: &random)
+                let rows = (0..<Int.random(in: 1...30, using: &random)).map { _ in
+                    let line = "level=\(random.oneIn(4) ? "error" : "info") took=\(Int.random(in: 0...40, using: &random))"
+                    return ((start + Int64.random(in: 0...9, using: &random)) * second, line + (random.oneIn(2) ? "" : " \(random.next())"))
+                }
+                sent.append(("\(Int.random(in: 0...5, using: &random))", rows, random.oneIn(3) ? [0: [Label("trace", "7")]] : [:]))
+            } else {
+                sent.swapAt(Int.random(in: sent.indices, using: &random), sent.count - 1)
+            }
+            try await member.push(sent[sent.count - 1].rows, stream: sent[sent.count - 1].stream, metadata: sent[sent.count - 1].metadata)
+            if random.oneIn(4) { try await member.flush() }
+            if random.oneIn(15) {
+                try member.store.readCatalog()
+                _ = try member.merge()
+            }
+        }
+    }
+
+    private static func plan(_ text: String, _ random: inout SeededRandom) throws -> QueryPlan {
+        let (start, end) = (Int64.random(in: 0...40, using: &random) * second, Int64.random(in: 50...110, using: &random) * second)
+        switch try Query(parsing: text) {
+        case .log(let query):
+            let (limit, direction) = (
+                [1, 7, 100, 5000][Int.random(in: 0...3, using: &random)], random.oneIn(2) ? LogDirection.forward : .backward
+            )
+            return try QueryPlan(LogQueryRequest(query: query, time: TimeRange(start: start, end: end), limit: limit, direction: direction))
+        case .metric(let query):
+            if random.oneIn(3) { return try QueryPlan(InstantQueryRequest(query: query, time: end)) }
+            return try QueryPlan(MetricQueryRequest(query: query, start: start, end: end, step: 5 * second))
+        }
+    }
+
+    private static func data(_ store: LogStore, _ demand: RowDemand) throws -> QueryData {
+        let peers = store.catchUp(tenant: "t", demand: demand)
+        if let failure = peers.failure { throw failure }
+        return QueryData(tenants: [QueryData.Tenant(name: "t", stored: store.snapshot(tenant: "t", peers: peers), tombstones: [])])
+    }
+
+    private static func run(_ bytes: [UInt8], on store: LogStore?, as peer: Peer) async -> [UInt8]? {
+        if peer == .hangs { try? await Task.sleep(for: .seconds(600)) }
+        guard let store, peer == .responds || peer == .sendsGarbage else { return nil }
+        do {
+            let request = try ShareRequest(bytes)
+            var result = try await engine.runShare(request.task, over: request.data(in: store).snapshot)
+            if peer == .sendsGarbage { result[result.count / 2] ^= 1 }
+            return result
+        } catch {
+            Issue.record(error)
+            return nil
+        }
+    }
+
+    @Test(arguments: SeededRandom.seeds(20)) func `selected and distributed results equal those of one node`(seed: UInt64) async throws {
+        var random = SeededRandom(seed: seed)
+        // At this time the queries are about the present, so subscriptions are kept.
+        let (cluster, nodes) = (ManualCluster(time: TestClock(100 * Self.second)), Nodes())
+        let members = try (0..<3).map { _ in try cluster.join { nodes[$0] } }
+        nodes.stores.withLock { [stores = members.map(\.store)] in $0 = Dictionary(uniqueKeysWithValues: stores.map { ($0.node, $0) }) }
+        defer { nodes.stores.withLock { $0 = [:] } }
+        for _ in 0..<2 {
+            try await Self.fill(members, &random)
+            for text in Self.queries {
+                let (home, plan) = (members[0].store, try Self.plan(text, &random))
+                let data = try Self.data(home, plan.rowDemand)
+                let expected = try await Self.engine.run(plan, over: Self.data(home, .everything).snapshot).0
+                let peer = random.oneIn(3) ? Peer.allCases[Int.random(in: 0...3, using: &random)] : .responds
+                let distributor = ClusterDistributor(
+                    data, home: home.node, peers: home.neighbours.map(\.node), bytesMin: 0, patience: peer == .hangs ? 0 : 60 * Self.second,
+                    send: { await Self.run($0, on: nodes[$1], as: $1 == home.node + 1 ? peer : .responds) },
+                    finished: { if $0 { nodes.sharesOnPeers.add(1, ordering: .relaxed) } })
+                let result = try await Self.engine.run(plan, over: data.snapshot, distributor: distributor).0
+                #expect("\(result)" == "\(expected)", "seed \(seed), \(peer): \(text)")
+            }
+        }
+        let sharesOnPeers = nodes.sharesOnPeers.load(ordering: .relaxed)
+        #expect(sharesOnPeers > Self.queries.count)
+    }
+
+    @Test func `a peer sends only the entries that a query needs, and each once`() async throws {
+        let peer = try ManualCluster().join()
+        func sent(_ text: String, limit: Int = 1000, after place: LogPlace = LogPlace(after: 0)) throws -> (rows: Int, end: LogPlace) {
+            guard case .log(let query) = try Query(parsing: text) else { throw UnexpectedCase() }
+            let demand = try QueryPlan(LogQueryRequest(query: query, time: TimeRange(start: 10, end: 1000), limit: limit)).rowDemand
+            let excerpt = try peer.store.rows(for: RowRequest(tenant: "t", demand: demand, after: place))
+            return (try excerpt.pieces.flatMap { try WALReplay.records($0.record) }.reduce(0) { $0 + $1.entries.count }, excerpt.end)
+        }
+        for (stream, tenant) in [("a", "t"), ("b", "t"), ("a", "other")] {
+            try await peer.push((0..<100).map { (Int64($0), $0 % 10 == 0 ? "error" : "fine") }, stream: stream, tenant: tenant)
+        }
+        let first = try sent(#"{s="a"}"#)
+        #expect(first.rows == 90)
+        #expect(try sent(#"{s="a"} |= "error""#).rows == 9)
+        #expect(try sent(#"{s="a"}"#, limit: 5).rows == 5)
+        try await peer.push([(500, "new")])
+        #expect(try sent(#"{s="a"}"#, after: first.end).rows == 1)
+    }
+}

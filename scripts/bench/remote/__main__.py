@@ -25,6 +25,7 @@ from server_process import ServerError
 from .catalog import catalog, idle
 from .cluster import push, scale
 from .figures import Figure, Figures, Options
+from .floors import summary
 from .segments import cold, large
 
 PARTS: dict[str, Callable[[Options], Figures]] = {part.__name__: part for part in (cold, large, catalog, idle, scale, push)}
@@ -54,7 +55,7 @@ def main() -> None:
     parser.add_argument("--latency", type=float, default=0.03, help="seconds for a request to the bucket")
     parser.add_argument("--segments", type=int, nargs="+", default=[60, 600], help="cold: numbers of segments, multiples of 30")
     parser.add_argument("--large-mb", type=int, default=1100, help="large: megabytes of lines")
-    parser.add_argument("--records", type=int, nargs="+", default=[10_000, 100_000], help="catalog: numbers of segments")
+    parser.add_argument("--records", type=int, nargs="+", default=[10_000, 100_000, 1_000_000], help="catalog: numbers of segments")
     parser.add_argument("--nodes", type=int, nargs="+", default=[1, 3, 6], help="scale: sizes of the cluster")
     parser.add_argument("--seconds", type=int, default=30, help="idle, scale: duration of each run")
     arguments = vars(parser.parse_args())
@@ -71,6 +72,7 @@ def main() -> None:
         show(name, results[name])
         if out:
             out.write_text(json.dumps(results, indent=2) + "\n")
+    print("", *summary(results), sep="\n")
 
 
 if __name__ == "__main__":

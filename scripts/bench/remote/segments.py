@@ -1,4 +1,6 @@
 """The parts cold and large: the cost of reading and writing segments."""
+import json
+import random
 import time
 
 from server_process import ServerError, wait_for
@@ -57,6 +59,17 @@ def wait_for_merges(lab: Lab) -> None:
         raise ServerError("the merges did not end within ten minutes")
 
 
+def absent_ids(lab: Lab, end: int) -> Figures:
+    """Searches for 200 ids that no line has."""
+    node, chance, read, skipped = lab.start(NO_MERGES), random.Random(1), 0, 0
+    for _ in range(200):
+        _, body = node.timed("query_range", query=f'{ALL} |= "{chance.getrandbits(128):032x}"', start=end - DAY, end=end)
+        blocks = json.loads(body)["data"]["stats"]["sigyn"]
+        read, skipped = read + blocks["blocksRead"], skipped + sum(blocks["blocksSkipped"].values())
+    node.stop()
+    return {"blocks": (read + skipped) / 200, "percent_read": 100 * read / (read + skipped)}
+
+
 def large(options: Options) -> Figures:
     with Lab(options.program, CLUSTER) as lab:
         writer, lines, traces = lab.start(NO_MERGES | NO_WAIT), Lines(), []
@@ -87,4 +100,5 @@ def large(options: Options) -> Figures:
             "segments_left": merger.metric("sigyn_segments"),
         }
         merger.stop()
-        return {"ingest": ingest, "merge": merge, **cold_queries(lab, lines, traces[len(traces) // 2], end)}
+        return {"ingest": ingest, "merge": merge, "absent_ids": absent_ids(lab, end),
+                **cold_queries(lab, lines, traces[len(traces) // 2], end)}

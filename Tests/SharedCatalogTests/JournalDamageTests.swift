@@ -89,7 +89,10 @@ import Testing
         let rebuilt = try read()
         try rebuilt.begin(about: "after")
         #expect(try rebuilt.load().segments.map(\.id) == [2, 3, 4, 5] && rebuilt.node > 7)
-        #expect(try rebuilt.load().others == [OtherServer(node: 1, address: "", flushedLog: 5, keepsLog: false, isFenced: true)])
+        #expect(
+            try rebuilt.load().others == [
+                OtherServer(node: 1, address: "", flushedLog: 5, keepsLog: false, isFenced: true, format: .initial)
+            ])
         #expect(running.commit(Self.flush(6)) != .done, "a node from before the rebuild is fenced")
         #expect(try rebuilt.load().segments.count == 4)
     }

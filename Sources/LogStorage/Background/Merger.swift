@@ -142,6 +142,12 @@ struct Merger: Sendable {
             isWritten = true
             try commit(merged, replacing: sources, reason, merges: groups.count { $0.sources.count > 1 })
         } catch {
+            // Nodes that disagree for a moment on who lives may both merge a run. The loser has not failed.
+            if isWritten, case .success = Result(catching: repair.following.follow),
+                state.withLock({ state in state.cluster.node > 0 && sources.contains { !state.segments.index.contains(id: $0.record.id) } })
+            {
+                return
+            }
             state.withLock { if !$0.stopping { $0.metrics.mergeFailures += 1 } }
             if !isWritten {
                 // A failed write is an ObjectStoreError, and says nothing about the sources.

@@ -36,6 +36,9 @@ extension LogStore {
         state.withLock { $0.cluster.node } == node ? copies.excerpt(behind: place) : nil
     }
 
+    /// Whether tails on peers are polling this node for new entries.
+    public var isTailedByPeers: Bool { state.withLock { $0.wal.flushed.hasTails(at: clock.monotonic()) } }
+
     public var mayHaveOlderPeers: Bool { state.withLock { $0.cluster.format < .lifecycle } }
 
     /// The other servers, as of the last reading of the catalog.

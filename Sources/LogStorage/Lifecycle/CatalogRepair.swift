@@ -16,7 +16,7 @@ final class CatalogRepair: Sendable {
     private static let interval: Int64 = 3600 * .nanosecondsPerSecond
 
     private let catalog: CatalogWriter
-    private let following: Following
+    let following: Following
     private let report: @Sendable (StorageEvent) -> Void
     private let progress = Monitor(Progress())
 

@@ -1,7 +1,7 @@
 import LogModel
 
-/// Reads the catalog for queries on a thread of its own, so that they can stop waiting. Those that come during a reading share the next one.
-final class CatalogReadings: Sendable {
+/// Reads the catalog for requests on a thread of its own, so that they can stop waiting. Those that come during a reading share the next one.
+public final class CatalogReadings: Sendable {
     private struct State {
         var requested = 0
         var begun = 0
@@ -9,10 +9,10 @@ final class CatalogReadings: Sendable {
         var failure: StorageError?
     }
 
-    private let following: Following
+    private let follow: @Sendable () throws(StorageError) -> Void
     private let state = Monitor(State())
 
-    init(_ following: Following) { self.following = following }
+    public init(_ follow: @escaping @Sendable () throws(StorageError) -> Void) { self.follow = follow }
 
     /// Returns the number of a reading that begins after this call.
     func request() -> Int {
@@ -32,14 +32,15 @@ final class CatalogReadings: Sendable {
         if let failure { throw failure }
     }
 
-    func read() throws(StorageError) { try wait(for: request()) }
+    /// Returns after a reading that has begun after this call. Blocks within the current budget.
+    public func read() throws(StorageError) { try wait(for: request()) }
 
     private func run() {
         var goesOn = true
         while goesOn {
             state.withLock { $0.begun += 1 }
             var failure: StorageError?
-            do throws(StorageError) { try following.follow() } catch { failure = error }
+            do throws(StorageError) { try follow() } catch { failure = error }
             goesOn = state.change { state in
                 (state.done, state.failure) = (state.begun, failure)
                 return state.requested > state.done

@@ -11,6 +11,8 @@ struct FlushedHeads {
 
     var heads: [Head] { entries.map(\.head) }
 
+    func hasTails(at now: Int64) -> Bool { lastTailPoll.map { now - $0 < Self.staysFor } ?? false }
+
     mutating func add(_ head: Head, headBytesMax: Int, now: Int64) {
         entries.append((head, now))
         trim(headBytesMax: headBytesMax, now: now)
@@ -18,7 +20,7 @@ struct FlushedHeads {
 
     /// Without a tail only small heads stay, for one that is just beginning.
     mutating func trim(headBytesMax: Int, now: Int64) {
-        let hasTails = lastTailPoll.map { now - $0 < Self.staysFor } ?? false
+        let hasTails = hasTails(at: now)
         var bytes = entries.reduce(0) { $0 + $1.head.memoryBytes }
         while let oldest = entries.first, now - oldest.since >= Self.staysFor || bytes > (hasTails ? 2 * headBytesMax : headBytesMax / 4) {
             if hasTails && entries.count == 1 && now - oldest.since < Self.staysFor { return }

@@ -53,7 +53,9 @@ final class PeerReader: Sendable {
     private let fullest = Mutex<UInt64?>(nil)
 
     init(_ following: Following, _ failover: Failover, neighbours: Neighbours, bytesMax: Int) {
-        (catalog, ask, readings) = (failover.flusher.catalog, neighbours.ask, CatalogReadings(following))
+        (catalog, ask, readings) = (
+            failover.flusher.catalog, neighbours.ask, CatalogReadings { () throws(StorageError) in try following.follow() }
+        )
         (state, subscriptions) = (catalog.state, Subscriptions(bytesMax: bytesMax, clock: catalog.clock))
         wholeLogs = WholeLogs(failover, askLog: neighbours.askLog, pool: subscriptions.pool)
     }

@@ -59,7 +59,7 @@ final class ScanPlan: Sendable {
         }
         let sources = snapshot.sources(in: time)
         var (owned, ranks, prefetched) = ([[Bool]?](), [Int](), [Prefetch]())
-        let unflushedRank = 1 << 30
+        let unflushedRank = 1 << 30 + snapshot.earlierHeads
         try snapshot.cache.forEachReader(of: sources.map(\.segment)) { source, reader, prefetch throws(StorageError) in
             let (segment, part) = (sources[source].segment, sources[source].part)
             if sharedBytes > request.directoryBytesMax {
@@ -91,7 +91,7 @@ final class ScanPlan: Sendable {
                 readers.append(reader)
                 segments.append(segment)
                 owned.append(part.flatMap { $0.owned.count == $0.pieces ? nil : $0.ownedStreams(of: table) })
-                ranks.append(part?.rank ?? unflushedRank + source)
+                ranks.append(part?.rank ?? (sources[source].isUnflushed ? unflushedRank + source : source))
                 if let prefetch, reader.remote?.isCached(reader.tail) == nil { prefetched.append(prefetch) }
             }
         }
@@ -116,7 +116,7 @@ final class ScanPlan: Sendable {
         for (source, owned) in owned.enumerated() {
             if let owned { numbers[source] = zip(numbers[source], owned).map { $1 ? $0 : -1 } }
         }
-        self.ranks = ranks + snapshot.heads.indices.map { unflushedRank + sources.count + $0 }
+        self.ranks = ranks + snapshot.heads.indices.map { $0 < snapshot.earlierHeads ? 1 << 30 + $0 : unflushedRank + sources.count + $0 }
         (self.readers, self.segments, self.numbers, self.starts) = (readers, segments, numbers, starts)
         (self.owned, self.prefetched) = (owned, prefetched)
         (self.skips, self.sharedBytes) = (skips, sharedBytes)

@@ -9,6 +9,8 @@ public struct StoreSnapshot: LogSnapshot {
     private(set) var indexed: [LiveSegment] = []
     /// Oldest first; their chunks are shared with the store.
     private(set) var heads: [HeadColumns] = []
+    /// The number of `heads` that precede `indexed`.
+    private(set) var earlierHeads = 0
     /// Nil: all of it.
     private(set) var share: SnapshotShare?
     let cache: SegmentCache
@@ -43,7 +45,10 @@ public struct StoreSnapshot: LogSnapshot {
         }
         // What these segments have of a peer's WAL no longer counts there: some of it may have been erased.
         peerLogs = nodes.compactMap { peers.logs[$0.node]?.after(flushed: $0.flushedLog) }
-        heads = peerLogs.map(\.head).filter { !$0.streams.isEmpty } + heads
+        // By node, so that all nodes order the entries of one timestamp alike.
+        let earlier = nodes.count { [own = store.node] in $0.node < own && peers.logs[$0.node] != nil }
+        let (before, after) = (peerLogs[..<earlier].map(\.head).filter { !$0.streams.isEmpty }, peerLogs[earlier...].map(\.head))
+        (heads, earlierHeads) = (before + heads + after.filter { !$0.streams.isEmpty }, before.count)
         if gaps.isCacheable {
             history = SnapshotHistory(tenant: tenant, arrivals: arrivals, mark: peers.mark ?? arrivals.mark, keptSince: horizon.lastStart)
         }
@@ -77,7 +82,7 @@ public struct StoreSnapshot: LogSnapshot {
         let ofCatalog =
             share?.parts.filter { overlaps($0.record) }.map { ScanSource(segment: stored.live($0.record), part: $0) }
             ?? stored.days.records(in: time).map { ScanSource(segment: stored.live($0)) }
-        return ofCatalog + indexed.filter { overlaps($0.record) }.map { ScanSource(segment: $0) }
+        return ofCatalog + indexed.filter { overlaps($0.record) }.map { ScanSource(segment: $0, isUnflushed: true) }
     }
 
     /// Slices are whole days, so that no segment is counted twice.
@@ -129,4 +134,5 @@ struct ScanSource {
     var segment: LiveSegment
     /// Nil: all of its rows count.
     var part: SnapshotShare.Part?
+    var isUnflushed = false
 }

@@ -73,14 +73,14 @@ import Testing
         #expect(try rows(remote.open()) == acknowledged.sorted())
     }
 
-    @Test(arguments: [.cut(afterBytes: 3), .flip(atByte: 3)] as [FaultProxy.Fault])
+    @Test(arguments: [.cut(afterBytes: 3), .flip(atByte: SegmentFormat.headerBytes + 3)] as [FaultProxy.Fault])
     func `an answer that is cut off or changed fails the query, and is in no answer`(fault: FaultProxy.Fault) async throws {
         let store = try remote.open()
         let pushed = try await remote.push(store, 20).rows
         try await remote.flush(store)
         remote.proxy.set { $0.method == "GET" ? fault : .none }
         let error = #expect(throws: StorageError.self) { try rows(store) }
-        #expect(error?.kind == (fault == .flip(atByte: 3) ? .corrupt : .unavailable))
+        #expect(error?.kind == (fault == .cut(afterBytes: 3) ? .unavailable : .corrupt))
         remote.proxy.set { _ in .none }
         #expect(try rows(store) == pushed.sorted())
     }

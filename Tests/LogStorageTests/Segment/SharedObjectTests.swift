@@ -48,13 +48,13 @@ import Testing
         for number in 0..<4 {
             try await push(store, number)
             #expect(try files().count == number + 1)
-            if number == 0 { snapshots.append(store.snapshot(tenant: "t7")) }
         }
+        snapshots.append(store.snapshot(tenant: "t7"))
         try expectLines(4, store)
         #expect(try store.merger.mergeSome())
         store.collector.collect()
-        #expect(try files().count == 2, "merged ones, and what a snapshot still reads")
-        #expect(try Self.lines(snapshots[0]) == ["line 0 of t7"])
+        #expect(try files().count == 5, "merged ones, and what a snapshot still reads")
+        #expect(try Self.lines(snapshots[0]) == (0..<4).map { "line \($0) of t7" })
         snapshots = []
         store.collector.collect()
         #expect(try files().count == 1)

@@ -20,7 +20,8 @@ import Testing
         #"sum(bytes_over_time({s=~"[1-4]"}[10s] offset 3s))"#, #"sum by (trace) (count_over_time({s=~".+"}[5s]))"#,
         #"sum by (level) (rate({s=~".+"} | logfmt [10s]))"#, #"quantile_over_time(0.9, {s=~".+"} | logfmt | unwrap took [20s]) by (level)"#,
         #"sum(count_over_time({s="1"} |= "error" [9s])) / sum(count_over_time({s=~".+"}[9s]))"#, #"absent_over_time({s="3"}[2s])"#,
-        #"max_over_time({s=~".+"} | logfmt | unwrap took [6s]) by (s)"#, #"avg_over_time({s=~".+"} | logfmt | unwrap took [6s]) by (level)"#,
+        #"max_over_time({s=~".+"} | logfmt | unwrap took [6s]) by (s)"#,
+        #"avg_over_time({s=~".+"} | logfmt | unwrap took [6s]) by (level)"#,
         #"topk(2, sum by (took) (sum_over_time({s=~".+"} | logfmt | label_format n=took | unwrap n [30s])))"#,
     ]
 
@@ -114,6 +115,18 @@ import Testing
         }
         let sharesOnPeers = nodes.sharesOnPeers.load(ordering: .relaxed)
         #expect(sharesOnPeers > Self.queries.count)
+    }
+
+    @Test func `all nodes order unflushed entries of one timestamp alike`() async throws {
+        let cluster = ManualCluster()
+        let members = try (0..<3).map { _ in try cluster.join() }
+        for (number, member) in members.enumerated() { try await member.push([(5, "n=\(number)")]) }
+        let plan = try QueryPlan(LogQueryRequest(query: LogQuery(matchers: [Matcher("s", .equal, "a")]), time: .all, limit: 2))
+        var results = Set<String>()
+        for member in members {
+            results.insert("\(try await Self.engine.run(plan, over: Self.data(member.store, plan.rowDemand).snapshot).0)")
+        }
+        #expect(results.count == 1)
     }
 
     @Test func `a peer sends only the entries that a query needs, and each once`() async throws {

@@ -31,7 +31,7 @@ let package = Package(
         .executableTarget(
             name: "sigyn",
             dependencies: [
-                "BuildInfo", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "SigynServer",
+                "BuildInfo", "Delivery", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "SigynServer",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "Logging", package: "swift-log"),
             ],
@@ -39,7 +39,7 @@ let package = Package(
         .executableTarget(
             name: "logq",
             dependencies: [
-                "BuildInfo", "LogEngine", "LogModel", "LogQL", "LokiAPI", "Rules",
+                "BuildInfo", "Delivery", "LogEngine", "LogModel", "LogQL", "LokiAPI", "Rules",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ],
             swiftSettings: house),
@@ -53,7 +53,7 @@ let package = Package(
         .target(
             name: "LogShipping",
             dependencies: [
-                "AWS", "HTTPTransport", "LogEngine", "LogModel", "LogParsing", "LogQL", "LokiAPI", "ObjectStores", "YAMLInput",
+                "AWS", "Delivery", "HTTPTransport", "LogEngine", "LogModel", "LogParsing", "LogQL", "LokiAPI", "ObjectStores", "YAMLInput",
                 .product(name: "Yams", package: "Yams"),
             ],
             swiftSettings: house),
@@ -72,8 +72,8 @@ let package = Package(
         .target(
             name: "SigynServer",
             dependencies: [
-                "AWS", "BuildInfo", "CShims", "HTTPTransport", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI",
-                "ObjectStores", "Rules", "SharedCatalog", "WebPage", "YAMLInput",
+                "AWS", "BuildInfo", "CShims", "Delivery", "HTTPTransport", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage",
+                "LokiAPI", "ObjectStores", "Rules", "SharedCatalog", "WebPage", "YAMLInput",
                 .product(name: "HTTPTypes", package: "swift-http-types"),
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
@@ -99,7 +99,7 @@ let package = Package(
             name: "LogEngine", dependencies: ["CShims", "LogModel", "LogQL", "LogStorage"],
             exclude: ["Parse/README.md", "Template/README.md"], swiftSettings: house),
         // Loki's HTTP bodies both ways, and the client that logq and the demo use.
-        .target(name: "LokiAPI", dependencies: ["CShims", "HTTPTransport", "LogModel"], swiftSettings: house),
+        .target(name: "LokiAPI", dependencies: ["CShims", "Delivery", "HTTPTransport", "LogModel"], swiftSettings: house),
         // Lines of other programs' logs, to records; pure.
         .target(name: "LogParsing", dependencies: ["CShims", "LogModel"], swiftSettings: house),
         // LogQL text to tree and back; pure.
@@ -111,9 +111,11 @@ let package = Package(
         // Which segments exist, in one atomic place.
         .target(name: "LogCatalog", dependencies: ["CShims", "LogModel"], swiftSettings: house),
         // Named bytes: disk, memory, S3; and the disk layer below the write-ahead log.
-        .target(name: "ObjectStores", dependencies: ["AWS", "CShims", "HTTPTransport", "LogModel"], swiftSettings: house),
+        .target(name: "ObjectStores", dependencies: ["AWS", "CShims", "Delivery", "HTTPTransport", "LogModel"], swiftSettings: house),
         // Signature V4, credentials, and thin clients of S3 and SQS.
-        .target(name: "AWS", dependencies: ["CShims", "HTTPTransport", "LogModel"], swiftSettings: house),
+        .target(name: "AWS", dependencies: ["CShims", "Delivery", "HTTPTransport", "LogModel"], swiftSettings: house),
+        // The queue for a receiver, in memory or on disk, and the retry policy.
+        .target(name: "Delivery", dependencies: ["LogModel"], swiftSettings: house),
         // One blocking HTTP exchange over libcurl, and a bounded pool of connections.
         .target(name: "HTTPTransport", dependencies: ["CShims", "LogModel"], swiftSettings: house),
         // The words every layer shares.
@@ -130,8 +132,11 @@ let package = Package(
             }),
 
         // Tests: one target per library, mirroring its folders.
-        .target(name: "TestSupport", dependencies: ["AWS", "LogModel", "ObjectStores"], path: "Tests/TestSupport", swiftSettings: house),
+        .target(
+            name: "TestSupport", dependencies: ["AWS", "Delivery", "LogModel", "ObjectStores"], path: "Tests/TestSupport",
+            swiftSettings: house),
         .testTarget(name: "LogModelTests", dependencies: ["CShims", "LogModel", "TestSupport"], swiftSettings: house),
+        .testTarget(name: "DeliveryTests", dependencies: ["Delivery", "LogModel", "TestSupport"], swiftSettings: house),
         .testTarget(name: "LogQLTests", dependencies: ["LogModel", "LogQL", "TestSupport"], swiftSettings: house),
         .testTarget(name: "ObjectStoresTests", dependencies: ["AWS", "LogModel", "ObjectStores", "TestSupport"], swiftSettings: house),
         .testTarget(
@@ -148,18 +153,21 @@ let package = Package(
             name: "SharedCatalogTests", dependencies: ["AWS", "LogCatalog", "LogModel", "ObjectStores", "SharedCatalog", "TestSupport"],
             swiftSettings: house),
         .testTarget(name: "YAMLInputTests", dependencies: ["LogModel", "YAMLInput"], swiftSettings: house),
-        .testTarget(name: "RulesTests", dependencies: ["LogModel", "LogQL", "LokiAPI", "Rules", "TestSupport"], swiftSettings: house),
-        .testTarget(name: "LokiAPITests", dependencies: ["CShims", "LogModel", "LokiAPI", "TestSupport"], swiftSettings: house),
+        .testTarget(
+            name: "RulesTests", dependencies: ["LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "Rules", "TestSupport"],
+            swiftSettings: house),
+        .testTarget(
+            name: "LokiAPITests", dependencies: ["CShims", "Delivery", "LogModel", "LokiAPI", "TestSupport"], swiftSettings: house),
         .testTarget(name: "LogParsingTests", dependencies: ["CShims", "LogModel", "LogParsing", "TestSupport"], swiftSettings: house),
         .testTarget(
             name: "LogShippingTests",
-            dependencies: ["AWS", "HTTPTransport", "LogModel", "LogParsing", "LogShipping", "ObjectStores", "TestSupport"],
+            dependencies: ["AWS", "Delivery", "HTTPTransport", "LogModel", "LogParsing", "LogShipping", "ObjectStores", "TestSupport"],
             exclude: ["Fixtures"], swiftSettings: house),
-        .testTarget(name: "AWSTests", dependencies: ["AWS", "HTTPTransport", "LogModel", "TestSupport"], swiftSettings: house),
+        .testTarget(name: "AWSTests", dependencies: ["AWS", "Delivery", "HTTPTransport", "LogModel", "TestSupport"], swiftSettings: house),
         .testTarget(
             name: "SigynServerTests",
             dependencies: [
-                "CShims", "LogModel", "LogStorage", "LokiAPI", "SigynServer", "TestSupport",
+                "CShims", "Delivery", "LogModel", "LogStorage", "LokiAPI", "SigynServer", "TestSupport",
                 .product(name: "NIOEmbedded", package: "swift-nio"),
             ],
             swiftSettings: house),
@@ -176,7 +184,8 @@ let package = Package(
         .testTarget(
             name: "SimulationTests",
             dependencies: [
-                "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "ObjectStores", "SharedCatalog", "SigynServer", "TestSupport",
+                "Delivery", "HTTPTransport", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "ObjectStores", "Rules",
+                "SharedCatalog", "SigynServer", "TestSupport",
                 .product(name: "Logging", package: "swift-log"),
             ],
             swiftSettings: house),

@@ -34,7 +34,7 @@ public struct RuleChange: Sendable, Equatable {
     public var putting: [RuleGroupRecord] = []
     /// Groups that are taken away, with what is known of them; one that is not there is no mistake.
     public var removing: [RuleGroupRecord.Key] = []
-    /// What groups must know again after a restart, also of groups that come from files.
+    /// What groups must know again after a restart, also of groups that come from files. An empty text removes it.
     public var remembering: [RuleGroupRecord.Key: String] = [:]
 
     public init() {}

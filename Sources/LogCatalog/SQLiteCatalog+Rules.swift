@@ -53,9 +53,12 @@ extension SQLiteCatalog: RuleCatalog {
                     ])
             }
             for (key, body) in change.remembering {
-                try connection.run(
-                    "INSERT OR REPLACE INTO rule_memories VALUES (?,?,?,?)",
-                    [.text(key.tenant), .text(key.namespace), .text(key.name), .text(body)])
+                let values: [Connection.Value] = [.text(key.tenant), .text(key.namespace), .text(key.name)]
+                if body.isEmpty {
+                    try connection.run("DELETE FROM rule_memories WHERE tenant=? AND namespace=? AND name=?", values)
+                } else {
+                    try connection.run("INSERT OR REPLACE INTO rule_memories VALUES (?,?,?,?)", values + [.text(body)])
+                }
             }
         }
     }

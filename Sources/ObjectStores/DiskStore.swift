@@ -1,3 +1,5 @@
+import LogModel
+
 /// Objects as files below one folder. An object is written under a name that ends in `.part`, made durable, and renamed.
 public struct DiskStore: DeletableStore {
     let disk: any Disk

@@ -1,3 +1,5 @@
+import LogModel
+
 #if canImport(Glibc)
     import Glibc
 #else

@@ -1,4 +1,5 @@
 import CShims
+import LogModel
 
 #if canImport(Glibc)
     import Glibc

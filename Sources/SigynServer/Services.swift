@@ -94,15 +94,23 @@ final class Services: Sendable {
     /// Brings what other nodes have changed in the catalog, such as their delete requests.
     func readCatalog() async throws(APIError) {
         if store.node == 0 { return }
-        if case .failure(let error) = await Blocking.runUnderBudget({ [store] () throws(StorageError) in try store.readCatalog() }) {
+        if case .failure(let error) = await Self.waitForCatalog({ [store] () throws(StorageError) in try store.readCatalog() }) {
             throw Self.refusal(error)
         }
     }
 
+    /// Gives up long before the catalog's client does.
+    static func waitForCatalog(_ read: @escaping @Sendable () throws(StorageError) -> Void) async -> Result<Void, StorageError> {
+        await Budget.$current.withValue(Budget(timeout: 5 * .nanosecondsPerSecond)) { await Blocking.runUnderBudget(read) }
+    }
+
     /// Ends what runs in the background, flushes, and lets the folder go.
     func close() async throws(StorageError) {
+        // Once this node has left the catalog, the tails of peers no longer ask it for its last entries.
+        let tailsServed = ContinuousClock.now + (store.isTailedByPeers ? .seconds(1) : .zero)
         await ruler.stop()
         await deleteWorker.stop()
+        try? await Task.sleep(until: tailsServed)
         await cluster?.stop()
         let result = await Blocking.runDedicated { [store, cluster] () throws(StorageError) in
             try store.close()

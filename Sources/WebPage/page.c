@@ -12,6 +12,9 @@ static const unsigned char page_css[] = {
 static const unsigned char icon_svg[] = {
 #embed "page/icon.svg"
 };
+static const unsigned char alerting_js[] = {
+#embed "page/alerting.js"
+};
 static const unsigned char api_js[] = {
 #embed "page/api.js"
 };
@@ -101,6 +104,7 @@ static const web_page_file files[] = {
     {"index.html", index_html, sizeof index_html},
     {"page.css", page_css, sizeof page_css},
     {"icon.svg", icon_svg, sizeof icon_svg},
+    {"alerting.js", alerting_js, sizeof alerting_js},
     {"api.js", api_js, sizeof api_js},
     {"app.js", app_js, sizeof app_js},
     {"around.js", around_js, sizeof around_js},

@@ -16,7 +16,7 @@ struct Logq: ParsableCommand {
         subcommands: [
             QueryCommand.self, InstantQueryCommand.self, TailCommand.self, LabelsCommand.self, SeriesCommand.self, StatsCommand.self,
             VolumeCommand.self, VolumeRangeCommand.self, PatternsCommand.self, DetectedFieldsCommand.self, CompareCommand.self,
-            DeleteCommand.self, RulesCommand.self, FmtCommand.self, CompletionsCommand.self,
+            DeleteCommand.self, RulesCommand.self, SilencesCommand.self, ReceiversCommand.self, FmtCommand.self, CompletionsCommand.self,
         ])
 
     /// `logq series --help`, when a command is named.

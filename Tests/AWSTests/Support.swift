@@ -1,3 +1,4 @@
+import Delivery
 import LogModel
 import Synchronization
 import TestSupport

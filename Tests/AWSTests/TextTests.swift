@@ -1,3 +1,4 @@
+import Delivery
 import LogModel
 import Testing
 
@@ -93,12 +94,6 @@ import Testing
     }
 
     @Test func `waits grow, have an end, and respect what the service asks for`() throws {
-        let policy = RetryPolicy(attemptsMax: 4, baseSeconds: 1, capSeconds: 3, retryAfterMaxSeconds: 10)
-        #expect((0..<4).map { policy.pauseSeconds(after: $0, isThrottled: false, retryAfter: nil, random: 1) } == [1, 2, 3, nil])
-        #expect(policy.pauseSeconds(after: 1, isThrottled: false, retryAfter: nil, random: 0) == 0)
-        #expect(policy.pauseSeconds(after: 1, isThrottled: true, retryAfter: nil, random: 0) == 1)
-        #expect(policy.pauseSeconds(after: 0, isThrottled: false, retryAfter: 7, random: 0) == 7)
-        #expect(policy.pauseSeconds(after: 0, isThrottled: false, retryAfter: 700, random: 0) == 10)
         #expect(RetryAfter.seconds("2.5") == 2.5)
         #expect(RetryAfter.seconds("Thu, 26 Nov 2026 05:00:09 GMT", now: 1_795_669_200 * Timestamp.nanosecondsPerSecond) == 9)
         #expect(RetryAfter.seconds("soon") == nil)

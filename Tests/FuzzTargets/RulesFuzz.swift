@@ -59,14 +59,12 @@ private enum RulesRun {
     /// Returns the notifications that are due, and the responses of the rule routes.
     private static func bodies(_ run: inout GroupRun, at time: Timestamp, interval: Int64) -> [[UInt8]] {
         var bodies = run.alertsJSON + [run.json(namespace: "n", interval: interval)].compactMap { $0 }
-        for receiver in [AlertReceiver.alertmanager, .chat("c")] {
-            let entries = run.notices(for: receiver, at: time, resendDelay: 60 * .nanosecondsPerSecond, interval: interval).map { notice in
-                let lines = AlertLines(run.rules[notice.rule].compiled, alert: notice.alert)
-                return ChatMessage.Entry(notice: notice, line: "a line", link: lines?.link(externalURL: "", tenant: "t", at: time) ?? "")
-            }
-            let message = ChatMessage(tenant: "t", name: run.group.name, entries: entries)
-            bodies +=
-                receiver.chat == nil ? [AlertmanagerBody.json(entries.map { ($0.notice, $0.link) })] : [message.slack, message.webhook]
+        var audience = Audience()
+        (audience.alertmanagers, audience.chats) = (["a"], [Audience.Chat(name: "c", wantsContext: true)])
+        for notification in run.notifications(for: audience, at: time, interval: interval) {
+            let message = ChatMessage(notification.notices)
+            bodies += [AlertmanagerBody.json(notification.notices), WebhookBody.json(notification, tenant: "t", externalURL: "")]
+            bodies += [message.slack, message.discord, message.teams]
         }
         return bodies
     }

@@ -1,3 +1,4 @@
+import Delivery
 import LogModel
 import ObjectStores
 import TestSupport
@@ -25,15 +26,15 @@ import Testing
         var failures = 0
         for step in 0..<20 {
             let disk = SimulatedDisk()
-            let buffer = try DiskBuffer(disk, folder: "state/buffer")
+            let buffer = try QueueFiles(BatchFormat(), on: disk, directory: "state/buffer")
             disk.fail(at: step, fault)
             for (number, batch) in batches.enumerated() {
                 // As a target does: again, until it is on disk.
-                while (try? buffer.append(batch, number: UInt64(number))) == nil { failures += 1 }
+                while (try? buffer.write([batch], number: UInt64(number))) == nil { failures += 1 }
             }
             disk.crash()
-            let again = try DiskBuffer(disk, folder: "state/buffer")
-            #expect(try again.waiting().map { try again.read($0)?.body } == batches.map(\.body), "step \(step)")
+            let again = try QueueFiles(BatchFormat(), on: disk, directory: "state/buffer")
+            #expect(try again.existing().map { try again.read($0.number)?.first?.body } == batches.map(\.body), "step \(step)")
         }
         #expect(failures > 10)
     }

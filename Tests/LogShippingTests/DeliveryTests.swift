@@ -1,3 +1,4 @@
+import Delivery
 import HTTPTransport
 import LogModel
 import LogParsing
@@ -59,7 +60,7 @@ import Testing
         let server = PushReceiver { number, _ in PushReceiver.Answer(statuses[min(number, statuses.count - 1)]) }
         let metrics = Metrics()
         var options = TargetOptions(name: "t", url: server.url)
-        options.backoff = Backoff(minSeconds: 0.001, maxSeconds: 0.002)
+        options.backoff = .unlimited(baseSeconds: 0.001, capSeconds: 0.002)
         let target = try Target(options, world: Listener().world, metrics: metrics)
         OwnThread.start { target.run() }
         let isTaken = target.offer(Self.batch(["one", "two"]), stored: {})
@@ -117,7 +118,7 @@ import Testing
         let server = PushReceiver { _, entries in PushReceiver.Answer(entries.contains { $0.text.hasPrefix("much") } ? 429 : 204) }
         var options = TargetOptions(name: "t", url: server.url)
         options.memoryBytes = 1
-        options.backoff = Backoff(minSeconds: 0.01, maxSeconds: 0.02)
+        options.backoff = .unlimited(baseSeconds: 0.01, capSeconds: 0.02)
         let target = try Target(options, world: Listener().world, metrics: Metrics())
         OwnThread.start { target.run() }
         for number in 0..<5 {
@@ -138,7 +139,7 @@ import Testing
             number == 0 ? PushReceiver.Answer(429, headers: ["Retry-After: 1"]) : PushReceiver.Answer(204)
         }
         var options = TargetOptions(name: "t", url: server.url)
-        options.backoff = Backoff(minSeconds: 0.001, maxSeconds: 0.002)
+        options.backoff = .unlimited(baseSeconds: 0.001, capSeconds: 0.002)
         let target = try Target(options, world: Listener().world, metrics: Metrics())
         OwnThread.start { target.run() }
         let before = WallClock.system.now()
@@ -149,19 +150,12 @@ import Testing
         #expect(WallClock.system.now() - before >= Timestamp.nanosecondsPerSecond)
     }
 
-    @Test(
-        arguments: [(1, nil, 0, 0.25), (1, nil, 1, 0.5), (3, nil, 1, 2), (20, nil, 1, 30), (1, 7, 0, 7), (1, 100_000, 0, 300)]
-            as [(Int, Double?, Double, Double)])
-    func `pauses double up to the longest`(attempt: Int, retryAfter: Double?, random: Double, pause: Double) {
-        #expect(Backoff().pause(attempt: attempt, retryAfter: retryAfter, random: random) == pause)
-    }
-
     @Test func `a batch is stored when every target has it`() throws {
         let opened = Counter()
         let (first, second) = (PushReceiver(), PushReceiver(isDown: { opened.value == 0 }))
         let options = [first, second].enumerated().map { number, server in
             var options = TargetOptions(name: "t\(number)", url: server.url)
-            options.backoff = Backoff(minSeconds: 0.001, maxSeconds: 0.01)
+            options.backoff = .unlimited(baseSeconds: 0.001, capSeconds: 0.01)
             return options
         }
         let delivery = try Delivery(options, world: Listener().world, metrics: Metrics())
@@ -203,21 +197,21 @@ import Testing
 
     @Test func `a damaged batch on disk is put aside, the others are sent`() throws {
         let folder = TemporaryFolder()
-        let buffer = try DiskBuffer(SystemDisk(), folder: folder.path)
-        let entry = try buffer.append(Self.batch(["one"]), number: 1)
-        _ = try buffer.append(Self.batch(["two"]), number: 2)
-        #expect(try buffer.read(entry)?.entries == 1)
+        let buffer = try QueueFiles(BatchFormat(), on: SystemDisk(), directory: folder.path)
+        _ = try buffer.write([Self.batch(["one"])], number: 1)
+        _ = try buffer.write([Self.batch(["two"])], number: 2)
+        #expect(try buffer.read(1)?.map(\.entries) == [1])
         let path = "\(folder.path)/00000000000000000001.batch"
         let bytes = try #require(bytesOfFile(path))
         for at in 0..<bytes.count {
             var damaged = bytes
             damaged[at] ^= 4
             File.write(damaged, path)
-            #expect(try buffer.read(entry) == nil, "byte \(at)")
+            #expect(try buffer.read(1) == nil, "byte \(at)")
         }
         for count in 0..<bytes.count {
             File.write(Array(bytes[..<count]), path)
-            #expect(try buffer.read(entry) == nil, "cut at \(count)")
+            #expect(try buffer.read(1) == nil, "cut at \(count)")
         }
         let server = PushReceiver()
         var options = TargetOptions(name: "t", url: server.url)
@@ -235,7 +229,7 @@ import Testing
         let server = PushReceiver { _, _ in opened.value > 0 ? PushReceiver.Answer(204) : PushReceiver.Answer(503) }
         var options = TargetOptions(name: "t", url: server.url)
         options.memoryBytes = 1
-        options.backoff = Backoff(minSeconds: 0.001, maxSeconds: 0.01)
+        options.backoff = .unlimited(baseSeconds: 0.001, capSeconds: 0.01)
         let target = try Target(options, world: Listener().world, metrics: Metrics())
         OwnThread.start { target.run() }
         let offered = Counter()

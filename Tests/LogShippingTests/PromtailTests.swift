@@ -1,3 +1,4 @@
+import Delivery
 import LogModel
 import LogParsing
 import TestSupport
@@ -42,7 +43,7 @@ import Testing
         #expect(missing == ["clients[0].backoff_config.max_retries: a batch is tried until it is stored or rejected"], "\(missing)")
         #expect(
             config.targets[0].url.revealed == "http://loki:3100/loki/api/v1/push"
-                && config.targets[0].backoff == Backoff(minSeconds: 0.1, maxSeconds: 60))
+                && config.targets[0].backoff == .unlimited(baseSeconds: 0.1, capSeconds: 60))
         #expect(config.batch.bytes == 102_400 && config.listen == "0.0.0.0:9080")
         let source = config.sources[0]
         let files = try #require(source.kind as? FileOptions)

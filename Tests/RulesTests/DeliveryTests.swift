@@ -10,8 +10,7 @@ import Testing
         AlertNotice(
             labels: Labels(labels.map { Label($0.key, $0.value) }), annotations: annotations.map { Label($0.key, $0.value) }.sorted(),
             value: 4,
-            startsAt: 1_797_562_679_922_368_956, endsAt: 1_797_562_699_005_000_000, isResolved: isResolved, rule: 0, alert: Labels(),
-            receiver: .alertmanager)
+            startsAt: 1_797_562_679_922_368_956, endsAt: 1_797_562_699_005_000_000, isResolved: isResolved)
     }
 
     @Test func `an Alertmanager gets what Loki sends it`() {
@@ -21,9 +20,9 @@ import Testing
             url
                 == "http://grafana.example:3000/sub/explore?left=%7B%22queries%22%3A%5B%7B%22expr%22%3A%22%28sum%28count_over_time%28%7Bapp%3D%5C%22base%5C%22%7D%5B5m%5D%29%29+%5Cu003e+1%29%22%2C%22queryType%22%3A%22range%22%7D%5D%7D"
         )
-        let body = AlertmanagerBody.json([
-            (notice(["alertname": "A", "shop": "n\"1"]), "u"), (notice(["alertname": "B"], ["s": "x"]), "v"),
-        ])
+        var notices = [notice(["alertname": "A", "shop": "n\"1"]), notice(["alertname": "B"], ["s": "x"])]
+        (notices[0].link, notices[1].link) = ("u", "v")
+        let body = AlertmanagerBody.json(notices)
         #expect(
             String(decoding: body, as: UTF8.self)
                 == #"[{"endsAt":"2026-12-18T02:58:19.005Z","startsAt":"2026-12-18T02:57:59.922Z","generatorURL":"u","labels":{"alertname":"A","shop":"n\"1"}},{"annotations":{"s":"x"},"endsAt":"2026-12-18T02:58:19.005Z","startsAt":"2026-12-18T02:57:59.922Z","generatorURL":"v","labels":{"alertname":"B"}}]"#
@@ -97,25 +96,6 @@ import Testing
             }?["k8s_pod"] == "shop-1")
     }
 
-    @Test func `texts of users are text in a chat`() {
-        let entry = ChatMessage.Entry(
-            notice: notice(["alertname": "A", "shop": "<!channel>"], ["summary": "<http://evil|click> & *bold*"]),
-            line: "a `tick` <script>\nnext", link: "http://x/#q=1&to=2")
-        let body = String(decoding: ChatMessage(tenant: "t", name: "A<b>", entries: [entry]).slack, as: UTF8.self)
-        // `<` of a message is `\u003c` in JSON; what is left of them are the marks of our own link.
-        #expect(body.components("\\u003c") == 2, "\(body)")
-        #expect(body.contains("\\u0026lt;!channel\\u0026gt;") && body.contains("`a 'tick' \\u0026lt;script\\u0026gt; next`"))
-        #expect(body.contains("\\u003chttp://x/#q=1\\u0026amp;to=2|lines\\u003e"))
-    }
-
-    @Test func `a message names ten alerts and counts the others`() {
-        let entries = (0..<13).map { ChatMessage.Entry(notice: notice(["n": "\($0)"], isResolved: true), line: nil, link: "") }
-        let body = String(decoding: ChatMessage(tenant: "t", name: "A", entries: entries).slack, as: UTF8.self)
-        #expect(body.contains("and 3 more") && body.contains("is over"))
-        let webhook = String(decoding: ChatMessage(tenant: "t", name: "A", entries: entries).webhook, as: UTF8.self)
-        #expect(webhook.contains("\"status\":\"resolved\"") && webhook.components("startsAt") == 14)
-    }
-
     @Test func `the lines behind an alert are those of its own series`() throws {
         let rule = try CompiledRule(
             {
@@ -123,21 +103,12 @@ import Testing
                 rule.labels = [Label("team", "y")]
                 return rule
             }())
-        let alert = Labels([Label("alertname", "A"), Label("shop", "north"), Label("team", "y")])
-        let lines = try #require(AlertLines(rule, alert: alert))
+        let alert = Labels([Label("shop", "north")])
+        let lines = try #require(AlertLines(rule, series: alert))
         #expect(lines.query.description == "{app=\"x\"} |= \"error\" | shop=\"north\"")
         #expect(
             lines.link(externalURL: "http://h", tenant: "t", at: 1_797_562_800_000_000_000).hasPrefix(
                 "http://h/#q=%7Bapp%3D%22x%22%7D+%7C%3D+%22error%22"))
-        #expect(AlertLines(try CompiledRule(Rule(.alert, "B", "vector(1)")), alert: alert) == nil)
-    }
-}
-
-extension String {
-    /// Parts between occurrences of a text.
-    fileprivate func components(_ text: String) -> Int {
-        var (count, rest) = (1, self[...])
-        while let range = rest.firstRange(of: text) { (count, rest) = (count + 1, rest[range.upperBound...]) }
-        return count
+        #expect(AlertLines(try CompiledRule(Rule(.alert, "B", "vector(1)")), series: alert) == nil)
     }
 }

@@ -139,25 +139,6 @@ import Testing
         )
     }
 
-    @Test func `who has not taken a notice is told again with the next evaluation`() async throws {
-        let world = World()
-        var run = try run("name: g\nrules:\n- {alert: A, expr: '\(Self.query)'}")
-        world.answer(Self.query, [("north", 1)])
-        func notices(_ time: Int64) async -> [AlertNotice] {
-            _ = await run.evaluate(at: time * Self.second, world.evaluation)
-            return run.notices(for: .alertmanager, at: time * Self.second, resendDelay: 60 * Self.second, interval: Self.second)
-        }
-        let first = await notices(1)
-        #expect(first.count == 1)
-        #expect(await notices(2).isEmpty)
-        run.undelivered(first)
-        let second = await notices(3)
-        #expect(second.count == 1)
-        run.delivered(second, at: 50 * Self.second)
-        #expect(await notices(100).isEmpty)
-        #expect(await notices(111).count == 1)
-    }
-
     @Test func `chats hear of the end only of what they heard the beginning of, and once`() async throws {
         let world = World()
         var run = try run("name: g\nrules:\n- {alert: A, expr: '\(Self.query)'}")
@@ -277,7 +258,7 @@ import Testing
         _ = await run.evaluate(at: now, world.evaluation)
         _ = run.notices(for: .alertmanager, at: now, resendDelay: .max, interval: run.group.interval)
         #expect(run.notices(for: .alertmanager, at: now + 1, resendDelay: .max, interval: run.group.interval).isEmpty)
-        let lines = try #require(AlertLines(run.rules[0].compiled, alert: Labels()))
+        let lines = try #require(AlertLines(run.rules[0].compiled, series: Labels()))
         #expect(lines.times(at: now).start == .min && !lines.link(externalURL: "", tenant: nil, at: now).isEmpty)
         let slots = EvaluationSlots(interval: .max, tenant: "a", namespace: "b", group: "c")
         #expect(slots.next(after: now) > now && slots.next(after: -now) > -now)
@@ -327,5 +308,17 @@ import Testing
         #expect(asked.withLock { $0.count } == 2, "\(asked.withLock { $0 })")
         let found = samples.map { "\($0.labels["__name__"] ?? "") \($0.labels["app"] ?? "")\($0.labels["host"] ?? "") \($0.value)" }
         #expect(found.prefix(4) == ["apps a 1.5", "apps b 5.0", "hosts  300.0", "hosts y 60.0"])
+    }
+}
+
+extension GroupRun {
+    /// What one receiver is told.
+    fileprivate mutating func notices(
+        for receiver: AlertReceiver, at time: Timestamp, resendDelay: Int64, interval: Int64, externalLabels: Labels = Labels()
+    ) -> [AlertNotice] {
+        var audience = Audience()
+        (audience.resendDelay, audience.chatResendDelay, audience.externalLabels) = (resendDelay, resendDelay, externalLabels)
+        if let name = receiver.chat { audience.chats = [Audience.Chat(name: name)] } else { audience.alertmanagers = ["a"] }
+        return notifications(for: audience, at: time, interval: interval).flatMap(\.notices)
     }
 }

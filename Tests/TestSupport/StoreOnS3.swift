@@ -1,4 +1,5 @@
 import AWS
+import Delivery
 import ObjectStores
 import Synchronization
 

@@ -6,29 +6,34 @@ enum Drawing {
         ("BuildInfo", []),
         ("LogModel", ["CShims"]),
         ("YAMLInput", ["LogModel"]),
+        ("Delivery", ["LogModel"]),
         ("HTTPTransport", ["CShims", "LogModel"]),
-        ("AWS", ["CShims", "LogModel", "HTTPTransport"]),
-        ("ObjectStores", ["CShims", "LogModel", "HTTPTransport", "AWS"]),
+        ("AWS", ["Delivery", "CShims", "LogModel", "HTTPTransport"]),
+        ("ObjectStores", ["Delivery", "CShims", "LogModel", "HTTPTransport", "AWS"]),
         ("LogParsing", ["CShims", "LogModel"]),
         ("LogQL", ["CShims", "LogModel"]),
-        ("LokiAPI", ["CShims", "LogModel", "HTTPTransport"]),
+        ("LokiAPI", ["Delivery", "CShims", "LogModel", "HTTPTransport"]),
         ("LogCatalog", ["CShims", "LogModel"]),
         ("LogStorage", ["CShims", "LogModel", "LogCatalog", "ObjectStores"]),
         ("SharedCatalog", ["CShims", "LogModel", "AWS", "ObjectStores", "LogCatalog"]),
         ("LogEngine", ["CShims", "LogModel", "LogQL", "LogStorage"]),
-        ("LogShipping", ["LogModel", "YAMLInput", "HTTPTransport", "AWS", "ObjectStores", "LogParsing", "LogQL", "LokiAPI", "LogEngine"]),
+        (
+            "LogShipping",
+            ["Delivery", "LogModel", "YAMLInput", "HTTPTransport", "AWS", "ObjectStores", "LogParsing", "LogQL", "LokiAPI", "LogEngine"]
+        ),
         ("Rules", ["LogModel", "YAMLInput", "LogQL", "LokiAPI", "LogStorage", "LogEngine"]),
         ("SigynLogging", []),
         ("WebPage", []),
         (
             "SigynServer",
             [
-                "AWS", "CShims", "HTTPTransport", "LogModel", "ObjectStores", "LogQL", "LokiAPI", "LogCatalog", "LogStorage", "LogEngine",
+                "AWS", "CShims", "Delivery", "HTTPTransport", "LogModel", "ObjectStores", "LogQL", "LokiAPI", "LogCatalog", "LogStorage",
+                "LogEngine",
                 "Rules", "SharedCatalog", "WebPage", "BuildInfo", "YAMLInput",
             ]
         ),
-        ("sigyn", ["BuildInfo", "LogModel", "LogQL", "LokiAPI", "LogCatalog", "LogStorage", "LogEngine", "SigynServer"]),
-        ("logq", ["BuildInfo", "LogModel", "LogQL", "LogEngine", "LokiAPI", "Rules"]),
+        ("sigyn", ["Delivery", "BuildInfo", "LogModel", "LogQL", "LokiAPI", "LogCatalog", "LogStorage", "LogEngine", "SigynServer"]),
+        ("logq", ["Delivery", "BuildInfo", "LogModel", "LogQL", "LogEngine", "LokiAPI", "Rules"]),
         ("logship", ["BuildInfo", "LogModel", "LogParsing", "LogShipping"]),
     ]
 

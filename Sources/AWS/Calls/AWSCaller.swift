@@ -1,3 +1,4 @@
+import Delivery
 import HTTPTransport
 import LogModel
 
@@ -75,21 +76,19 @@ final class AWSCaller: Sendable {
     ///
     /// - Returns: status and headers.
     func send(_ call: Call, into sink: Sink, isStreamed: Bool = false) throws(AWSError) -> HTTPResponse {
-        var attempt = 0
+        var failures = 0
         var hasRenewed = false
         var hasSetClock = false
         var hasBroken = false
         while true {
             let credentials = call.isSigned ? try chain.credentials() : nil
             var failure: AWSError
-            var isThrottled = false
             switch exchange(call, credentials, sink, isStreamed: isStreamed) {
             case .success(let answer):
                 if answer.isSuccess { return answer }
                 let refusal = ServiceError(answer)
                 failure = refusal.error(call.what, answer: answer)
                 failure.isAmbiguous = hasBroken
-                isThrottled = refusal.isThrottling
                 // Neither of these counts as an attempt: the first ones could not succeed.
                 if let credentials, refusal.isExpiredToken && !hasRenewed {
                     hasRenewed = true
@@ -111,14 +110,13 @@ final class AWSCaller: Sendable {
                 if !broken.isTransient { throw failure }
                 hasBroken = true
             }
-            guard
-                let pause = options.retry.pauseSeconds(
-                    after: attempt, isThrottled: isThrottled, retryAfter: failure.retryAfterSeconds, random: surroundings.random())
-            else { throw failure }
+            failures += 1
+            guard options.retry.allowsRetry(afterFailures: failures) else { throw failure }
+            let pause = options.retry.pauseSeconds(
+                afterFailures: failures, retryAfter: failure.retryAfterSeconds, random: surroundings.random())
             if let left = call.secondsLeft, left <= pause { throw failure }
             surroundings.pause(pause)
             if call.budget?.failure != nil { throw failure }
-            attempt += 1
         }
     }
 

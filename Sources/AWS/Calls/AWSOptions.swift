@@ -1,3 +1,4 @@
+import Delivery
 import HTTPTransport
 
 /// How calls are made, the same for every service.

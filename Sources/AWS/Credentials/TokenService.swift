@@ -1,3 +1,4 @@
+import Delivery
 import HTTPTransport
 import LogModel
 

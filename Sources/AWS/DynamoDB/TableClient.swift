@@ -1,3 +1,4 @@
+import Delivery
 import HTTPTransport
 import LogModel
 
@@ -99,11 +100,10 @@ public final class TableClient: Sendable {
             throttled = unprocessed.isEmpty ? 0 : throttled + 1
             if throttled == 0 { continue }
             // DynamoDB processes at least one item of each call, so the retries need no limit unless a server breaks that rule.
-            var retry = caller.options.retry
-            if unprocessed.count < part.count { retry.attemptsMax = .max }
-            guard let pause = retry.pauseSeconds(after: throttled - 1, isThrottled: true, retryAfter: nil, random: surroundings.random())
-            else { throw AWSError(.unreachable, "BatchWriteItem on \(name): no item was processed") }
-            surroundings.pause(pause)
+            guard unprocessed.count < part.count || caller.options.retry.allowsRetry(afterFailures: throttled) else {
+                throw AWSError(.unreachable, "BatchWriteItem on \(name): no item was processed")
+            }
+            surroundings.pause(caller.options.retry.pauseSeconds(afterFailures: throttled, random: surroundings.random()))
         }
     }
 

@@ -1,3 +1,4 @@
+import Delivery
 import HTTPTransport
 import LogModel
 
@@ -79,9 +80,9 @@ extension TargetOptions {
         Setting("insecure_skip_verify", .flag, \.skipsVerification, "Takes any certificate."),
     ]
 
-    private static let backoff: [Setting<Backoff>] = [
-        Setting("min", .seconds, \.minSeconds, "The pause before a batch is tried again; it doubles"),
-        Setting("max", .seconds, \.maxSeconds, "up to this."),
+    private static let backoff: [Setting<RetryPolicy>] = [
+        Setting("min", .seconds, \.baseSeconds, "The pause before a batch is tried again; it doubles"),
+        Setting("max", .seconds, \.capSeconds, "up to this."),
     ]
 }
 

@@ -8,7 +8,7 @@ public struct Batch: Sendable {
     /// For whom; empty: for the target's own tenant.
     var tenant = ""
     /// The source, so that one which meets a limit holds back no other.
-    var lane = ""
+    public var lane = ""
     /// Whether the source reads its lines again when they are not stored.
     var comesAgain = true
 

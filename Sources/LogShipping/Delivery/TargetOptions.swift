@@ -1,3 +1,4 @@
+import Delivery
 import HTTPTransport
 import LogModel
 
@@ -9,7 +10,7 @@ public struct TargetOptions: Sendable, Equatable {
     public var headers: [HTTPHeader] = []
     public var tls = TLSOptions()
     public var timeoutSeconds: Double = 30
-    public var backoff = Backoff()
+    public var backoff = RetryPolicy.unlimited()
     /// Bytes of batches held in memory for it; a source waits when there are more.
     public var memoryBytes = 8 << 20
     /// Where batches are kept on disk; nil: in memory only.

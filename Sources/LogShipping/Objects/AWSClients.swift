@@ -1,4 +1,5 @@
 import AWS
+import Delivery
 import HTTPTransport
 
 /// Clients of AWS' services for one place.

@@ -1,4 +1,5 @@
 import AWS
+import Delivery
 import LogModel
 
 /// Reads the objects that a queue's messages announce. A message is deleted once every line of its objects is stored.
@@ -41,8 +42,8 @@ final class QueueSource: Source {
                 failures += 1
                 metrics.add("logship_sqs_failures_total", [("source", name)])
                 world.say("source \(name): \(error)")
-                let pause = Backoff(minSeconds: 1, maxSeconds: 60).pause(
-                    attempt: failures, retryAfter: error.retryAfterSeconds, random: world.random())
+                let pause = RetryPolicy.unlimited(baseSeconds: 1, capSeconds: 60).pauseSeconds(
+                    afterFailures: failures, retryAfter: error.retryAfterSeconds, random: world.random())
                 let end = world.clock.now() + Int64(pause * 1e9)
                 while !isOver && world.clock.now() < end { Pause.seconds(0.1) }
             }

@@ -1,4 +1,5 @@
 import LogCatalog
+import LogModel
 import ObjectStores
 
 /// A store as a backup reads it. Servers may be changing it meanwhile.

@@ -1,4 +1,5 @@
 import Glibc
+import LogModel
 import ObjectStores
 
 /// One process at a time may use a data folder: flock on the file `lock`, which the kernel releases with the process.

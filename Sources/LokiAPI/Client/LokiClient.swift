@@ -1,3 +1,4 @@
+import Delivery
 import HTTPTransport
 import LogModel
 
@@ -15,6 +16,7 @@ public final class LokiClient {
     let timeoutMilliseconds: Int
     let transport: Transport
     private let retries: RetryPolicy
+    private let pause: (Double) -> Void
     private let client: HTTPClient
 
     /// - Parameters:
@@ -26,7 +28,7 @@ public final class LokiClient {
     /// - Throws: `badAddress`.
     public init(
         _ address: String, tenant: String? = nil, headers: [String] = [], timeoutSeconds: Double = 60, transport: Transport = Transport(),
-        retries: RetryPolicy = RetryPolicy()
+        retries: RetryPolicy = RetryPolicy(attemptsMax: 1), pause: @escaping (_ seconds: Double) -> Void = OwnThread.sleep
     ) throws(LokiClientError) {
         var address = address.contains("://") ? address : "http://" + address
         while address.hasSuffix("/") { address.removeLast() }
@@ -44,7 +46,7 @@ public final class LokiClient {
         self.address = Secret(url: address)
         self.headers = lines
         self.timeoutMilliseconds = timeoutSeconds.isFinite ? max(Int(min(timeoutSeconds, 1e6) * 1000), 1) : 60_000
-        self.retries = retries
+        (self.retries, self.pause) = (retries, pause)
         self.transport = transport
         client = HTTPClient(
             connectionsMax: 1,
@@ -150,12 +152,12 @@ public final class LokiClient {
     func exchange(
         _ method: HTTPRequest.Method, _ path: String, body: [UInt8] = [], contentType: String? = nil, headers extra: [String] = []
     ) throws(LokiClientError) -> HTTPResponse {
-        var attempt = 0
+        var failures = 0
         while true {
             do throws(LokiClientError) { return try attempted(method, path, body, contentType, extra) } catch {
-                guard error.isTransient, let delay = retries.delay(after: attempt) else { throw error }
-                retries.pause(delay)
-                attempt += 1
+                failures += 1
+                guard error.isTransient, retries.allowsRetry(afterFailures: failures) else { throw error }
+                pause(retries.pauseSeconds(afterFailures: failures, random: .random(in: 0..<1)))
             }
         }
     }

@@ -1,4 +1,5 @@
 import AWS
+import Delivery
 import HTTPTransport
 
 /// How an ``S3Store`` talks to its server.

@@ -6,16 +6,15 @@ public enum AlertmanagerBody {
     /// Alerts of one request.
     public static let alertsMax = 256
 
-    /// - Parameter notices: each with the address of its query.
-    public static func json(_ notices: [(notice: AlertNotice, generatorURL: String)]) -> [UInt8] {
+    public static func json(_ notices: [AlertNotice]) -> [UInt8] {
         var out: [UInt8] = [UInt8(ascii: "[")]
-        for (index, (notice, url)) in notices.enumerated() {
+        for (index, notice) in notices.enumerated() {
             if index > 0 { out.append(UInt8(ascii: ",")) }
             var object = JSONObject()
             if !notice.annotations.isEmpty { object.pairs("annotations", notice.annotations) }
             object.string("endsAt", milliseconds(notice.endsAt))
             object.string("startsAt", milliseconds(notice.startsAt))
-            object.string("generatorURL", url)
+            object.string("generatorURL", notice.link)
             object.pairs("labels", notice.labels.pairs)
             out += object.closed
         }

@@ -1,112 +1,157 @@
 import LogModel
 import LokiAPI
 
-/// An alert for people without an Alertmanager: a message that Slack and those who take its form understand, or plain JSON for programs.
-///
-/// Alerts are texts of users: in a message they are text, whatever they hold.
+/// A notification for people, within the limits of the service that shows it. Labels, annotations and lines stay text, whatever they hold.
 public struct ChatMessage: Sendable {
-    public struct Entry: Sendable {
-        public var notice: AlertNotice
-        /// The newest line behind it, if there is one.
-        public var line: String?
-        /// Where its lines can be seen.
-        public var link: String
+    /// The alerts that one message names; the others are counted.
+    public static let entriesMax = 10
+    /// The Unicode scalars of a line that are shown.
+    public static let lineMax = 300
 
-        public init(notice: AlertNotice, line: String?, link: String) {
-            self.notice = notice
-            self.line = line
-            self.link = link
+    /// One alert, cut to size and not yet escaped.
+    private struct Entry {
+        var isResolvedAmongFiring: Bool
+        var summary: String
+        var labels: String?
+        var line: String?
+        var link: String?
+    }
+
+    private let notices: [AlertNotice]
+    private let isBrief: Bool
+
+    /// - Parameter isBrief: only the name and the state, for a service that has rejected the full message.
+    public init(_ notices: [AlertNotice], isBrief: Bool = false) {
+        (self.notices, self.isBrief) = (notices.filter { !$0.isResolved } + notices.filter(\.isResolved), isBrief)
+    }
+
+    private var firing: Int { notices.count { !$0.isResolved } }
+
+    private func title(_ markup: ChatMarkup) -> String {
+        let name = markup.bold((notices.first?.name ?? "").cut(to: 100))
+        let reason = notices.first?.annotation(AlertNotice.reasonAnnotation).map { " (\($0))" } ?? ""
+        return firing > 0
+            ? "\u{1F525} \(name) is firing" + (notices.count > 1 ? " (\(firing))" : "") : "\u{2705} \(name) is resolved" + reason
+    }
+
+    /// - Parameter detailed: the number of entries that have their line and link.
+    private func entries(count: Int, detailed: Int, textMax: Int) -> [Entry] {
+        notices.prefix(count).enumerated().map { number, notice in
+            let summary = ["summary", "description", "message", "text"].lazy.compactMap(notice.annotation).first
+            let labels = notice.labels.pairs.filter { $0.name != "alertname" }.map { "\($0.name)=\($0.value)" }.joined(separator: ", ")
+            return Entry(
+                isResolvedAmongFiring: notice.isResolved && firing > 0,
+                summary: (summary ?? (labels.isEmpty ? "value \(GoNumber.general(notice.value))" : labels)).cut(to: textMax),
+                labels: summary == nil || labels.isEmpty ? nil : labels.cut(to: textMax),
+                line: number < detailed && !notice.isResolved ? notice.line?.cut(to: min(textMax, Self.lineMax)) : nil,
+                link: number < detailed && !notice.link.isEmpty ? notice.link : nil)
         }
     }
 
-    /// Alerts that one message names; the others are counted.
-    public static let entriesMax = 10
-    private static let lineMax = 300
-    private static let textMax = 1000
-
-    public var tenant: String
-    public var name: String
-    public var entries: [Entry]
-
-    public init(tenant: String, name: String, entries: [Entry]) {
-        self.tenant = tenant
-        self.name = name
-        self.entries = entries
+    /// Returns the most complete rendering that fits. Details go before alerts do, and the first alert keeps its details longest.
+    private func fitted<Body>(_ render: ([Entry]) -> Body, fits: (Body) -> Bool) -> Body {
+        let count = isBrief ? 0 : min(notices.count, Self.entriesMax)
+        let counts = stride(from: count, to: 0, by: -1)
+        let layouts =
+            counts.map { (count, $0, 1000) } + [(count, 1, 300)] + counts.map { ($0, 1, 100) } + counts.map { ($0, 0, 100) }
+        for (count, detailed, textMax) in layouts {
+            let body = render(entries(count: count, detailed: detailed, textMax: textMax))
+            if fits(body) { return body }
+        }
+        return render([])
     }
 
-    /// `{"text":"…"}` with Slack's marks: `*bold*`, `` `code` ``, `<url|text>`.
+    private func footer(_ shown: Int) -> String? { shown > 0 && shown < notices.count ? "\u{2026} and \(notices.count - shown) more" : nil }
+
+    /// - Parameter lengthMax: in UTF-8 bytes, which no service's count of characters exceeds.
+    func text(_ markup: ChatMarkup, lengthMax: Int) -> String {
+        fitted { entries in
+            let lines = entries.flatMap { entry in
+                let parts = [markup.text(entry.summary), entry.labels.map(markup.code), entry.link.map(markup.link)].compactMap(\.self)
+                return ["\u{2022} " + (entry.isResolvedAmongFiring ? "\u{2705} resolved: " : "") + parts.joined(separator: "  ")]
+                    + [entry.line.map(markup.code)].compactMap(\.self)
+            }
+            return ([title(markup)] + lines + [footer(entries.count)].compactMap(\.self)).joined(separator: "\n")
+        } fits: {
+            $0.utf8.count <= lengthMax
+        }
+    }
+
+    /// Many services accept this form. Its limit is the lowest of theirs, Discord's.
     public var slack: [UInt8] {
         var object = JSONObject()
-        object.string("text", text)
+        object.string("text", text(.slack, lengthMax: 2000))
+        object.bool("unfurl_links", false)
+        object.bool("unfurl_media", false)
         return object.closed
     }
 
-    private var text: String {
-        let firing = entries.count { !$0.notice.isResolved }
-        var lines: [String] = []
-        lines.append(
-            firing > 0
-                ? "\u{1F525} *\(Self.escaped(name))* is firing" + (entries.count > 1 ? " (\(firing))" : "")
-                : "\u{2705} *\(Self.escaped(name))* is over")
-        for entry in entries.prefix(Self.entriesMax) {
-            let notice = entry.notice
-            let state = notice.isResolved && firing > 0 ? "\u{2705} over: " : ""
-            let summary = ["summary", "description", "message", "text"].lazy.compactMap { name in
-                notice.annotations.first { $0.name == name }
-            }
-            .first?.value
-            let labels = notice.labels.pairs.filter { $0.name != "alertname" }.map { "\($0.name)=\($0.value)" }.joined(separator: ", ")
-            var line =
-                "\u{2022} " + state
-                + Self.escaped(Self.cut(summary ?? (labels.isEmpty ? "value \(GoNumber.general(notice.value))" : labels), Self.textMax))
-            if summary != nil, !labels.isEmpty { line += "  _\(Self.escaped(Self.cut(labels, Self.textMax)))_" }
-            lines.append(line + "  <\(Self.escaped(entry.link))|lines>")
-            if !notice.isResolved, let shown = entry.line {
-                let code = Self.cut(shown, Self.lineMax).map { $0 == "`" ? "'" : $0.isNewline ? " " : $0 }
-                lines.append("`" + Self.escaped(String(code)) + "`")
-            }
-        }
-        if entries.count > Self.entriesMax { lines.append("\u{2026} and \(entries.count - Self.entriesMax) more") }
-        return lines.joined(separator: "\n")
-    }
-
-    /// The three characters that mean something in Slack's texts; nobody can be called (`<!channel>`) or linked by a log line.
-    private static func escaped(_ text: String) -> String {
-        text.reduce(into: "") { out, character in
-            switch character {
-            case "&": out += "&amp;"
-            case "<": out += "&lt;"
-            case ">": out += "&gt;"
-            default: out.append(character)
-            }
-        }
-    }
-
-    private static func cut(_ text: String, _ count: Int) -> String { text.count > count ? text.prefix(count) + "\u{2026}" : text }
-
-    /// For programs: the fields that Alertmanager's webhooks have, and `line`.
-    public var webhook: [UInt8] {
-        let isFiring = entries.contains { !$0.notice.isResolved }
+    public var discord: [UInt8] {
         var object = JSONObject()
-        object.string("version", "4")
-        object.string("status", isFiring ? "firing" : "resolved")
-        object.string("receiver", "sigyn")
-        object.string("tenant", tenant)
-        object.pairs("groupLabels", [Label("alertname", name)])
-        var alerts: [[UInt8]] = []
-        for entry in entries {
-            var alert = JSONObject()
-            alert.string("status", entry.notice.isResolved ? "resolved" : "firing")
-            alert.pairs("labels", entry.notice.labels.pairs)
-            alert.pairs("annotations", entry.notice.annotations)
-            alert.string("startsAt", TimeText.rfc3339(entry.notice.startsAt))
-            alert.string("endsAt", TimeText.rfc3339(entry.notice.endsAt))
-            alert.string("generatorURL", entry.link)
-            alert.string("value", GoNumber.general(entry.notice.value))
-            if let line = entry.line { alert.string("line", line) }
-            alerts.append(alert.closed)
-        }
-        object.raw("alerts", [UInt8(ascii: "[")] + alerts.joined(separator: [UInt8(ascii: ",")]) + [UInt8(ascii: "]")])
+        object.string("content", text(.markdown, lengthMax: 2000))
+        object.object("allowed_mentions") { $0.strings("parse", []) }
+        // SUPPRESS_EMBEDS
+        object.int("flags", 4)
         return object.closed
+    }
+
+    public var mattermost: [UInt8] {
+        var object = JSONObject()
+        object.string("text", text(.markdown, lengthMax: 4000))
+        return object.closed
+    }
+
+    /// An Adaptive Card for a Teams workflow, whose limit is 28 KB. A `TextRun`, unlike a `TextBlock`, has no Markdown.
+    public var teams: [UInt8] {
+        func run(_ text: String, _ more: (name: String, value: JSONValue)...) -> JSONValue {
+            .members([("type", .text("TextRun")), ("text", .text(ChatMarkup.inert(text)))] + more)
+        }
+        func block(_ runs: JSONValue?...) -> JSONValue {
+            .members([("type", .text("RichTextBlock")), ("inlines", .array(runs.compactMap(\.self)))])
+        }
+        return fitted { entries in
+            var body = [block(run(title(.plain), ("weight", .text("Bolder"))))]
+            for entry in entries {
+                // The action needs an absolute address.
+                let action = entry.link.flatMap {
+                    $0.hasPrefix("http") ? JSONValue.members([("type", .text("Action.OpenUrl")), ("url", .text($0))]) : nil
+                }
+                body.append(
+                    block(
+                        run((entry.isResolvedAmongFiring ? "\u{2705} resolved: " : "") + entry.summary + "  "),
+                        entry.labels.map { run($0 + "  ", ("isSubtle", .boolean(true))) }, action.map { run("lines", ("selectAction", $0)) }
+                    ))
+                if let line = entry.line { body.append(block(run(line, ("fontType", .text("Monospace"))))) }
+            }
+            if let footer = footer(entries.count) { body.append(block(run(footer))) }
+            let card = JSONValue.members([
+                ("$schema", .text("http://adaptivecards.io/schemas/adaptive-card.json")), ("type", .text("AdaptiveCard")),
+                ("version", .text("1.2")), ("body", .array(body)), ("msteams", .members([("width", .text("Full"))])),
+            ])
+            let attachment = JSONValue.members([("contentType", .text("application/vnd.microsoft.card.adaptive")), ("content", card)])
+            return Array(JSONValue.members([("type", .text("message")), ("attachments", .array([attachment]))]).text.utf8)
+        } fits: {
+            $0.count <= 20_000
+        }
+    }
+
+    /// The parameters of SNS's `Publish`. A subject is less than 100 characters of printable ASCII, and an SMS at most 1,600 bytes.
+    public var sns: [(name: String, value: String)] {
+        let name = (notices.first?.name ?? "").unicodeScalars.prefix(70).map { (0x20...0x7E).contains($0.value) ? String($0) : "?" }
+            .joined()
+        var message = JSONObject()
+        message.string("default", text(.plain, lengthMax: 32_000))
+        message.string("sms", text(.plain, lengthMax: 600))
+        return [
+            ("Subject", (firing > 0 ? "[FIRING:\(firing)] " : "[RESOLVED] ") + name), ("MessageStructure", "json"),
+            ("Message", String(decoding: message.closed, as: UTF8.self)),
+        ]
+    }
+}
+
+extension String {
+    /// By Unicode scalars: one character may have any number of them.
+    public func cut(to count: Int) -> String {
+        unicodeScalars.dropFirst(count).isEmpty ? self : String(String.UnicodeScalarView(unicodeScalars.prefix(count))) + "\u{2026}"
     }
 }

@@ -28,7 +28,7 @@ struct YAMLText {
     static func scalar(_ text: String) -> String {
         if isOther(text) || !text.unicodeScalars.allSatisfy(isPrintable) { return doubleQuoted(text) }
         if mayBePlain(text) { return text }
-        return "'" + text.flatMap { $0 == "'" ? ["'", "'"] : [$0] } + "'"
+        return "'" + text.unicodeScalars.map { $0 == "'" ? "''" : String($0) }.joined() + "'"
     }
 
     private static func mayBeBlock(_ text: String) -> Bool {
@@ -47,7 +47,7 @@ struct YAMLText {
     private static func mayBePlain(_ text: String) -> Bool {
         let bytes = Array(text.utf8)
         guard let first = bytes.first, first != 0x20, bytes.last != 0x20 else { return false }
-        if text.hasPrefix("---") || text.hasPrefix("...") { return false }
+        if bytes.starts(with: "---".utf8) || bytes.starts(with: "...".utf8) { return false }
         if "#,[]{}&*!|>'\"%@`".utf8.contains(first) { return false }
         if "-?:".utf8.contains(first), bytes.count == 1 || bytes[1] == 0x20 { return false }
         for (at, byte) in bytes.enumerated() {

@@ -31,6 +31,8 @@ public struct Alert: Equatable, Sendable {
 
     /// With `alertname`, without external labels.
     public var labels: Labels
+    /// Of the query's series, before the rule has changed them.
+    var series = Labels()
     /// Sorted by name.
     public var annotations: [Label]
     public var value: Double
@@ -54,6 +56,18 @@ public struct Alert: Equatable, Sendable {
 
     /// For so long it is told that an alert is over: who was away hears it too.
     static let resolvedAge: Int64 = 15 * 60 * .nanosecondsPerSecond
+
+    /// Whether the receiver has been told of its current state.
+    func isKnown(to receiver: AlertReceiver) -> Bool { toldAt[receiver].map { $0 >= resolvedAt ?? .min } ?? false }
+
+    /// Returns it as resolved, if a chat believes that it fires. An Alertmanager lets it expire instead, as with Loki.
+    func abandoned(at time: Timestamp, reason: String) -> Alert? {
+        guard state == .firing, toldAt.keys.contains(where: { $0.chat != nil }) else { return nil }
+        var ended = self
+        (ended.state, ended.resolvedAt) = (.resolved, time)
+        ended.annotations = (annotations + [Label(AlertNotice.reasonAnnotation, reason)]).sorted()
+        return ended
+    }
 
     /// Whether it is time to tell of it.
     func isDue(for receiver: AlertReceiver, at time: Timestamp, resendDelay: Int64) -> Bool {

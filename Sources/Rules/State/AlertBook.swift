@@ -4,6 +4,8 @@ import LogModel
 struct AlertBook: Equatable, Sendable {
     /// By their labels.
     private(set) var alerts: [Labels: Alert] = [:]
+    /// Those that have left without resolving, until the group takes them.
+    var abandoned: [Alert] = []
 
     init(_ alerts: [Alert] = []) {
         for alert in alerts { self.alerts[alert.labels] = alert }
@@ -15,7 +17,7 @@ struct AlertBook: Equatable, Sendable {
     mutating func take(_ found: [Alert], at time: Timestamp, pendingTime: Int64, keepFiringTime: Int64) -> Int {
         for alert in found {
             if var known = alerts[alert.labels], known.state != .resolved {
-                known.value = alert.value
+                (known.value, known.series) = (alert.value, alert.series)
                 known.annotations = alert.annotations
                 known.missingSince = nil
                 alerts[alert.labels] = known
@@ -62,11 +64,15 @@ struct AlertBook: Equatable, Sendable {
 
     var all: [Alert] { alerts.values.sorted { $0.labels < $1.labels } }
 
-    mutating func clear() { alerts = [:] }
+    mutating func clear(at time: Timestamp, reason: String) {
+        abandoned += all.compactMap { $0.abandoned(at: time, reason: reason) }
+        alerts = [:]
+    }
 
-    /// A rule that now waits longer has alerts that fire too early: they wait again, and nobody is told.
+    /// A rule that now waits longer has alerts that fire too early: they wait again.
     mutating func waitAgain(at time: Timestamp, pendingTime: Int64) {
         for (labels, alert) in alerts where alert.state == .firing && time.saturatingSubtract(alert.activeAt) < pendingTime {
+            if let ended = alert.abandoned(at: time, reason: "the rule was changed") { abandoned.append(ended) }
             alerts[labels]?.state = .pending
             alerts[labels]?.firedAt = nil
             alerts[labels]?.toldAt = [:]

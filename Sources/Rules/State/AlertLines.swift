@@ -7,21 +7,21 @@ public struct AlertLines: Equatable, Sendable {
     /// Of the range that is counted, and how far it lies back; nanoseconds.
     public var range: Int64
     public var offset: Int64
+    /// False where the query's lines may belong to another alert.
+    public var isExact: Bool
 
     /// Nil where the rule reads no lines.
     ///
-    /// - Parameter alert: labels of the alert; those that the rule has set are no labels of lines.
-    public init?(_ rule: CompiledRule, alert: Labels) {
-        guard case .metric(let metric) = rule.query, let aggregation = Self.first(metric) else { return nil }
-        query = aggregation.log
-        range = aggregation.range
-        offset = aggregation.offset
+    /// - Parameter series: the labels that the rule's query has returned.
+    public init?(_ rule: CompiledRule, series: Labels) {
+        guard case .metric(let metric) = rule.query, let source = Self.source(of: metric) else { return nil }
+        (query, range, offset, isExact) = (source.range.log, source.range.range, source.range.offset, source.isExact)
         // What is missing has no lines.
-        if aggregation.operation == .absentOverTime { return }
-        let own = Set(rule.rule.labels.map(\.name) + ["alertname"])
+        if source.range.operation == .absentOverTime { return }
         let known = Set(query.matchers.filter { $0.operation == .equal }.map(\.name))
-        for label in alert.pairs where !own.contains(label.name) && !known.contains(label.name) {
-            query.stages.append(.labelFilter(.string(Matcher(label.name, .equal, label.value))))
+        // A series that lacks a label of the grouping has only the lines that lack it, too.
+        for name in source.grouped.union(series.pairs.map(\.name)).subtracting(known).subtracting(source.replaced).sorted() {
+            query.stages.append(.labelFilter(.string(Matcher(name, .equal, series[name] ?? ""))))
         }
     }
 
@@ -36,14 +36,40 @@ public struct AlertLines: Equatable, Sendable {
         return TimeRange(start: earlier(end, range), end: min(end, .max - 1) + 1)
     }
 
-    private static func first(_ query: MetricQuery) -> RangeAggregation? {
-        switch query {
-        case .range(let aggregation): aggregation
-        case .vector(let aggregation): first(aggregation.inner)
-        case .binary(let operation): first(operation.left) ?? first(operation.right)
-        case .labelReplace(let replace): first(replace.inner)
-        case .literal, .constantVector: nil
+    private struct Source {
+        var range: RangeAggregation
+        /// The labels that a `by` keeps up to the result, and those that `label_replace` writes.
+        var grouped = Set<String>()
+        var replaced = Set<String>()
+        var isExact = true
+
+        mutating func group(_ grouping: Grouping?) {
+            if grouping?.without == true { grouped.subtract(grouping?.labels ?? []) } else { grouped = Set(grouping?.labels ?? []) }
         }
+    }
+
+    private static func source(of query: MetricQuery) -> Source? {
+        var found: Source?
+        switch query {
+        case .range(let aggregation):
+            found = Source(range: aggregation)
+            found?.group(aggregation.grouping)
+        case .vector(let aggregation):
+            found = source(of: aggregation.inner)
+            // `topk` and `sort` keep all labels.
+            if aggregation.parameter == nil && ![.sort, .sortDesc].contains(aggregation.operation) { found?.group(aggregation.grouping) }
+        case .binary(let operation):
+            let (left, right) = (source(of: operation.left), source(of: operation.right))
+            found = left ?? right
+            if operation.op == .or, let right, right.range.log != left?.range.log { found?.isExact = left == nil }
+            if operation.matching != nil && !operation.op.isSetOperation { found?.grouped = [] }
+        case .labelReplace(let replace):
+            found = source(of: replace.inner)
+            found?.replaced.insert(replace.destination)
+            found?.isExact = false
+        case .literal, .constantVector: break
+        }
+        return found
     }
 
     /// The server's own page with these lines.

@@ -11,7 +11,14 @@ extension GroupRun {
         var object = JSONObject()
         object.int("v", 1)
         object.int("time", Int(lastTime))
+        // What changes with every evaluation comes first, so that a shared catalog stores only that.
+        let timings = [(evaluatedAt, seconds)] + rules.map { ($0.evaluatedAt, $0.seconds) }
+        object.raw("timings", Self.list(timings.map { Array("[\($0.map(String.init) ?? "null"),\($1)]".utf8) }))
+        if let outbox = outbox.json { object.raw("outbox", outbox) }
         object.raw("rules", Self.list(rules.map(\.memory)))
+        for (name, alerts) in [("abandoned", abandoned), ("self", selfAlerts.all)] where !alerts.isEmpty {
+            object.raw(name, Self.list(alerts.map(\.memory)))
+        }
         if !orphans.isEmpty { object.raw("orphans", Self.list(orphans.sorted().map(Self.object))) }
         return String(decoding: object.closed, as: UTF8.self)
     }
@@ -34,6 +41,7 @@ extension GroupRun {
         var time: Timestamp?
         var known: [RuleMemory] = []
         var orphans: Set<Labels> = []
+        var (timings, outbox, abandoned, selfAlerts) = (JSONValue.null, NotificationOutbox(), [Alert](), [Alert]())
         try reader.openObject()
         while let key = try reader.nextKey() {
             switch key {
@@ -41,13 +49,21 @@ extension GroupRun {
             case "time": time = Int64(try reader.int())
             case "rules":
                 try reader.openArray()
-                while try reader.nextElement() { known.append(try RuleMemory(&reader)) }
+                while try reader.nextElement() { known.append(try RuleMemory(&reader, number: known.count)) }
+            case "timings": timings = try JSONValue(next: &reader)
+            case "outbox": outbox = try NotificationOutbox(JSONValue(next: &reader))
+            case "abandoned": abandoned = try RuleMemory.alerts(&reader)
+            case "self": selfAlerts = try RuleMemory.alerts(&reader)
             case "orphans": orphans = Set(try RuleMemory.sets(&reader))
             default: try reader.skip()
             }
         }
         try reader.end()
-        lastTime = time
+        func timing(_ number: Int) -> (Timestamp?, Double) {
+            (timings[number]?[0]?.integer, timings[number]?[1].flatMap { Double($0.text) } ?? 0)
+        }
+        (lastTime, self.outbox, self.abandoned, self.selfAlerts) = (time, outbox, abandoned, AlertBook(selfAlerts))
+        (evaluatedAt, seconds) = timing(0)
         for index in rules.indices {
             let rule = rules[index].rule
             let found = known.firstIndex { $0.kind == rule.kind.rawValue && $0.name == rule.name && $0.labels == Labels(rule.labels) }
@@ -55,7 +71,11 @@ extension GroupRun {
             let memory = known.remove(at: found)
             rules[index].book = AlertBook(memory.alerts)
             rules[index].series = memory.series
+            let (start, seconds) = timing(memory.number + 1)
+            (rules[index].evaluatedAt, rules[index].seconds, rules[index].lastError) = (start, seconds, memory.error ?? "")
+            rules[index].health = start == nil ? .unknown : memory.error == nil ? .ok : .err
         }
+        abandon(known.flatMap(\.alerts), at: time ?? 0)
         self.orphans = known.reduce(into: orphans) { $0.formUnion($1.series) }
     }
 }
@@ -66,6 +86,7 @@ extension RuleRun {
         object.string("kind", rule.kind.rawValue)
         object.string("name", rule.name)
         object.pairs("labels", rule.labels)
+        if health == .err { object.string("error", lastError) }
         if !book.all.isEmpty { object.raw("alerts", GroupRun.list(book.all.map(\.memory))) }
         if !series.isEmpty { object.raw("series", GroupRun.list(series.sorted().map(GroupRun.object))) }
         return object.closed
@@ -77,6 +98,7 @@ extension Alert {
         var object = JSONObject()
         object.pairs("labels", labels.pairs)
         object.pairs("annotations", annotations)
+        object.pairs("of", series.pairs)
         // A text: JSON has no word for NaN.
         object.string("value", "\(value)")
         object.string("state", state.rawValue)
@@ -94,6 +116,7 @@ extension Alert {
         while let key = try reader.nextKey() {
             switch key {
             case "labels": labels = Labels(try RuleMemory.pairs(&reader))
+            case "of": series = Labels(try RuleMemory.pairs(&reader))
             case "annotations": annotations = try RuleMemory.pairs(&reader)
             case "value": value = Double(try reader.string()) ?? .nan
             case "state": state = State(rawValue: try reader.string()) ?? .pending
@@ -110,26 +133,35 @@ extension Alert {
 
 /// One rule of a group's memory.
 private struct RuleMemory {
+    let number: Int
+    var error: String?
     var kind = ""
     var name = ""
     var labels = Labels()
     var alerts: [Alert] = []
     var series: Set<Labels> = []
 
-    init(_ reader: inout JSONReader) throws(FormatError) {
+    init(_ reader: inout JSONReader, number: Int) throws(FormatError) {
+        self.number = number
         try reader.openObject()
         while let key = try reader.nextKey() {
             switch key {
             case "kind": kind = try reader.string()
             case "name": name = try reader.string()
             case "labels": labels = Labels(try Self.pairs(&reader))
-            case "alerts":
-                try reader.openArray()
-                while try reader.nextElement() { alerts.append(try Alert(&reader)) }
+            case "error": error = try reader.string()
+            case "alerts": alerts = try Self.alerts(&reader)
             case "series": series = Set(try Self.sets(&reader))
             default: try reader.skip()
             }
         }
+    }
+
+    static func alerts(_ reader: inout JSONReader) throws(FormatError) -> [Alert] {
+        var alerts: [Alert] = []
+        try reader.openArray()
+        while try reader.nextElement() { alerts.append(try Alert(&reader)) }
+        return alerts
     }
 
     static func pairs(_ reader: inout JSONReader) throws(FormatError) -> [Label] {

@@ -5,23 +5,36 @@ import LogQL
 ///
 ///     var run = try GroupRun(group)
 ///     let samples = await run.evaluate(at: time, evaluation)      // for remote write
-///     let notices = run.notices(at: time, resendDelay: delay, interval: interval)
+///     run.outbox.add(run.notifications(for: audience, at: time, interval: interval))
 public struct GroupRun: Sendable {
     public let group: RuleGroup
     public internal(set) var rules: [RuleRun]
     /// When its last evaluation began, by the clock.
-    public private(set) var evaluatedAt: Timestamp?
-    public private(set) var seconds = 0.0
+    public internal(set) var evaluatedAt: Timestamp?
+    public internal(set) var seconds = 0.0
     /// The time that was last evaluated.
     public internal(set) var lastTime: Timestamp?
     /// Series of rules that are gone: they end with the next evaluation.
     var orphans: Set<Labels> = []
+    /// Alerts that have left without resolving, until chats are told.
+    var abandoned: [Alert] = []
+    /// See ``watchRules(namespace:at:interval:)``.
+    var selfAlerts = AlertBook()
+    public var outbox = NotificationOutbox()
 
     /// - Throws: ``RuleMistake`` for a rule that could not have been read.
     public init(_ group: RuleGroup) throws(RuleMistake) {
         self.group = group
         rules = try group.rules.map { rule throws(RuleMistake) in RuleRun(try CompiledRule(rule, groupLabels: group.labels)) }
     }
+
+    /// A group without rules.
+    public init(empty name: String) { (group, rules) = (RuleGroup(name: name), []) }
+
+    /// The same rules before their first evaluation.
+    public var reset: GroupRun { GroupRun(group, rules.map { RuleRun($0.compiled) }) }
+
+    private init(_ group: RuleGroup, _ rules: [RuleRun]) { (self.group, self.rules) = (group, rules) }
 
     /// Evaluates the rules one after the other; one that fails does not keep the next from it.
     ///
@@ -36,6 +49,7 @@ public struct GroupRun: Sendable {
         orphans = []
         for index in rules.indices {
             let found = await rules[index].evaluate(at: time, offset: group.queryOffset, limit: group.limit, evaluation)
+            abandoned += exchange(&rules[index].book.abandoned, with: [])
             guard let found else { continue }
             let now = Set(found.map(\.labels))
             ended.formUnion(rules[index].series.subtracting(now))
@@ -53,18 +67,36 @@ public struct GroupRun: Sendable {
         return samples
     }
 
-    /// What ends when the group is taken away.
-    public func ends(at time: Timestamp) -> [RecordedSample] {
-        rules.reduce(into: orphans) { $0.formUnion($1.series) }.sorted().map { RecordedSample(endOf: $0, at: time) }
+    /// The labels of its pending and firing alerts, including those about its own failures.
+    public var activeLabels: [Labels] { (rules.flatMap(\.alerts) + selfAlerts.active).map(\.labels) }
+
+    /// Whether alerts have appeared, changed their state or gone, or rules have begun or ceased to fail.
+    public func differsInState(from other: GroupRun) -> Bool {
+        !rules.elementsEqual(other.rules) {
+            $0.health == $1.health && $0.book.alerts.mapValues(\.state) == $1.book.alerts.mapValues(\.state)
+        }
+    }
+
+    /// The series of removed rules get no end marks.
+    public mutating func forgetEndedSeries() { orphans = [] }
+
+    /// Evaluations before now are not backfilled.
+    public mutating func forgetLastTime() { lastTime = nil }
+
+    mutating func abandon(_ alerts: [Alert], at time: Timestamp) {
+        abandoned += alerts.compactMap { $0.abandoned(at: time, reason: "the rule was changed or removed") }
     }
 
     /// Takes the place of an older version of the group: rules of the same name and labels go on where they were.
     public mutating func inherit(_ old: GroupRun, at time: Timestamp) {
         var left = old.rules
+        (abandoned, selfAlerts, outbox) = (old.abandoned, old.selfAlerts, old.outbox)
         for index in rules.indices {
             guard let known = left.firstIndex(where: { rules[index].isSuccessor(of: $0) }) else { continue }
             rules[index].inherit(left.remove(at: known), at: time)
+            abandoned += exchange(&rules[index].book.abandoned, with: [])
         }
+        abandon(left.flatMap(\.alerts), at: time)
         orphans = left.reduce(into: old.orphans) { $0.formUnion($1.series) }
         evaluatedAt = old.evaluatedAt
         seconds = old.seconds

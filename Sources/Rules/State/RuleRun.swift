@@ -8,12 +8,12 @@ public struct RuleRun: Sendable {
     }
 
     public let compiled: CompiledRule
-    public private(set) var health = Health.unknown
+    public internal(set) var health = Health.unknown
     /// "" while it is well.
-    public private(set) var lastError = ""
+    public internal(set) var lastError = ""
     /// When its last evaluation began, by the clock.
-    public private(set) var evaluatedAt: Timestamp?
-    public private(set) var seconds = 0.0
+    public internal(set) var evaluatedAt: Timestamp?
+    public internal(set) var seconds = 0.0
     var book = AlertBook()
     /// What the last evaluation without an error has written.
     var series: Set<Labels> = []
@@ -135,10 +135,11 @@ public struct RuleRun: Sendable {
                 try Budget.check()
             } catch { throw Failure("rule evaluation failed: \(error)") }
             alerts.append(Alert(labels: labels, annotations: annotations, value: sample.value, activeAt: time))
+            alerts[alerts.count - 1].series = sample.labels
         }
         let active = book.take(alerts, at: time, pendingTime: rule.pendingTime, keepFiringTime: rule.keepFiringTime)
         if limit > 0, active > limit {
-            book.clear()
+            book.clear(at: time, reason: "the rule has exceeded its limit")
             throw Failure("exceeded limit of \(limit) with \(active) alerts")
         }
         return book.active.flatMap { stateSamples(of: $0, at: time.saturatingSubtract(offset)) }

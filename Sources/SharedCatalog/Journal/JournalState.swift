@@ -120,7 +120,7 @@ public struct JournalState: Equatable, Sendable {
         for id in entry.removingDeletes { deletes[id] = nil }
         for record in entry.rules.putting { groups[record.key] = record }
         for key in entry.rules.removing { (groups[key], memories[key]) = (nil, nil) }
-        memories.merge(entry.rules.remembering) { $1 }
+        for (key, text) in entry.rules.remembering { memories[key] = text.isEmpty ? nil : text }
         for (key, edit) in entry.stateEdits { memories[key] = memories[key].flatMap(edit.applied) }
         if entry.isClosing { isClosed = true }
     }

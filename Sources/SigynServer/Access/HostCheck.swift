@@ -1,5 +1,6 @@
 import Glibc
 import HTTPTypes
+import LogModel
 import Logging
 import LokiAPI
 import NIOCore
@@ -95,7 +96,7 @@ final class HostCheck: Sendable {
         return request.header("Via") != nil || isForwarded && isSecure
     }
 
-    private static var machineName: String {
+    static var machineName: String {
         var name = [CChar](repeating: 0, count: 256)
         gethostname(&name, name.count - 1)
         return String(decoding: name.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)

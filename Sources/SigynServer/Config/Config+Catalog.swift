@@ -1,4 +1,5 @@
 import AWS
+import Delivery
 import LogCatalog
 import LogModel
 import ObjectStores

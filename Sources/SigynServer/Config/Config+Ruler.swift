@@ -11,6 +11,7 @@ extension Config {
         public var alertmanagerURL: [Secret] = []
         public var remoteWriteURL = Secret("")
         public var chatURL = Secret("")
+        public var snsTopicARN = ""
         public var chatResendDelay: Int64 = 4 * 3600 * .nanosecondsPerSecond
         public var receiversFile = ""
         public var directory = ""
@@ -19,5 +20,28 @@ extension Config {
         public var queueMax = 1 << 30
         public var catchUpMax: Int64 = 3600 * .nanosecondsPerSecond
         public var catchUpDelay: Int64 = 10 * .nanosecondsPerSecond
+    }
+}
+
+extension Config.Ruler {
+    /// `external_url` without a slash at its end.
+    var externalBase: String { externalURL.hasSuffix("/") ? String(externalURL.dropLast()) : externalURL }
+
+    var externalLabelSet: Labels {
+        Labels(
+            externalLabels.map { text in
+                let name = text.prefix { $0 != "=" }
+                return Label(String(name), String(text.dropFirst(name.count + 1)))
+            })
+    }
+}
+
+extension Config {
+    /// The address of the web UI in notifications.
+    var pageURL: String {
+        guard ruler.externalURL.isEmpty else { return ruler.externalBase }
+        let scheme = tls.certificateFile.isEmpty ? "http://" : "https://"
+        guard let listen = ListenAddress(server.listen), ["0.0.0.0", "::", ""].contains(listen.host) else { return scheme + server.listen }
+        return "\(scheme)\(HostCheck.machineName):\(listen.port)"
     }
 }

@@ -14,10 +14,13 @@ extension SettingsTable {
             meaning: "How often that folder is looked at. Rules set over HTTP count at once, which takes Loki up to its 1m."),
         Setting(
             key: "ruler.chat_url", kind: .url(\.ruler.chatURL, isWebhook: true),
-            meaning: "Webhook of a chat that takes Slack's messages: alerts go there without an Alertmanager. See docs/alerting.md."),
+            meaning: "Webhook of Slack, Discord, Mattermost, Teams or a compatible chat that gets alerts. See docs/alerting.md."),
+        Setting(
+            key: "ruler.sns_topic_arn", kind: .optionalPath(\.ruler.snsTopicARN),
+            meaning: "ARN of an Amazon SNS topic that gets alerts, for e-mail and SMS."),
         Setting(
             key: "ruler.chat_resend_delay", kind: .duration(\.ruler.chatResendDelay, in: 0...Int64.max),
-            meaning: "Chats hear again of an alert that goes on after so long."),
+            meaning: "Interval at which a firing alert is repeated to chats, webhooks and SNS."),
         Setting(
             key: "ruler.alertmanager_url", kind: .urls(\.ruler.alertmanagerURL),
             meaning: "Alertmanagers: each gets every alert, at `/api/v2/alerts` below its address."),

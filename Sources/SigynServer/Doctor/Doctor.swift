@@ -62,7 +62,7 @@ public struct Doctor {
             check("credentials, \(config.auth.credentialsFile)") { () throws(ConfigError) in _ = try AccessControl(config, log: log) }
         }
         if !config.ruler.receiversFile.isEmpty {
-            check("receivers of alerts, \(config.ruler.receiversFile)") { () throws(ConfigError) in _ = try Receivers(config.ruler) }
+            check("receivers of alerts, \(config.ruler.receiversFile)") { () throws(ConfigError) in _ = try [Receiver](config.ruler) }
         }
     }
 

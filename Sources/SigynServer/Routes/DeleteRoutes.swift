@@ -13,7 +13,10 @@ enum DeleteRoutes {
         // The words of a Loki that keeps everything, which clients know.
         guard services.config.deletes.enabled else { throw APIError(400, "Retention is not enabled") }
         let tenant = try call.tenant()
-        if [.get, .delete].contains(call.request.method) { try await services.readCatalog() }
+        if [.get, .delete].contains(call.request.method) {
+            // While the catalog is unavailable, the list is the last known one.
+            do { try await services.readCatalog() } catch { if call.request.method == .delete { throw error } }
+        }
         switch call.request.method {
         case .get:
             return Reply(.ok, contentType: DeleteResponses.contentType, body: .bytes(DeleteResponses.list(services.deletes.list(tenant))))

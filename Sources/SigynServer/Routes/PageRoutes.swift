@@ -1,11 +1,25 @@
 import HTTPTypes
+import LogModel
+import LokiAPI
 
 /// The page for browsers. Nothing in its files is secret: whoever may read logs is asked when the page asks for them.
 enum PageRoutes {
     static let all = [
         Route("/", [.get, .head], .status, .always) { await file("index.html", $0) },
         Route("/ui/*", [.get, .head], .status, .always) { await file($0.name, $0) },
+        Route("/explore", [.get, .head], .status, .always) { try explore($0) },
     ]
+
+    /// Alerts link to Grafana's Explore page below `ruler.external_url`, as Loki's do. Where that address is this server's, the web UI shows the
+    /// query.
+    private static func explore(_ call: Call) throws -> Reply {
+        guard call.server.loaded.config.server.page else { return .notFound }
+        let state = Result { try JSONValue(parsing: call.form()["left"] ?? "") }
+        guard case .success(let left) = state, let query = left["queries"]?[0]?["expr"]?.string else {
+            return Reply(.found, headers: [.location: "./"])
+        }
+        return Reply(.found, headers: [.location: "./#q=" + URLEscape.escaped(query)])
+    }
 
     /// Whatever a log line says, the page runs no script but its own, and speaks with nobody but this server.
     private static let policy = [

@@ -14,7 +14,8 @@ struct RouteTable: Sendable {
     /// Every route there is.
     static let all =
         (StatusRoutes.all + RingRoutes.all).needing(.admin) + PushRoutes.all.needing(.push)
-        + (QueryRoutes.all + TailRoutes.all + LabelRoutes.all + VolumeRoutes.all + DrilldownRoutes.all + RuleRoutes.all + LegacyRoutes.all)
+        + (QueryRoutes.all + TailRoutes.all + LabelRoutes.all + VolumeRoutes.all + DrilldownRoutes.all + RuleRoutes.all + AlertingRoutes.all
+        + LegacyRoutes.all)
         .needing(.read) + DeleteRoutes.all.needing(.admin) + PageRoutes.all.needing(.nothing)
 
     init(_ server: ServerContext) {

@@ -37,6 +37,11 @@ struct RuleFolder {
     /// What is wrong now, by file.
     var mistakes: [String] { files.sorted { $0.key < $1.key }.compactMap(\.value.mistake) }
 
+    /// Whether a file that is invalid now may have had the groups of this namespace.
+    func isInvalid(tenant: String, namespace: String) -> Bool {
+        files.values.contains { $0.mistake != nil && $0.found.tenant == tenant && $0.found.namespace == namespace }
+    }
+
     /// Looks at the folder; blocks on the disk.
     ///
     /// - Returns: all groups there are, with what is newly wrong; nil where nothing has changed.

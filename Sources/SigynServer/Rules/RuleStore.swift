@@ -20,13 +20,6 @@ final class RuleStore: Sendable {
         return try SQLiteCatalog.readRules(path: path)
     }
 
-    /// Nil: nothing is known of the group, or the catalog cannot be read.
-    func memory(of key: RuleGroupRecord.Key) async -> String? {
-        let found = await Blocking.run { [self] () throws(CatalogError) -> RuleState in try load() }
-        guard case .success(let state) = found else { return nil }
-        return state.memories[key]
-    }
-
     /// Durable when it returns; what may or may not have happened is tried once more, as the same change does no harm.
     func commit(_ change: RuleChange) throws(CatalogError) {
         if change.isEmpty { return }

@@ -1,3 +1,4 @@
+import Delivery
 import LogCatalog
 import LogEngine
 import LogModel
@@ -11,7 +12,7 @@ import Synchronization
 
 /// Watches the logs by rules: keeps the groups, evaluates each at its times, and tells what comes of it. Without rules it does nothing.
 final class Ruler: Sendable {
-    /// A group that is evaluated, and the file it comes from, if it does.
+    /// A group that is evaluated or has just been removed, and the file it comes from, if it does.
     private struct Held {
         var loop: GroupLoop
         var file: String?
@@ -27,11 +28,13 @@ final class Ruler: Sendable {
     private let clock: WallClock
     private let log: Logger
     private let store: RuleStore
-    private let outbox: RuleOutbox
-    private let sender: AlertSender
-    private let metrics = RulerMetrics()
+    let stateWriter: RuleStateWriter
+    let notifier: Notifier
+    let writers: [RemoteWriter]
+    let silences: SilenceTable
+    let metrics = RulerMetrics()
+    private let newestLine: @Sendable (LogQuery, TimeRange, String) async -> String?
     private let query: @Sendable (MetricQuery, Timestamp, String) async -> RuleAnswer
-    private let externalLabels: Labels
     /// Which groups this server evaluates, of several.
     private let work: @Sendable () -> SharedWork
     /// Other servers change the groups, too.
@@ -41,6 +44,7 @@ final class Ruler: Sendable {
     private let watch = Mutex<Task<Void, Never>?>(nil)
     /// One change after the other: what is in the catalog is what is evaluated.
     private let changes = Mutex(())
+    private let isStopped = Atomic(false)
 
     /// - Parameters:
     ///   - catalog: nil: the one in the data directory.
@@ -60,27 +64,19 @@ final class Ruler: Sendable {
         isShared = catalog != nil
         self.query = query
         log = context.log
-        store = RuleStore(directory: config.storage.directory, shared: catalog)
-        externalLabels = Labels(
-            config.ruler.externalLabels.map { text in
-                let name = text.prefix { $0 != "=" }
-                return Label(String(name), String(text.dropFirst(name.count + 1)))
-            })
-        do throws(ConfigError) { sender = AlertSender(try Receivers(config.ruler), config, log: log, newestLine: newestLine) } catch {
-            throw StorageError(.cannotOpen, error.description)
+        self.newestLine = newestLine
+        let (config, store) = (config, RuleStore(directory: config.storage.directory, shared: catalog))
+        do {
+            notifier = try Notifier([Receiver](config.ruler), config, ReceiverChannel.Surroundings(clock: clock, log: log))
+            writers = try notifier.channels.filter { $0.receiver.kind == .remoteWrite }.map {
+                let directory = config.storage.directory + "/ruler/" + $0.receiver.name
+                return try RemoteWriter($0, disk: SystemDisk(), directory: directory, bytesMax: config.ruler.queueMax)
+            }
+        } catch { throw StorageError(.cannotOpen, error is DiskError ? "cannot open the queue of recorded series: \(error)" : "\(error)") }
+        (self.store, silences) = (store, SilenceTable(store: store, clock: clock, log: log))
+        stateWriter = RuleStateWriter(writers, interval: config.ruler.batchSendDeadline, log: log) { change throws(CatalogError) in
+            try store.commit(change)
         }
-        var writers: [RemoteWriter] = []
-        if !sender.receivers.writers.isEmpty {
-            let delivery = HTTPDelivery(sender.receivers.writers, threads: 4)
-            do throws(DiskError) {
-                for receiver in sender.receivers.writers {
-                    let spool = try WriteSpool(SystemDisk(), folder: config.storage.directory + "/ruler/" + receiver.name)
-                    writers.append(
-                        try RemoteWriter(receiver, spool: spool, delivery: delivery, bytesMax: config.ruler.queueMax, log: context.log))
-                }
-            } catch { throw StorageError(.cannotOpen, "recorded series have no place to wait: \(error)") }
-        }
-        outbox = RuleOutbox(writers, store: store, pause: config.ruler.batchSendDeadline, log: log)
         folder = Mutex(
             config.ruler.directory.isEmpty ? nil : RuleFolder(config.ruler.directory, authEnabled: config.authEnabled))
     }
@@ -91,35 +87,22 @@ final class Ruler: Sendable {
     func load() throws(StorageError) {
         let known: RuleState
         do throws(CatalogError) { known = try store.load() } catch { throw StorageError(.cannotOpen, error.message) }
-        for record in known.groups {
-            do throws(RuleMistake) {
-                let group = try RuleGroupReader().group(Array(record.body.utf8)).group
-                install(try run(group, record.key, known.memories[record.key]), record.key, file: nil, body: record.body, isRestart: true)
-            } catch {
-                log.error("a rule group of the catalog is not evaluated", metadata: Self.place(record.key, "\(error)"))
-            }
+        notifier.start()
+        for writer in writers { writer.start() }
+        changes.withLock { _ in
+            readFolder(memories: known.memories)
+            reconcile(known)
         }
-        outbox.startWriters()
         if config.ruler.directory.isEmpty { return }
-        readFolder(memories: known.memories)
         let pause = config.ruler.pollInterval
         watch.withLock { watch in
             watch = Task { [weak self] in
                 while (try? await Task.sleep(for: .nanoseconds(pause))) != nil {
                     guard let self else { return }
-                    _ = await Blocking.run { [self] () throws(Never) in self.readFolder(memories: [:]) }
+                    _ = await Blocking.run { [self] () throws(Never) in self.changes.withLock { _ in self.readFolder(memories: [:]) } }
                 }
             }
         }
-    }
-
-    private func run(_ group: RuleGroup, _ key: Key, _ memory: String?) throws(RuleMistake) -> GroupRun {
-        var run = try GroupRun(group)
-        guard let memory else { return run }
-        do throws(FormatError) { try run.remember(memory) } catch {
-            log.error("the state of a rule group cannot be read, its alerts begin anew", metadata: Self.place(key, "\(error)"))
-        }
-        return run
     }
 
     private static func place(_ key: Key, _ reason: String) -> Logger.Metadata {
@@ -128,83 +111,162 @@ final class Ruler: Sendable {
 
     func stop() async {
         watch.withLock { $0?.cancel() }
+        isStopped.store(true, ordering: .relaxed)
         let held = groups.withLock { $0.values.map(\.loop) }
         await withTaskGroup(of: Void.self) { group in for loop in held { group.addTask { await loop.stop() } } }
-        await outbox.stop()
+        _ = await Blocking.runDedicated { [self] () throws(Never) in
+            notifier.stop(within: .nanosecondsPerSecond)
+            stateWriter.stop()
+            for writer in writers { writer.queue.stop(within: 0) }
+        }
     }
 
-    /// Takes groups as other servers have set them, and the state of those that others evaluate.
-    func follow() async {
-        if !isShared { return }
-        _ = await Blocking.run { [self] () throws(Never) in
-            guard let known = try? store.load() else { return }
-            changes.withLock { _ in
-                var left = groups.withLock { $0.filter { $0.value.file == nil } }
-                for record in known.groups {
-                    let held = left.removeValue(forKey: record.key)
-                    if held?.body == record.body {
-                        if !Self.isOurs(record.key, work()), let memory = known.memories[record.key] { held?.loop.show(memory) }
-                        continue
+    /// Takes groups and silences as other nodes have set them, and the state of the groups that others evaluate.
+    ///
+    /// - Returns: false if the catalog cannot be read, which the cluster's heartbeat reports.
+    @discardableResult
+    func follow() async -> Bool {
+        if !isShared { return true }
+        let readings = readings.withLock { readings in
+            let made =
+                readings
+                ?? CatalogReadings { [weak self] () throws(StorageError) in
+                    guard let self else { return }
+                    do throws(CatalogError) { try changes.withLock { _ throws(CatalogError) in reconcile(try store.load()) } } catch {
+                        throw StorageError(wrapping: error)
                     }
-                    guard let group = try? RuleGroupReader().group(Array(record.body.utf8)).group,
-                        let run = try? run(group, record.key, known.memories[record.key])
-                    else { continue }
-                    install(run, record.key, file: nil, body: record.body)
                 }
-                for key in left.keys { uninstall(key) }
+            readings = made
+            return made
+        }
+        if case .success = await Services.waitForCatalog({ () throws(StorageError) in try readings.read() }) { return true }
+        return false
+    }
+
+    private let readings = Mutex<CatalogReadings?>(nil)
+
+    private func reconcile(_ known: RuleState) {
+        silences.follow(known)
+        let stored = Set(known.groups.map(\.key))
+        for record in known.groups {
+            let held = groups.withLock { $0[record.key] }
+            guard held?.file == nil, held?.body != record.body, invalid.withLock({ $0[record.key] }) != record.body else { continue }
+            do throws(RuleMistake) {
+                let run = try GroupRun(try RuleGroupReader().group(Array(record.body.utf8)).group)
+                install(run, record.key, body: record.body, memory: known.memories[record.key])
+            } catch {
+                invalid.withLock { $0[record.key] = record.body }
+                log.error("a rule group of the catalog is not evaluated", metadata: Self.place(record.key, "\(error)"))
+            }
+        }
+        for (key, held) in groups.withLock({ $0 }) {
+            if held.body != nil && !stored.contains(key) { uninstall(key) }
+            let state = held.loop.state
+            let isOwned = state.checkOwned()
+            if let memory = known.memories[key], !memory.isEmpty {
+                show(memory, to: state)
+            } else if state.isRemoved && (state.isFinished || !isOwned && !state.isOurs()),
+                let gone = groups.withLock({ $0.removeValue(forKey: key) })
+            {
+                Task { await gone.loop.stop() }
+            }
+        }
+        // What a removed group has left is sent, and its alerts are resolved.
+        for (key, memory) in known.memories where !key.namespace.isEmpty && !stored.contains(key) && groups.withLock({ $0[key] == nil }) {
+            if folder.withLock({ $0?.isInvalid(tenant: key.tenant, namespace: key.namespace) }) == true {
+                unclaimed.withLock { $0[key] = memory }
+            } else {
+                install(nil, key, memory: memory)
             }
         }
     }
 
-    private static func isOurs(_ key: Key, _ work: SharedWork) -> Bool { work.isOurs("\(key.tenant)/\(key.namespace)/\(key.name)") }
+    /// The stored groups that cannot be parsed, so that each is reported once.
+    private let invalid = Mutex<[Key: String]>([:])
 
-    private func install(_ run: GroupRun, _ key: Key, file: String?, body: String? = nil, isRestart: Bool = false) {
+    private func show(_ memory: String, to state: GroupState) {
+        do throws(FormatError) { if !memory.isEmpty { try state.show(memory) } } catch {
+            log.error("the state of a rule group is invalid, its alerts restart", metadata: Self.place(state.key, "\(error)"))
+        }
+    }
+
+    /// - Parameters:
+    ///   - run: nil: the group is removed.
+    ///   - memory: the catalog's, for a group that is not held yet.
+    private func install(
+        _ run: GroupRun?, _ key: Key, file: String? = nil, body: String? = nil, memory: String? = nil, endsSeries: Bool = true
+    ) {
+        if isStopped.load(ordering: .relaxed) { return }
+        let old = groups.withLock { $0[key]?.loop }
+        let state =
+            old?.state
+            ?? GroupState(run ?? GroupRun(empty: key.name), key, notifier: notifier, writer: stateWriter, clock: clock) { [work] in
+                work().isOurs("\(key.tenant)/\(key.namespace)/\(key.name)")
+            }
+        if old != nil || run == nil { state.replace(with: run, endsSeries: endsSeries) }
+        if old == nil, let memory { show(memory, to: state) }
         let surroundings = GroupLoop.Surroundings(
             evaluation: RuleEvaluation(
-                clock: clock, externalLabels: externalLabels, externalURL: AlertSender.withoutSlash(config.ruler.externalURL),
+                clock: clock, externalLabels: config.ruler.externalLabelSet, externalURL: config.ruler.externalBase,
                 stateMemory: scheduler.pools.state
             ) { [query] metric, time in await query(metric, time, key.tenant) },
             work: { [scheduler, tenants] in scheduler.work(.rule, tenant: key.tenant, limits: tenants.limits(of: [key.tenant])) },
-            outbox: outbox, sender: sender, metrics: metrics, clock: clock, catchUpMax: config.ruler.catchUpMax,
-            catchUpDelay: config.ruler.catchUpDelay, isOurs: { [work] key in Self.isOurs(key, work()) },
-            memory: { [store] key in await store.memory(of: key) })
-        let loop = GroupLoop(run, key, interval: config.ruler.evaluationInterval, surroundings)
-        let old = groups.withLock { groups in
-            defer { groups[key] = Held(loop: loop, file: file, body: body) }
-            return groups[key]
-        }
-        loop.start(after: old?.loop, isRestart: isRestart)
+            audience: notifier.audience(of: key.tenant), silences: { [silences] in silences.all(of: key.tenant) },
+            newestLine: { [newestLine] in await newestLine($0, $1, key.tenant) }, follow: { [weak self] in await self?.follow() == true },
+            metrics: metrics, clock: clock, log: log, catchUpMax: config.ruler.catchUpMax, catchUpDelay: config.ruler.catchUpDelay)
+        let loop = GroupLoop(state, interval: config.ruler.evaluationInterval, surroundings)
+        groups.withLock { $0[key] = Held(loop: loop, file: file, body: body) }
+        loop.start(after: old)
     }
 
-    /// What it has recorded ends now; nobody is told that its alerts are over, as in Loki.
+    /// Its series end, unless it is the tenant's last group, as in Loki. Chats are told that its alerts have ended.
     private func uninstall(_ key: Key) {
-        let (gone, isLast) = groups.withLock { groups in
-            let gone = groups.removeValue(forKey: key)
-            return (gone, !groups.keys.contains { $0.tenant == key.tenant })
+        // A single node has no other occasion to forget the groups that are finished.
+        if !isShared {
+            for state in states(of: nil, includesRemoved: true) where state.isFinished && state.isForgotten {
+                groups.withLock { $0[state.key] = nil }
+            }
         }
-        guard let gone else { return }
-        outbox.forget(key)
-        Task { [outbox, clock] in
-            await gone.loop.stop()
-            if !isLast { outbox.add(gone.loop.run.ends(at: clock.now()), of: key, memory: nil, isLate: false) }
-        }
+        install(nil, key, endsSeries: live(key.tenant).count > 1)
     }
 
     private func readFolder(memories: [Key: String]) {
-        changes.withLock { _ in
-            guard let (found, mistakes) = folder.withLock({ $0?.read() }) else { return }
-            for mistake in mistakes { log.error("a file of rules is wrong, what it said before stays", metadata: ["reason": "\(mistake)"]) }
-            var left = groups.withLock { $0.filter { $0.value.file != nil } }
-            for file in found {
-                for group in file.groups {
-                    let key = Key(tenant: file.tenant, namespace: file.namespace, name: group.name)
-                    if left.removeValue(forKey: key)?.loop.run.group == group { continue }
-                    do throws(RuleMistake) {
-                        install(try run(group, key, memories[key]), key, file: file.path, isRestart: memories[key] != nil)
-                    } catch { log.error("a rule group is not evaluated", metadata: Self.place(key, "\(error)")) }
+        guard let (found, mistakes) = folder.withLock({ $0?.read() }) else { return }
+        for mistake in mistakes { log.error("a file of rules is wrong, what it said before stays", metadata: ["reason": "\(mistake)"]) }
+        var left = groups.withLock { $0.filter { $0.value.file != nil } }
+        for file in found {
+            for group in file.groups {
+                let key = Key(tenant: file.tenant, namespace: file.namespace, name: group.name)
+                if left.removeValue(forKey: key)?.loop.state.run.group == group { continue }
+                do throws(RuleMistake) {
+                    install(try GroupRun(group), key, file: file.path, memory: memories[key] ?? storedMemory(key))
+                } catch {
+                    log.error("a rule group is not evaluated", metadata: Self.place(key, "\(error)"))
                 }
             }
-            for key in left.keys { uninstall(key) }
+        }
+        for key in left.keys { uninstall(key) }
+    }
+
+    /// The state of a group whose file was invalid at the start.
+    private func storedMemory(_ key: Key) -> String? { unclaimed.withLock { $0.removeValue(forKey: key) } }
+
+    private let unclaimed = Mutex<[Key: String]>([:])
+
+    var fileMistakes: [String]? { folder.withLock { $0?.mistakes } }
+
+    /// - Parameter tenant: nil: of all.
+    func states(of tenant: String?, includesRemoved: Bool = false) -> [GroupState] {
+        groups.withLock { $0.filter { tenant == nil || $0.key.tenant == tenant }.map(\.value.loop.state) }.filter {
+            includesRemoved || !$0.isRemoved
+        }
+    }
+
+    /// Sorted by namespace and name.
+    private func live(_ tenant: String) -> [GroupLoop] {
+        groups.withLock { $0.filter { $0.key.tenant == tenant }.map(\.value.loop) }.filter { !$0.state.isRemoved }.sorted { a, b in
+            let (a, b) = (a.state.key, b.state.key)
+            return a.namespace == b.namespace ? Labels.bytesLess(a.name, b.name) : Labels.bytesLess(a.namespace, b.namespace)
         }
     }
 
@@ -212,36 +274,34 @@ final class Ruler: Sendable {
 
     /// Groups by namespace, both sorted by bytes; of one namespace if it is given.
     func list(_ tenant: String, namespace: String? = nil) -> [(name: String, groups: [RuleGroup])] {
-        let held = groups.withLock { $0.filter { $0.key.tenant == tenant && (namespace == nil || $0.key.namespace == namespace) } }
-        let byName = Dictionary(grouping: held) { $0.key.namespace }
-        return byName.sorted { Labels.bytesLess($0.key, $1.key) }.map { name, held in
-            (name, held.map { $0.value.loop.run.group }.sorted { Labels.bytesLess($0.name, $1.name) })
-        }
+        let held = live(tenant).map(\.state).filter { namespace == nil || $0.key.namespace == namespace }
+        return Dictionary(grouping: held, by: \.key.namespace).sorted { Labels.bytesLess($0.key, $1.key) }.map { ($0, $1.map(\.run.group)) }
     }
 
     func group(_ tenant: String, namespace: String, name: String) -> RuleGroup? {
-        groups.withLock { $0[Key(tenant: tenant, namespace: namespace, name: name)]?.loop.run.group }
+        groups.withLock { $0[Key(tenant: tenant, namespace: namespace, name: name)]?.loop.state }.flatMap {
+            $0.isRemoved ? nil : $0.run.group
+        }
     }
 
     /// Prometheus' form of each group, sorted by namespace and name.
     func states(_ tenant: String, _ filter: RuleFilter) -> [[UInt8]] {
-        loops(tenant).compactMap { $0.run.json(namespace: $0.key.namespace, interval: $0.interval, filter: filter) }
+        live(tenant).compactMap { $0.state.run.json(namespace: $0.state.key.namespace, interval: $0.interval, filter: filter) }
     }
 
-    func alerts(_ tenant: String) -> [[UInt8]] { loops(tenant).flatMap { $0.run.alertsJSON } }
-
-    private func loops(_ tenant: String) -> [GroupLoop] {
-        groups.withLock { $0.filter { $0.key.tenant == tenant }.map(\.value.loop) }.sorted { a, b in
-            if a.key.namespace == b.key.namespace { return Labels.bytesLess(a.key.name, b.key.name) }
-            return Labels.bytesLess(a.key.namespace, b.key.namespace)
-        }
-    }
+    func alerts(_ tenant: String) -> [[UInt8]] { live(tenant).flatMap(\.state.run.alertsJSON) }
 
     /// Durable, and evaluated from its next time on, when it returns.
     func set(_ group: RuleGroup, tenant: String, namespace: String) async throws(APIError) {
         let key = Key(tenant: tenant, namespace: namespace, name: group.name)
         let run: GroupRun
-        do throws(RuleMistake) { run = try GroupRun(group) } catch { throw APIError(400, "\(error)\n") }
+        do throws(RuleMistake) {
+            // What is evaluated now is what a restart will read.
+            guard group.isKept(as: try RuleGroupReader().group(Array(group.yaml.utf8)).group) else {
+                throw RuleMistake("its text cannot be stored unchanged: remove unusual characters", group: group.name)
+            }
+            run = try GroupRun(group)
+        } catch { throw APIError(400, "\(error)\n") }
         try checkLimits(group, tenant)
         try await change { [self] () throws(APIError) in
             try refuseFiles(tenant, namespace)
@@ -249,7 +309,7 @@ final class Ruler: Sendable {
             let record = RuleGroupRecord(key, body: group.yaml, changed: clock.now())
             change.putting = [record]
             try commit(change)
-            install(run, key, file: nil, body: record.body)
+            install(run, key, body: record.body)
         }
     }
 
@@ -261,7 +321,7 @@ final class Ruler: Sendable {
                 400,
                 "per-user rules per rule group limit (limit: \(limits.rulerMaxRulesPerRuleGroup) actual: \(group.rules.count)) exceeded\n")
         }
-        let count = groups.withLock { $0.keys.count { $0.tenant == tenant } } + 1
+        let count = states(of: tenant).count + 1
         if limits.rulerMaxRuleGroupsPerTenant > 0, count > limits.rulerMaxRuleGroupsPerTenant {
             throw APIError(400, "per-user rule groups limit (limit: \(limits.rulerMaxRuleGroupsPerTenant) actual: \(count)) exceeded\n")
         }
@@ -269,15 +329,20 @@ final class Ruler: Sendable {
 
     /// Answers false when there was none.
     func remove(_ tenant: String, namespace: String, name: String?) async throws(APIError) -> Bool {
-        let keys = groups.withLock {
-            $0.keys.filter { $0.tenant == tenant && $0.namespace == namespace && (name == nil || $0.name == name) }
-        }
+        let removed = states(of: tenant).filter { $0.key.namespace == namespace && (name == nil || $0.key.name == name) }
+        // One that cannot be parsed can still be deleted.
+        let keys =
+            removed.map(\.key)
+            + invalid.withLock { $0.keys.filter { $0.tenant == tenant && $0.namespace == namespace && (name == nil || $0.name == name) } }
         if keys.isEmpty { return false }
         try await change { [self] () throws(APIError) in
             try refuseFiles(tenant, namespace)
             var change = RuleChange()
             change.removing = keys
+            // The state stays until the group's last notifications are sent.
+            for state in removed { change.remembering[state.key] = state.run.memory }
             try commit(change)
+            invalid.withLock { for key in keys { $0[key] = nil } }
             for key in keys { uninstall(key) }
         }
         return true
@@ -296,44 +361,8 @@ final class Ruler: Sendable {
         do throws(CatalogError) { try store.commit(change) } catch { throw APIError(503, error.message + "\n") }
     }
 
-    private func change(_ body: @escaping @Sendable () throws(APIError) -> Void) async throws(APIError) {
+    /// Runs a change of the catalog that blocks.
+    func change<T: Sendable>(_ body: @escaping @Sendable () throws(APIError) -> T) async throws(APIError) -> T {
         try await Blocking.run { [self] () throws(APIError) in try changes.withLock { (_) throws(APIError) in try body() } }.get()
-    }
-
-    // MARK: figures
-
-    func write(to page: inout MetricsPage) {
-        let held = groups.withLock { $0.values.map(\.loop.run) }
-        page.gauge("sigyn_rule_groups", "Rule groups that are evaluated.", Double(held.count))
-        page.gauge("sigyn_rules", "Rules that are evaluated.", Double(held.reduce(0) { $0 + $1.rules.count }))
-        let mistakes = folder.withLock { $0?.mistakes }
-        if held.isEmpty && mistakes == nil { return }
-        page.gauge(
-            "sigyn_rules_failing", "Rules whose last evaluation failed.",
-            Double(held.reduce(0) { $0 + $1.rules.count { $0.health == .err } }))
-        page.family("sigyn_alerts", .gauge, "Alerts, by state.")
-        for state in [Alert.State.pending, .firing] {
-            let count = held.reduce(0) { $0 + $1.rules.reduce(0) { $0 + $1.alerts.count { $0.state == state } } }
-            page.sample("sigyn_alerts", Double(count), ["state": state.rawValue])
-        }
-        if let mistakes {
-            page.gauge(
-                "sigyn_rule_files_wrong", "Files of rules that are wrong as they are now.", Double(mistakes.count))
-        }
-        metrics.write(to: &page)
-        sender.write(to: &page)
-        page.counter("sigyn_rule_state_failures_total", "Times the state of rules could not be kept.", outbox.failures)
-        let writers = outbox.writerFigures
-        if writers.isEmpty { return }
-        page.family("sigyn_remote_write_requests_total", .counter, "Requests of remote write, by receiver and how they went.")
-        for writer in writers {
-            for (result, count) in [
-                ("taken", writer.sent), ("refused", writer.refused), ("failed", writer.failed), ("dropped", writer.dropped),
-            ] {
-                page.sample("sigyn_remote_write_requests_total", Double(count), ["receiver": writer.name, "result": result])
-            }
-        }
-        page.family("sigyn_remote_write_waiting_bytes", .gauge, "Recorded series that wait on the disk, by receiver.")
-        for writer in writers { page.sample("sigyn_remote_write_waiting_bytes", Double(writer.waitingBytes), ["receiver": writer.name]) }
     }
 }

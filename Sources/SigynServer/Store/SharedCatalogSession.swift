@@ -80,7 +80,7 @@ final class SharedCatalogSession: Sendable {
     }
 
     private func begin(_ catalog: JournalCatalog, firstWAL: UInt64?) throws(CatalogError) {
-        let about = "\(Self.host) (\(SigynVersion.number))"
+        let about = "\(HostCheck.machineName) (\(SigynVersion.number))"
         guard config.keepsLog else { return try catalog.begin(about: about, address: address) }
         let file = NodeFile(directory: config.storage.directory)
         let (former, state) = (try file.read(), catalog.state)
@@ -137,11 +137,6 @@ final class SharedCatalogSession: Sendable {
         do throws(CatalogError) { try catalog?.end() } catch {
             log.warning("cannot record that this node has left", metadata: ["error": "\(error)"])
         }
-    }
-
-    private static var host: String {
-        var name = [CChar](repeating: 0, count: 256)
-        return gethostname(&name, 255) == 0 ? String(decoding: name.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self) : "?"
     }
 }
 

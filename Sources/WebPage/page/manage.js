@@ -1,18 +1,15 @@
-// Rarely needed, and only where the server has it: deleting what a query finds, and rules.
+// Rarely needed, and only where the server has it: deleting what a query finds.
 import {getJSON, postJSON, send} from "./api.js";
 import {dialog, el, toast} from "./dom.js";
 import {counting, parse} from "./query.js";
 import {iso} from "./state.js";
 import {number, plural} from "./text.js";
-import {lasting, nowNanoseconds, rangeLabel} from "./time.js";
+import {lasting, rangeLabel} from "./time.js";
 
 const address = "loki/api/v1/delete";
 
-/// What of this the server offers now: `{deletes, groups}`; null and [] for nothing.
-export async function offered() {
-    const [deletes, rules] = await Promise.all([getJSON("delete").catch(() => null), send("prometheus/api/v1/rules").then((answer) => answer.json()).catch(() => null)]);
-    return {deletes, groups: rules?.data?.groups ?? []};
-}
+/// Whether the server accepts delete requests from this user.
+export const offersDeletes = () => getJSON("delete").then(() => true, () => false);
 
 /// Deletes the lines of a query in a range, after their number was typed; below it what was deleted before, and can be had back for a while.
 export async function openDelete({query, from, to, zone, done}) {
@@ -51,16 +48,6 @@ export async function openDelete({query, from, to, zone, done}) {
             }}, el("label", {}, `To go on, type ${number(count)}`, typed), run));
         typed.focus();
     } catch (error) { ask.replaceChildren(el("p", {class: "wrong"}, error.message)); }
-}
-
-/// Rules and alerts: state, since when, the last error; a click shows the query.
-export function openRules({groups, show}) {
-    const since = (rule) => rule.alerts?.map(({activeAt}) => Date.parse(activeAt)).filter(Boolean).sort()[0];
-    const row = (rule) => el("tr", {},
-        el("th", {scope: "row"}, el("button", {type: "button", class: "small quiet", title: "Show the query", onclick: () => { box.close(); show(rule.query); }}, rule.name), el("code", {}, rule.query)),
-        el("td", {}, el("b", {class: rule.state === "firing" ? "wrong" : ""}, rule.state ?? rule.health), since(rule) && el("small", {}, `for ${lasting(nowNanoseconds() - BigInt(since(rule)) * 1_000_000n)}`),
-            rule.lastError && el("small", {class: "wrong"}, rule.lastError)));
-    const box = dialog("Rules", groups.map((group) => [el("h3", {}, group.name), el("table", {}, el("tbody", {}, group.rules.map(row)))]));
 }
 
 /// Only log queries can say what to delete.

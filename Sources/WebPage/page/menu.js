@@ -25,9 +25,12 @@ export async function openMore(opener, {openKeys, later, run, show}) {
     }));
     panel.place();
     menu.firstChild.focus();
-    const manage = await later("manage");
-    const {deletes, groups} = await manage?.offered() ?? {groups: []};
-    if (groups.length) more.append(item("Rules", () => manage.openRules({groups, show}), String(groups.length)));
+    const [manage, alerting] = await Promise.all([later("manage"), later("alerting")]);
+    const [deletes, rules] = await Promise.all([manage?.offersDeletes(), alerting?.status().catch(() => null)]);
+    if (rules && (rules.groups.length || rules.receivers.length)) {
+        const failing = alerting.failing(rules);
+        more.append(item("Rules", () => alerting.openRules(rules, show), failing ? `${failing} failing` : String(rules.groups.length)));
+    }
     if (deletes && manage.canDelete(view.query)) more.append(item("Delete what this finds…", () => manage.openDelete({query: view.query, ...shownRange(), zone: view.zone, done: run})));
     panel.place();
 }

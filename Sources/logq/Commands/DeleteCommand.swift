@@ -37,15 +37,9 @@ struct DeleteCreateCommand: ParsableCommand {
 }
 
 struct DeleteListCommand: ParsableCommand {
-    enum Format: String, ExpressibleByArgument, CaseIterable {
-        case table, jsonl, csv
-    }
-
     static let configuration = CommandConfiguration(commandName: "list", abstract: "List the requests and how far each is.")
 
-    @Option(name: .shortAndLong, help: "table, jsonl: one JSON object each, or csv.")
-    var output = Format.table
-
+    @OptionGroup var table: TableOptions
     @OptionGroup var zone: TimezoneOptions
     @OptionGroup var server: ServerOptions
 
@@ -53,33 +47,11 @@ struct DeleteListCommand: ParsableCommand {
         let time = try zone.output()
         let client = try server.client()
         let requests = try answered { () throws(LokiClientError) in try client.deleteRequests() }
-        var out = OutputBuffer()
         let names = ["id", "status", "created", "start", "end", "query"]
         let rows = requests.map { request in
             [request.id, request.status] + [request.created, request.start, request.end].map { time.seconds($0) } + [request.query]
         }
-        switch output {
-        case .jsonl:
-            for row in rows {
-                var object = JSONLine()
-                for (name, value) in zip(names, row) { object.string(name, value) }
-                out.write(object.closed)
-            }
-        case .csv:
-            if !rows.isEmpty { out.write(CSVRow.text(names)) }
-            for row in rows { out.write(CSVRow.text(row)) }
-        case .table:
-            let terminal = Terminal()
-            let all = rows.isEmpty ? [] : [names.map { $0.uppercased() }] + rows
-            let widths = names.indices.map { column in all.map { $0[column].count }.max() ?? 0 }
-            for row in all {
-                let cells = row.indices.map { $0 == row.count - 1 ? row[$0] : Columns.left(row[$0], widths[$0]) }
-                out.write(terminal.shown(cells.joined(separator: "  ")))
-                out.write("\n")
-            }
-        }
-        out.flush()
-        if rows.isEmpty { throw NothingFound() }
+        try table.print(names, rows)
     }
 }
 

@@ -13,7 +13,8 @@ struct RulesCommand: ParsableCommand {
             without its ending. Exit status: 0 all is well, 1 a test failed or there are differences, 2 something is wrong.
             """,
         subcommands: [
-            RulesCheckCommand.self, RulesTestCommand.self, RulesListCommand.self, RulesDiffCommand.self, RulesLoadCommand.self,
+            RulesCheckCommand.self, RulesTestCommand.self, BacktestCommand.self, RulesListCommand.self, RulesDiffCommand.self,
+            RulesLoadCommand.self,
             RulesSyncCommand.self, RulesDeleteCommand.self,
         ])
 }
@@ -93,27 +94,16 @@ struct RulesListCommand: ParsableCommand {
 
     func run() throws {
         let known = try RuleFiles.known(try server.client())
-        var out = OutputBuffer()
         if yaml {
+            var out = OutputBuffer()
             out.write(RuleGroup.yaml(known.map { ($0.namespace, $0.groups) }))
-        } else if !known.isEmpty {
-            var rows = [["NAMESPACE", "GROUP", "INTERVAL", "RULES"]]
-            for (namespace, groups) in known {
-                for group in groups {
-                    rows.append([
-                        namespace, group.name, group.interval == 0 ? "" : DurationText.prometheus(group.interval), "\(group.rules.count)",
-                    ])
-                }
+            out.flush()
+        } else {
+            let rows = known.flatMap { namespace, groups in
+                groups.map { [namespace, $0.name, $0.interval == 0 ? "" : DurationText.prometheus($0.interval), "\($0.rules.count)"] }
             }
-            let terminal = Terminal()
-            let widths = (0..<4).map { column in rows.map { $0[column].count }.max() ?? 0 }
-            for row in rows {
-                let cells = row.indices.map { $0 == 3 ? row[$0] : Columns.left(row[$0], widths[$0]) }
-                out.write(terminal.shown(cells.joined(separator: "  ")))
-                out.write("\n")
-            }
+            Table(names: ["namespace", "group", "interval", "rules"], rows: rows).print(as: .table)
         }
-        out.flush()
         if known.isEmpty { throw NothingFound() }
     }
 }

@@ -17,7 +17,8 @@ enum RuleFiles {
         do throws(RuleMistake) {
             let bytes: [UInt8]
             do throws(CommandFailure) { bytes = try read(path) } catch { throw RuleMistake(error.sentence) }
-            let (groups, _, namespace) = try RuleGroupReader().file(bytes)
+            let (groups, warnings, namespace) = try RuleGroupReader().file(bytes)
+            for warning in warnings { StandardError.print("\(path): warning: \(warning)") }
             let name = path.split(separator: "/").last.map(String.init) ?? path
             let bare = name.lastIndex(of: ".").map { String(name[..<$0]) } ?? name
             return (namespace ?? bare, groups)

@@ -1,3 +1,4 @@
+import Delivery
 import Glibc
 import LokiAPI
 
@@ -57,10 +58,10 @@ enum ServerSettings {
         transport.keyFile = try file("key", settings)
         transport.skipsVerification = try bool("tls-skip-verify", settings)
         transport.proxy = settings["proxy-url"]?.text
-        var retries = RetryPolicy()
-        retries.retries = try count("retries", settings) ?? 0
-        retries.firstPause = try duration("min-backoff", settings) ?? retries.firstPause
-        retries.longestPause = try duration("max-backoff", settings) ?? retries.longestPause
+        let retries = RetryPolicy(
+            attemptsMax: min(try count("retries", settings) ?? 0, .max - 1) + 1,
+            baseSeconds: Double(try duration("min-backoff", settings) ?? 500_000_000) / 1e9,
+            capSeconds: Double(try duration("max-backoff", settings) ?? 5_000_000_000) / 1e9)
         let timeout = try duration("timeout", settings) ?? 60_000_000_000
         return try answered { () throws(LokiClientError) in
             try LokiClient(

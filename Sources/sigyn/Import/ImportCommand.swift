@@ -1,4 +1,5 @@
 import ArgumentParser
+import Delivery
 import Glibc
 import LogModel
 import LogQL
@@ -89,7 +90,7 @@ struct ImportCommand: ParsableCommand {
         var transport = Transport()
         transport.caFile = getenv("SSL_CERT_FILE").map { String(cString: $0) }
         // About ten minutes: the restart of either server is no reason to end.
-        let retries = RetryPolicy(retries: 25, longestPause: 30_000_000_000)
+        let retries = RetryPolicy(attemptsMax: 32, baseSeconds: 0.5, capSeconds: 30)
         do throws(LokiClientError) {
             return try LokiClient(address, tenant: tenant, headers: lines, timeoutSeconds: 120, transport: transport, retries: retries)
         } catch { throw CommandFailure(sentence: error.message, isUsage: error.kind == .badAddress) }

@@ -137,7 +137,7 @@ struct ImportCopy {
         progress.lines += rows.count
         if bytesPerSecond > 0 {
             let pause = Int64(Double(bytes) / bytesPerSecond * 1e9) - (clock.now() - began)
-            if pause > 0 { RetryPolicy.sleep(min(pause, 60 * .nanosecondsPerSecond)) }
+            OwnThread.sleep(seconds: min(Double(pause) / 1e9, 60))
         }
     }
 }

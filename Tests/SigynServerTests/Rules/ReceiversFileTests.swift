@@ -1,3 +1,4 @@
+import Delivery
 import HTTPTransport
 import LogModel
 import Rules
@@ -9,41 +10,66 @@ import Testing
 @Suite struct ReceiversFileTests {
     private let folder = TemporaryFolder()
 
+    private func request(to receiver: Receiver) throws -> HTTPRequest {
+        try ReceiverConnection(receiver).http(ReceiverRequest(tenant: "t", body: []))
+    }
+
     @Test func `credentials, TLS and relabeling`() throws {
         let secret = folder.write("secret", "s3cret\n")
-        let receivers = try ReceiversFile(name: "r.yaml").read(
+        let (receivers, alertRelabeling) = try ReceiversFile(name: "r.yaml").read(
             """
             alertmanagers:
               - {url: 'https://a/x', basic_auth: {username: u, password_file: '\(secret)'}, tls: {ca_file: ca.pem}, tenants: [t]}
             remote_write:
-              - {name: far, url: 'https://b', bearer_token_file: '\(secret)', headers: {X-Team: logs}, timeout: 3s, write_relabel_configs: [{regex: pod, action: labeldrop}]}
+              - {name: far, url: 'https://b', bearer_token_file: '\(secret)', headers: {x-scope-orgid: m}, timeout: 3s, write_relabel_configs: [{regex: pod, action: labeldrop}]}
+              - {url: 'https://aps-workspaces.eu-west-1.amazonaws.com/workspaces/w/api/v1/remote_write', sigv4: {}}
             chats:
               - {url_file: '\(secret)', form: json, send_resolved: false}
+              - {url: 'https://discord.com/api/webhooks/1/x'}
+              - {url: 'https://discord.com/api/webhooks/1/x/slack'}
+            sns:
+              - {topic_arn: 'arn:aws:sns:us-east-2:1:alerts', sigv4: {profile: p}}
             alert_relabel_configs: [{source_labels: [severity], regex: debug, action: drop}]
             """)
-        #expect(receivers.alertmanagers[0].headers == [HTTPHeader("Authorization", "Basic dTpzM2NyZXQ=")])
+        #expect(receivers.map(\.kind.title) == ["alertmanager", "remote_write", "remote_write", "json", "discord", "slack", "sns"])
+        #expect(try request(to: receivers[0]).headers["authorization"] == "Basic dTpzM2NyZXQ=")
+        #expect(receivers[0].tls.caFile == "ca.pem" && receivers[0].isFor("t") && !receivers[0].isFor("u"))
+        #expect(receivers[1].name == "far" && receivers[1].timeoutSeconds == 3 && !receivers[3].wantsResolved)
+        #expect(receivers[2].authorization == .signatureV4(service: "aps", region: "eu-west-1", profile: nil))
+        #expect(receivers[6].authorization == .signatureV4(service: "sns", region: "us-east-2", profile: "p"))
+        #expect(Relabeling.apply(receivers[1].relabeling, to: Labels([Label("pod", "x")])) == Labels())
+        #expect(Relabeling.apply(alertRelabeling, to: Labels([Label("severity", "debug")])) == nil)
+
+        _ = folder.write("secret", "rotated")
+        let headers = try request(to: receivers[1]).headers
         #expect(
-            receivers.alertmanagers[0].tls.caFile == "ca.pem" && receivers.alertmanagers[0].isFor("t")
-                && !receivers.alertmanagers[0].isFor("u"))
-        let writer = receivers.writers[0]
-        #expect(writer.name == "far" && writer.timeoutSeconds == 3)
-        #expect(writer.headers == [HTTPHeader("Authorization", "Bearer s3cret"), HTTPHeader("X-Team", "logs")])
-        #expect(Relabeling.apply(writer.relabeling, to: Labels([Label("pod", "x")])) == Labels())
-        #expect(
-            receivers.chats[0].receiver.url.revealed == "s3cret" && receivers.chats[0].form == .json && !receivers.chats[0].tellsResolved)
-        #expect(Relabeling.apply(receivers.alertRelabeling, to: Labels([Label("severity", "debug")])) == nil)
+            headers["authorization"] == "Bearer rotated" && headers.filter { $0.name.lowercased() == "x-scope-orgid" }.map(\.value) == ["m"]
+        )
+        #expect(try request(to: receivers[3]).url == "rotated")
     }
 
     @Test func `an address with a user becomes a header`() throws {
         var config = Config.Ruler()
         config.alertmanagerURL = ["http://us%20er:p%40ss@host:1/pre/fix/", "http://plain"].map { Secret(url: $0) }
-        let receivers = try Receivers(config)
-        #expect(receivers.alertmanagers.map(\.url.revealed) == ["http://host:1/pre/fix/", "http://plain"])
-        #expect(receivers.alertmanagers[0].headers == [Receiver.basic("us er", "p@ss")] && receivers.alertmanagers[1].headers.isEmpty)
+        let requests = try [Receiver](config).map(request)
+        #expect(requests.map(\.url) == ["http://host:1/pre/fix/", "http://plain"])
+        #expect(requests.map { $0.headers["authorization"] } == ["Basic dXMgZXI6cEBzcw==", nil])
+    }
+
+    @Test func `a remote-write queue of af7b7e8 is read`() throws {
+        let payload: [UInt8] = [1, 0x61, 2, 7, 8, 1, 0x62, 0]
+        var bytes = Array("SGW1".utf8)
+        bytes.append(uint32: CRC32C.checksum(payload))
+        let disk = SimulatedDisk()
+        let files = try QueueFiles(RemoteWriter.Format(), on: disk, directory: "q")
+        try disk.writeWhole(bytes + payload, to: "q/00000000000000000042.write")
+        #expect(try files.existing().map(\.number) == [42])
+        #expect(try files.read(42) == [RemoteWriter.Request(tenant: "a", body: [7, 8]), RemoteWriter.Request(tenant: "b", body: [])])
     }
 
     @Test(arguments: [
-        "nonsense: 1", "alertmanagers: [{}]", "alertmanagers: [{url: x, foo: hidden}]",
+        "nonsense: 1", "sns: [{topic_arn: hidden}]", "remote_write: [{url: 'http://x', sigv4: {secret_key: hidden}}]",
+        "alertmanagers: [{}]", "alertmanagers: [{url: x, foo: hidden}]",
         "remote_write: [{url: 'http://x', write_relabel_configs: [{regex: '('}]}]",
         "chats: [{url: 'http://hidden', form: pigeon}]", "remote_write: [{url: 'http://x', name: ../hidden}]",
         "alertmanagers: [{url: 'http://x', headers: {A: \"hidden\\n\"}}]",

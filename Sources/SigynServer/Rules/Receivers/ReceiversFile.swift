@@ -1,3 +1,4 @@
+import AWS
 import HTTPTransport
 import LogModel
 import LogQL
@@ -12,102 +13,127 @@ import Yams
 ///       - {name: long-term, url: https://metrics.example/api/v1/write, bearer_token_file: /run/secrets/t, tenants: [team-a]}
 ///     chats:
 ///       - {url_file: /run/secrets/chat, form: slack}
+///     sns:
+///       - {topic_arn: "arn:aws:sns:eu-west-1:123456789012:alerts"}
 ///     alert_relabel_configs: [{regex: pod, action: labeldrop}]
 ///
 /// What is wrong is said with its place and never with its value: it may be a secret.
 struct ReceiversFile {
     let name: String
 
-    func read(_ yaml: String) throws(ConfigError) -> Receivers {
-        var receivers = Receivers()
+    func read(_ yaml: String) throws(ConfigError) -> (receivers: [Receiver], alertRelabeling: [Relabeling]) {
+        var (receivers, alertRelabeling) = ([Receiver](), [Relabeling]())
+        let sections: [String: (prefix: String, kind: Receiver.Kind)] = [
+            "alertmanagers": ("alertmanager", .alertmanager), "remote_write": ("write", .remoteWrite), "chats": ("chat", .chat(.slack)),
+            "sns": ("sns", .sns(topic: "")),
+        ]
         for (key, node) in try ConfigFile.mapping(yaml, name, example: "alertmanagers: []") ?? Node.Mapping([]) {
-            switch key.string {
-            case "alertmanagers":
-                for (index, node) in try list(node).enumerated() {
-                    receivers.alertmanagers.append(try receiver(node, "alertmanager-\(index + 1)") { _, _ throws(ConfigError) in false })
-                }
-            case "remote_write":
-                for (index, node) in try list(node).enumerated() {
-                    var rules: [Relabeling] = []
-                    var receiver = try receiver(node, "write-\(index + 1)") { key, node throws(ConfigError) in
-                        guard key == "write_relabel_configs" else { return false }
-                        rules = try relabeling(node)
-                        return true
-                    }
-                    receiver.relabeling = rules
-                    receivers.writers.append(receiver)
-                }
-            case "chats":
-                for (index, node) in try list(node).enumerated() {
-                    var chat = ChatReceiver(receiver: Receiver(name: "", url: Secret("")))
-                    chat.receiver = try receiver(node, "chat-\(index + 1)") { key, node throws(ConfigError) in
-                        switch key {
-                        case "form":
-                            guard let form = ChatReceiver.Form(rawValue: try text(node)) else { throw error(node, "form is slack or json") }
-                            chat.form = form
-                        case "send_resolved": chat.tellsResolved = try flag(node)
-                        default: return false
-                        }
-                        return true
-                    }
-                    receivers.chats.append(chat)
-                }
-            case "alert_relabel_configs": receivers.alertRelabeling = try relabeling(node)
-            default:
-                throw error(key, "unknown key; the file holds alertmanagers, remote_write, chats and alert_relabel_configs")
+            if key.string == "alert_relabel_configs" {
+                alertRelabeling = try relabeling(node)
+                continue
             }
+            guard let (prefix, kind) = sections[key.string ?? ""] else {
+                throw error(key, "unknown key; the file holds alertmanagers, remote_write, chats, sns and alert_relabel_configs")
+            }
+            for (index, node) in try list(node).enumerated() { receivers.append(try receiver(node, "\(prefix)-\(index + 1)", kind)) }
         }
-        return receivers
+        return (receivers, alertRelabeling)
     }
 
-    private func receiver(
-        _ node: Node, _ standardName: String, _ more: (String, Node) throws(ConfigError) -> Bool
-    ) throws(ConfigError) -> Receiver {
-        var receiver = Receiver(name: standardName, url: Secret(""))
-        for (key, value) in try mapping(node, "a receiver has keys, such as url") {
+    private func receiver(_ node: Node, _ standardName: String, _ kind: Receiver.Kind) throws(ConfigError) -> Receiver {
+        let keys = try mapping(node, "a receiver has keys, such as url")
+        var receiver = Receiver(name: standardName, kind: kind, url: .text(Secret("")))
+        if case .sns = kind {
+            guard let topic = keys["topic_arn"]?.string.flatMap({ Receiver(name: standardName, topic: $0) }) else {
+                throw error(keys["topic_arn"] ?? node, "invalid topic_arn: expected \(Receiver.topicExample)")
+            }
+            receiver = topic
+        }
+        let (isChat, isTopic) = (kind == .chat(.slack), kind == .sns(topic: ""))
+        if ["basic_auth", "bearer_token", "bearer_token_file"].count(where: { keys[$0] != nil }) > 0 && (isTopic || keys["sigv4"] != nil) {
+            throw error(node, "a receiver that is signed for AWS cannot have basic_auth or a bearer token")
+        }
+        var form: Receiver.ChatForm?
+        for (key, value) in keys {
             switch key.string ?? "" {
             case "name":
                 receiver.name = try text(value)
                 let isFolder = !receiver.name.isEmpty && receiver.name.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "/") }
                 guard isFolder, !receiver.name.hasPrefix(".") else { throw error(value, "name also names a folder: letters, digits and -") }
-            case "url": receiver.url = Secret(url: try text(value), isWebhook: true)
-            case "url_file": receiver.url = Secret(url: try secret(value), isWebhook: true)
+            case "url": receiver.url = .text(Secret(url: try text(value), isWebhook: true))
+            case "url_file": receiver.url = try secretFile(value)
             case "tenants": for item in try list(value) { receiver.tenants.append(try text(item)) }
             case "timeout":
                 guard let duration = DurationText.parse(try text(value)), duration > 0 else {
                     throw error(value, "timeout wants a duration such as 10s")
                 }
                 receiver.timeoutSeconds = Double(duration) / 1e9
-            case "basic_auth": receiver.headers.append(try basic(value))
-            case "bearer_token": receiver.headers.append(HTTPHeader("Authorization", "Bearer " + (try text(value))))
-            case "bearer_token_file": receiver.headers.append(HTTPHeader("Authorization", "Bearer " + (try secret(value))))
+            case "basic_auth": receiver.authorization = try basic(value)
+            case "bearer_token": receiver.authorization = .bearer(.text(Secret(try text(value))))
+            case "bearer_token_file": receiver.authorization = .bearer(try secretFile(value))
+            case "sigv4": receiver.authorization = try signature(value, receiver.authorization)
             case "headers":
                 for (name, value) in try mapping(value, "headers are names with texts") {
                     receiver.headers.append(HTTPHeader(try text(name), try text(value)))
                 }
             case "tls": receiver.tls = try tls(value)
-            default:
-                guard try more(key.string ?? "", value) else { throw error(key, "unknown key `\(key.string ?? "")`") }
+            case "topic_arn" where isTopic: break
+            case "write_relabel_configs" where kind == .remoteWrite: receiver.relabeling = try relabeling(value)
+            case "send_resolved" where isChat || isTopic: receiver.wantsResolved = try flag(value)
+            case "form" where isChat:
+                form = Receiver.ChatForm(rawValue: try text(value))
+                if form == nil {
+                    throw error(value, "invalid form: expected " + Receiver.ChatForm.allCases.map(\.rawValue).joined(separator: ", "))
+                }
+            default: throw error(key, "unknown key `\(key.string ?? "")`")
             }
         }
-        if receiver.url.isEmpty { throw error(node, "a receiver needs url or url_file") }
+        let url = try receiver.url.read()
+        if url.isEmpty { throw error(node, "a receiver needs url or url_file") }
+        if isChat { receiver.kind = .chat(form ?? Receiver.ChatForm(url: url)) }
+        if case .signatureV4(let service, "", let profile) = receiver.authorization {
+            // aps-workspaces.eu-west-1.amazonaws.com
+            let host = url.split(separator: "/").dropFirst().first?.split(separator: ".") ?? []
+            guard
+                let region = host.first == "aps-workspaces"
+                    ? host.dropFirst().first.map(String.init) : Region.find(.system, profile: profile)
+            else {
+                throw error(node, "sigv4 needs a region")
+            }
+            receiver.authorization = .signatureV4(service: service, region: region, profile: profile)
+        }
         if let wrong = receiver.headers.first(where: { !$0.isSendable }) {
             throw error(node, "the header `\(wrong.name)` holds bytes that cannot be sent")
         }
         return receiver
     }
 
-    private func basic(_ node: Node) throws(ConfigError) -> HTTPHeader {
-        var (user, password) = ("", "")
+    /// - Parameter known: what an SNS topic implies.
+    private func signature(_ node: Node, _ known: Receiver.Authorization?) throws(ConfigError) -> Receiver.Authorization {
+        var (service, region, profile) = ("aps", "", String?.none)
+        if case .signatureV4(let topicService, let topicRegion, _) = known { (service, region) = (topicService, topicRegion) }
+        for (key, value) in ConfigFile.isEmpty(node) ? Node.Mapping([]) : try mapping(node, "sigv4 has region, profile and service") {
+            switch key.string {
+            case "region": region = try text(value)
+            case "profile": profile = try text(value)
+            case "service": service = try text(value)
+            default: throw error(key, "sigv4 has region, profile and service; credentials come from the AWS default chain or the profile")
+            }
+        }
+        return .signatureV4(service: service, region: region, profile: profile)
+    }
+
+    private func basic(_ node: Node) throws(ConfigError) -> Receiver.Authorization {
+        var (user, password) = ("", SecretSource.text(Secret("")))
         for (key, value) in try mapping(node, "basic_auth has username, and password or password_file") {
             switch key.string {
             case "username": user = try text(value)
-            case "password": password = try text(value)
-            case "password_file": password = try secret(value)
+            case "password": password = .text(Secret(try text(value)))
+            case "password_file": password = try secretFile(value)
             default: throw error(key, "basic_auth has username, and password or password_file")
             }
         }
-        return Receiver.basic(user, password)
+        return .basic(user: user, password: password)
     }
 
     private func tls(_ node: Node) throws(ConfigError) -> TLSOptions {
@@ -151,9 +177,11 @@ struct ReceiversFile {
         return rules
     }
 
-    /// The first line of a file.
-    private func secret(_ node: Node) throws(ConfigError) -> String {
-        String(decoding: try WatchedFiles.read(try text(node)).prefix { $0 != 0x0A && $0 != 0x0D }, as: UTF8.self)
+    /// It has to be readable now, too.
+    private func secretFile(_ node: Node) throws(ConfigError) -> SecretSource {
+        let source = SecretSource.file(try text(node))
+        _ = try source.read()
+        return source
     }
 
     private func flag(_ node: Node) throws(ConfigError) -> Bool {

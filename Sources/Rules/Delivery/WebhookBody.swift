@@ -1,0 +1,36 @@
+import LogModel
+import LokiAPI
+
+/// Version 4 of Alertmanager's webhook, grouped by `alertname`, with `tenant` and each alert's `value` and `line` added.
+public enum WebhookBody {
+    public static func json(_ notification: Notification, tenant: String, externalURL: String) -> [UInt8] {
+        let all = notification.notices + notification.context
+        let name = all.first?.name ?? ""
+        func common(_ pairs: (AlertNotice) -> [Label]) -> [Label] {
+            all.dropFirst().reduce(all.first.map(pairs) ?? []) { $0.filter(pairs($1).contains) }
+        }
+        var object = JSONObject()
+        object.string("version", "4")
+        object.string("groupKey", "{}:{alertname=\(GoQuote.quoted(name))}")
+        object.int("truncatedAlerts", notification.omitted)
+        object.string("status", all.allSatisfy(\.isResolved) ? "resolved" : "firing")
+        object.string("receiver", "sigyn")
+        object.string("tenant", tenant)
+        object.pairs("groupLabels", [Label("alertname", name)])
+        object.pairs("commonLabels", common(\.labels.pairs))
+        object.pairs("commonAnnotations", common(\.annotations))
+        object.string("externalURL", externalURL)
+        object.objects("alerts", all) { notice, alert in
+            alert.string("status", notice.isResolved ? "resolved" : "firing")
+            alert.pairs("labels", notice.labels.pairs)
+            alert.pairs("annotations", notice.annotations)
+            alert.string("startsAt", TimeText.rfc3339(notice.startsAt))
+            alert.string("endsAt", notice.isResolved ? TimeText.rfc3339(notice.endsAt) : "0001-01-01T00:00:00Z")
+            alert.string("generatorURL", notice.link)
+            alert.string("fingerprint", notice.fingerprint)
+            alert.string("value", GoNumber.general(notice.value))
+            if let line = notice.line { alert.string("line", line) }
+        }
+        return object.closed
+    }
+}

@@ -1,0 +1,88 @@
+import LogModel
+
+/// What receivers are told of an alert.
+public struct AlertNotice: Equatable, Sendable {
+    /// With external labels, where the alert has none of the name.
+    public var labels: Labels
+    public var annotations: [Label]
+    public var value: Double
+    public var startsAt: Timestamp
+    /// When it resolved; of one that fires, until when this counts if nothing more is heard.
+    public var endsAt: Timestamp
+    public var isResolved: Bool
+    /// The receiver has been told of this state before.
+    public var isRepeat = false
+    /// Where its query or its lines can be seen.
+    public var link = ""
+    /// The newest line behind it.
+    public var line: String?
+    /// How that line is found; it is not stored.
+    public var lineQuery: LineQuery?
+
+    public struct LineQuery: Equatable, Sendable {
+        public var lines: AlertLines
+        public var time: Timestamp
+    }
+
+    /// The annotation that says why an alert has ended although its condition may still hold.
+    static let reasonAnnotation = "sigyn_reason"
+
+    public init(labels: Labels, annotations: [Label], value: Double, startsAt: Timestamp, endsAt: Timestamp, isResolved: Bool) {
+        (self.labels, self.annotations, self.value) = (labels, annotations, value)
+        (self.startsAt, self.endsAt, self.isResolved) = (startsAt, endsAt, isResolved)
+    }
+
+    /// - Parameter validUntil: the end of an alert that has not resolved.
+    init(_ alert: Alert, externalLabels: Labels, validUntil: Timestamp) {
+        var labels = alert.labels
+        for label in externalLabels.pairs where !labels.has(label.name) { labels[label.name] = label.value }
+        self.init(
+            labels: labels, annotations: alert.annotations, value: alert.value, startsAt: alert.firedAt ?? alert.activeAt,
+            endsAt: alert.resolvedAt ?? validUntil, isResolved: alert.state == .resolved)
+    }
+
+    var name: String { labels["alertname"] ?? "" }
+
+    func annotation(_ name: String) -> String? { annotations.first { $0.name == name }?.value }
+
+    /// Alertmanager's: FNV-1a over the sorted names and values, each followed by 0xFF.
+    var fingerprint: String {
+        Self.hash(labels.pairs.flatMap { [$0.name, $0.value] })
+    }
+
+    fileprivate static func hash(_ texts: [String]) -> String {
+        let bytes = texts.flatMap { text -> [UInt8] in Array(text.utf8) + [0xFF] }
+        let digits = String(bytes.reduce(0xCBF2_9CE4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }, radix: 16)
+        return String(repeating: "0", count: 16 - digits.count) + digits
+    }
+}
+
+/// One message: the alerts of one rule for chats, or those of a group for Alertmanagers.
+public struct Notification: Equatable, Sendable {
+    /// The names of those that have not accepted it yet.
+    public var receivers: [String]
+    public var notices: [AlertNotice]
+    /// The rule's other alerts that still fire, which a webhook lists too. At most ``contextMax``; `omitted` counts the rest.
+    public var context: [AlertNotice] = []
+    public var omitted = 0
+    /// For Alertmanagers, the nanoseconds for which a firing alert counts; 0 for chats.
+    public var validity: Int64 = 0
+    /// Its place in a ``NotificationOutbox``.
+    public internal(set) var sequence = 0
+
+    static let contextMax = 100
+
+    public init(receivers: [String], notices: [AlertNotice]) { (self.receivers, self.notices) = (receivers, notices) }
+
+    /// An Alertmanager gets repeats every minute, so they need not survive a restart.
+    public var isDurable: Bool { validity == 0 || notices.contains { !$0.isRepeat } }
+
+    /// The same whenever this notification is sent again.
+    public var identity: String { AlertNotice.hash(notices.map { "\($0.fingerprint) \($0.endsAt) \($0.isResolved)" }) }
+
+    public var byteCount: Int {
+        (notices + context).reduce(0) { sum, notice in
+            notice.annotations.reduce(sum + 256 + notice.labels.memoryBytes + notice.link.utf8.count) { $0 + $1.value.utf8.count }
+        }
+    }
+}

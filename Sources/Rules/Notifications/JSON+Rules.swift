@@ -1,0 +1,22 @@
+import LogModel
+import LokiAPI
+
+extension JSONValue {
+    func required<T>(_ name: String, _ read: (JSONValue) -> T?) throws(FormatError) -> T {
+        guard let value = self[name].flatMap(read) else { throw FormatError(.invalid("\"\(name)\" is missing or invalid"), at: 0) }
+        return value
+    }
+
+    func pairs(_ name: String) throws(FormatError) -> [Label] { try required(name, \.object).map { Label($0.name, $0.value.string ?? "") } }
+}
+
+extension JSONObject {
+    package mutating func objects<Element>(_ name: String, _ elements: [Element], _ write: (Element, inout JSONObject) -> Void) {
+        let objects = elements.map { element in
+            var object = JSONObject()
+            write(element, &object)
+            return object.closed
+        }
+        raw(name, [UInt8(ascii: "[")] + objects.joined(separator: [UInt8(ascii: ",")]) + [UInt8(ascii: "]")])
+    }
+}

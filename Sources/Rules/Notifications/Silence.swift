@@ -1,0 +1,89 @@
+import LogModel
+import LogQL
+import LokiAPI
+
+/// Keeps matching alerts from chats, webhooks and SNS for a while. Its JSON is that of Alertmanager's API.
+public struct Silence: Sendable {
+    public enum State: String, Sendable { case pending, active, expired }
+
+    /// Its message names the member and what is expected.
+    public struct Invalid: Error, CustomStringConvertible {
+        public var description: String
+    }
+
+    public let id: String
+    public let matching: LabelMatching
+    public var startsAt: Timestamp
+    public var endsAt: Timestamp
+    public let comment: String
+    public let createdBy: String
+
+    public func state(at time: Timestamp) -> State { time >= endsAt ? .expired : time < startsAt ? .pending : .active }
+
+    public var selector: String { LogQuery(matchers: matching.matchers).description }
+
+    /// - Parameters:
+    ///   - json: `matchers` may also be a selector, and `duration` may stand for `endsAt`.
+    ///   - now: the default of `startsAt`.
+    public init(id: String, json bytes: [UInt8], now: Timestamp) throws(Invalid) {
+        let json: JSONValue
+        do throws(FormatError) { json = try JSONValue(parsing: bytes) } catch { throw Invalid(description: "invalid JSON: \(error)") }
+        func time(_ name: String) throws(Invalid) -> Timestamp? {
+            guard let value = json[name] else { return nil }
+            guard let time = value.string.flatMap(LokiAPI.TimeText.rfc3339) else {
+                throw Invalid(description: "invalid \(name) \(value.text): expected a time such as 2026-08-20T10:00:00Z")
+            }
+            return time
+        }
+        (self.id, matching, startsAt) = (id, try Self.matching(json["matchers"]), try time("startsAt") ?? now)
+        let duration = json["duration"]?.string.flatMap(DurationText.parse).flatMap { $0 > 0 ? $0 : nil }
+        guard let end = try time("endsAt") ?? duration.map(startsAt.saturatingAdd), end >= startsAt else {
+            throw Invalid(description: "a silence needs an expiry: expected endsAt after startsAt, or a duration such as \"2h\"")
+        }
+        (endsAt, comment, createdBy) = (end, json["comment"]?.string ?? "", json["createdBy"]?.string ?? "")
+        if comment.allSatisfy(\.isWhitespace) { throw Invalid(description: "a silence needs a comment that says why") }
+    }
+
+    private static func matching(_ json: JSONValue?) throws(Invalid) -> LabelMatching {
+        let matching: LabelMatching
+        do {
+            matching = try LabelMatching(json?.string.map { try Query.parseMatchers($0) } ?? (json?.array ?? []).map(matcher))
+        } catch { throw Invalid(description: "invalid matchers: \(error)") }
+        if matching.matches(Labels()) {
+            throw Invalid(description: "invalid matchers: expected one that requires a label, such as {alertname=\"OrderErrors\"}")
+        }
+        return matching
+    }
+
+    private static func matcher(_ json: JSONValue) throws(FormatError) -> Matcher {
+        let (isRegex, isEqual) = (json["isRegex"] == .boolean(true), json["isEqual"] != .boolean(false))
+        let operation: Matcher.Operation = isRegex ? (isEqual ? .matches : .notMatches) : isEqual ? .equal : .notEqual
+        return Matcher(try json.required("name", \.string), operation, try json.required("value", \.string))
+    }
+
+    package func write(to object: inout JSONObject) {
+        object.string("id", id)
+        object.objects("matchers", matching.matchers) { matcher, object in
+            object.string("name", matcher.name)
+            object.string("value", matcher.value)
+            object.bool("isRegex", matcher.operation.isRegex)
+            object.bool("isEqual", !matcher.operation.isNegative)
+        }
+        object.string("startsAt", LokiAPI.TimeText.rfc3339(startsAt))
+        object.string("endsAt", LokiAPI.TimeText.rfc3339(endsAt))
+        object.string("comment", comment)
+        object.string("createdBy", createdBy)
+    }
+
+    /// For the catalog (docs/format/rules.md).
+    public var stored: String {
+        var object = JSONObject()
+        object.int("v", 1)
+        write(to: &object)
+        return String(decoding: object.closed, as: UTF8.self)
+    }
+}
+
+extension [Silence] {
+    func cover(_ labels: Labels, at time: Timestamp) -> Bool { contains { $0.state(at: time) == .active && $0.matching.matches(labels) } }
+}

@@ -1,0 +1,147 @@
+import LogModel
+import LogQL
+import Synchronization
+
+/// Evaluates a group over the past as the ruler would have: the same code, at the same times.
+public struct Backtest: Sendable {
+    /// Runs a metric query at `count` times, `step` apart, and returns the samples of each. `start` is a multiple of `step`, unless `count` is 1.
+    public typealias RangeQuery = @Sendable (MetricQuery, _ start: Timestamp, _ step: Int64, _ count: Int) throws -> RangeResult
+
+    public enum RangeResult: Sendable {
+        case samples([[RuleSample]])
+        /// The query has failed; a failure of the server or the connection is thrown instead.
+        case failed(String)
+    }
+
+    /// A time in which an alert fired or a rule failed.
+    public struct Episode: Equatable, Sendable {
+        public var rule: String
+        public var labels: Labels
+        public var start: Timestamp
+        /// Nil: it goes on.
+        public var end: Timestamp?
+        /// The extremes of its value.
+        public var lowest = Double.nan
+        public var highest = Double.nan
+        /// Set if the rule failed.
+        public var error: String?
+    }
+
+    public static let evaluationsMax = 1_000_000
+
+    private let group: RuleGroup
+    private let slots: EvaluationSlots
+    private let query: RangeQuery
+
+    /// - Parameter interval: for a group that has none.
+    public init(_ group: RuleGroup, tenant: String, namespace: String, interval: Int64, query: @escaping RangeQuery) {
+        var alerting = group
+        alerting.rules = group.rules.filter { $0.kind == .alert }
+        for place in alerting.rules.indices { alerting.rules[place].annotations = [] }
+        slots = EvaluationSlots(
+            interval: group.interval > 0 ? group.interval : interval, tenant: tenant, namespace: namespace, group: group.name)
+        (self.group, self.query) = (alerting, query)
+    }
+
+    /// Returns the episodes by their start.
+    public func run(over range: TimeRange) async throws -> [Episode] {
+        guard range.start > -1 << 62, range.end < 1 << 62, (range.end - range.start) / slots.interval <= Self.evaluationsMax else {
+            throw RuleMistake("the backtest needs more than \(Self.evaluationsMax) evaluations: shorten its time range", group: group.name)
+        }
+        let results = StepResults(step: slots.interval, end: range.end.saturatingSubtract(group.queryOffset), query: query)
+        let evaluation = RuleEvaluation(clock: WallClock { range.end }) { results.result($0, at: $1) }
+        var (run, episodes, open) = (try GroupRun(group), [Episode](), [[Labels?: Int]](repeating: [:], count: group.rules.count))
+        for time in stride(from: slots.next(after: range.start), through: range.end, by: Int(slots.interval)) {
+            _ = await run.evaluate(at: time, evaluation)
+            run.abandoned = []
+            if let failure = results.failure { throw failure }
+            for (number, rule) in run.rules.enumerated() {
+                var continued: [Labels?: Int] = [:]
+                func place(_ labels: Labels?) -> Int {
+                    if open[number][labels] == nil {
+                        episodes.append(Episode(rule: rule.rule.name, labels: labels ?? Labels(), start: time))
+                    }
+                    let place = open[number].removeValue(forKey: labels) ?? episodes.count - 1
+                    continued[labels] = place
+                    return place
+                }
+                if rule.health == .err, case let at = place(nil) { episodes[at].error = rule.lastError }
+                for alert in rule.alerts where alert.state == .firing {
+                    let at = place(alert.labels)
+                    episodes[at].lowest = .minimum(episodes[at].lowest, alert.value)
+                    episodes[at].highest = .maximum(episodes[at].highest, alert.value)
+                }
+                for ended in open[number].values { episodes[ended].end = time }
+                open[number] = continued
+            }
+        }
+        return episodes
+    }
+}
+
+/// Answers the instant queries of consecutive evaluations from range queries.
+private final class StepResults: Sendable {
+    private struct Fetched {
+        var start: Timestamp = 0
+        var results: [RuleAnswer] = []
+        /// The steps of the next request. It shrinks while requests fail: a limit or a bad line may concern only a part of them.
+        var count = StepResults.stepsMax
+    }
+
+    private static let stepsMax = 1024
+
+    private let step: Int64
+    private let end: Timestamp
+    private let query: Backtest.RangeQuery
+    private let state = Mutex<(fetched: [String: Fetched], failure: (any Error)?)>(([:], nil))
+
+    init(step: Int64, end: Timestamp, query: @escaping Backtest.RangeQuery) { (self.step, self.end, self.query) = (step, end, query) }
+
+    var failure: (any Error)? { state.withLock { $0.failure } }
+
+    func result(_ metric: MetricQuery, at time: Timestamp) -> RuleAnswer {
+        state.withLock { state in
+            if state.fetched.count > 1000 { state.fetched = [:] }
+            var fetched = state.fetched[metric.description] ?? Fetched()
+            let (place, rest) = time.saturatingSubtract(fetched.start).quotientAndRemainder(dividingBy: step)
+            if rest == 0 && fetched.results.indices.contains(Int(place)) { return fetched.results[Int(place)] }
+            do { try fetch(metric, from: time, into: &fetched) } catch { state.failure = state.failure ?? error }
+            state.fetched[metric.description] = fetched
+            return fetched.results.first ?? .failed("")
+        }
+    }
+
+    private func fetch(_ metric: MetricQuery, from time: Timestamp, into fetched: inout Fetched) throws {
+        (fetched.start, fetched.results) = (time, [])
+        while fetched.results.isEmpty {
+            let count = max(1, min(fetched.count, Int(end.saturatingSubtract(time) / step) + 1))
+            // Servers align a range query to its step, so the query is moved instead.
+            let shift = count == 1 ? 0 : (step - time % step) % step
+            switch try query(metric.looking(back: shift), time.saturatingAdd(shift), step, count) {
+            case .samples(let samples): (fetched.results, fetched.count) = (samples.map(RuleAnswer.samples), min(Self.stepsMax, 2 * count))
+            case .failed(let reason): (fetched.results, fetched.count) = (count == 1 ? [.failed(reason)] : [], max(1, count / 4))
+            }
+        }
+    }
+}
+
+extension MetricQuery {
+    /// The same with every range so many nanoseconds earlier.
+    fileprivate func looking(back shift: Int64) -> MetricQuery {
+        switch self {
+        case .range(var range):
+            range.offset = range.offset.saturatingAdd(shift)
+            return .range(range)
+        case .vector(var vector):
+            vector.inner = vector.inner.looking(back: shift)
+            return .vector(vector)
+        case .binary(var binary):
+            (binary.left, binary.right) = (binary.left.looking(back: shift), binary.right.looking(back: shift))
+            return .binary(binary)
+        case .labelReplace(var replace):
+            replace.inner = replace.inner.looking(back: shift)
+            return .labelReplace(replace)
+        case .literal, .constantVector: return self
+        }
+    }
+}

@@ -1,0 +1,49 @@
+import Delivery
+import HTTPTypes
+import LogModel
+import LokiAPI
+import NIOCore
+
+/// Silences and receivers, which Loki leaves to an Alertmanager.
+enum AlertingRoutes {
+    static let all = [
+        Route("/sigyn/api/v1/silences", [.get, .post], .admin, toChange: .rules) { call in
+            let (ruler, tenant) = try await ruler(call)
+            if call.request.method == .get { return json(ruler.silencesJSON(tenant, at: try call.ready().clock.now())) }
+            let body = Array(call.body.readableBytesView)
+            var object = JSONObject()
+            object.string("silenceID", try await ruler.change { () throws(APIError) in try ruler.silences.add(body, tenant: tenant) })
+            return json(object.closed)
+        },
+        Route("/sigyn/api/v1/silences/*", [.delete], .admin, toChange: .rules) { call in
+            let ((ruler, tenant), id) = (try await ruler(call), call.name)
+            try await ruler.change { () throws(APIError) in try ruler.silences.expire(id, tenant: tenant) }
+            return Reply(.noContent)
+        },
+        Route("/sigyn/api/v1/receivers", [.get], .admin) { call in
+            let (ruler, tenant) = try await ruler(call)
+            return json(ruler.receiversJSON(tenant))
+        },
+        Route("/sigyn/api/v1/receivers/*/test", [.post], .admin, toChange: .rules) { call in
+            let ((ruler, tenant), name) = (try await ruler(call), try URLEscape.unescaped(path: call.name[...]))
+            guard let response = await Blocking.runDedicated({ () throws(Never) in ruler.notifier.test(name, tenant: tenant) }).get() else {
+                let known = ruler.notifier.channels.map(\.receiver).filter { $0.isFor(tenant) }.map(\.name)
+                let remedy = known.isEmpty ? "none is configured (docs/alerting.md)" : "expected one of " + known.joined(separator: ", ")
+                throw APIError(404, "there is no receiver \(GoQuote.quoted(name)): \(remedy)\n")
+            }
+            guard response.kind == .accepted else { throw APIError(502, "cannot send to \(name): \(response.reason)\n") }
+            return Reply(.noContent)
+        },
+    ]
+
+    /// With what other nodes have changed.
+    private static func ruler(_ call: Call) async throws -> (Ruler, tenant: String) {
+        guard call.server.loaded.config.ruler.enableAPI else { throw APIError.pageNotFound }
+        guard call.tenants.count == 1 else { throw APIError(400, "X-Scope-OrgID must name one tenant\n") }
+        let ruler = try call.ready().ruler
+        await ruler.follow()
+        return (ruler, call.tenants[0])
+    }
+
+    private static func json(_ body: [UInt8]) -> Reply { Reply(.ok, contentType: "application/json", body: .bytes(body)) }
+}

@@ -1,0 +1,165 @@
+import LogCatalog
+import LogModel
+import Rules
+
+/// The alerts of one group and its notifications on their way. It outlives changes of the group, and its removal until all is sent.
+///
+/// A notification is stored in the catalog with the change of state that it announces, then sent, then removed. So whichever node continues the
+/// group sends what is left, in order. If the catalog fails it is sent all the same.
+final class GroupState: Sendable {
+    private struct State {
+        var run: GroupRun
+        /// Increases when the rules are replaced, which voids a running evaluation.
+        var version = 0
+        /// Increases when this node begins or ceases to evaluate it, which voids its queued messages.
+        var tenure = 0
+        var isOwned = false
+        var isRemoved = false
+        /// It is removed, and its last notifications have been planned.
+        var isEnded = false
+        var isForgotten = false
+        /// The sequence numbers of the last notifications that were queued, and stored.
+        var queued = 0
+        var saved = 0
+        /// The stored text that `run` was made of.
+        var source: String?
+    }
+
+    /// How long a notification waits for the catalog.
+    private static let saveWait: Int64 = 2 * .nanosecondsPerSecond
+    /// Nobody waits for the end of a removed group's alerts after this time.
+    private static let relevantFor: Int64 = 86_400 * .nanosecondsPerSecond
+
+    let key: RuleGroupRecord.Key
+    let isOurs: @Sendable () -> Bool
+    private let notifier: Notifier
+    private let writer: RuleStateWriter
+    private let clock: WallClock
+    private let state: Monitor<State>
+
+    init(
+        _ run: GroupRun, _ key: RuleGroupRecord.Key, notifier: Notifier, writer: RuleStateWriter, clock: WallClock,
+        isOurs: @escaping @Sendable () -> Bool
+    ) {
+        (self.key, self.notifier, self.writer, self.clock, self.isOurs) = (key, notifier, writer, clock, isOurs)
+        state = Monitor(State(run: run))
+    }
+
+    var run: GroupRun { state.withLock { $0.run } }
+    var isRemoved: Bool { state.withLock { $0.isRemoved } }
+    var isEnded: Bool { state.withLock { $0.isEnded } }
+    var isFinished: Bool { state.withLock { $0.isEnded && $0.run.outbox.pending.isEmpty } }
+    /// Whether the catalog has been told that it is finished.
+    var isForgotten: Bool { state.withLock { $0.isForgotten } }
+    /// Whether it has never been handed to or taken from another node.
+    var isFresh: Bool { state.withLock { $0.tenure == 0 } }
+
+    /// Whether this node evaluates it; notices when that has ended.
+    func checkOwned() -> Bool {
+        let isOurs = isOurs()
+        return state.change { state in
+            if !isOurs && (state.isOwned || state.tenure == 0) {
+                (state.isOwned, state.tenure, state.source) = (false, state.tenure + 1, nil)
+            }
+            return state.isOwned
+        }
+    }
+
+    /// Takes the state that the catalog has, unless this node evaluates the group.
+    func show(_ memory: String) throws(FormatError) {
+        try state.withLock { state throws(FormatError) in
+            if state.isOwned || state.source == memory { return }
+            state.source = memory
+            var run = state.run.reset
+            try run.remember(memory)
+            let isStale =
+                state.isRemoved && run.outbox.pending.isEmpty && run.lastTime ?? .min < clock.now().saturatingSubtract(Self.relevantFor)
+            (state.run, state.isEnded) = (isStale ? run.reset : run, false)
+        }
+    }
+
+    /// Begins to evaluate it here, and sends what was left.
+    func acquire() {
+        state.withLock { ($0.isOwned, $0.tenure, $0.queued, $0.saved) = (true, $0.tenure + 1, 0, $0.run.outbox.lastSequence) }
+        queueNew()
+    }
+
+    /// Rules that stay keep their alerts; those of the others end.
+    ///
+    /// - Parameter fresh: nil removes the group.
+    func replace(with fresh: GroupRun?, endsSeries: Bool = true) {
+        state.withLock { state in
+            var run = fresh ?? GroupRun(empty: key.name)
+            run.inherit(state.run, at: clock.now())
+            if !endsSeries { run.forgetEndedSeries() }
+            if state.isRemoved { run.forgetLastTime() }
+            (state.run, state.version, state.isRemoved, state.isEnded, state.source) = (run, state.version + 1, fresh == nil, false, nil)
+        }
+    }
+
+    /// What an evaluation works on.
+    struct Draft: Sendable {
+        var run: GroupRun
+        var samples: [RecordedSample] = []
+        var notifications: [Notification] = []
+        fileprivate var version: Int
+        fileprivate var tenure: Int
+    }
+
+    func begin() -> Draft { state.withLock { Draft(run: $0.run, version: $0.version, tenure: $0.tenure) } }
+
+    /// Takes the result of an evaluation, unless the group has changed or moved meanwhile.
+    func commit(_ draft: Draft, isBackfill: Bool) {
+        let isNews = state.withLock { state -> Bool? in
+            guard state.isOwned, state.version == draft.version, state.tenure == draft.tenure else { return nil }
+            writer.add(draft.samples, of: key, isBackfill: isBackfill)
+            let before = exchange(&state.run, with: draft.run)
+            (state.run.outbox, state.isEnded) = (before.outbox, state.isRemoved)
+            state.run.outbox.add(draft.notifications)
+            return state.isRemoved || draft.notifications.contains(where: \.isDurable) || draft.run.differsInState(from: before)
+        }
+        guard let isNews else { return }
+        writer.save(self, atOnce: isNews)
+        queueNew()
+    }
+
+    private func queueNew() {
+        let (notifications, tenure) = state.withLock { state in
+            let after = exchange(&state.queued, with: state.run.outbox.lastSequence)
+            return (state.run.outbox.pending.filter { $0.sequence > after }, state.tenure)
+        }
+        let (lane, deadline) = ([key.tenant, key.namespace, key.name].joined(separator: "\0"), clock.monotonic() + Self.saveWait)
+        for notification in notifications {
+            let (sequence, needed) = (notification.sequence, notification.isDurable ? notification.sequence : 0)
+            for receiver in notification.receivers {
+                var message = NotificationSender.Message(tenant: key.tenant, lane: lane, notification: notification)
+                message.waitUntilReady = { [self] in
+                    _ = state.wait(nanoseconds: max(0, deadline - clock.monotonic())) {
+                        $0.saved >= needed || $0.tenure != tenure ? true : nil
+                    }
+                    return checkOwned() && state.withLock { $0.tenure } == tenure
+                }
+                message.onError = { [self] reason in changeOutbox(tenure) { $0.errors.updateValue(reason, forKey: receiver) == nil } }
+                notifier.send(message, to: receiver) { [self] in changeOutbox(tenure) { $0.remove(sequence, for: receiver) } }
+            }
+        }
+    }
+
+    /// - Parameter change: returns whether it is worth storing.
+    private func changeOutbox(_ tenure: Int, _ change: (inout NotificationOutbox) -> Bool) {
+        if state.withLock({ $0.tenure == tenure && (change(&$0.run.outbox) || $0.isEnded) }) { writer.save(self, atOnce: true) }
+    }
+
+    /// Returns the text for the catalog, which is empty once the group is finished, and what to call when it is stored.
+    func snapshot() -> (text: String, saved: @Sendable () -> Void)? {
+        guard checkOwned() else { return nil }
+        let held = state.withLock { $0 }
+        guard let text = held.isEnded && held.run.outbox.pending.isEmpty ? "" : held.run.memory else { return nil }
+        return (
+            text,
+            { [self, tenure = held.tenure, sequence = held.run.outbox.lastSequence] in
+                state.change { if $0.tenure == tenure { ($0.saved, $0.isForgotten) = (sequence, text.isEmpty) } }
+            }
+        )
+    }
+}

@@ -1,0 +1,120 @@
+import LogCatalog
+import LogModel
+import Logging
+import Rules
+
+/// Makes the results of evaluations durable: first the samples, then the groups' state. So a crash repeats an evaluation at worst, and leaves no
+/// gap.
+final class RuleStateWriter: Sendable {
+    private typealias Batch = (tenant: String, samples: [RecordedSample])
+
+    private struct State {
+        var batches: [Batch] = []
+        /// By group, its batch that later samples join. A backfilled evaluation has its own, since it may have been sent before.
+        var open: [RuleGroupRecord.Key: Int] = [:]
+        var groups: [RuleGroupRecord.Key: GroupState] = [:]
+        var isUrgent = false
+        var isRunning = false
+        var isStopping = false
+        var failures = 0
+    }
+
+    /// So many samples wait in memory while the disk fails.
+    private static let samplesMax = 1 << 18
+    /// Between two writes, in which urgent changes gather.
+    private static let spacing: Int64 = 100_000_000
+
+    private let writers: [RemoteWriter]
+    private let commit: @Sendable (RuleChange) throws(CatalogError) -> Void
+    private let interval: Int64
+    private let log: Logger
+    private let state = Monitor(State())
+
+    /// - Parameter interval: the time for which what is not urgent gathers.
+    init(_ writers: [RemoteWriter], interval: Int64, log: Logger, commit: @escaping @Sendable (RuleChange) throws(CatalogError) -> Void) {
+        (self.writers, self.interval, self.log, self.commit) = (writers, interval, log, commit)
+    }
+
+    var failures: Int { state.withLock { $0.failures } }
+
+    /// ``save(_:atOnce:)`` has to follow.
+    func add(_ samples: [RecordedSample], of key: RuleGroupRecord.Key, isBackfill: Bool) {
+        if writers.isEmpty || samples.isEmpty { return }
+        state.withLock { state in
+            if !isBackfill, let place = state.open[key] {
+                state.batches[place].samples += samples
+                return
+            }
+            state.open[key] = isBackfill ? nil : state.batches.count
+            state.batches.append((key.tenant, samples))
+        }
+    }
+
+    func save(_ group: GroupState, atOnce: Bool) {
+        let starts = state.change { state in
+            (state.groups[group.key], state.isUrgent) = (group, state.isUrgent || atOnce)
+            return !state.isStopping && !exchange(&state.isRunning, with: true)
+        }
+        if starts { OwnThread.start { self.run() } }
+    }
+
+    /// Blocks until what is there has been written.
+    func stop() {
+        state.change { $0.isStopping = true }
+        _ = state.wait { $0.isRunning ? nil : true }
+        _ = flush()
+    }
+
+    private func run() {
+        defer { state.change { $0.isRunning = false } }
+        while state.wait(nanoseconds: interval, { $0.isStopping ? true : $0.isUrgent ? false : nil }) != true {
+            let pause = flush() ? min(interval, Self.spacing) : min(interval, .nanosecondsPerSecond)
+            _ = state.wait(nanoseconds: pause) { $0.isStopping ? true : nil }
+        }
+    }
+
+    /// Returns false if something is left to do.
+    private func flush() -> Bool {
+        let (groups, isUrgent) = state.withLock { (exchange(&$0.groups, with: [:]), exchange(&$0.isUrgent, with: false)) }
+        // Before the samples are taken, so that the state is not ahead of them.
+        let snapshots = groups.compactMapValues { $0.snapshot() }
+        // A notification must not wait for a failing disk.
+        var isSaved = writeSamples() || isUrgent
+        do throws(CatalogError) {
+            var change = RuleChange()
+            change.remembering = snapshots.mapValues(\.text)
+            if isSaved && !change.isEmpty { try commit(change) }
+        } catch {
+            isSaved = false
+            fail("cannot store the state of rules, retrying", error)
+        }
+        if isSaved {
+            for snapshot in snapshots.values { snapshot.saved() }
+        } else {
+            state.withLock { $0.groups.merge(groups) { newer, _ in newer } }
+        }
+        return isSaved
+    }
+
+    private func writeSamples() -> Bool {
+        let batches = state.withLock { state in
+            state.open = [:]
+            return exchange(&state.batches, with: [])
+        }
+        do throws(DiskError) { for writer in writers where !batches.isEmpty { try writer.add(batches) } } catch {
+            fail("cannot queue recorded series, retrying", error)
+            if batches.reduce(0, { $0 + $1.samples.count }) <= Self.samplesMax {
+                state.withLock { ($0.batches, $0.open) = (batches + $0.batches, [:]) }
+            } else {
+                for writer in writers { writer.channel.drop(batches.count, .queueFull, "the disk has failed for too long: \(error)") }
+            }
+            return false
+        }
+        return true
+    }
+
+    private func fail(_ message: Logger.Message, _ error: any Error) {
+        state.withLock { $0.failures += 1 }
+        log.error(message, metadata: ["error": "\(error)"])
+    }
+}

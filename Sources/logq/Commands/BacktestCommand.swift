@@ -1,0 +1,103 @@
+import ArgumentParser
+import LogModel
+import LogQL
+import LokiAPI
+import Rules
+import Synchronization
+
+/// `logq rules backtest orders.yaml --since 7d`
+struct BacktestCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "backtest", abstract: "Show when the alerts of rule files would have fired on the stored logs.",
+        discussion: """
+            Rules are evaluated as the server would evaluate them, and at the same times; nothing is loaded or sent. Exit status: 0 an alert \
+            would have fired, 1 none, 2 a rule would have failed.
+            """)
+
+    @Argument(help: ArgumentHelp("Rule files.", valueName: "file"))
+    var files: [String]
+
+    @Option(help: ArgumentHelp("For groups without an interval: the server's ruler.evaluation_interval.", valueName: "duration"))
+    var interval = "1m"
+
+    @OptionGroup var time: TimeOptions
+    @OptionGroup var table: TableOptions
+    @OptionGroup var zone: TimezoneOptions
+    @OptionGroup var server: ServerOptions
+
+    func run() throws {
+        var range = try time.range()
+        range.end = min(range.end, WallClock.system.now())
+        let (source, output, interval) = (try Source(server), try zone.output(), try TimeArguments.duration(interval, flag: "--interval"))
+        let tenant = try server.settings()["org-id"]?.text ?? "fake"
+        var (episodes, quiet) = ([Backtest.Episode](), [String]())
+        for (namespace, groups) in try RuleFiles.wanted(files) {
+            for group in groups {
+                let backtest = Backtest(group, tenant: tenant, namespace: namespace, interval: interval, query: source.query)
+                let found = try Waiting.result { [range] () -> Result<[Backtest.Episode], CommandFailure> in
+                    do { return .success(try await backtest.run(over: range)) } catch {
+                        return .failure(error as? CommandFailure ?? CommandFailure(sentence: "\(error)"))
+                    }
+                }.get()
+                episodes += found
+                quiet += group.rules.filter { rule in rule.kind == .alert && !found.contains { $0.rule == rule.name } }.map(\.name)
+            }
+        }
+        func shown(_ time: Timestamp) -> String { output.seconds(Int(time / .nanosecondsPerSecond)) }
+        let rows = episodes.sorted { $0.start < $1.start }.map { episode in
+            let seconds = ((episode.end ?? range.end) - episode.start) / .nanosecondsPerSecond
+            let values = [episode.lowest, episode.highest].map { episode.error == nil ? GoNumber.general($0) : "" }
+            let labels = Labels(episode.labels.pairs.filter { $0.name != "alertname" })
+            return [episode.rule, episode.error == nil ? "firing" : "failing", shown(episode.start), episode.end.map(shown) ?? ""]
+                + [DurationText.prometheus(seconds * .nanosecondsPerSecond)] + values + [episode.error ?? "\(labels)"]
+        }
+        Table(names: ["rule", "state", "start", "end", "duration", "min", "max", "labels"], rows: rows).print(as: table.output)
+        server.warn(source.warnings.withLock { $0.sorted() } + quiet.map { "\($0) would not have fired" })
+        if let failed = episodes.first(where: { $0.error != nil }) {
+            throw CommandFailure(sentence: "rule \(failed.rule) would have failed")
+        }
+        if rows.isEmpty { throw NothingFound() }
+    }
+
+    /// The stored logs.
+    private final class Source: Sendable {
+        let warnings = Mutex(Set<String>())
+        private let client: Mutex<LokiClient>
+
+        init(_ server: ServerOptions) throws { client = Mutex(try ServerSettings.client(server.settings())) }
+
+        @Sendable func query(_ metric: MetricQuery, start: Timestamp, step: Int64, count: Int) throws -> Backtest.RangeResult {
+            let (text, end) = (Query.metric(metric).description, start + step * Int64(count - 1))
+            let response: QueryAnswer
+            do throws(LokiClientError) {
+                response = try client.withLock { client throws(LokiClientError) in
+                    if count == 1 {
+                        try client.query(text, time: start)
+                    } else {
+                        try client.queryRange(text, start: start, end: end, step: step)
+                    }
+                }
+            } catch {
+                // Fewer steps may be within the server's limits.
+                let mayBeTooLarge = count > 1 && [.timedOut, .refused(status: 504), .refused(status: 429)].contains(error.kind)
+                guard error.kind == .refused(status: 400) || mayBeTooLarge else { throw CommandFailure(sentence: error.message) }
+                return .failed(error.message)
+            }
+            warnings.withLock { $0.formUnion(response.warnings) }
+            var steps = [[RuleSample]](repeating: [], count: count)
+            switch response.result {
+            case .vector(let samples): steps = steps.map { _ in samples.map { RuleSample($0.labels, $0.value) } }
+            case .scalar(_, let value): steps = steps.map { _ in [RuleSample(Labels(), value)] }
+            case .streams: return .failed("rule result is not a vector or scalar")
+            case .matrix(let all):
+                for series in all {
+                    for (time, value) in zip(series.times, series.values) {
+                        let place = Int((time.saturatingSubtract(start).saturatingAdd(step / 2)) / step)
+                        if steps.indices.contains(place) { steps[place].append(RuleSample(series.labels, value)) }
+                    }
+                }
+            }
+            return .samples(steps)
+        }
+    }
+}

@@ -1,0 +1,83 @@
+import ArgumentParser
+import LogModel
+import LokiAPI
+
+/// `logq silences add '{alertname="OrderErrors"}' --for 2h --comment 'deploying a fix'`
+struct SilencesCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "silences", abstract: "Keep alerts from chats, webhooks and SNS for a while.",
+        discussion: "An alert that still fires when its silence ends is sent then. Alertmanagers have silences of their own.",
+        subcommands: [Add.self, List.self, Expire.self])
+
+    struct Add: ParsableCommand {
+        static let configuration = CommandConfiguration(commandName: "add", abstract: "Add a silence, and print its id.")
+
+        @Argument(
+            help: ArgumentHelp("The labels of the alerts, such as '{alertname=\"OrderErrors\", shop=~\"n.*\"}'.", valueName: "selector"))
+        var selector: String
+
+        @Option(name: .customLong("for"), help: ArgumentHelp("How long it lasts.", valueName: "duration"))
+        var duration = "1h"
+
+        @Option(help: ArgumentHelp("Start: RFC 3339 or seconds since 1970 [now].", valueName: "time"))
+        var from: String?
+
+        @Option(help: ArgumentHelp("Why the alerts are silenced.", valueName: "text"))
+        var comment: String
+
+        @Option(help: ArgumentHelp("Who has silenced them [$USER].", valueName: "name"))
+        var author: String?
+
+        @OptionGroup var server: ServerOptions
+
+        func run() throws {
+            _ = try TimeArguments.duration(duration, flag: "--for")
+            var members = [
+                ("matchers", selector), ("duration", duration), ("comment", comment),
+                ("createdBy", author ?? Environment.value("USER") ?? ""),
+            ]
+            if let from { members.append(("startsAt", TimeText.rfc3339(try TimeArguments.time(from, flag: "--from")))) }
+            let client = try server.client()
+            print(try answered { () throws(LokiClientError) in try client.addSilence(.members(members.map { ($0, .text($1)) })) })
+        }
+    }
+
+    struct List: ParsableCommand {
+        static let configuration = CommandConfiguration(commandName: "list", abstract: "List silences, and how many alerts each matches.")
+
+        @Flag(help: "Include those that have expired in the last five days.")
+        var expired = false
+
+        @OptionGroup var table: TableOptions
+        @OptionGroup var zone: TimezoneOptions
+        @OptionGroup var server: ServerOptions
+
+        func run() throws {
+            let (client, output) = (try server.client(), try zone.output())
+            let rows = try answered(client.silences).compactMap { silence -> [String]? in
+                func text(_ name: String) -> String { silence[name]?.string ?? "" }
+                func time(_ name: String) -> String {
+                    TimeText.rfc3339(text(name)).map { output.seconds(Int($0 / .nanosecondsPerSecond)) } ?? ""
+                }
+                let (state, alerts) = (silence["status"]?["state"]?.string ?? "", silence["matchingAlerts"]?.text ?? "")
+                if state == "expired" && !expired { return nil }
+                return [text("id"), state, time("startsAt"), time("endsAt"), alerts, text("selector"), text("createdBy"), text("comment")]
+            }
+            try table.print(["id", "state", "start", "end", "alerts", "selector", "author", "comment"], rows)
+        }
+    }
+
+    struct Expire: ParsableCommand {
+        static let configuration = CommandConfiguration(commandName: "expire", abstract: "End silences now.")
+
+        @Argument(help: ArgumentHelp("As `logq silences list` shows it.", valueName: "id"))
+        var ids: [String]
+
+        @OptionGroup var server: ServerOptions
+
+        func run() throws {
+            let client = try server.client()
+            for id in ids { try answered { () throws(LokiClientError) in try client.expireSilence(id) } }
+        }
+    }
+}

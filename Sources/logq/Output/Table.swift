@@ -1,0 +1,48 @@
+import ArgumentParser
+
+/// Rows of text with named columns.
+struct Table {
+    enum Format: String, ExpressibleByArgument, CaseIterable {
+        case table, jsonl, csv
+    }
+
+    var names: [String]
+    var rows: [[String]]
+
+    /// Prints nothing if there are no rows.
+    func print(as format: Format) {
+        var out = OutputBuffer()
+        switch format {
+        case .jsonl:
+            for row in rows {
+                var object = JSONLine()
+                for (name, value) in zip(names, row) { object.string(name, value) }
+                out.write(object.closed)
+            }
+        case .csv:
+            if !rows.isEmpty { out.write(CSVRow.text(names)) }
+            for row in rows { out.write(CSVRow.text(row)) }
+        case .table:
+            let terminal = Terminal()
+            let all = rows.isEmpty ? [] : [names.map { $0.uppercased() }] + rows
+            let widths = names.indices.map { column in all.map { $0[column].count }.max() ?? 0 }
+            for row in all {
+                let cells = row.indices.map { $0 == row.count - 1 ? row[$0] : Columns.left(row[$0], widths[$0]) }
+                out.write(terminal.shown(cells.joined(separator: "  ")))
+                out.write("\n")
+            }
+        }
+        out.flush()
+    }
+}
+
+struct TableOptions: ParsableArguments {
+    @Option(name: .shortAndLong, help: "table, jsonl: one JSON object each, or csv.")
+    var output = Table.Format.table
+
+    /// - Throws: ``NothingFound`` if there are no rows.
+    func print(_ names: [String], _ rows: [[String]]) throws(NothingFound) {
+        Table(names: names, rows: rows).print(as: output)
+        if rows.isEmpty { throw NothingFound() }
+    }
+}

@@ -1,0 +1,184 @@
+import LogModel
+import LogQL
+import TestSupport
+import Testing
+
+@testable import Rules
+
+@Suite struct NotificationTests {
+    private static let second = Timestamp.nanosecondsPerSecond
+    private var audience = Audience()
+    private var run: GroupRun
+    private var silences: [Silence] = []
+    private var step: Int64 = 0
+
+    init() throws {
+        run = try Self.group("- {alert: A, expr: 'sum by (host) (rate({a=\"b\"}[1m]))'}")
+        audience.chats = [Audience.Chat(name: "chat", wantsContext: true)]
+    }
+
+    private static func group(_ rules: String, limit: Int = 0) throws -> GroupRun {
+        try GroupRun(RuleGroupReader().group(Array("name: g\nlimit: \(limit)\nrules:\n\(rules)".utf8)).group)
+    }
+
+    /// Evaluates with these hosts firing, or with an error, and returns what is due. The state passes through its stored form.
+    private mutating func next(_ hosts: String?) async throws -> [Notification] {
+        step += 1
+        let samples = hosts.map { $0.map { RuleSample(Labels([Label("host", String($0))]), 1) } }
+        _ = await run.evaluate(
+            at: step * Self.second, RuleEvaluation(clock: WallClock { 0 }) { _, _ in samples.map(RuleAnswer.samples) ?? .failed("bad") })
+        run.watchRules(namespace: "n", at: step * Self.second, interval: Self.second)
+        var restored = run.reset
+        try restored.remember(try #require(run.memory))
+        #expect(
+            restored.json(namespace: "n", interval: 1) == run.json(namespace: "n", interval: 1)
+                && restored.outbox.pending.count == run.outbox.pending.count)
+        run = restored
+        return run.notifications(for: audience, at: step * Self.second, interval: Self.second, silences: silences)
+    }
+
+    private mutating func told(_ steps: String?...) async throws -> [String] {
+        var texts: [String] = []
+        for hosts in steps {
+            texts.append(
+                try await next(hosts).flatMap(\.notices).map { ($0.isResolved ? "-" : "+") + ($0.labels["host"] ?? $0.name) }.joined())
+        }
+        return texts
+    }
+
+    @Test mutating func `a silenced alert is sent when its silence ends, and a known one is resolved during it`() async throws {
+        #expect(try await told("a") == ["+a"])
+        silences = [
+            try Silence(id: "1", json: Array(#"{"matchers":"{host=~\"a|b|c\"}","duration":"4s","comment":"x"}"#.utf8), now: Self.second)
+        ]
+        #expect(try await told("abcd", "bcd", "bd", "bd", "") == ["+d", "-a", "", "+b", "-b-d"])
+    }
+
+    @Test(arguments: [
+        #"{"matchers":"{a=~\".*\"}","duration":"1h","comment":"x"}"#, #"{"matchers":[],"duration":"1h","comment":"x"}"#,
+        #"{"matchers":"{a=\"b\"}","comment":"x"}"#, #"{"matchers":"{a=\"b\"}","duration":"1h"}"#,
+        #"{"matchers":"{a=~\"(\"}","duration":"1h","comment":"x"}"#,
+        #"{"matchers":"{a=\"b\"}","endsAt":"tomorrow","comment":"x"}"#, "[",
+    ])
+    func `a silence needs matchers, an expiry and a comment`(json: String) {
+        #expect(throws: Silence.Invalid.self) { try Silence(id: "1", json: Array(json.utf8), now: 0) }
+    }
+
+    @Test mutating func `the third failure of a rule in a row is notified, and so is its recovery`() async throws {
+        #expect(
+            try await told("a", nil, "a", nil, nil, nil, nil, "a") == ["+a", "", "", "", "", "+SigynRuleFailing", "", "-SigynRuleFailing"])
+    }
+
+    @Test(arguments: [
+        "- {alert: B, expr: 'vector(0) > 1', for: 1h}", "- {alert: A, expr: 'sum by (host) (rate({a=\"b\"}[1m]))', for: 1h}", "  []",
+    ])
+    mutating func `a chat is told when a changed rule ends an alert`(rules: String) async throws {
+        #expect(try await told("a") == ["+a"])
+        var changed = try Self.group(rules)
+        changed.inherit(run, at: Self.second + 1)
+        run = changed
+        #expect(try await told("a", "a") == ["-a", ""])
+    }
+
+    @Test mutating func `a chat is told when a limit clears an alert`() async throws {
+        run = try Self.group("- {alert: A, expr: 'vector(1)'}", limit: 1)
+        #expect(try await told("a", "ab") == ["+a", "-a"])
+    }
+
+    @Test mutating func `repeats do not pile up for a receiver with a backlog`() async throws {
+        (audience.alertmanagers, audience.chats, audience.resendDelay) = (["up", "down"], [], 0)
+        let first = try await next("a")
+        run.outbox.add(first)
+        #expect(first.map(\.receivers) == [["up", "down"]] && run.outbox.remove(1, for: "up"))
+        let second = try await next("ab")
+        #expect(second.map(\.receivers) == [["up"], ["down"]] && second.map(\.notices.count) == [2, 1])
+    }
+
+    @Test mutating func `a webhook is firing while any alert of its rule is`() async throws {
+        _ = try await next("ab")
+        let body = try JSONValue(parsing: WebhookBody.json(try #require(try await next("b").first), tenant: "t", externalURL: "http://x"))
+        #expect(body["status"]?.string == "firing" && body["alerts"]?.array?.map { $0["status"]?.string } == ["resolved", "firing"])
+        #expect(body["commonLabels"]?.text == #"{"alertname":"A"}"# && body["groupKey"]?.string == #"{}:{alertname="A"}"#)
+        #expect(Set(body["alerts"]?.array?.compactMap { $0["fingerprint"]?.string } ?? []).map(\.count) == [16, 16])
+    }
+
+    @Test(arguments: [
+        (#"sum by (host, zone) (rate({a="b"}[1m])) > 1"#, #"{a="b"} | host="x" | zone="""#, true),
+        (#"topk(1, sum by (host) (rate({a="b"}[1m])))"#, #"{a="b"} | host="x""#, true),
+        (#"rate({a="b"}[1m]) or rate({a="c"}[1m])"#, #"{a="b"} | host="x""#, false),
+        (#"label_replace(rate({a="b"}[1m]), "host", "$1", "node", "(.*)")"#, #"{a="b"}"#, false),
+    ])
+    func `a line is quoted only if it belongs to the alert`(query: String, lines: String, isExact: Bool) throws {
+        let found = try #require(AlertLines(CompiledRule(Rule(.alert, "A", query)), series: Labels([Label("host", "x")])))
+        #expect(found.query.description == lines && found.isExact == isExact)
+    }
+
+    @Test(arguments: SeededRandom.seeds(60)) func `messages fit their service, and users' text is no mention or markup`(seed: UInt64) throws
+    {
+        var random = SeededRandom(seed: seed)
+        let pieces = [
+            "<!channel>", "\u{600}<", ">\u{301}", "@here", "x@everyone", " @all", "*", "`", "[a](b)", "&", "\n", "\u{1F525}", "word ", "\\",
+            "\u{301}",
+        ]
+        func text() -> String {
+            (0..<[1, 4, 40, 900][Int.random(in: 0...3, using: &random)]).map { _ in pieces[.random(in: pieces.indices, using: &random)] }
+                .joined()
+        }
+        let name = text()
+        let notices = (0..<Int.random(in: 1...30, using: &random)).map { _ in
+            var notice = AlertNotice(
+                labels: Labels([Label("alertname", name), Label("k", text())]), annotations: [Label("summary", text())], value: 1,
+                startsAt: 0, endsAt: 0,
+                isResolved: random.oneIn(4))
+            (notice.line, notice.link) = (text(), "http://x/" + String(repeating: "q", count: random.oneIn(5) ? 5000 : 50))
+            return notice
+        }
+        let message = ChatMessage(notices)
+        for (body, member, limit) in [
+            (message.slack, "text", 2000), (message.discord, "content", 2000), (message.mattermost, "text", 4000),
+        ] {
+            let text = try #require(try JSONValue(parsing: body)[member]?.string)
+            #expect(text.utf8.count <= limit)
+            for mention in ["<!", "@here", "@everyone", " @all"] { #expect(!Array(text.utf8).contains(Array(mention.utf8)), "\(text)") }
+            for line in text.utf8.split(separator: 0x0A).dropFirst() {
+                let parts = line.split(separator: UInt8(ascii: "`"), omittingEmptySubsequences: false)
+                let outside = stride(from: 0, to: parts.count, by: 2).flatMap { parts[$0] }
+                #expect(parts.count % 2 == 1 && !outside.contains(UInt8(ascii: "*")) && !outside.contains(Array("[a]".utf8)), "\(text)")
+            }
+        }
+        #expect(
+            try JSONValue(parsing: message.teams)["attachments"]?[0]?["content"]?["body"]?.array?.count ?? 0 > 1
+                && message.teams.count < 28_000)
+        #expect(message.sns[0].value.count < 100 && message.sns[0].value.utf8.allSatisfy((0x20...0x7E).contains))
+    }
+
+    @Test func `a message names as many alerts as fit, and counts the others`() throws {
+        let notices = (0..<13).map { number in
+            var notice = AlertNotice(
+                labels: Labels([Label("alertname", "A"), Label("n", "\(number)")]), annotations: [], value: 1, startsAt: 0, endsAt: 0,
+                isResolved: false)
+            (notice.line, notice.link) = ("line " + String(repeating: "x", count: 200), "http://x/#q=1&to=2")
+            return notice
+        }
+        let text = try #require(try JSONValue(parsing: ChatMessage(notices).slack)["text"]?.string)
+        #expect(text.hasPrefix("\u{1F525} *A* is firing (13)\n\u{2022} n=0  <http://x/#q=1&amp;to=2|lines>\n`line x"))
+        #expect(text.hasSuffix("\u{2022} n=9\n\u{2026} and 3 more"))
+    }
+
+    @Test(arguments: SeededRandom.seeds(200)) func `a group reads back as it was written`(seed: UInt64) throws {
+        var random = SeededRandom(seed: seed)
+        let pieces = [
+            "'", "\u{301}", "\"", "\n", " ", "#", ":", "-", "---", "\u{600}", "a", "\r", "\u{85}", "\u{FEFF}", "\t", "1", "|", "\\",
+        ]
+        func text() -> String {
+            (0..<Int.random(in: 1...6, using: &random)).map { _ in pieces[.random(in: pieces.indices, using: &random)] }.joined()
+        }
+        var group = RuleGroup(name: "g")
+        group.rules = (0..<10).map { _ in
+            var rule = Rule(.alert, "A", "vector(1)")
+            rule.annotations = [Label("summary", text())]
+            return rule
+        }
+        #expect(try RuleGroupReader().group(Array(group.yaml.utf8)).group == group)
+    }
+}

@@ -157,13 +157,6 @@ import Testing
     ])
     func `layouts of Go pass`(layout: String) { #expect(LayoutCheck.fault(layout) == nil) }
 
-    @Test(arguments: [
-        ("", "a7ffc6f8bf1ed76651c14756a061d662f580ff4de43b49fa82d80a4b80f8434a"),
-        ("abc", "3a985da74fe225b2045c172d6bd390bd855f086e3e9d525b46bfe24511431532"),
-        (String(repeating: "a", count: 200), "cce34485baf2bf2aca99b94833892a4f52896d3d153f7b840cc4f9fe695f1387"),
-    ])
-    func `SHA3-256`(text: String, digest: String) { #expect(SHA2.hex(SHA3.digest256(Array(text.utf8))) == digest) }
-
     @Test func `a time that cannot be read is that before and a nanosecond`() throws {
         let out = try Self.run(
             "- regex: {expression: '(?P<t>.*)'}\n- timestamp: {source: t, format: Unix}", ["1782900000", "x", "1782900001.5"])

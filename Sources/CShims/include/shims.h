@@ -98,6 +98,8 @@ int shim_stream_send(shim_stream *, const void *_Nullable bytes, size_t count, i
 int shim_stream_receive(shim_stream *, void *into, size_t capacity, int timeout_ms, size_t *count);
 
 // ---- digest.c: libcrypto
+// Writes the digest named by OpenSSL's `algorithm` to `out`, which has room for 64 bytes. Returns its length, or 0 on failure.
+size_t shim_digest(const char *algorithm, const void *_Nullable bytes, size_t count, uint8_t *out);
 // `out` has room for 32 bytes; false only when the library refuses.
 bool shim_sha256(const void *_Nullable bytes, size_t count, uint8_t *out);
 bool shim_hmac_sha256(const void *_Nullable key, size_t key_count, const void *_Nullable bytes, size_t count, uint8_t *out);

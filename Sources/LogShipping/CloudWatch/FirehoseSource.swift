@@ -104,7 +104,7 @@ final class FirehoseSource: Source {
 
     /// As long for a wrong key as for the right one.
     private static func isEqual(_ a: String, _ b: String) -> Bool {
-        let (a, b) = (SHA2.digest256(Array(a.utf8)), SHA2.digest256(Array(b.utf8)))
+        let (a, b) = (CryptoHash.sha256.digest(Array(a.utf8)), CryptoHash.sha256.digest(Array(b.utf8)))
         return zip(a, b).reduce(UInt8(0)) { $0 | $1.0 ^ $1.1 } == 0
     }
 

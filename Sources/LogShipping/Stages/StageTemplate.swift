@@ -55,7 +55,7 @@ struct StageTemplate: Sendable {
     private func hash(_ hashed: Hashed, _ record: Record, _ value: (String) -> [UInt8]?) -> [UInt8] {
         var text = hashed.salt
         _ = run(hashed.inner, record, value: value, into: &text)
-        return Array((hashed.isSHA2 ? SHA2.hex(SHA2.digest256(text)) : SHA2.hex(SHA3.digest256(text))).utf8)
+        return (hashed.isSHA2 ? CryptoHash.sha256 : .sha3).hexDigest(text)
     }
 
     // MARK: Reading

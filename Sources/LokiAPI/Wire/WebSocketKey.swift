@@ -4,7 +4,7 @@ import LogModel
 public enum WebSocketKey {
     /// `dGhlIHNhbXBsZSBub25jZQ==` → `s3pPLMBiTxaQ9kYGzzhZRbK+xOo=`
     public static func accept(_ key: String) -> String {
-        Base64.encoded(SHA1.hash(Array((key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").utf8)))
+        Base64.encoded(CryptoHash.sha1.digest(Array((key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").utf8)))
     }
 
     /// 16 bytes in base64, which is what the key of a request has to be.

@@ -109,7 +109,7 @@ let package = Package(
             name: "LogStorage", dependencies: ["CShims", "LogCatalog", "LogModel", "ObjectStores"], exclude: ["Columns/README.md"],
             swiftSettings: house),
         // Which segments exist, in one atomic place.
-        .target(name: "LogCatalog", dependencies: ["CShims", "LogModel"], swiftSettings: house),
+        .target(name: "LogCatalog", dependencies: ["CShims", "CSQLite", "LogModel"], swiftSettings: house),
         // Named bytes: disk, memory, S3; and the disk layer below the write-ahead log.
         .target(name: "ObjectStores", dependencies: ["AWS", "CShims", "HTTPTransport", "LogModel"], swiftSettings: house),
         // Signature V4, credentials, and thin clients of S3 and SQS.
@@ -121,11 +121,13 @@ let package = Package(
         // The version and commit of the programs.
         .target(name: "BuildInfo", swiftSettings: house, plugins: ["CommitPlugin"]),
         .plugin(name: "CommitPlugin", capability: .buildTool()),
-        // C we must call: compression, RE2, SQLite, curl, libcrypt and OpenSSL, byte search.
+        // SQLite, apart from CShims so that logship does not link it.
+        .target(name: "CSQLite", linkerSettings: [.linkedLibrary("sqlite3")]),
+        // C we must call: compression, RE2, curl, libcrypt and OpenSSL, byte search.
         .target(
             name: "CShims",
             cSettings: [.define("_GNU_SOURCE")],
-            linkerSettings: ["zstd", "lz4", "snappy", "z", "bz2", "lzma", "re2", "sqlite3", "curl", "crypt", "crypto", "ssl"].map {
+            linkerSettings: ["zstd", "lz4", "snappy", "z", "bz2", "lzma", "re2", "curl", "crypt", "crypto", "ssl"].map {
                 .linkedLibrary($0)
             }),
 

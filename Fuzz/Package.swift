@@ -38,16 +38,17 @@ let package = Package(
         library("LokiAPI", ["CShims", "HTTPTransport", "LogModel"]),
         library("LogQL", ["CShims", "LogModel"]),
         library("LogStorage", ["CShims", "LogCatalog", "LogModel", "ObjectStores"], exclude: ["Columns/README.md"]),
-        library("LogCatalog", ["CShims", "LogModel"]),
+        library("LogCatalog", ["CShims", "CSQLite", "LogModel"]),
         library("ObjectStores", ["AWS", "CShims", "HTTPTransport", "LogModel"]),
         library("AWS", ["CShims", "HTTPTransport", "LogModel"]),
         library("HTTPTransport", ["CShims", "LogModel"]),
         library("LogParsing", ["CShims", "LogModel"]),
         library("LogModel", ["CShims"]),
+        .target(name: "CSQLite", path: "Libraries/CSQLite", linkerSettings: [.linkedLibrary("sqlite3")]),
         .target(
             name: "CShims", path: "Libraries/CShims", exclude: ["README.md"],
             cSettings: [.define("_GNU_SOURCE")],
-            linkerSettings: ["zstd", "lz4", "snappy", "z", "bz2", "lzma", "re2", "sqlite3", "curl", "crypt", "crypto", "ssl"].map {
+            linkerSettings: ["zstd", "lz4", "snappy", "z", "bz2", "lzma", "re2", "curl", "crypt", "crypto", "ssl"].map {
                 .linkedLibrary($0)
             }),
     ],

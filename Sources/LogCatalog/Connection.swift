@@ -1,4 +1,4 @@
-import CShims
+import CSQLite
 import LogModel
 
 /// One SQLite connection: text in, typed rows out, errors with the file and SQLite's words.

@@ -3,6 +3,7 @@ enum Drawing {
     /// Our targets, lowest layer first, each with those it may use.
     static let targets: [(name: String, mayImport: Set<String>)] = [
         ("CShims", []),
+        ("CSQLite", []),
         ("BuildInfo", []),
         ("LogModel", ["CShims"]),
         ("YAMLInput", ["LogModel"]),
@@ -12,7 +13,7 @@ enum Drawing {
         ("LogParsing", ["CShims", "LogModel"]),
         ("LogQL", ["CShims", "LogModel"]),
         ("LokiAPI", ["CShims", "LogModel", "HTTPTransport"]),
-        ("LogCatalog", ["CShims", "LogModel"]),
+        ("LogCatalog", ["CShims", "CSQLite", "LogModel"]),
         ("LogStorage", ["CShims", "LogModel", "LogCatalog", "ObjectStores"]),
         ("SharedCatalog", ["CShims", "LogModel", "AWS", "ObjectStores", "LogCatalog"]),
         ("LogEngine", ["CShims", "LogModel", "LogQL", "LogStorage"]),

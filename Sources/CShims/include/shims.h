@@ -8,7 +8,6 @@
 #include <zstd_errors.h>
 #include <lz4.h>
 #include <snappy-c.h>
-#include <sqlite3.h>
 
 #ifdef __cplusplus
 extern "C" {
@@ -208,14 +207,6 @@ void shim_malloc_trim(void);
 void shim_malloc_configure(int arenas, bool eager);
 // Asks for memory that is needed soon; any address will do.
 static inline void shim_prefetch(const void *address) { __builtin_prefetch(address); }
-
-// ---- SQLite: macros that Swift cannot see
-static inline int shim_sqlite_bind_text(sqlite3_stmt * s, int i, const char * t, int n) {
-    return sqlite3_bind_text(s, i, t, n, SQLITE_TRANSIENT);
-}
-static inline int shim_sqlite_bind_blob(sqlite3_stmt * s, int i, const void *_Nullable t, int n) {
-    return sqlite3_bind_blob(s, i, t, n, SQLITE_TRANSIENT);
-}
 
 #pragma clang assume_nonnull end
 #ifdef __cplusplus

@@ -168,6 +168,8 @@ int shim_re2_groups(const shim_re2 *r) { return r->re.NumberOfCapturingGroups();
 
 int shim_re2_program_size(const shim_re2 *r) { return r->re.ProgramSize(); }
 
+size_t shim_re2_steps(const shim_re2 *r, size_t count) { return r->width * std::min(r->reach, count); }
+
 const char *shim_re2_group_name(const shim_re2 *r, int group) {
     if (group < 1 || (size_t)group >= r->names.size() || r->names[(size_t)group].empty()) return nullptr;
     return r->names[(size_t)group].c_str();

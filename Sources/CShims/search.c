@@ -49,6 +49,11 @@ size_t shim_find(const void *haystack, size_t n, size_t from, const void *needle
         const uint8_t *p = memchr(h + from, *(const uint8_t *)needle, n - from);
         return p ? (size_t)(p - h) : SIZE_MAX;
     }
+    // The kernels below take O(n * m) on repetitive text; glibc searches for a needle of this length in linear time.
+    if (m > 256) {
+        const uint8_t *p = memmem(h + from, n - from, needle, m);
+        return p ? (size_t)(p - h) : SIZE_MAX;
+    }
 #if defined(__x86_64__)
     if (__builtin_cpu_supports("avx2")) return find_avx2(h, n, from, needle, m);
 #endif

@@ -41,6 +41,8 @@ void shim_re2_free(shim_re2 *);
 int shim_re2_groups(const shim_re2 *);
 // Instructions of the compiled form: how dear the pattern was to compile, and is to hold.
 int shim_re2_program_size(const shim_re2 *);
+// The worst-case steps of one search in `count` bytes.
+size_t shim_re2_steps(const shim_re2 *, size_t count);
 const char *_Nullable shim_re2_group_name(const shim_re2 *, int group);
 // Called before a match, on its thread, whenever a few milliseconds of work may have been done; `slow_bytes` is not 0 if a match over
 // so many bytes would exceed SHIM_RE2_STEPS_MAX. A match finds nothing if it returns true.

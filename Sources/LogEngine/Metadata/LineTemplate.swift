@@ -1,3 +1,5 @@
+import LogModel
+
 /// Words that a group of lines has in common; the others are variable.
 struct LineTemplate {
     /// Of ``LineTokens/shape``.

@@ -1,3 +1,5 @@
+import LogModel
+
 /// One step of the path of `json a="servers[0].name"`.
 public enum JSONPathStep: Equatable, Sendable {
     case key([UInt8])

@@ -1,4 +1,5 @@
 import CShims
+import LogModel
 
 /// Where things end in JSON text that need not be valid: the questions Loki's lenient reader asks, with its answers.
 enum JSONScan {

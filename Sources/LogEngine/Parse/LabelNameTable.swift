@@ -1,3 +1,5 @@
+import LogModel
+
 /// Label names by number: each distinct name is sanitised and made a String once, however many lines carry it.
 ///
 /// Numbers from ``pin(_:)`` hold for good; others until ``trim()``.

@@ -1,3 +1,5 @@
+import LogModel
+
 /// `| logfmt`, with its flags and expressions.
 ///
 ///     level=info msg="a \"b\"" flag k=   →   level="info"  msg="a "b""        (--keep-empty: also flag="" k="")

@@ -1,3 +1,5 @@
+import LogModel
+
 /// Cuts a line of logfmt into pairs. Any byte up to the space separates.
 struct LogfmtScanner {
     struct Pair {

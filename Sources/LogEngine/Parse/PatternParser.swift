@@ -1,3 +1,4 @@
+import LogModel
 import LogQL
 
 /// `| pattern "<ip> - <_> [<time>]"`: what stands between the literals becomes labels.

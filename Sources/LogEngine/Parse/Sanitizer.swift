@@ -1,3 +1,5 @@
+import LogModel
+
 /// Makes label names of keys found in lines.
 enum Sanitizer {
     /// Every character (not byte) outside `[A-Za-z0-9_]` becomes `_`; a name that begins with a digit gets `_` before it.
@@ -11,14 +13,14 @@ enum Sanitizer {
         if let parent {
             out += parent
             out.append(UInt8(ascii: "_"))
-        } else if isDigit(key[0]) {
+        } else if Bytes.isDigit(key[0]) {
             out.append(UInt8(ascii: "_"))
         }
         var at = 0
         while at < key.count {
             let byte = key[at]
             if byte < 0x80 {
-                out.append(isNameByte(byte) ? byte : UInt8(ascii: "_"))
+                out.append(Bytes.isNameByte(byte) ? byte : UInt8(ascii: "_"))
                 at += 1
             } else {
                 out.append(UInt8(ascii: "_"))
@@ -26,11 +28,5 @@ enum Sanitizer {
             }
         }
         return out
-    }
-
-    @inline(__always) static func isDigit(_ byte: UInt8) -> Bool { byte &- 0x30 < 10 }
-
-    @inline(__always) static func isNameByte(_ byte: UInt8) -> Bool {
-        isDigit(byte) || (byte | 0x20) &- 0x61 < 26 || byte == UInt8(ascii: "_")
     }
 }

@@ -1,3 +1,5 @@
+import LogModel
+
 /// `| unpack`: a line packed as `{"_entry":"the line","pod":"a"}` becomes the line again, its strings labels.
 ///
 /// Only an object with `_entry` counts as packed; any other object changes nothing. Members that are no strings are skipped.

@@ -75,7 +75,7 @@ struct TemplateReader: Sendable {
     /// Whether the part is found in a line wherever its template has it: no slot that is ``SlotRule/plain(orEmpty:)`` holds a byte of the text.
     private static func isFound(_ part: PatternText.Part) -> Bool {
         guard case .literal(let bytes) = part else { return true }
-        return bytes.allSatisfy { $0 < 0x80 && !Sanitizer.isNameByte($0) && !"-.:/".utf8.contains($0) }
+        return bytes.allSatisfy { $0 < 0x80 && !Bytes.isNameByte($0) && !"-.:/".utf8.contains($0) }
     }
 
     /// Returns the fields of `labels`, and what the slots must be like for them to be found. Nil: nothing can be said of all lines, or a value

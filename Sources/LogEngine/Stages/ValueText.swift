@@ -17,7 +17,7 @@ enum ValueText {
             text.removeAll { $0 == underscore }
         }
         guard let value = GoNumber.float(text) else { return .failure(fault(bytes, "invalid syntax")) }
-        if value.isInfinite && text.contains(where: Sanitizer.isDigit) { return .failure(fault(bytes, "value out of range")) }
+        if value.isInfinite && text.contains(where: Bytes.isDigit) { return .failure(fault(bytes, "value out of range")) }
         return .success(value)
     }
 
@@ -27,7 +27,7 @@ enum ValueText {
         guard let first = bytes.first, bytes.count <= 17 else { return nil }
         var (digits, decimals, value) = (0, -1, 0)
         for byte in first == UInt8(ascii: "-") ? bytes.dropFirst() : bytes[...] {
-            if Sanitizer.isDigit(byte) {
+            if Bytes.isDigit(byte) {
                 value = value * 10 + Int(byte - 0x30)
                 digits += 1
                 if decimals >= 0 { decimals += 1 }
@@ -58,7 +58,7 @@ enum ValueText {
         let isHexadecimal = GoNumber.isHexadecimal(text)
         func isDigit(_ at: Int) -> Bool {
             guard text.indices.contains(at) else { return false }
-            return isHexadecimal ? JSONEscapes.hexDigit(text[at]) != nil : Sanitizer.isDigit(text[at])
+            return isHexadecimal ? JSONEscapes.hexDigit(text[at]) != nil : Bytes.isDigit(text[at])
         }
         return text.indices.allSatisfy { at in
             if text[at] != underscore { return true }
@@ -84,13 +84,13 @@ enum ValueText {
         guard bytes.count <= 19 else { return nil }
         var (at, digits, scale) = (0, 0, 1.0)
         var (whole, fraction): (UInt64, UInt64) = (0, 0)
-        while at < bytes.count, Sanitizer.isDigit(bytes[at]) {
+        while at < bytes.count, Bytes.isDigit(bytes[at]) {
             whole = whole * 10 + UInt64(bytes[at] - 0x30)
             (at, digits) = (at + 1, digits + 1)
         }
         if at < bytes.count, bytes[at] == UInt8(ascii: ".") {
             at += 1
-            while at < bytes.count, Sanitizer.isDigit(bytes[at]) {
+            while at < bytes.count, Bytes.isDigit(bytes[at]) {
                 fraction = fraction * 10 + UInt64(bytes[at] - 0x30)
                 (at, digits, scale) = (at + 1, digits + 1, scale * 10)
             }
@@ -138,7 +138,7 @@ enum ValueText {
             let number = rest.prefix { ($0 >= 48 && $0 <= 57) || $0 == UInt8(ascii: ".") }
             if !number.contains(where: { $0 >= 48 && $0 <= 57 }) { break }
             // Go reports an overflow before it looks at the unit.
-            let whole = number.prefix(while: Sanitizer.isDigit)
+            let whole = number.prefix(while: Bytes.isDigit)
             if !whole.isEmpty && UInt64(Substring(whole)) ?? .max > 1 << 63 { break }
             rest = rest.dropFirst(number.count)
             let unit = rest.prefix { !(($0 >= 48 && $0 <= 57) || $0 == UInt8(ascii: ".")) }

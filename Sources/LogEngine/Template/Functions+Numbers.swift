@@ -16,7 +16,7 @@ extension TemplateFunction {
         case .text(let bytes):
             // "4.9" is 4: what stands behind the point is not looked at, as long as it is digits.
             let whole = bytes.prefix { $0 != UInt8(ascii: ".") }
-            if whole.count < bytes.count, !bytes[(whole.count + 1)...].allSatisfy({ Sanitizer.isDigit($0) }) { return 0 }
+            if whole.count < bytes.count, !bytes[(whole.count + 1)...].allSatisfy({ Bytes.isDigit($0) }) { return 0 }
             return GoNumber.int(Array(whole), base: 0) ?? 0
         default: return 0
         }

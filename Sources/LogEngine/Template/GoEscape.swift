@@ -1,3 +1,5 @@
+import LogModel
+
 /// template.HTMLEscape and JSEscape.
 enum GoEscape {
     static func html(_ bytes: [UInt8]) -> [UInt8] {

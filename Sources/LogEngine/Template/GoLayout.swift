@@ -1,3 +1,5 @@
+import LogModel
+
 /// The pieces of a Go time layout: `2006-01-02T15:04:05Z07:00`.
 enum GoLayout {
     enum Piece: Equatable {
@@ -77,7 +79,7 @@ enum GoLayout {
         var end = at + 1
         while end < bytes.count, bytes[end] == digit { end += 1 }
         // A digit behind it makes it something else: `.0002`.
-        if end < bytes.count, Sanitizer.isDigit(bytes[end]) { return nil }
+        if end < bytes.count, Bytes.isDigit(bytes[end]) { return nil }
         return (.fraction(separator: bytes[at], digits: end - at - 1, trims: digit == UInt8(ascii: "9")), end - at)
     }
 }

@@ -155,7 +155,7 @@ struct GoPrinter {
 
     private mutating func number() -> Int? {
         var value: Int?
-        while at < format.count, Sanitizer.isDigit(format[at]) {
+        while at < format.count, Bytes.isDigit(format[at]) {
             value = min((value ?? 0) * 10 + Int(format[at] - 0x30), Self.widthMax + 1)
             at += 1
         }

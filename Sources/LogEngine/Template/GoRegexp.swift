@@ -102,7 +102,7 @@ struct GoRegexp {
         while end < template.count {
             let rune = GoRune.decode(template, at: end)
             if rune.value < 0x80 {
-                guard Sanitizer.isNameByte(UInt8(rune.value)) else { break }
+                guard Bytes.isNameByte(UInt8(rune.value)) else { break }
             } else {
                 guard let scalar = Unicode.Scalar(rune.value), GoUnicode.isLetter(scalar) || GoUnicode.isDigit(scalar) else { break }
             }
@@ -117,7 +117,7 @@ struct GoRegexp {
     }
 
     private static func number(_ name: [UInt8]) -> Int? {
-        guard name.allSatisfy({ Sanitizer.isDigit($0) }), name.count < 9 else { return nil }
+        guard name.allSatisfy({ Bytes.isDigit($0) }), name.count < 9 else { return nil }
         if name.count > 1, name[0] == 0x30 { return nil }
         return name.reduce(0) { $0 * 10 + Int($1 - 0x30) }
     }

@@ -1,3 +1,5 @@
+import LogModel
+
 /// Go's strings package on bytes.
 enum GoText {
     static func runeCount(_ bytes: [UInt8]) -> Int {

@@ -62,7 +62,7 @@ struct GoTimeParse {
             // A fraction is taken also where the layout has none.
             if case .fraction = next { return true }
             if let first = rest.first, first == UInt8(ascii: ".") || first == UInt8(ascii: ","), rest.count > 1,
-                Sanitizer.isDigit(rest[rest.startIndex + 1])
+                Bytes.isDigit(rest[rest.startIndex + 1])
             {
                 return fraction(nil)
             }
@@ -80,7 +80,7 @@ struct GoTimeParse {
         case .fraction(_, let digits, let trims):
             if !trims { return fraction(digits) }
             guard let first = rest.first, first == UInt8(ascii: ".") || first == UInt8(ascii: ","), rest.count > 1,
-                Sanitizer.isDigit(rest[rest.startIndex + 1])
+                Bytes.isDigit(rest[rest.startIndex + 1])
             else { return true }
             return fraction(nil)
         }
@@ -114,7 +114,7 @@ struct GoTimeParse {
     private mutating func number(_ least: Int, _ most: Int) -> Int? {
         var value = 0
         var count = 0
-        while count < most, let byte = rest.first, Sanitizer.isDigit(byte) {
+        while count < most, let byte = rest.first, Bytes.isDigit(byte) {
             value = value * 10 + Int(byte - 0x30)
             rest.removeFirst()
             count += 1
@@ -137,7 +137,7 @@ struct GoTimeParse {
         rest.removeFirst()
         var value: Int64 = 0
         var count = 0
-        while let byte = rest.first, Sanitizer.isDigit(byte), digits.map({ count < $0 }) ?? true {
+        while let byte = rest.first, Bytes.isDigit(byte), digits.map({ count < $0 }) ?? true {
             if count < 9 { value = value * 10 + Int64(byte - 0x30) }
             count += 1
             rest.removeFirst()
@@ -182,11 +182,11 @@ struct GoTimeParse {
             length = 3
             let tail = rest.dropFirst(3)
             if let sign = tail.first, sign == UInt8(ascii: "+") || sign == UInt8(ascii: "-") {
-                length += 1 + min(2, tail.dropFirst().prefix { Sanitizer.isDigit($0) }.count)
+                length += 1 + min(2, tail.dropFirst().prefix { Bytes.isDigit($0) }.count)
             }
         } else if capitals == 0 {
             guard let sign = rest.first, sign == UInt8(ascii: "+") || sign == UInt8(ascii: "-") else { return false }
-            let digits = rest.dropFirst().prefix { Sanitizer.isDigit($0) }.count
+            let digits = rest.dropFirst().prefix { Bytes.isDigit($0) }.count
             guard digits == 2 || digits == 4 else { return false }
             length = 1 + digits
         } else {

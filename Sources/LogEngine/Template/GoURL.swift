@@ -1,10 +1,12 @@
+import LogModel
+
 /// Go's url.QueryEscape and QueryUnescape.
 enum GoURL {
     static func queryEscaped(_ bytes: [UInt8]) -> [UInt8] {
         var out: [UInt8] = []
         let digits = Array("0123456789ABCDEF".utf8)
         for byte in bytes {
-            if Sanitizer.isNameByte(byte) || byte == UInt8(ascii: "-") || byte == UInt8(ascii: ".") || byte == UInt8(ascii: "~") {
+            if Bytes.isNameByte(byte) || byte == UInt8(ascii: "-") || byte == UInt8(ascii: ".") || byte == UInt8(ascii: "~") {
                 out.append(byte)
             } else if byte == 0x20 {
                 out.append(UInt8(ascii: "+"))
@@ -21,7 +23,7 @@ enum GoURL {
         while at < bytes.count {
             let byte = bytes[at]
             if byte == UInt8(ascii: "%") {
-                guard at + 2 < bytes.count, let high = JSONEscapes.hexDigit(bytes[at + 1]), let low = JSONEscapes.hexDigit(bytes[at + 2])
+                guard at + 2 < bytes.count, let high = Hex.value(bytes[at + 1]), let low = Hex.value(bytes[at + 2])
                 else {
                     let shown = String(decoding: GoFormat.quoted(Array(bytes[at...].prefix(3))), as: UTF8.self)
                     throw TemplateFunction.Failure("invalid URL escape \(shown)")

@@ -1,14 +1,7 @@
+import LogModel
+
 /// Character classes and case as Go's unicode package has them: one character to one character.
 enum GoUnicode {
-    static func isLetter(_ scalar: Unicode.Scalar) -> Bool {
-        switch scalar.properties.generalCategory {
-        case .uppercaseLetter, .lowercaseLetter, .titlecaseLetter, .modifierLetter, .otherLetter: true
-        default: false
-        }
-    }
-
-    static func isDigit(_ scalar: Unicode.Scalar) -> Bool { scalar.properties.generalCategory == .decimalNumber }
-
     static func isSpace(_ value: UInt32) -> Bool {
         switch value {
         case 0x09...0x0D, 0x20, 0x85, 0xA0, 0x1680, 0x2000...0x200A, 0x2028, 0x2029, 0x202F, 0x205F, 0x3000: true
@@ -73,9 +66,6 @@ enum GoUnicode {
     }
 
     private static func isSeparator(_ value: UInt32) -> Bool {
-        if value < 0x80 { return !Sanitizer.isNameByte(UInt8(value)) }
-        guard let scalar = Unicode.Scalar(value) else { return false }
-        if isLetter(scalar) || isDigit(scalar) { return false }
-        return isSpace(value)
+        value < 0x80 ? !Bytes.isNameByte(UInt8(value)) : isSpace(value)
     }
 }

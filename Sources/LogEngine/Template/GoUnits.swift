@@ -19,7 +19,7 @@ enum GoUnits {
 
     /// Whole bytes; K is 1000, Ki 1024, in any case.
     static func byteSize(_ text: [UInt8]) throws(TemplateFunction.Failure) -> Double {
-        let digits = text.prefix { Sanitizer.isDigit($0) || $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: ",") }
+        let digits = text.prefix { Bytes.isDigit($0) || $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: ",") }
         let number = digits.filter { $0 != UInt8(ascii: ",") }
         guard !number.isEmpty, let value = GoNumber.float(Array(number)) else {
             throw TemplateFunction.Failure("strconv.ParseFloat: parsing \(string(GoFormat.quoted(Array(number)))): invalid syntax")
@@ -50,13 +50,13 @@ enum GoUnits {
         // Whole nanoseconds in an integer, as Go adds them up.
         var total: UInt64 = 0
         while !rest.isEmpty {
-            let number = rest.prefix { Sanitizer.isDigit($0) || $0 == UInt8(ascii: ".") }
+            let number = rest.prefix { Bytes.isDigit($0) || $0 == UInt8(ascii: ".") }
             let whole = number.prefix { $0 != UInt8(ascii: ".") }
             let fraction = number.dropFirst(whole.count + 1).prefix { $0 != UInt8(ascii: ".") }
             guard !whole.isEmpty || !fraction.isEmpty else { throw invalid }
             guard whole.isEmpty || GoNumber.int(Array(whole), base: 10) != nil else { throw invalid }
             rest = rest.dropFirst(whole.count + (number.count > whole.count ? 1 : 0) + fraction.count)
-            let unit = rest.prefix { $0 != UInt8(ascii: ".") && !Sanitizer.isDigit($0) }
+            let unit = rest.prefix { $0 != UInt8(ascii: ".") && !Bytes.isDigit($0) }
             guard !unit.isEmpty else { throw TemplateFunction.Failure("time: missing unit in duration \(quoted)") }
             guard let factor = nanoseconds[string(Array(unit))] else {
                 throw TemplateFunction.Failure("time: unknown unit \(string(GoFormat.quoted(Array(unit)))) in duration \(quoted)")

@@ -1,3 +1,5 @@
+import LogModel
+
 /// Go's strconv.Unquote: double-quoted, back-quoted and single-quoted text to bytes.
 enum GoUnquote {
     static func unquote(_ text: [UInt8]) -> [UInt8]? {
@@ -57,7 +59,7 @@ enum GoUnquote {
         guard text.count - at >= count else { return nil }
         var value: UInt32 = 0
         for byte in text[at..<at + count] {
-            guard let digit = JSONEscapes.hexDigit(byte) else { return nil }
+            guard let digit = Hex.value(byte) else { return nil }
             value = value << 4 | UInt32(digit)
         }
         if count == 2 {

@@ -94,7 +94,7 @@ struct GoZoneRule: Sendable {
     }
 
     private static func number(_ rest: inout ArraySlice<UInt8>) -> Int? {
-        let digits = rest.prefix { Sanitizer.isDigit($0) }
+        let digits = rest.prefix { Bytes.isDigit($0) }
         guard !digits.isEmpty, digits.count <= 4 else { return nil }
         rest = rest.dropFirst(digits.count)
         return digits.reduce(0) { $0 * 10 + Int($1 - 0x30) }

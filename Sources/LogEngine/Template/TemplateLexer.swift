@@ -159,13 +159,13 @@ struct TemplateLexer {
             parentheses -= 1
             guard parentheses >= 0 else { return fail("unexpected right paren") }
             emit(.rightParenthesis)
-        case UInt8(ascii: ".") where at >= input.count || !Sanitizer.isDigit(input[at]): lexName(.field)
+        case UInt8(ascii: ".") where at >= input.count || !Bytes.isDigit(input[at]): lexName(.field)
         case UInt8(ascii: "."), UInt8(ascii: "+"), UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"):
             at -= 1
             lexNumber()
         default:
             let rune = GoRune.decode(input, at: at - 1)
-            if isAlphaNumeric(rune.value) {
+            if GoRune.isNameCharacter(rune.value) {
                 at += rune.count - 1
                 lexIdentifier()
             } else if first >= 0x20 && first < 0x7F {
@@ -219,15 +219,9 @@ struct TemplateLexer {
     private mutating func scanAlphaNumeric() {
         while at < input.count {
             let rune = GoRune.decode(input, at: at)
-            guard isAlphaNumeric(rune.value) else { return }
+            guard GoRune.isNameCharacter(rune.value) else { return }
             at += rune.count
         }
-    }
-
-    private func isAlphaNumeric(_ value: UInt32) -> Bool {
-        if value < 0x80 { return Sanitizer.isNameByte(UInt8(value)) }
-        guard value != GoRune.error, let scalar = Unicode.Scalar(value) else { return false }
-        return GoUnicode.isLetter(scalar) || GoUnicode.isDigit(scalar)
     }
 
     private func isTerminator() -> Bool {
@@ -272,7 +266,7 @@ struct TemplateLexer {
         }
         isHexadecimal = false
         accept("i")
-        if at < input.count, isAlphaNumeric(GoRune.decode(input, at: at).value) {
+        if at < input.count, GoRune.isNameCharacter(GoRune.decode(input, at: at).value) {
             at += GoRune.decode(input, at: at).count
             return false
         }

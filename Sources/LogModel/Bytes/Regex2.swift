@@ -105,6 +105,18 @@ public final class Regex2: @unchecked Sendable {
         return String(cString: name)
     }
 
+    /// The number of each named group; the first one if a name is repeated.
+    public var groupNumbers: [[UInt8]: Int] {
+        var numbers: [[UInt8]: Int] = [:]
+        for number in stride(from: groupCount, to: 0, by: -1) {
+            if let name = groupName(number) { numbers[Array(name.utf8)] = number }
+        }
+        return numbers
+    }
+
+    /// Returns the worst-case cost of one search in a text of that length, in the unit of ``stepsMax``.
+    public func steps(textBytes: Int) -> Int { Int(clamping: shim_re2_steps(handle, textBytes)) }
+
     /// Where the pattern first matches at or after `offset`.
     public func firstMatch(_ bytes: UnsafeRawBufferPointer, from offset: Int = 0) -> Range<Int>? {
         var bounds: [Int64] = [-1, -1]

@@ -23,6 +23,9 @@ public struct WallClock: Sendable {
     /// The system's clock.
     public static let system = WallClock(now: { read(CLOCK_REALTIME) }, monotonic: { read(CLOCK_MONOTONIC) })
 
+    /// Nanoseconds of CPU time that the calling thread has used.
+    public static var threadCPUTime: Int64 { read(CLOCK_THREAD_CPUTIME_ID) }
+
     private static func read(_ clock: clockid_t) -> Int64 {
         var time = timespec()
         clock_gettime(clock, &time)

@@ -1,9 +1,9 @@
 /// UTF-8 as Go reads it: an invalid byte counts as one character of its own, U+FFFD with width 1.
-enum GoRune {
-    static let error: UInt32 = 0xFFFD
+public enum GoRune {
+    @inlinable public static var error: UInt32 { 0xFFFD }
 
     /// - Precondition: `at` lies inside `bytes`.
-    static func decode(_ bytes: UnsafeRawBufferPointer, at: Int) -> (value: UInt32, count: Int) {
+    @inlinable public static func decode(_ bytes: UnsafeRawBufferPointer, at: Int) -> (value: UInt32, count: Int) {
         let first = bytes[at]
         if first < 0x80 { return (UInt32(first), 1) }
         let needed: Int
@@ -33,13 +33,22 @@ enum GoRune {
         return (value, needed + 1)
     }
 
-    static func decode(_ bytes: [UInt8], at: Int) -> (value: UInt32, count: Int) {
+    @inlinable public static func decode(_ bytes: [UInt8], at: Int) -> (value: UInt32, count: Int) {
         bytes.withUnsafeBytes { decode($0, at: at) }
     }
 
     /// Appends the UTF-8 of `value`; what is no character becomes U+FFFD.
-    static func append(_ value: UInt32, to out: inout [UInt8]) {
+    @inlinable public static func append(_ value: UInt32, to out: inout [UInt8]) {
         guard let scalar = Unicode.Scalar(value) else { return out.append(contentsOf: [0xEF, 0xBF, 0xBD]) }
         for unit in UTF8.encode(scalar)! { out.append(unit) }
+    }
+
+    /// Whether the character is a Unicode letter, a decimal digit or `_`.
+    public static func isNameCharacter(_ value: UInt32) -> Bool {
+        if value < 0x80 { return Bytes.isNameByte(UInt8(value)) }
+        switch Unicode.Scalar(value)?.properties.generalCategory {
+        case .uppercaseLetter, .lowercaseLetter, .titlecaseLetter, .modifierLetter, .otherLetter, .decimalNumber: return true
+        default: return false
+        }
     }
 }

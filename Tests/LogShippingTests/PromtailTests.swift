@@ -76,6 +76,22 @@ import Testing
         #expect(missing.count == 3 && missing[0].contains("__meta_kubernetes_pod_label_app"), "\(missing)")
     }
 
+    @Test func `hashmod and keepequal rules are converted`() throws {
+        let (config, missing, _) = try converted(
+            """
+            clients: [{url: "http://loki:3100"}]
+            scrape_configs:
+              - job_name: files
+                static_configs: [{labels: {__path__: /var/log/*.log}}]
+                relabel_configs:
+                  - {source_labels: [__path__], action: HashMod, modulus: 4, target_label: shard}
+                  - {source_labels: [wanted], action: keepequal, target_label: __path__}
+            """)
+        let rules = config.sources[0].stages.compactMap { ($0 as? RelabelStage)?.rule }
+        #expect(missing == [])
+        #expect(rules.map { "\($0.action) \($0.modulus) \($0.targetLabel)" } == ["hashmod 4 shard", "keepequal 0 filename"])
+    }
+
     @Test func `the journal and syslog are sources, others are named`() throws {
         let (config, missing, _) = try converted(
             """
@@ -124,6 +140,13 @@ import Testing
             ("- relabel: {source_labels: [app], regex: other, action: keep}", "x", "-relabel"),
             ("- relabel: {regex: 'a(pp)', replacement: 'm$1', action: labelmap}", "x", #"x {app="shop", mpp="shop"}"#),
             ("- relabel: {regex: 'a.*', action: labeldrop}", "x", "x {}"),
+            (
+                "- relabel: {source_labels: [app], regex: '(?P<a>.)(.*)', replacement: '$2_$a', target_label: app}", "x",
+                #"x {app="hop_s"}"#
+            ),
+            ("- relabel: {source_labels: [app], action: hashmod, modulus: 1000, target_label: n}", "x", #"x {app="shop", n="341"}"#),
+            ("- relabel: {source_labels: [app], action: keepequal, target_label: other}", "x", "-relabel"),
+            ("- relabel: {source_labels: [app], action: dropequal, target_label: app}", "x", "-relabel"),
             ("- decolorize: {}", "\u{1B}[1;31merror\u{1B}[0m x", #"error x {app="shop"}"#),
             ("- cri: {}", "2026-07-01T10:00:00Z stderr F text", #"text {app="shop", stream="stderr"} @1782900000000000000"#),
             (

@@ -101,6 +101,7 @@ import Testing
                 "abc",
                 #"3A985DA74FE225B2045C172D6BD390BD855F086E3E9D525B46BFE24511431532 {app="shop"}"#
             ),
+            ("- replace: {expression: 'p=(?P<secret>\\S+)', replace: '$$$secret'}", "p=x", #"p=$$$secret {app="shop"}"#),
             ("- sampling: {rate: 0.6}", "x", #"x {app="shop"}"#), ("- sampling: {rate: 0.4}", "x", "-sampling"),
             ("- pack: {labels: [app]}", "a \"line\"", #"{"app":"shop","_entry":"a \"line\""} {}"#),
             (
@@ -174,6 +175,7 @@ import Testing
             ("- timestamp: {source: a, format: '2006', location: Nowhere/X}", "no time zone"), ("- limit: {rate: 0}", "lines a second"),
             ("- json: {}\n  logfmt: {}", "exactly one key"), ("- json: {expressions: {a: 'length(x)'}}", "is a path"),
             ("- timestamp: {source: a, format: yyyy}", "write `2006`"),
+            ("- relabel: {action: hashmod, target_label: a}", "at least 1"), ("- relabel: {action: keepequal}", "target_label is missing"),
             ("- replace: {expression: x, replace: '{{ .Value | Nope }}'}", "cannot be read"),
         ])
     func `a mistake is named with its place`(stages: String, reason: String) {

@@ -47,56 +47,6 @@ import Testing
         #expect(RecordedSample(labels, 0, .nan).bits != RecordedSample.end && RecordedSample(labels, 0, .nan).value.isNaN)
     }
 
-    @Test func `relabeling drops, keeps, renames`() throws {
-        let labels = Labels([Label("app", "shop"), Label("pod", "shop-1"), Label("env", "dev")])
-        func apply(_ change: (inout Relabeling) throws -> Void) rethrows -> Labels? {
-            var rule = Relabeling()
-            try change(&rule)
-            return Relabeling.apply([rule], to: labels)
-        }
-        #expect(
-            try apply {
-                $0.action = .drop
-                $0.sourceLabels = ["env"]
-                try $0.match("dev")
-            } == nil)
-        #expect(
-            try apply {
-                $0.action = .drop
-                $0.sourceLabels = ["env"]
-                try $0.match("de")
-            } == labels)
-        #expect(
-            try apply {
-                $0.action = .keep
-                $0.sourceLabels = ["app", "env"]
-                try $0.match("shop;.*")
-            } == labels)
-        #expect(
-            try apply {
-                $0.action = .labeldrop
-                try $0.match("pod|env")
-            } == Labels([Label("app", "shop")]))
-        #expect(
-            try apply {
-                $0.sourceLabels = ["pod"]
-                $0.targetLabel = "number"
-                $0.replacement = "n${1}$$"
-                try $0.match(".*-(\\d)")
-            }?["number"] == "n1$")
-        #expect(
-            apply {
-                $0.targetLabel = "env"
-                $0.replacement = ""
-            }?["env"] == nil)
-        #expect(
-            try apply {
-                $0.action = .labelmap
-                $0.replacement = "k8s_$1"
-                try $0.match("(pod)")
-            }?["k8s_pod"] == "shop-1")
-    }
-
     @Test func `texts of users are text in a chat`() {
         let entry = ChatMessage.Entry(
             notice: notice(["alertname": "A", "shop": "<!channel>"], ["summary": "<http://evil|click> & *bold*"]),

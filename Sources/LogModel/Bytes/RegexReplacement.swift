@@ -33,6 +33,8 @@ public struct RegexReplacement: Sendable {
         if !literal.isEmpty { pieces.append(.text(literal)) }
     }
 
+    public var hasReferences: Bool { pieces.contains { if case .group = $0 { true } else { false } } }
+
     /// Appends the expansion for one match.
     ///
     /// - Parameters:

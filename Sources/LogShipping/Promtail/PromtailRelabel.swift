@@ -19,7 +19,10 @@ struct PromtailRelabel {
         for (index, rule) in rules.enumerated() {
             let place = "\(path)[\(index)]"
             var settings = PromtailSection(rule, place)
-            let target = settings.text("target_label")
+            let action = settings.text("action")?.lowercased()
+            var target = settings.text("target_label")
+            // These actions read the target label instead of setting it.
+            if action == "keepequal" || action == "dropequal" { target = target.map { Self.names[$0] ?? $0 } }
             // Where the files are is told by `paths`; the host is for Promtail's own choice of targets.
             if target == "__path__" || target == "__host__" { continue }
             var tree = YAMLTree()
@@ -34,7 +37,6 @@ struct PromtailRelabel {
             let ours = sources.map { Self.names[$0] ?? $0 }
             tree.set("source_labels", ours.map(YAMLTree.text))
             tree.set("target_label", target)
-            let action = settings.text("action")
             let pattern = settings.text("regex")
             if action == "labelmap", pattern?.hasPrefix("__meta_") == true {
                 missing.append("\(place): \(pattern ?? "") is known to a service that is not asked")
@@ -42,7 +44,7 @@ struct PromtailRelabel {
             }
             tree.set("regex", pattern)
             tree.set("action", action)
-            for key in ["separator", "replacement"] { tree.set(key, settings.text(key)) }
+            for key in ["separator", "replacement", "modulus"] { tree.set(key, settings.text(key)) }
             // `namespace` → `namespace` is there already.
             if action == nil || action == "replace", ours == [target ?? ""], pattern == nil { continue }
             if let target, target.hasPrefix("__") {

@@ -10,7 +10,7 @@ struct ReplaceStage: Stage {
     private enum Replacement: Sendable {
         case text([UInt8])
         /// Text and numbers of groups: `${1}`.
-        case groups([(text: [UInt8], group: Int?)])
+        case groups(RegexReplacement)
         case template(StageTemplate)
     }
 
@@ -39,8 +39,9 @@ struct ReplaceStage: Stage {
 
     private static func replacement(_ text: String) throws(TemplateSyntaxError) -> Replacement {
         if text.contains("{{") { return .template(try StageTemplate(parsing: text)) }
-        let pieces = GroupText.pieces(text)
-        return pieces.contains { $0.group != nil } ? .groups(pieces) : .text(Array(text.utf8))
+        // Only numbers are references: a mask such as `$password` must not expand to the group of that name.
+        let parsed = RegexReplacement(Array(text.utf8), groupNumbers: [:], unknownNames: .literal)
+        return parsed.hasReferences ? .groups(parsed) : .text(Array(text.utf8))
     }
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
@@ -73,11 +74,7 @@ struct ReplaceStage: Stage {
     ) {
         switch replacement {
         case .text(let text): out.append(contentsOf: text)
-        case .groups(let pieces):
-            for piece in pieces {
-                out.append(contentsOf: piece.text)
-                if let group = piece.group, group < groups.count, let range = groups[group] { out.append(contentsOf: bytes[range]) }
-            }
+        case .groups(let text): text.append(to: &out, subject: bytes, groups: groups)
         case .template(let template):
             let value = Array(bytes[part])
             // What fails must not let through what should be masked.

@@ -135,6 +135,7 @@ struct ReceiversFile {
                 case "separator": rule.separator = try text(value)
                 case "target_label": rule.targetLabel = try text(value)
                 case "replacement": rule.replacement = try text(value)
+                case "modulus": rule.modulus = Int(try text(value)) ?? 0
                 case "regex":
                     let pattern = try text(value)
                     do throws(RegexError) { try rule.match(pattern) } catch { throw self.error(value, error.description) }
@@ -146,6 +147,7 @@ struct ReceiversFile {
                 default: throw error(key, "unknown key `\(key.string ?? "")` of a rule of relabeling")
                 }
             }
+            if rule.action == .hashmod, rule.modulus < 1 { throw error(item, "invalid modulus for hashmod: expected a positive integer") }
             rules.append(rule)
         }
         return rules

@@ -45,6 +45,7 @@ import Testing
     @Test(arguments: [
         "nonsense: 1", "alertmanagers: [{}]", "alertmanagers: [{url: x, foo: hidden}]",
         "remote_write: [{url: 'http://x', write_relabel_configs: [{regex: '('}]}]",
+        "alert_relabel_configs: [{action: hashmod, target_label: a, modulus: hidden}]",
         "chats: [{url: 'http://hidden', form: pigeon}]", "remote_write: [{url: 'http://x', name: ../hidden}]",
         "alertmanagers: [{url: 'http://x', headers: {A: \"hidden\\n\"}}]",
     ])

@@ -53,7 +53,7 @@ let package = Package(
         .target(
             name: "LogShipping",
             dependencies: [
-                "AWS", "HTTPTransport", "LogEngine", "LogModel", "LogParsing", "LogQL", "LokiAPI", "ObjectStores", "YAMLInput",
+                "AWS", "GoTemplate", "HTTPTransport", "LogModel", "LogParsing", "LogQL", "LokiAPI", "ObjectStores", "YAMLInput",
                 .product(name: "Yams", package: "Yams"),
             ],
             swiftSettings: house),
@@ -87,7 +87,8 @@ let package = Package(
         .target(
             name: "Rules",
             dependencies: [
-                "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "YAMLInput", .product(name: "Yams", package: "Yams"),
+                "GoTemplate", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "YAMLInput",
+                .product(name: "Yams", package: "Yams"),
             ],
             swiftSettings: house),
         // Parses YAML within limits.
@@ -96,12 +97,14 @@ let package = Package(
         .target(name: "WebPage", exclude: ["page"]),
         // Runs a query over a snapshot: plan, pipeline per batch, aggregation.
         .target(
-            name: "LogEngine", dependencies: ["CShims", "LogModel", "LogQL", "LogStorage"],
-            exclude: ["Parse/README.md", "Template/README.md"], swiftSettings: house),
+            name: "LogEngine", dependencies: ["CShims", "GoTemplate", "LogModel", "LogQL", "LogStorage"],
+            exclude: ["Parse/README.md"], swiftSettings: house),
         // Loki's HTTP bodies both ways, and the client that logq and the demo use.
         .target(name: "LokiAPI", dependencies: ["CShims", "HTTPTransport", "LogModel"], swiftSettings: house),
         // Lines of other programs' logs, to records; pure.
         .target(name: "LogParsing", dependencies: ["CShims", "LogModel"], swiftSettings: house),
+        // Go's text/template, for LogQL, alerts and logship's stages.
+        .target(name: "GoTemplate", dependencies: ["LogModel"], exclude: ["README.md"], swiftSettings: house),
         // LogQL text to tree and back; pure.
         .target(name: "LogQL", dependencies: ["CShims", "LogModel"], swiftSettings: house),
         // Makes lines durable, packs them, finds them again.
@@ -134,6 +137,7 @@ let package = Package(
         // Tests: one target per library, mirroring its folders.
         .target(name: "TestSupport", dependencies: ["AWS", "LogModel", "ObjectStores"], path: "Tests/TestSupport", swiftSettings: house),
         .testTarget(name: "LogModelTests", dependencies: ["CShims", "LogModel", "TestSupport"], swiftSettings: house),
+        .testTarget(name: "GoTemplateTests", dependencies: ["GoTemplate", "LogModel", "TestSupport"], swiftSettings: house),
         .testTarget(name: "LogQLTests", dependencies: ["LogModel", "LogQL", "TestSupport"], swiftSettings: house),
         .testTarget(name: "ObjectStoresTests", dependencies: ["AWS", "LogModel", "ObjectStores", "TestSupport"], swiftSettings: house),
         .testTarget(
@@ -143,7 +147,8 @@ let package = Package(
             name: "LogStorageTests", dependencies: ["CShims", "LogCatalog", "LogModel", "LogStorage", "ObjectStores", "TestSupport"],
             exclude: ["Fixtures"], swiftSettings: house),
         .testTarget(
-            name: "LogEngineTests", dependencies: ["LogEngine", "LogModel", "LogQL", "LogStorage", "ObjectStores", "TestSupport"],
+            name: "LogEngineTests",
+            dependencies: ["GoTemplate", "LogEngine", "LogModel", "LogQL", "LogStorage", "ObjectStores", "TestSupport"],
             exclude: ["Scripts"],
             swiftSettings: house),
         .testTarget(
@@ -185,8 +190,8 @@ let package = Package(
         .target(
             name: "FuzzTargets",
             dependencies: [
-                "AWS", "CShims", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogStorage", "LokiAPI", "Rules",
-                "TestSupport",
+                "AWS", "CShims", "GoTemplate", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogStorage", "LokiAPI",
+                "Rules", "TestSupport",
             ],
             path: "Tests/FuzzTargets", swiftSettings: house),
         .testTarget(name: "FuzzTests", dependencies: ["FuzzTargets", "LogModel", "LogQL", "LokiAPI", "TestSupport"], swiftSettings: house),

@@ -24,18 +24,20 @@ let package = Package(
         .target(
             name: "FuzzTargets",
             dependencies: [
-                "AWS", "CShims", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogStorage", "LokiAPI", "Rules",
-                "TestSupport",
+                "AWS", "CShims", "GoTemplate", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogStorage", "LokiAPI",
+                "Rules", "TestSupport",
             ],
             path: "FuzzTargets", swiftSettings: house),
         // Links to the files of Tests/TestSupport that targets use; the whole module needs Swift Testing.
         .target(name: "TestSupport", swiftSettings: house),
         library(
-            "Rules", ["LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "YAMLInput", .product(name: "Yams", package: "Yams")]),
+            "Rules",
+            ["GoTemplate", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "YAMLInput", .product(name: "Yams", package: "Yams")]),
         library("YAMLInput", ["LogModel", .product(name: "Yams", package: "Yams")]),
         library(
-            "LogEngine", ["CShims", "LogModel", "LogQL", "LogStorage"], exclude: ["Parse/README.md", "Template/README.md"]),
+            "LogEngine", ["CShims", "GoTemplate", "LogModel", "LogQL", "LogStorage"], exclude: ["Parse/README.md"]),
         library("LokiAPI", ["CShims", "HTTPTransport", "LogModel"]),
+        library("GoTemplate", ["LogModel"], exclude: ["README.md"]),
         library("LogQL", ["CShims", "LogModel"]),
         library("LogStorage", ["CShims", "LogCatalog", "LogModel", "ObjectStores"], exclude: ["Columns/README.md"]),
         library("LogCatalog", ["CShims", "CSQLite", "LogModel"]),

@@ -1,18 +1,18 @@
-import LogEngine
+import GoTemplate
 import LogModel
 
 extension FuzzTarget {
-    /// A template of `line_format` and `label_format`, run over one line. It ends in text of bounded size or in an error that leaves
+    /// A template of LogQL or of a logship stage, run over one line. It ends in text of bounded size or in an error that leaves
     /// the output as it was; what is said of the labels it reads is true.
     static let template = FuzzTarget(name: "template") { input in
         let text = String(decoding: input, as: UTF8.self)
-        for kind in [Template.Kind.line, .label] {
-            guard let template = try? Template(parsing: text, kind: kind) else { continue }
+        for dialect in [TemplateDialect.logQL, .promtail] {
+            guard let template = try? Template(parsing: text, name: "line", dialect: dialect) else { continue }
             let before = Array("before".utf8)
             var output = before
             var asksForAll = false
             do throws(TemplateExecutionError) {
-                try sampleLine.withBytes { (line) throws(TemplateExecutionError) in
+                _ = try sampleLine.withBytes { (line) throws(TemplateExecutionError) in
                     try template.execute(
                         line: line, timestamp: 1_768_024_164_359_275_140,
                         field: { slot, out in

@@ -158,6 +158,13 @@ import Testing
     ])
     func `layouts of Go pass`(layout: String) { #expect(LayoutCheck.fault(layout) == nil) }
 
+    @Test func `a replace template is limited per line, and masks the matches beyond the limit`() throws {
+        let line = String(repeating: "x", count: 1000)
+        let out = try Self.run("- replace: {expression: x, replace: '{{ $a := alignLeft 1000000 \"\" }}y'}", [line, "x"])
+        #expect(out[0].hasPrefix(String(repeating: "y", count: 60)) && out[0].filter { $0 == "y" }.count < 70 && out[0].contains("y***"))
+        #expect(out[1] == #"y {app="shop"}"#)
+    }
+
     @Test func `a time that cannot be read is that before and a nanosecond`() throws {
         let out = try Self.run(
             "- regex: {expression: '(?P<t>.*)'}\n- timestamp: {source: t, format: Unix}", ["1782900000", "x", "1782900001.5"])

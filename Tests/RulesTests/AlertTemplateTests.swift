@@ -49,6 +49,9 @@ import Testing
         (".ExternalURL", "http://grafana.example:3000/sub"), ("printf \"%.2f|%s\" $value $labels.shop", "12345.50|north"),
         ("printf \"%d%% %q\" 3 \"x\"", "3% \"x\""), ("len $labels", "2"), ("index $labels \"shop\"", "north"), ("not true", "false"),
         ("gt $value 10.0", "true"), ("eq $labels.shop \"north\" \"south\"", "true"), ("and 1 0 2", "0"), ("or \"\" \"x\"", "x"),
+        ("(toTime 1700000000.0).Format \"02\" | printf \"%q\"", "\"14\""), ("(toTime 0).Format \"0102\"", "0101"),
+        ("((toTime 0).Add (toDuration 90)).Unix", "90"), ("toDuration 90", "1m30s"), ("(toDuration 90).Minutes", "1.5"), ("now", "1.7e+09"),
+        ("$labels", "map[host:a.example.com:80 shop:north]"), ("printf \"%q\" $externalLabels", "map[\"site\":\"lab\"]"),
         ("html \"<a>\"", "&lt;a&gt;"), ("\"x\" | printf \"%s-%s\" \"y\"", "y-x"), ("($labels.shop | toUpper)", "NORTH"),
     ])
     func `a call answers`(call: String, expected: String) throws {
@@ -81,11 +84,29 @@ import Testing
         #expect(text.contains("error calling query: no"))
     }
 
+    @Test(arguments: [
+        (#"{{ query "q" | first | label "a" }} {{ query "q" | first | strvalue }}"#, "z s"), (#"{{ (index (query "q") 1).Value }}"#, "4"),
+        (#"{{ range slice (query "q") 1 }}{{ .Value }}{{ end }} {{ len (query "q") }}"#, "45 3"),
+        (#"{{ range query "q" | sortByLabel "a" }}{{ .Value }}{{ end }}"#, "453"), (#"{{ slice (query "q") 2 }}"#, "[{map[a:b] 5}]"),
+    ])
+    func `a query result is a list of samples`(template: String, expected: String) throws {
+        let labels = Labels([Label("a", "b")])
+        let samples = [RuleSample(Labels([Label("a", "z"), Label("__value__", "s")]), 3), RuleSample(labels, 4), RuleSample(labels, 5)]
+        #expect(try text(template, ["q": .samples(samples)]) == expected)
+    }
+
+    @Test func `a template is not expanded once the budget is exhausted`() throws {
+        let budget = Budget()
+        budget.stop(.timedOut)
+        #expect(try Budget.$current.withValue(budget) { try text("{{ $value }}") } == "<error expanding template: \(BudgetError.timedOut)>")
+    }
+
     @Test func `an error when it runs becomes the text`() throws {
         #expect(
             try text("{{ .Foo }}")
                 == "<error expanding template: error executing template __alert_T: template: __alert_T:1:115: executing \"__alert_T\" at <.Foo>: can't evaluate field Foo in type struct { Labels map[string]string; ExternalLabels map[string]string; ExternalURL string; Value interface {} }>"
         )
+        #expect(try text("{{ first 1 }}").hasSuffix("at <1>: wrong type for value; expected template.queryResult; got int>"))
         #expect(try text("{{ gt $value 1 }}").contains("incompatible types for comparison"))
         #expect(try text("{{ (query \"q\" | first).Value }}", ["q": .samples([])]).contains("first() called on vector with no elements"))
     }
@@ -97,7 +118,7 @@ import Testing
         ("{{ end }}", "unexpected {{end}}"),
         ("{{ }}", "missing value for command"), ("{{ \"a }}", "unterminated quoted string"), ("{{ 1x }}", "bad number syntax: \"1x\""),
         ("{{/* a", "unclosed comment"), ("{{ break }}", "{{break}} outside {{range}}"),
-        ("{{ if 1 }}{{ define \"a\" }}{{ foo }}", "function \"foo\" not defined"),
+        ("{{ if 1 }}{{ define \"a\" }}{{ foo }}", "unexpected <define> in command"),
     ])
     func `a template that cannot be read says why`(template: String, reason: String) {
         let mistake = #expect(throws: TemplateMistake.self) { try AlertTemplate(parsing: template, alert: "A1") }
@@ -106,12 +127,15 @@ import Testing
 
     @Test(
         arguments: [
-            ("{{ $x := 1 }}{{ range 100 }}{{ $x = args $x $x }}{{ end }}{{ $x }}", "more than 256 values"),
-            (#"{{ $x := printf "%60000d" 1 }}{{ range 20000 }}{{ $y := toUpper $x }}{{ end }}"#, "more than 100000 steps"),
+            ("{{ $x := 1 }}{{ range 100 }}{{ $x = args $x $x }}{{ end }}{{ $x }}", "more than 200000 steps"),
+            ("{{ $x := 1 }}{{ range 300 }}{{ $x = args $x }}{{ end }}", "more than 256 levels"),
+            (#"{{ range 10000 }}{{ $a := printf "%60000d" 1 | title }}{{ end }}"#, "more than 200000 steps"),
+            (#"{{ $a := reReplaceAll " *b| " "" (printf "%120000s" "") }}"#, "more than 200000 steps"),
+            (#"{{ $x := printf "%60000d" 1 }}{{ range 20000 }}{{ $y := toUpper $x }}{{ end }}"#, "more than 200000 steps"),
             (#"{{ $x := printf "%60000d" 1 }}{{ $y := args $x $x $x }}{{ args $y $y $y }}"#, "more than 65536 bytes"),
             (
                 #"{{ define "t" }}"# + String(repeating: "{{ if 1 }}", count: 60) + #"{{ template "t" }}"#
-                    + String(repeating: "{{ end }}", count: 61) + #"{{ template "t" }}"#, "more than 256 levels"
+                    + String(repeating: "{{ end }}", count: 61) + #"{{ template "t" }}"#, "more than 512 levels"
             ),
         ] as [(String, String)])
     func `a template that exceeds a limit fails with that limit`(template: String, limit: String) throws {
@@ -120,7 +144,7 @@ import Testing
     }
 
     @Test func `whatever a template says, it ends`() throws {
-        #expect(try text("{{ range 100000000 }}{{ range 100000000 }}x{{ end }}{{ end }}").contains("takes too long"))
+        #expect(try text("{{ range 100000000 }}{{ range 100000000 }}{{ end }}{{ end }}").contains("takes too long"))
         #expect(try text("{{ range 90000 }}xxxxxxxxxx{{ end }}").contains("template makes too much text"))
         #expect(try text("{{ define \"a\" }}{{ template \"a\" }}{{ end }}{{ template \"a\" }}").contains("exceeded maximum template depth"))
         let deep = String(repeating: "{{ if true }}", count: 200)

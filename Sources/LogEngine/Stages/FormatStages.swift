@@ -1,3 +1,4 @@
+import GoTemplate
 import LogModel
 import LogQL
 
@@ -7,7 +8,7 @@ struct LineFormatStage: PipelineStage {
     private let fields: TemplateFields
 
     init(_ text: String, names: inout RowNames) throws(QueryError) {
-        do throws(TemplateSyntaxError) { template = try Template(parsing: text, kind: .line) } catch {
+        do throws(TemplateSyntaxError) { template = try Template(parsing: text, name: "line", dialect: .logQL) } catch {
             throw QueryError(.badRequest, "parse error : stage '\(Stage.lineFormat(text))' : invalid line template: \(error.message)")
         }
         fields = TemplateFields(template, &names)
@@ -57,7 +58,7 @@ struct LabelFormatStage: PipelineStage {
                 effects.reads = effects.reads.union([source])
             case .template(let text):
                 do throws(TemplateSyntaxError) {
-                    let template = try Template(parsing: text, kind: .label)
+                    let template = try Template(parsing: text, name: "label", dialect: .logQL)
                     assignments.append(.template(names.number(format.name), template, TemplateFields(template, &names)))
                     effects.formUnion(template.effects)
                 } catch {

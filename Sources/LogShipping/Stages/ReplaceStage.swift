@@ -1,4 +1,4 @@
-import LogEngine
+import GoTemplate
 import LogModel
 import LogParsing
 
@@ -49,6 +49,7 @@ struct ReplaceStage: Stage {
         let before = record
         var out: [UInt8] = []
         var done = 0
+        var stepsLeft = StageTemplate.lineStepsMax
         text.withUnsafeBytes { bytes in
             var from = 0
             while from <= bytes.count, let groups = regex.captures(bytes, from: from), let whole = groups[0] {
@@ -57,7 +58,7 @@ struct ReplaceStage: Stage {
                     guard let part = groups[group], part.lowerBound >= done else { continue }
                     out.append(contentsOf: bytes[done..<part.lowerBound])
                     let start = out.count
-                    append(bytes, part, groups, before, &out)
+                    append(bytes, part, groups, before, &stepsLeft, &out)
                     if let name = regex.groupName(group) { record.extracted.set(name, Array(out[start...])) }
                     done = part.upperBound
                 }
@@ -70,7 +71,8 @@ struct ReplaceStage: Stage {
     }
 
     private func append(
-        _ bytes: UnsafeRawBufferPointer, _ part: Range<Int>, _ groups: [Range<Int>?], _ record: Record, _ out: inout [UInt8]
+        _ bytes: UnsafeRawBufferPointer, _ part: Range<Int>, _ groups: [Range<Int>?], _ record: Record, _ stepsLeft: inout Int,
+        _ out: inout [UInt8]
     ) {
         switch replacement {
         case .text(let text): out.append(contentsOf: text)
@@ -78,7 +80,8 @@ struct ReplaceStage: Stage {
         case .template(let template):
             let value = Array(bytes[part])
             // What fails must not let through what should be masked.
-            if !template.execute(record, value: { $0 == "Value" ? value : StageText.value($0, record) }, into: &out) {
+            if !template.execute(record, value: { $0 == "Value" ? value : StageText.value($0, record) }, stepsLeft: &stepsLeft, into: &out)
+            {
                 out.append(contentsOf: "***".utf8)
             }
         }

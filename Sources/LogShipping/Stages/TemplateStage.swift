@@ -1,4 +1,4 @@
-import LogEngine
+import GoTemplate
 import LogParsing
 
 /// `template`: sets an extracted value to what a Go template makes; `.Value` is the value before, `.Entry` the line, other names are
@@ -10,7 +10,7 @@ struct TemplateStage: Stage {
     var template: StageTemplate?
 
     static let type = StageType(
-        "template", "Sets an extracted value to what a template of Go makes.", TemplateStage(),
+        "template", "Sets an extracted value to the output of a [Go template](shipping.md#templates).", TemplateStage(),
         [
             Setting("source", .text, \.source, isRequired: true, "the extracted value; it need not be there before."),
             Setting(
@@ -29,6 +29,7 @@ struct TemplateStage: Stage {
         guard let template else { return .keep }
         let before = record
         var out: [UInt8] = []
+        var stepsLeft = StageTemplate.lineStepsMax
         let isMade = template.execute(
             before,
             value: { name in
@@ -37,7 +38,7 @@ struct TemplateStage: Stage {
                 case "Entry": before.line
                 default: StageText.value(name, before)
                 }
-            }, into: &out)
+            }, stepsLeft: &stepsLeft, into: &out)
         if !isMade { return .keep }
         if out.isEmpty { record.extracted.remove(source) } else { record.extracted.set(source, out) }
         return .keep

@@ -1,4 +1,4 @@
-import LogEngine
+import GoTemplate
 import LogModel
 import LogParsing
 

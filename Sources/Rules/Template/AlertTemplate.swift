@@ -1,3 +1,4 @@
+import GoTemplate
 import LogModel
 
 /// What a template of an alert may speak of.
@@ -37,43 +38,53 @@ public struct AlertTemplate: Sendable {
         case failed(String)
     }
 
-    private enum Form: Sendable {
-        case plain(String)
-        case tree(TemplateTree)
-    }
+    private static let dialect: TemplateDialect = {
+        var dialect = TemplateDialect(AlertFunctions.table)
+        (dialect.stepsMax, dialect.outputBytesMax) = (200_000, 64 << 10)
+        // Thousands of rules stay loaded, and each is expanded rarely.
+        dialect.precompilesPatterns = false
+        dialect.variables = [("$labels", "Labels"), ("$externalLabels", "ExternalLabels"), ("$value", "Value")]
+        // Loki puts the definitions of these variables before the template, and its errors count them.
+        dialect.firstColumn = 112
+        return dialect
+    }()
 
     private let name: String
     private let text: String
-    private let form: Form
+    /// Nil for a text without actions.
+    private let template: Template?
 
     /// - Throws: ``TemplateMistake``: `template: __alert_Errors:1: unclosed action`.
     public init(parsing text: String, alert: String) throws(TemplateMistake) {
         name = "__alert_" + alert
         self.text = text
-        form =
-            text.firstRange(of: "{{") == nil
-            ? .plain(text) : .tree(try TemplateParser.tree(text, name: name, variables: ["$labels", "$externalLabels", "$value"]))
+        do throws(TemplateSyntaxError) {
+            template = text.firstRange(of: "{{") == nil ? nil : try Template(parsing: text, name: name, dialect: Self.dialect)
+        } catch { throw TemplateMistake(message: error.message) }
     }
 
     /// What is wrong when it runs becomes its text, as in Prometheus: an alert with an odd annotation is better than none.
     public func expanded(_ data: AlertData, answers: [String: Answer]) -> Expansion {
-        guard case .tree(let tree) = form else { return .text(text) }
-        var run = TemplateRun(tree, name: name, text: text, data: data, answers: answers)
-        do throws(TemplateHalt) {
-            try run.run()
-            return .text(run.output)
+        guard let template else { return .text(text) }
+        // A rule can have many templates, and its evaluation checks the budget only after all of them.
+        if let failure = Budget.current?.failure { return .text("<error expanding template: \(failure)>") }
+        let host = AlertFunctions.Host(data: data, answers: answers)
+        do throws(TemplateExecutionError) {
+            return .text(String(decoding: try template.execute(data: data.templateValue, host: host), as: UTF8.self))
         } catch {
-            switch error {
-            case .needs(let query): return .needs(query: query)
-            case .failed(let message):
-                return .text("<error expanding template: error executing template \(name): template: \(message)>")
-            }
+            if let query = host.pendingQuery { return .needs(query: query) }
+            return .text("<error expanding template: error executing template \(name): \(error.details)>")
         }
     }
 }
 
-/// Why a template does not run to its end.
-enum TemplateHalt: Error {
-    case needs(query: String)
-    case failed(String)
+extension AlertData {
+    fileprivate var templateValue: TemplateValue {
+        .record(
+            typeName: "struct { Labels map[string]string; ExternalLabels map[string]string; ExternalURL string; Value interface {} }",
+            fields: [
+                (Array("Labels".utf8), .labelSet(labels)), (Array("ExternalLabels".utf8), .labelSet(externalLabels)),
+                (Array("ExternalURL".utf8), .string(externalURL)), (Array("Value".utf8), .float(value)),
+            ])
+    }
 }

@@ -52,17 +52,6 @@ enum HumanText {
         if whole < 60 { return digits(seconds) + "s" }
         return sign + parts.drop { $0.0 == 0 }.map { "\($0.0)\($0.1)" }.joined(separator: " ")
     }
-
-    /// Each word begins with a capital.
-    static func title(_ text: String) -> String {
-        var out = ""
-        var isInside = false
-        for character in text {
-            out += isInside ? String(character) : character.uppercased()
-            isInside = character.isLetter || character.isNumber || character == "_" || !character.isASCII && !character.isWhitespace
-        }
-        return out
-    }
 }
 
 /// `a.example.com:80`

@@ -1,4 +1,4 @@
-@testable import LogEngine
+import GoTemplate
 
 /// A row of a table of docs/logql.md whose head is `| template | gives |`.
 struct DocumentTemplate: Sendable, CustomStringConvertible {
@@ -30,5 +30,5 @@ struct DocumentTemplate: Sendable, CustomStringConvertible {
 
 /// The functions that templates know.
 enum TemplateFunctionNames {
-    static var all: [String] { TemplateFunction.names.map { String(decoding: Array($0), as: UTF8.self) }.sorted() }
+    static var all: [String] { TemplateDialect.logQL.functions.keys.sorted() }
 }

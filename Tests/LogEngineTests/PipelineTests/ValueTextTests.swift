@@ -3,6 +3,7 @@ import LogQL
 import TestSupport
 import Testing
 
+@testable import GoTemplate
 @testable import LogEngine
 
 struct ValueTextTests {

@@ -1,0 +1,23 @@
+import LogModel
+
+/// The regular expressions that are literals in a template, compiled while it is parsed.
+///
+/// Patterns beyond the limits are compiled when they are used, which costs the execution steps.
+struct TemplatePatterns: Sendable {
+    private static let attemptsMax = 64
+    private static let instructionsMax = 500_000
+
+    private var compiled: [[UInt8]: Regex2] = [:]
+    private var attempts = 0
+    private var instructions = 0
+
+    mutating func prepare(_ pattern: [UInt8]) {
+        guard attempts < Self.attemptsMax, instructions < Self.instructionsMax, compiled[pattern] == nil else { return }
+        attempts += 1
+        compiled[pattern] = try? Regex2(String(decoding: pattern, as: UTF8.self))
+        // A rejected pattern may have been compiled up to RE2's size limit.
+        instructions += compiled[pattern]?.programSize ?? Self.instructionsMax / 4
+    }
+
+    subscript(pattern: [UInt8]) -> Regex2? { compiled[pattern] }
+}

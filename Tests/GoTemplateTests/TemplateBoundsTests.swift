@@ -51,6 +51,7 @@ import Testing
         loop("duration $x", with: #"repeat 3000 "1ns""#),
         loop("float64 $x", with: #"repeat 9000 "1""#),
         loop(#"toDate "2" $x"#, with: #"repeat 9000 "1""#),
+        loop("date $x 1", with: #"repeat 1000 "1""#),
         loop("alignRight 1 $x", with: #"repeat 20000 "x""#),
         loop("addf 1e308 $x", with: "1e-308"),
         loop(#"printf "%.1000g" $x"#, with: "1e-308").replacing("300", with: "1000"),

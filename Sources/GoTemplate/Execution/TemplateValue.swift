@@ -41,9 +41,7 @@ public enum TemplateValue: Sendable {
     }
 
     static func members(of labels: Labels) -> [Member] {
-        var members: [Member] = []
-        labels.forEach { name, value in members.append((Array(name), .text(Array(value)))) }
-        return members
+        labels.pairs.map { (Array($0.name.utf8), .text(Array($0.value.utf8))) }
     }
 
     /// Finds a name in sorted members.

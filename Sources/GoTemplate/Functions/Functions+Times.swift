@@ -19,8 +19,14 @@ extension TemplateFunction {
         }
     }
 
-    static func formatted(_ time: GoTime, _ layout: [UInt8], _ context: inout TemplateContext) throws(Failure) -> TemplateValue {
+    /// Every byte of a layout can be an element, so those beyond the length of a usual layout cost a step each.
+    private static func spend(layout: [UInt8], _ context: inout TemplateContext) throws(Failure) {
         try context.spend(bytes: layout.count * 4)
+        try context.spend(layout.count - 64)
+    }
+
+    static func formatted(_ time: GoTime, _ layout: [UInt8], _ context: inout TemplateContext) throws(Failure) -> TemplateValue {
+        try spend(layout: layout, &context)
         return .string(GoTimeFormat.format(time, String(decoding: layout, as: UTF8.self)))
     }
 
@@ -34,12 +40,12 @@ extension TemplateFunction {
             try formatted(date(values[1]), bytes(values[0]), &context)
         },
         "toDate": TemplateFunction([.string, .string]) { values, context throws(Failure) in
-            try context.spend(bytes: bytes(values[0]).count * 4)
+            try spend(layout: bytes(values[0]), &context)
             try context.spend(parsing: values)
             return .time(GoTimeParse.parse(bytes(values[1]), string(values[0]), in: .utc) ?? .zero)
         },
         "toDateInZone": TemplateFunction([.string, .string, .string]) { values, context throws(Failure) in
-            try context.spend(bytes: bytes(values[0]).count * 4)
+            try spend(layout: bytes(values[0]), &context)
             try context.spend(parsing: values)
             let zone = try GoZoneCache.zone(bytes(values[1]), &context)
             return .time(GoTimeParse.parse(bytes(values[2]), string(values[0]), in: zone) ?? .zero)

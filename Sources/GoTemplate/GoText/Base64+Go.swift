@@ -9,7 +9,7 @@ extension Base64 {
         var word: UInt32 = 0
         var digits = 0
         for (at, byte) in text.enumerated() where !isLineEnd(byte) {
-            if let digit = alphabet.firstIndex(of: byte) {
+            if let digit = digitValues[Int(byte)] {
                 word = word << 6 | UInt32(digit)
                 digits += 1
                 if digits == 4 {
@@ -27,6 +27,7 @@ extension Base64 {
         return digits == 0 ? out : illegal(text.count - digits)
     }
 
+    private static let digitValues = (0...UInt8.max).map { alphabet.firstIndex(of: $0) }
     private static let padding = UInt8(ascii: "=")
 
     private static func isLineEnd(_ byte: UInt8) -> Bool { byte == 0x0A || byte == 0x0D }

@@ -94,6 +94,8 @@ enum GoFormat {
                 out +=
                     (rune.value < 0x10000
                     ? "\\u" + GoPrinter.hex(UInt64(rune.value), width: 4) : "\\U" + GoPrinter.hex(UInt64(rune.value), width: 8)).utf8
+            } else if let scalar = Unicode.Scalar(rune.value), GoUnicode.isPrint(scalar) {
+                out += bytes[at..<at + rune.count]
             } else {
                 let text = GoQuote.quoted(String(decoding: bytes[at..<at + rune.count], as: UTF8.self)).utf8
                 out += text.dropFirst().dropLast()

@@ -16,10 +16,6 @@ public struct GoRegexp {
         _ text: [UInt8], with replacement: [UInt8], expands: Bool, _ context: inout TemplateContext
     ) throws(TemplateFunction.Failure) -> [UInt8] {
         var expansion: RegexReplacement?
-        if expands, replacement.contains(UInt8(ascii: "$")) {
-            try context.spend(replacement.count / 8 + regex.groupCount / 4)
-            expansion = RegexReplacement(replacement, groupNumbers: regex.groupNumbers)
-        }
         var out: [UInt8] = []
         var copied = 0
         var at = 0
@@ -28,6 +24,11 @@ public struct GoRegexp {
             let groups = try context.search(regex, textBytes: text.count - at) { text.withUnsafeBytes { regex.captures($0, from: at) } }
             guard let groups, let match = groups[0] else { break }
             out += text[copied..<match.lowerBound]
+            // Parsed at the first match, since many lines have none.
+            if at == 0, expands, replacement.contains(UInt8(ascii: "$")) {
+                try context.spend(replacement.count / 8 + regex.groupCount / 4)
+                expansion = RegexReplacement(replacement, groupNumbers: regex.groupNumbers)
+            }
             // No empty match right behind another match.
             if match.upperBound > copied || match.lowerBound == 0 {
                 if let expansion {

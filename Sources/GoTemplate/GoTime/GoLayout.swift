@@ -35,6 +35,9 @@ enum GoLayout {
         ("Z07", .offset(z: true, colon: false, minutes: false, seconds: false)),
     ]
 
+    /// The entries of `plain` by their first byte, in the same order.
+    private static let candidates = (0...UInt8.max).map { byte in plain.filter { $0.0.utf8.first == byte } }
+
     static func pieces(_ layout: String) -> [Piece] {
         let bytes = Array(layout.utf8)
         var pieces: [Piece] = []
@@ -57,7 +60,7 @@ enum GoLayout {
 
     private static func piece(_ bytes: [UInt8], _ at: Int) -> (Piece, Int)? {
         if let fraction = fraction(bytes, at) { return fraction }
-        for (text, piece) in plain where has(bytes, at, text) {
+        for (text, piece) in candidates[Int(bytes[at])] where has(bytes, at, text) {
             if text == "Jan" || text == "Mon" {
                 // "Month" is no month.
                 if at + 3 < bytes.count, bytes[at + 3] &- 0x61 < 26 { return nil }

@@ -10,27 +10,31 @@ public struct RegexReplacement: Sendable {
     }
 
     private enum Piece: Sendable {
-        case text([UInt8])
+        case text(Range<Int>)
         case group(Int)
     }
 
+    private let text: [UInt8]
     private var pieces: [Piece] = []
 
     /// - Parameter groupNumbers: the groups that may be referenced by name.
     public init(_ text: [UInt8], groupNumbers: [[UInt8]: Int], unknownNames: UnknownNames = .empty) {
-        var rest = text[...]
-        var literal: [UInt8] = []
-        while let byte = rest.popFirst() {
-            if byte == Self.dollar, let (group, after) = Self.reference(rest, groupNumbers, unknownNames) {
-                if !literal.isEmpty { pieces.append(.text(literal)) }
+        self.text = text
+        pieces.reserveCapacity(4)
+        var (start, at) = (0, 0)
+        while at < text.count {
+            at += 1
+            guard text[at - 1] == Self.dollar, at < text.count else { continue }
+            if text[at] == Self.dollar {
+                pieces.append(.text(start..<at))
+                (start, at) = (at + 1, at + 1)
+            } else if let (group, end) = reference(at: at, groupNumbers, unknownNames) {
+                if start < at - 1 { pieces.append(.text(start..<at - 1)) }
                 if let group { pieces.append(.group(group)) }
-                (literal, rest) = ([], after)
-                continue
+                (start, at) = (end, end)
             }
-            literal.append(byte)
-            if byte == Self.dollar, rest.first == Self.dollar { rest.removeFirst() }
         }
-        if !literal.isEmpty { pieces.append(.text(literal)) }
+        if start < text.count { pieces.append(.text(start..<text.count)) }
     }
 
     public var hasReferences: Bool { pieces.contains { if case .group = $0 { true } else { false } } }
@@ -43,7 +47,7 @@ public struct RegexReplacement: Sendable {
     public func append(to output: inout [UInt8], subject: UnsafeRawBufferPointer, groups: [Range<Int>?], limit: Int = .max) {
         for piece in pieces {
             switch piece {
-            case .text(let text): output += text
+            case .text(let range): output += text[range]
             case .group(let number):
                 guard number < groups.count, let range = groups[number] else { continue }
                 output.append(contentsOf: UnsafeRawBufferPointer(rebasing: subject[range]))
@@ -55,35 +59,32 @@ public struct RegexReplacement: Sendable {
     private static let dollar = UInt8(ascii: "$")
 
     /// Reads the reference after a `$`; nil if there is none. Its group is nil if it expands to nothing.
-    private static func reference(
-        _ text: ArraySlice<UInt8>, _ groupNumbers: [[UInt8]: Int], _ unknownNames: UnknownNames
-    ) -> (group: Int?, rest: ArraySlice<UInt8>)? {
-        let isBraced = text.first == UInt8(ascii: "{")
-        let inside = text.dropFirst(isBraced ? 1 : 0)
-        var name = Array(inside.prefix(nameLength(inside)))
-        var group = groupNumbers[name]
+    private func reference(at: Int, _ groupNumbers: [[UInt8]: Int], _ unknownNames: UnknownNames) -> (group: Int?, end: Int)? {
+        let isBraced = text[at] == UInt8(ascii: "{")
+        let start = isBraced ? at + 1 : at
+        var digitsEnd = start
+        while digitsEnd < text.count, Bytes.isDigit(text[digitsEnd]) { digitsEnd += 1 }
+        var end = nameEnd(from: digitsEnd)
+        var group = groupNumbers.isEmpty ? nil : groupNumbers[Array(text[start..<end])]
+        let number = Int(String(decoding: text[start..<digitsEnd], as: UTF8.self))
         if group == nil, unknownNames == .literal {
-            name = Array(name.prefix(while: Bytes.isDigit))
-            group = Int(String(decoding: name, as: UTF8.self))
-            if group == nil { return nil }
-        } else if name.allSatisfy(Bytes.isDigit), name.count == 1 || name.first != UInt8(ascii: "0") {
-            group = Int(String(decoding: name, as: UTF8.self))
+            guard let number else { return nil }
+            (group, end) = (number, digitsEnd)
+        } else if end == digitsEnd, number != nil, end == start + 1 || text[start] != UInt8(ascii: "0") {
+            group = number
         }
-        let rest = inside.dropFirst(name.count)
-        guard !name.isEmpty, !isBraced || rest.first == UInt8(ascii: "}") else { return nil }
-        return (group, rest.dropFirst(isBraced ? 1 : 0))
+        guard end > start, !isBraced || end < text.count && text[end] == UInt8(ascii: "}") else { return nil }
+        return (group, isBraced ? end + 1 : end)
     }
 
-    /// Returns the number of leading bytes that are Unicode letters, digits or `_`.
-    private static func nameLength(_ text: ArraySlice<UInt8>) -> Int {
-        text.withUnsafeBytes { bytes in
-            var length = 0
-            while length < bytes.count {
-                let rune = GoRune.decode(bytes, at: length)
-                guard GoRune.isNameCharacter(rune.value) else { break }
-                length += rune.count
-            }
-            return length
+    /// Returns the end of the Unicode letters, digits and `_` that begin at `start`.
+    private func nameEnd(from start: Int) -> Int {
+        var end = start
+        while end < text.count {
+            let rune = GoRune.decode(text, at: end)
+            guard GoRune.isNameCharacter(rune.value) else { break }
+            end += rune.count
         }
+        return end
     }
 }

@@ -53,7 +53,7 @@ let package = Package(
         .target(
             name: "LogShipping",
             dependencies: [
-                "AWS", "Delivery", "HTTPTransport", "LogEngine", "LogModel", "LogParsing", "LogQL", "LokiAPI", "ObjectStores", "YAMLInput",
+                "AWS", "Delivery", "GoTemplate", "HTTPTransport", "LogModel", "LogParsing", "LogQL", "LokiAPI", "ObjectStores", "YAMLInput",
                 .product(name: "Yams", package: "Yams"),
             ],
             swiftSettings: house),
@@ -87,7 +87,8 @@ let package = Package(
         .target(
             name: "Rules",
             dependencies: [
-                "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "YAMLInput", .product(name: "Yams", package: "Yams"),
+                "GoTemplate", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "YAMLInput",
+                .product(name: "Yams", package: "Yams"),
             ],
             swiftSettings: house),
         // Parses YAML within limits.
@@ -96,12 +97,14 @@ let package = Package(
         .target(name: "WebPage", exclude: ["page"]),
         // Runs a query over a snapshot: plan, pipeline per batch, aggregation.
         .target(
-            name: "LogEngine", dependencies: ["CShims", "LogModel", "LogQL", "LogStorage"],
-            exclude: ["Parse/README.md", "Template/README.md"], swiftSettings: house),
+            name: "LogEngine", dependencies: ["CShims", "GoTemplate", "LogModel", "LogQL", "LogStorage"],
+            exclude: ["Parse/README.md"], swiftSettings: house),
         // Loki's HTTP bodies both ways, and the client that logq and the demo use.
         .target(name: "LokiAPI", dependencies: ["CShims", "Delivery", "HTTPTransport", "LogModel"], swiftSettings: house),
         // Lines of other programs' logs, to records; pure.
         .target(name: "LogParsing", dependencies: ["CShims", "LogModel"], swiftSettings: house),
+        // Go's text/template, for LogQL, alerts and logship's stages.
+        .target(name: "GoTemplate", dependencies: ["LogModel"], exclude: ["README.md"], swiftSettings: house),
         // LogQL text to tree and back; pure.
         .target(name: "LogQL", dependencies: ["CShims", "LogModel"], swiftSettings: house),
         // Makes lines durable, packs them, finds them again.
@@ -109,7 +112,7 @@ let package = Package(
             name: "LogStorage", dependencies: ["CShims", "LogCatalog", "LogModel", "ObjectStores"], exclude: ["Columns/README.md"],
             swiftSettings: house),
         // Which segments exist, in one atomic place.
-        .target(name: "LogCatalog", dependencies: ["CShims", "LogModel"], swiftSettings: house),
+        .target(name: "LogCatalog", dependencies: ["CShims", "CSQLite", "LogModel"], swiftSettings: house),
         // Named bytes: disk, memory, S3; and the disk layer below the write-ahead log.
         .target(name: "ObjectStores", dependencies: ["AWS", "CShims", "Delivery", "HTTPTransport", "LogModel"], swiftSettings: house),
         // Signature V4, credentials, and thin clients of S3 and SQS.
@@ -123,11 +126,13 @@ let package = Package(
         // The version and commit of the programs.
         .target(name: "BuildInfo", swiftSettings: house, plugins: ["CommitPlugin"]),
         .plugin(name: "CommitPlugin", capability: .buildTool()),
-        // C we must call: compression, RE2, SQLite, curl, libcrypt and OpenSSL, byte search.
+        // SQLite, apart from CShims so that logship does not link it.
+        .target(name: "CSQLite", linkerSettings: [.linkedLibrary("sqlite3")]),
+        // C we must call: compression, RE2, curl, libcrypt and OpenSSL, byte search.
         .target(
             name: "CShims",
             cSettings: [.define("_GNU_SOURCE")],
-            linkerSettings: ["zstd", "lz4", "snappy", "z", "bz2", "lzma", "re2", "sqlite3", "curl", "crypt", "crypto", "ssl"].map {
+            linkerSettings: ["zstd", "lz4", "snappy", "z", "bz2", "lzma", "re2", "curl", "crypt", "crypto", "ssl"].map {
                 .linkedLibrary($0)
             }),
 
@@ -137,6 +142,7 @@ let package = Package(
             swiftSettings: house),
         .testTarget(name: "LogModelTests", dependencies: ["CShims", "LogModel", "TestSupport"], swiftSettings: house),
         .testTarget(name: "DeliveryTests", dependencies: ["Delivery", "LogModel", "TestSupport"], swiftSettings: house),
+        .testTarget(name: "GoTemplateTests", dependencies: ["GoTemplate", "LogModel", "TestSupport"], swiftSettings: house),
         .testTarget(name: "LogQLTests", dependencies: ["LogModel", "LogQL", "TestSupport"], swiftSettings: house),
         .testTarget(name: "ObjectStoresTests", dependencies: ["AWS", "LogModel", "ObjectStores", "TestSupport"], swiftSettings: house),
         .testTarget(
@@ -146,7 +152,8 @@ let package = Package(
             name: "LogStorageTests", dependencies: ["CShims", "LogCatalog", "LogModel", "LogStorage", "ObjectStores", "TestSupport"],
             exclude: ["Fixtures"], swiftSettings: house),
         .testTarget(
-            name: "LogEngineTests", dependencies: ["LogEngine", "LogModel", "LogQL", "LogStorage", "ObjectStores", "TestSupport"],
+            name: "LogEngineTests",
+            dependencies: ["GoTemplate", "LogEngine", "LogModel", "LogQL", "LogStorage", "ObjectStores", "TestSupport"],
             exclude: ["Scripts"],
             swiftSettings: house),
         .testTarget(
@@ -192,8 +199,8 @@ let package = Package(
         .target(
             name: "FuzzTargets",
             dependencies: [
-                "AWS", "CShims", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogStorage", "LokiAPI", "Rules",
-                "TestSupport",
+                "AWS", "CShims", "GoTemplate", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogStorage", "LokiAPI",
+                "Rules", "TestSupport",
             ],
             path: "Tests/FuzzTargets", swiftSettings: house),
         .testTarget(name: "FuzzTests", dependencies: ["FuzzTargets", "LogModel", "LogQL", "LokiAPI", "TestSupport"], swiftSettings: house),

@@ -101,6 +101,7 @@ import Testing
                 "abc",
                 #"3A985DA74FE225B2045C172D6BD390BD855F086E3E9D525B46BFE24511431532 {app="shop"}"#
             ),
+            ("- replace: {expression: 'p=(?P<secret>\\S+)', replace: '$$$secret'}", "p=x", #"p=$$$secret {app="shop"}"#),
             ("- sampling: {rate: 0.6}", "x", #"x {app="shop"}"#), ("- sampling: {rate: 0.4}", "x", "-sampling"),
             ("- pack: {labels: [app]}", "a \"line\"", #"{"app":"shop","_entry":"a \"line\""} {}"#),
             (
@@ -157,12 +158,12 @@ import Testing
     ])
     func `layouts of Go pass`(layout: String) { #expect(LayoutCheck.fault(layout) == nil) }
 
-    @Test(arguments: [
-        ("", "a7ffc6f8bf1ed76651c14756a061d662f580ff4de43b49fa82d80a4b80f8434a"),
-        ("abc", "3a985da74fe225b2045c172d6bd390bd855f086e3e9d525b46bfe24511431532"),
-        (String(repeating: "a", count: 200), "cce34485baf2bf2aca99b94833892a4f52896d3d153f7b840cc4f9fe695f1387"),
-    ])
-    func `SHA3-256`(text: String, digest: String) { #expect(SHA2.hex(SHA3.digest256(Array(text.utf8))) == digest) }
+    @Test func `a replace template is limited per line, and masks the matches beyond the limit`() throws {
+        let line = String(repeating: "x", count: 1000)
+        let out = try Self.run("- replace: {expression: x, replace: '{{ $a := alignLeft 1000000 \"\" }}y'}", [line, "x"])
+        #expect(out[0].hasPrefix(String(repeating: "y", count: 60)) && out[0].filter { $0 == "y" }.count < 70 && out[0].contains("y***"))
+        #expect(out[1] == #"y {app="shop"}"#)
+    }
 
     @Test func `a time that cannot be read is that before and a nanosecond`() throws {
         let out = try Self.run(
@@ -181,6 +182,7 @@ import Testing
             ("- timestamp: {source: a, format: '2006', location: Nowhere/X}", "no time zone"), ("- limit: {rate: 0}", "lines a second"),
             ("- json: {}\n  logfmt: {}", "exactly one key"), ("- json: {expressions: {a: 'length(x)'}}", "is a path"),
             ("- timestamp: {source: a, format: yyyy}", "write `2006`"),
+            ("- relabel: {action: hashmod, target_label: a}", "at least 1"), ("- relabel: {action: keepequal}", "target_label is missing"),
             ("- replace: {expression: x, replace: '{{ .Value | Nope }}'}", "cannot be read"),
         ])
     func `a mistake is named with its place`(stages: String, reason: String) {

@@ -3,25 +3,27 @@ enum Drawing {
     /// Our targets, lowest layer first, each with those it may use.
     static let targets: [(name: String, mayImport: Set<String>)] = [
         ("CShims", []),
+        ("CSQLite", []),
         ("BuildInfo", []),
         ("LogModel", ["CShims"]),
         ("YAMLInput", ["LogModel"]),
         ("Delivery", ["LogModel"]),
+        ("GoTemplate", ["LogModel"]),
         ("HTTPTransport", ["CShims", "LogModel"]),
         ("AWS", ["Delivery", "CShims", "LogModel", "HTTPTransport"]),
         ("ObjectStores", ["Delivery", "CShims", "LogModel", "HTTPTransport", "AWS"]),
         ("LogParsing", ["CShims", "LogModel"]),
         ("LogQL", ["CShims", "LogModel"]),
         ("LokiAPI", ["Delivery", "CShims", "LogModel", "HTTPTransport"]),
-        ("LogCatalog", ["CShims", "LogModel"]),
+        ("LogCatalog", ["CShims", "CSQLite", "LogModel"]),
         ("LogStorage", ["CShims", "LogModel", "LogCatalog", "ObjectStores"]),
         ("SharedCatalog", ["CShims", "LogModel", "AWS", "ObjectStores", "LogCatalog"]),
-        ("LogEngine", ["CShims", "LogModel", "LogQL", "LogStorage"]),
+        ("LogEngine", ["CShims", "LogModel", "GoTemplate", "LogQL", "LogStorage"]),
         (
             "LogShipping",
-            ["Delivery", "LogModel", "YAMLInput", "HTTPTransport", "AWS", "ObjectStores", "LogParsing", "LogQL", "LokiAPI", "LogEngine"]
+            ["Delivery", "LogModel", "YAMLInput", "HTTPTransport", "AWS", "ObjectStores", "LogParsing", "LogQL", "LokiAPI", "GoTemplate"]
         ),
-        ("Rules", ["LogModel", "YAMLInput", "LogQL", "LokiAPI", "LogStorage", "LogEngine"]),
+        ("Rules", ["LogModel", "GoTemplate", "YAMLInput", "LogQL", "LokiAPI", "LogStorage", "LogEngine"]),
         ("SigynLogging", []),
         ("WebPage", []),
         (

@@ -136,7 +136,9 @@ def describe_old_stray(round: Round, old: Program) -> None:
 
 def test(round: Round, seed: int, old: Program, new: Program) -> None:
     chance, workload = Random(seed), round.workload
-    round.start()
+    # One after the other: nodes of af7b7e8 that create a catalog together may take it for damaged.
+    for node in round.nodes:
+        round.restart(node)
     start_load(round, seed)
     merge_everywhere(round, chance)
     if round.deployment.layout.is_cluster:

@@ -8,7 +8,6 @@
 #include <zstd_errors.h>
 #include <lz4.h>
 #include <snappy-c.h>
-#include <sqlite3.h>
 
 #ifdef __cplusplus
 extern "C" {
@@ -42,6 +41,8 @@ void shim_re2_free(shim_re2 *);
 int shim_re2_groups(const shim_re2 *);
 // Instructions of the compiled form: how dear the pattern was to compile, and is to hold.
 int shim_re2_program_size(const shim_re2 *);
+// The worst-case steps of one search in `count` bytes.
+size_t shim_re2_steps(const shim_re2 *, size_t count);
 const char *_Nullable shim_re2_group_name(const shim_re2 *, int group);
 // Called before a match, on its thread, whenever a few milliseconds of work may have been done; `slow_bytes` is not 0 if a match over
 // so many bytes would exceed SHIM_RE2_STEPS_MAX. A match finds nothing if it returns true.
@@ -98,6 +99,8 @@ int shim_stream_send(shim_stream *, const void *_Nullable bytes, size_t count, i
 int shim_stream_receive(shim_stream *, void *into, size_t capacity, int timeout_ms, size_t *count);
 
 // ---- digest.c: libcrypto
+// Writes the digest named by OpenSSL's `algorithm` to `out`, which has room for 64 bytes. Returns its length, or 0 on failure.
+size_t shim_digest(const char *algorithm, const void *_Nullable bytes, size_t count, uint8_t *out);
 // `out` has room for 32 bytes; false only when the library refuses.
 bool shim_sha256(const void *_Nullable bytes, size_t count, uint8_t *out);
 bool shim_hmac_sha256(const void *_Nullable key, size_t key_count, const void *_Nullable bytes, size_t count, uint8_t *out);
@@ -206,14 +209,6 @@ void shim_malloc_trim(void);
 void shim_malloc_configure(int arenas, bool eager);
 // Asks for memory that is needed soon; any address will do.
 static inline void shim_prefetch(const void *address) { __builtin_prefetch(address); }
-
-// ---- SQLite: macros that Swift cannot see
-static inline int shim_sqlite_bind_text(sqlite3_stmt * s, int i, const char * t, int n) {
-    return sqlite3_bind_text(s, i, t, n, SQLITE_TRANSIENT);
-}
-static inline int shim_sqlite_bind_blob(sqlite3_stmt * s, int i, const void *_Nullable t, int n) {
-    return sqlite3_bind_blob(s, i, t, n, SQLITE_TRANSIENT);
-}
 
 #pragma clang assume_nonnull end
 #ifdef __cplusplus

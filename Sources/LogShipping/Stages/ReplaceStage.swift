@@ -1,4 +1,4 @@
-import LogEngine
+import GoTemplate
 import LogModel
 import LogParsing
 
@@ -10,7 +10,7 @@ struct ReplaceStage: Stage {
     private enum Replacement: Sendable {
         case text([UInt8])
         /// Text and numbers of groups: `${1}`.
-        case groups([(text: [UInt8], group: Int?)])
+        case groups(RegexReplacement)
         case template(StageTemplate)
     }
 
@@ -39,8 +39,9 @@ struct ReplaceStage: Stage {
 
     private static func replacement(_ text: String) throws(TemplateSyntaxError) -> Replacement {
         if text.contains("{{") { return .template(try StageTemplate(parsing: text)) }
-        let pieces = GroupText.pieces(text)
-        return pieces.contains { $0.group != nil } ? .groups(pieces) : .text(Array(text.utf8))
+        // Only numbers are references: a mask such as `$password` must not expand to the group of that name.
+        let parsed = RegexReplacement(Array(text.utf8), groupNumbers: [:], unknownNames: .literal)
+        return parsed.hasReferences ? .groups(parsed) : .text(Array(text.utf8))
     }
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
@@ -48,6 +49,7 @@ struct ReplaceStage: Stage {
         let before = record
         var out: [UInt8] = []
         var done = 0
+        var stepsLeft = StageTemplate.lineStepsMax
         text.withUnsafeBytes { bytes in
             var from = 0
             while from <= bytes.count, let groups = regex.captures(bytes, from: from), let whole = groups[0] {
@@ -56,7 +58,7 @@ struct ReplaceStage: Stage {
                     guard let part = groups[group], part.lowerBound >= done else { continue }
                     out.append(contentsOf: bytes[done..<part.lowerBound])
                     let start = out.count
-                    append(bytes, part, groups, before, &out)
+                    append(bytes, part, groups, before, &stepsLeft, &out)
                     if let name = regex.groupName(group) { record.extracted.set(name, Array(out[start...])) }
                     done = part.upperBound
                 }
@@ -69,19 +71,17 @@ struct ReplaceStage: Stage {
     }
 
     private func append(
-        _ bytes: UnsafeRawBufferPointer, _ part: Range<Int>, _ groups: [Range<Int>?], _ record: Record, _ out: inout [UInt8]
+        _ bytes: UnsafeRawBufferPointer, _ part: Range<Int>, _ groups: [Range<Int>?], _ record: Record, _ stepsLeft: inout Int,
+        _ out: inout [UInt8]
     ) {
         switch replacement {
         case .text(let text): out.append(contentsOf: text)
-        case .groups(let pieces):
-            for piece in pieces {
-                out.append(contentsOf: piece.text)
-                if let group = piece.group, group < groups.count, let range = groups[group] { out.append(contentsOf: bytes[range]) }
-            }
+        case .groups(let text): text.append(to: &out, subject: bytes, groups: groups)
         case .template(let template):
             let value = Array(bytes[part])
             // What fails must not let through what should be masked.
-            if !template.execute(record, value: { $0 == "Value" ? value : StageText.value($0, record) }, into: &out) {
+            if !template.execute(record, value: { $0 == "Value" ? value : StageText.value($0, record) }, stepsLeft: &stepsLeft, into: &out)
+            {
                 out.append(contentsOf: "***".utf8)
             }
         }

@@ -36,6 +36,8 @@ public struct RuleEvaluation: Sendable {
     /// A template's text, with the queries that it runs.
     func expanded(_ template: AlertTemplate, _ data: AlertData, _ answers: inout [String: AlertTemplate.Answer]) async -> String {
         for _ in 0...Self.queriesMax {
+            // Groups share their threads, and a template may be slow.
+            await Task.yield()
             switch template.expanded(data, answers: answers) {
             case .text(let text): return text
             case .needs(let text): answers[text] = await answer(text, at: data.time)

@@ -191,7 +191,8 @@ let package = Package(
         .testTarget(
             name: "SimulationTests",
             dependencies: [
-                "Delivery", "HTTPTransport", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "ObjectStores", "Rules",
+                "Delivery", "HTTPTransport", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "ObjectStores",
+                "Rules",
                 "SharedCatalog", "SigynServer", "TestSupport",
                 .product(name: "Logging", package: "swift-log"),
             ],

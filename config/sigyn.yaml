@@ -89,6 +89,8 @@ storage:
   # merge_segments_min: 8
   # Most raw bytes in a merged segment. [size, e.g. 256KiB]
   # merge_max: 2GiB
+  # When a UTC day is over and has had no new segment for so long, its small segments are merged and its labels summarized. [duration, e.g. 1h]
+  # day_settle_time: 10m
   # How often merging, retention and the age of the head are looked at. [duration, e.g. 1h]
   # maintenance_interval: 5s
   # Memory for the directories of open segments. [size, e.g. 256KiB]
@@ -108,14 +110,14 @@ s3:
   # Authorities to trust instead of the system's, PEM. [path, or nothing]
   # ca_file: ""
   # Requests at one time; further ones wait for their turn. [number, 1 to 1000]
-  # connections_max: 16
+  # connections_max: 96
   # Time for one attempt as a whole; a part of `s3.part_size` must go up within it. [duration, e.g. 1h]
   # timeout: 30s
   # An attempt in which no byte moves for so long is given up; whole seconds. [duration, e.g. 1h]
   # stall_timeout: 10s
   # Attempts of a request that fails for a while: no connection, 5xx, SlowDown. [number, 1 to 20]
   # attempts_max: 4
-  # A read without an answer for so long is asked for once more, at most one read in ten; 0: never. [duration, e.g. 1h]
+  # A read without an answer for so long is asked for once more, at most one read in ten; likewise the write of a WAL object, after at most 500ms. 0: never. [duration, e.g. 1h]
   # hedge_after: 1s
   # Segments of more than two such parts are uploaded part by part. [size, e.g. 256KiB]
   # part_size: 16MiB
@@ -135,7 +137,7 @@ catalog:
   # region: ""
 
 cluster:
-  # Where other servers over the same catalog ask this one; not for clients, and unencrypted: keep it inside your network. [address, HOST:PORT]
+  # The address for requests of other nodes, over TLS with a key from the bucket; not for clients. [address, HOST:PORT]
   # listen: "0.0.0.0:3101"
   # Under which address they find it, HOST:PORT; nothing: the one from which the bucket is reached. [path, or nothing]
   # address: ""
@@ -143,8 +145,10 @@ cluster:
   # head_timeout: 1s
   # Who has given no sign of life for so long is dead: another server takes over what it had. [duration, e.g. 1h]
   # dead_after: 30s
-  # Memory for lines of other servers that are in no segment yet. At half of it the fullest one is told to write its segments, and queries that need more are refused. [size, e.g. 256KiB]
+  # Cache for the unflushed entries of other nodes that recent queries have needed. What does not fit counts as memory of its query, and the fullest node is told to flush. [size, e.g. 256KiB]
   # heads_max: 512MiB
+  # A query over more raw bytes of segments, or a quarter as many if it parses lines, runs on all nodes; 0 distributes every query. [size, e.g. 256KiB]
+  # distribute_above: 256MiB
   # When lines of other servers cannot be had, answer without them, with a warning, instead of 503. Grafana's log explorer is always answered so. [true or false]
   # partial_answers: false
 
@@ -157,7 +161,9 @@ wal:
   # sync_interval: 1s
   # A log in the bucket gets an object at most so often: pushes wait for company. Each is a request that costs money. [duration, e.g. 1h]
   # object_interval: 250ms
-  # … or when so much waits. [size, e.g. 256KiB]
+  # A WAL object is written at once when so many bytes of entries are waiting. Smaller values cost more requests. [size, e.g. 256KiB]
+  # object_full: 768KiB
+  # Maximum size of a WAL object with several pushes. [size, e.g. 256KiB]
   # object_max: 8MiB
 
 retention:

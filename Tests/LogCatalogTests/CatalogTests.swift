@@ -1,3 +1,4 @@
+import LogModel
 import ObjectStores
 import TestSupport
 import Testing

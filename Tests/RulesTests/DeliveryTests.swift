@@ -46,8 +46,6 @@ import Testing
         #expect(RecordedSample(labels, 0, .nan).bits != RecordedSample.end && RecordedSample(labels, 0, .nan).value.isNaN)
     }
 
-    }
-
     @Test func `the lines behind an alert are those of its own series`() throws {
         let rule = try CompiledRule(
             {

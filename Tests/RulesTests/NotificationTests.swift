@@ -149,7 +149,7 @@ import Testing
         #expect(
             try JSONValue(parsing: message.teams)["attachments"]?[0]?["content"]?["body"]?.array?.count ?? 0 > 1
                 && message.teams.count < 28_000)
-        #expect(message.sns[0].value.count < 100 && message.sns[0].value.utf8.allSatisfy((0x20...0x7E).contains))
+        #expect(message.sns[0].value.count < 100 && message.sns[0].value.utf8.allSatisfy { (0x20...0x7E).contains($0) })
     }
 
     @Test func `a message names as many alerts as fit, and counts the others`() throws {

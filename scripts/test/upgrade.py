@@ -138,7 +138,7 @@ def test(round: Round, seed: int, old: Program, new: Program) -> None:
     chance, workload = Random(seed), round.workload
     # One after the other: nodes of af7b7e8 that create a catalog together may take it for damaged.
     for node in round.nodes:
-        round.restart(node)
+        node.start()
     start_load(round, seed)
     merge_everywhere(round, chance)
     if round.deployment.layout.is_cluster:

@@ -34,7 +34,10 @@ enum MergePlan {
             let wait = state.segments.schedule.timeUntilFinished(key, settleTime: options.daySettleTime, clock: clock)
             conditions.isFinished = wait == 0
             let runs = runs(of: key.day, among: days, options: options, conditions)
-            guard let run = runs.first(where: { work.isOurs("merge/\($0[0].id)") }) else {
+            // Other nodes do not know what is unreadable, so they cut the day differently and may wait for this one.
+            let knowsMore =
+                !conditions.unreadable.isEmpty && days.day(key.day)?.records.contains { conditions.unreadable.contains($0.id) } == true
+            guard let run = runs.first(where: { knowsMore || work.isOurs("merge/\($0[0].id)") }) else {
                 if wait > 0 {
                     state.segments.schedule.postpone(key, until: clock.monotonic().saturatingAdd(wait))
                     continue

@@ -17,6 +17,16 @@ struct RetentionHorizon: Sendable {
         isOff = rules.isEmpty || rules.contains { $0.periods.isEmpty }
     }
 
+    /// The same on nodes that have the same rules.
+    var checksum: UInt32 {
+        let texts = rules.map { policy in
+            policy.rules.reduce("\(policy.period)") { text, rule in
+                rule.matching.matchers.reduce("\(text);\(rule.priority),\(rule.period)") { "\($0),\($1.name)\($1.operation.rawValue)\($1.value)" }
+            }
+        }
+        return isOff ? 0 : CRC32C.checksum(Array(texts.sorted().joined(separator: "\n").utf8))
+    }
+
     /// The first time that counts.
     func start(of labels: Labels) -> Timestamp {
         isOff ? .min : rules.lazy.map { start(after: $0.period(of: labels)) }.min() ?? .min

@@ -31,11 +31,13 @@ public struct SnapshotShare: Equatable, Sendable {
     /// Only the node that has received the query has the unflushed entries.
     var hasUnflushed = false
     var now: Timestamp
+    /// See ``RetentionHorizon/checksum``.
+    var retention: UInt32
 
     public func rawBytes(in time: TimeRange) -> Int { parts.reduce(0) { $0 &+ $1.record.rawBytes(in: time) / $1.pieces * $1.owned.count } }
 
     /// Returns a share without any rows.
-    public func emptied() -> SnapshotShare { SnapshotShare(now: now) }
+    public func emptied() -> SnapshotShare { SnapshotShare(now: now, retention: retention) }
 }
 
 extension StoreSnapshot {
@@ -67,7 +69,7 @@ extension StoreSnapshot {
         }
         var shares: [UInt64: SnapshotShare] = [:]
         for node in Set(owned.keys).union([home]) {
-            var share = SnapshotShare(hasUnflushed: node == home, now: now)
+            var share = SnapshotShare(hasUnflushed: node == home, now: now, retention: horizon.checksum)
             // The times of the later sources that the node owns.
             var later = TimeSpans(node == home ? unflushedTimes(matching) : [])
             for (rank, record) in records.enumerated().reversed() {
@@ -117,6 +119,7 @@ private struct TimeSpans {
 extension SnapshotShare {
     public func encode(_ out: inout [UInt8]) {
         out.append(int64: now)
+        out.append(uint32: retention)
         out.append(varint: parts.count)
         for part in parts {
             let (record, place) = (part.record, part.record.place)
@@ -130,7 +133,7 @@ extension SnapshotShare {
     }
 
     public init(_ reader: inout ByteReader, tenant: String) throws(FormatError) {
-        now = try reader.int64()
+        (now, retention) = (try reader.int64(), try reader.uint32())
         for _ in 0..<(try reader.elementCount()) {
             let (id, order, object) = (try reader.varint(), try reader.varint(), try reader.varint())
             let (first, last) = (try reader.int64(), try reader.int64())
@@ -150,5 +153,11 @@ extension SnapshotShare {
 
 extension LogStore {
     /// Returns the rows of a share that a peer has sent.
-    public func snapshot(tenant: String, share: SnapshotShare) -> StoreSnapshot { StoreSnapshot(self, tenant: tenant, share: share) }
+    ///
+    /// - Throws: if this node has other retention rules, as for a moment after a change.
+    public func snapshot(tenant: String, share: SnapshotShare) throws(StorageError) -> StoreSnapshot {
+        let snapshot = StoreSnapshot(self, tenant: tenant, share: share)
+        guard snapshot.horizon.checksum == share.retention else { throw StorageError(.unavailable, "this node has other retention rules") }
+        return snapshot
+    }
 }

@@ -52,7 +52,7 @@ struct ShareRequest: Equatable, Sendable {
                 return try Tombstone(query, time: deletion.time)
             }
             return QueryData.Tenant(
-                name: tenant.name, stored: store.snapshot(tenant: tenant.name, share: tenant.share), tombstones: tombstones)
+                name: tenant.name, stored: try store.snapshot(tenant: tenant.name, share: tenant.share), tombstones: tombstones)
         }
         return QueryData(tenants: parts, isLabelled: isLabelled)
     }

@@ -1,3 +1,4 @@
+import LogModel
 import ObjectStores
 
 /// Files of the checkout the tests were built from.

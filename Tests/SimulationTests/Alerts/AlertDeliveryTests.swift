@@ -2,6 +2,7 @@ import Delivery
 import LogCatalog
 import LogModel
 import Logging
+import LokiAPI
 import TestSupport
 import Testing
 
@@ -78,7 +79,7 @@ private final class AlertWorld: @unchecked Sendable {
             }
             let (starts, ends) = (alert["startsAt"]?.string ?? "", alert["endsAt"]?.string ?? "")
             func step(_ text: String) -> Int64? {
-                Array(text.utf8).withUnsafeBytes(LogModel.TimeText.iso).map { ($0 - start) / Self.second }
+                TimeText.rfc3339(text).map { ($0 - start) / Self.second }
             }
             let isResolved = alert["status"].map { $0 == .text("resolved") } ?? (step(ends) ?? 0 <= (simulation.now - start) / Self.second)
             let change = isResolved ? "-\(step(ends) ?? -1)" : "+\(step(starts) ?? -1)"

@@ -213,9 +213,11 @@ ruler:
   # directory: ""
   # How often that folder is looked at. Rules set over HTTP count at once, which takes Loki up to its 1m. [duration, e.g. 1h]
   # poll_interval: 10s
-  # Webhook of a chat that takes Slack's messages: alerts go there without an Alertmanager. See docs/alerting.md. [URL, or empty]
+  # Webhook of Slack, Discord, Mattermost, Teams or a compatible chat that gets alerts. See docs/alerting.md. [URL, or empty]
   # chat_url: ""
-  # Chats hear again of an alert that goes on after so long. [duration, e.g. 1h]
+  # ARN of an Amazon SNS topic that gets alerts, for e-mail and SMS. [path, or nothing]
+  # sns_topic_arn: ""
+  # Interval at which a firing alert is repeated to chats, webhooks and SNS. [duration, e.g. 1h]
   # chat_resend_delay: 4h
   # Alertmanagers: each gets every alert, at `/api/v2/alerts` below its address. [list of URLs, e.g. http://127.0.0.1:9093]
   # alertmanager_url: []

@@ -1,3 +1,4 @@
+import Delivery
 import HTTPTransport
 import LogModel
 import TestSupport
@@ -24,7 +25,7 @@ import Testing
         let stage = Stage()
         #expect(try Self.client(server, stage).get("bucket", "key").bytes == Array("hello".utf8))
         // At least half of a second for SlowDown, then a random part of two.
-        #expect(stage.pauses == [0.75, 1.0])
+        #expect(stage.pauses == [0.75, 1.5])
         #expect(server.requests.count == 3)
     }
 

@@ -33,10 +33,13 @@ import Testing
     private static func range(_ request: MetricQueryRequest, count: Int, _ snapshot: TestSnapshot) -> Backtest.RangeResult {
         let result = Monitor<QueryResult??>(nil)
         Task.detached(executorPreference: WorkerPool(threads: 1)) {
-            let found = try? await engine.run(QueryPlan(request), over: snapshot).0
+            let instant = InstantQueryRequest(query: request.query, time: request.start)
+            let found = try? await engine.run(count == 1 ? QueryPlan(instant) : QueryPlan(request), over: snapshot).0
             result.change { $0 = .some(found) }
         }
-        guard case .matrix(let all)?? = result.wait({ $0 }) else { return .failed("bad line") }
+        let found = result.wait { $0 }
+        if case .vector(let samples)?? = found { return .samples([samples.map { RuleSample($0.labels, $0.value) }]) }
+        guard case .matrix(let all)?? = found else { return .failed("bad line") }
         var steps = [[RuleSample]](repeating: [], count: count)
         for series in all {
             for (time, value) in zip(series.times, series.values) {

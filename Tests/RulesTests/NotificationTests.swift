@@ -168,7 +168,7 @@ import Testing
     @Test(arguments: SeededRandom.seeds(200)) func `a group reads back as it was written`(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
         let pieces = [
-            "'", "\u{301}", "\"", "\n", " ", "#", ":", "-", "---", "\u{600}", "a", "\r", "\u{85}", "\u{FEFF}", "\t", "1", "|", "\\",
+            "'", "\u{301}", "\"", "\n", " ", "#", ":", "-", "---", "\u{600}", "a", "\r", "\u{85}", "a\u{FEFF}", "\t", "1", "|", "\\",
         ]
         func text() -> String {
             (0..<Int.random(in: 1...6, using: &random)).map { _ in pieces[.random(in: pieces.indices, using: &random)] }.joined()

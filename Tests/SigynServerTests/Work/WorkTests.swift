@@ -115,7 +115,7 @@ import Testing
             s3: {endpoint: 'http://key:hidden@h'}
             """
         let loaded = try LoadedConfig(file: (yaml, "t.yaml"))
-        #expect(!"\(loaded.yaml()) \(loaded.config.ruler) \(try Receivers(loaded.config.ruler))".contains("hidden"))
+        #expect(!"\(loaded.yaml()) \(loaded.config.ruler) \(try [Receiver](loaded.config.ruler))".contains("hidden"))
         #expect(loaded.yaml().contains("http://u:********@h"))
         #expect(throws: ConfigError.self) { try LoadedConfig(file: (loaded.yaml(), "t.yaml")) }
         let error = #expect(throws: ConfigError.self) { try LoadedConfig(file: ("ruler: {alertmanager_url: 'u:hidden@h'}", "t.yaml")) }

@@ -24,7 +24,6 @@ import Testing
         let server = CannedServer([(503, Self.error("SlowDown")), (500, Self.error("InternalError")), (200, "hello")])
         let stage = Stage()
         #expect(try Self.client(server, stage).get("bucket", "key").bytes == Array("hello".utf8))
-        // At least half of a second for SlowDown, then a random part of two.
         #expect(stage.pauses == [0.75, 1.5])
         #expect(server.requests.count == 3)
     }

@@ -58,7 +58,7 @@ final class NotificationSender: Sendable {
             return .replace(split(message, every: (count + 1) / 2))
         case .rejected where isAlertmanager, .tooLarge where isAlertmanager:
             // It has stored the valid alerts of the request.
-            channel.drop(1, .rejected, response.reason)
+            channel.giveUp(lane: message.lane, after: response)
             return .done
         case .rejected, .tooLarge:
             var brief = message

@@ -10,6 +10,8 @@ final class ReceiverChannel: Sendable {
         var reason: String
         var since: Timestamp
         var attempts = 0
+        /// Its message was dropped, so its lane may never send again. Any success of its tenant ends it.
+        var isSettled = false
     }
 
     struct Status: Sendable {
@@ -55,8 +57,11 @@ final class ReceiverChannel: Sendable {
     func send(_ request: ReceiverRequest, lane: String) -> ReceiverResponse {
         let response = post(request)
         guard response.kind != .accepted else {
-            current.withLock { $0.accepted += 1 }
-            clear(lane: lane)
+            let settled = current.withLock { status in
+                status.accepted += 1
+                return status.failures.filter { $0.value.isSettled && $0.value.tenant == request.tenant }.keys
+            }
+            for lane in settled + [lane] { clear(lane: lane) }
             return response
         }
         let first = Failure(tenant: request.tenant, reason: "", since: around.clock.now())
@@ -65,6 +70,7 @@ final class ReceiverChannel: Sendable {
             let isNew = status.failure(of: request.tenant) == nil
             status.failures[lane, default: first].attempts += 1
             status.failures[lane]?.reason = response.reason
+            status.failures[lane]?.isSettled = false
             return isNew
         }
         if isNew {
@@ -81,6 +87,12 @@ final class ReceiverChannel: Sendable {
         }
         around.log.info("a receiver has stopped failing", metadata: metadata(["tenant": tenant]))
         observer.withLock { $0 }?(tenant)
+    }
+
+    /// The receiver will never accept the lane's message.
+    func giveUp(lane: String, after response: ReceiverResponse) {
+        current.withLock { $0.failures[lane]?.isSettled = true }
+        drop(1, .rejected, response.reason)
     }
 
     func drop(_ count: Int, _ reason: DropReason, _ detail: String) {

@@ -80,7 +80,7 @@ final class RemoteWriter: Sendable {
         case .accepted: break
         // Thanos returns 409 for samples that are out of order.
         case .failed where response.status != 409, .limited: return response.retry(isPerTenant: true)
-        case .rejected, .tooLarge, .failed: channel.drop(1, .rejected, response.reason)
+        case .rejected, .tooLarge, .failed: channel.giveUp(lane: request.lane, after: response)
         }
         return .done
     }

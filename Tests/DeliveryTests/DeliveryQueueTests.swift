@@ -29,10 +29,8 @@ import Testing
     private func open(onDisk: Bool, _ entries: String...) throws -> DeliveryQueue<Note> {
         let files = onDisk ? try QueueFiles(Format(), on: disk, directory: "q") : nil
         let queue = try DeliveryQueue(
-            files: files, retry: .unlimited(baseSeconds: 1, capSeconds: 4), clock: simulation.clock, random: { 1 }
-        ) {
-            [problems] problem in problems.withLock { $0.append(String("\(problem)".prefix { $0 != "(" })) }
-        }
+            files: files, retry: .unlimited(baseSeconds: 1, capSeconds: 4), clock: simulation.clock, random: { 1 },
+            report: { [problems] problem in problems.withLock { $0.append(String("\(problem)".prefix { $0 != "(" })) } })
         for entry in entries { try queue.append(entry.split(separator: " ").map { Note(text: String($0)) }) }
         return queue
     }

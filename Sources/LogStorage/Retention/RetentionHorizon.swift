@@ -21,7 +21,9 @@ struct RetentionHorizon: Sendable {
     var checksum: UInt32 {
         let texts = rules.map { policy in
             policy.rules.reduce("\(policy.period)") { text, rule in
-                rule.matching.matchers.reduce("\(text);\(rule.priority),\(rule.period)") { "\($0),\($1.name)\($1.operation.rawValue)\($1.value)" }
+                rule.matching.matchers.reduce("\(text);\(rule.priority),\(rule.period)") {
+                    "\($0),\($1.name)\($1.operation.rawValue)\($1.value)"
+                }
             }
         }
         return isOff ? 0 : CRC32C.checksum(Array(texts.sorted().joined(separator: "\n").utf8))

@@ -13,7 +13,9 @@ import Testing
             var builder = IDIndex.Builder()
             for (block, hashes) in hashes.enumerated() { builder.add(hashes, block: block) }
             pages = builder.finish()
-            let ranges = pages.indices.map { SegmentDirectory.ColumnRange(codec: .zstd, offset: $0, storedBytes: 0, rawBytes: 0, checksum: 0) }
+            let ranges = pages.indices.map {
+                SegmentDirectory.ColumnRange(codec: .zstd, offset: $0, storedBytes: 0, rawBytes: 0, checksum: 0)
+            }
             group = IDIndex.Group(blocks: 7..<7 + hashes.count, pages: ranges)
         }
 

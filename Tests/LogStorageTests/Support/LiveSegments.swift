@@ -5,5 +5,7 @@ import LogModel
 
 extension LogStore {
     /// In arrival order.
-    var liveSegments: [LiveSegment] { state.withLock { $0.segments.index.inArrivalOrder }.map { LiveSegment($0, in: catalog.segmentObjects) } }
+    var liveSegments: [LiveSegment] {
+        state.withLock { $0.segments.index.inArrivalOrder }.map { LiveSegment($0, in: catalog.segmentObjects) }
+    }
 }

@@ -93,10 +93,8 @@ private final class AlertWorld: @unchecked Sendable {
     private func boot() throws {
         let (node, log) = (Node(), Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
         let around = ReceiverChannel.Surroundings(
-            clock: simulation.clock, log: log, random: { Double(self.simulation.int(in: 0...99)) / 100 }
-        ) { receiver in
-            { self.respond(receiver.name, $0, from: node) }
-        }
+            clock: simulation.clock, log: log, random: { Double(self.simulation.int(in: 0...99)) / 100 },
+            connect: { receiver in { self.respond(receiver.name, $0, from: node) } })
         let notifier = try Notifier(Self.receivers.map { Receiver(name: $0, kind: $1, url: .text(Secret(""))) }, Config(), around)
         let writer = RuleStateWriter([], interval: 5 * Self.second, log: log) { change throws(CatalogError) in
             self.simulation.sleep(20_000_000)

@@ -10,6 +10,7 @@ import plain  # noqa: F401 - each of these adds its tests
 import reading  # noqa: F401
 import strangers  # noqa: F401
 import access  # noqa: F401
+import alerting  # noqa: F401
 import costs  # noqa: F401
 import pictures
 

@@ -73,7 +73,10 @@ final class Services: Sendable {
             }
             let cluster = try Cluster(config, address: address, clock: clock, log: log)
             let neighbours = cluster.neighbours(logs: try config.logStore(), keepsLog: config.keepsLog)
-            return (try open(catalog: cluster.session.join, checkOwner: cluster.session.checkOwner, neighbours: neighbours), cluster)
+            let store = try open(catalog: cluster.session.join, checkOwner: cluster.session.checkOwner, neighbours: neighbours)
+            // Until the first heartbeat it would take all rule groups and merges for its own.
+            store.share(among: [store.node] + store.neighbours.map(\.node))
+            return (store, cluster)
         } catch { throw error as? StorageError ?? StorageError(.cannotOpen, "\(error)") }
     }
 

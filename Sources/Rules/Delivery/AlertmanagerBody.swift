@@ -42,6 +42,6 @@ public enum AlertmanagerBody {
         }
         var object = JSONObject()
         object.raw("queries", [UInt8(ascii: "[")] + inner.closed + [UInt8(ascii: "]")])
-        return externalURL + "/explore?left=" + TemplateFunction.escaped(String(decoding: object.closed, as: UTF8.self))
+        return externalURL + "/explore?left=" + LinkText.escaped(String(decoding: object.closed, as: UTF8.self))
     }
 }

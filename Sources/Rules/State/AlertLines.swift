@@ -1,5 +1,6 @@
 import LogModel
 import LogQL
+import LokiAPI
 
 /// The lines behind an alert: what its rule counts, of the alert's own series.
 public struct AlertLines: Equatable, Sendable {
@@ -75,8 +76,8 @@ public struct AlertLines: Equatable, Sendable {
     /// The server's own page with these lines.
     public func link(externalURL: String, tenant: String?, at time: Timestamp) -> String {
         let times = times(at: time)
-        func escaped(_ text: String) -> String { TemplateFunction.escaped(text) }
-        let span = "&from=\(escaped(TemplateFunction.moment(times.start)))&to=\(escaped(TemplateFunction.moment(times.end - 1)))"
+        func escaped(_ text: String) -> String { LinkText.escaped(text) }
+        let span = "&from=\(escaped(TimeText.seconds(times.start)))&to=\(escaped(TimeText.seconds(times.end - 1)))"
         return externalURL + "/#q=\(escaped(query.description))" + span + (tenant.map { "&org=" + escaped($0) } ?? "")
     }
 }

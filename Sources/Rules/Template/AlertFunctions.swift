@@ -80,8 +80,8 @@ enum AlertFunctions {
         },
         "stripPort": onString { HostText($0).host },
         "stripDomain": onString { HostText($0).withoutDomain },
-        "graphLink": onString { "/graph?g0.expr=\(TemplateFunction.escaped($0))&g0.tab=0" },
-        "tableLink": onString { "/graph?g0.expr=\(TemplateFunction.escaped($0))&g0.tab=1" },
+        "graphLink": onString { "/graph?g0.expr=\(LinkText.escaped($0))&g0.tab=0" },
+        "tableLink": onString { "/graph?g0.expr=\(LinkText.escaped($0))&g0.tab=1" },
         "externalURL": TemplateFunction([]) { _, context throws(Failure) in .string(try host(context).data.externalURL) },
         "pathPrefix": TemplateFunction([]) { _, context throws(Failure) in .string(path(try host(context).data.externalURL)) },
     ]

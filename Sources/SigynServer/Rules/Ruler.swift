@@ -45,6 +45,11 @@ final class Ruler: Sendable {
     /// One change after the other: what is in the catalog is what is evaluated.
     private let changes = Mutex(())
     private let isStopped = Atomic(false)
+    private let readings = Mutex<CatalogReadings?>(nil)
+    /// The stored groups that cannot be parsed, so that each is reported once.
+    private let invalid = Mutex<[Key: String]>([:])
+    /// The state of groups whose file was invalid at the start.
+    private let unclaimed = Mutex<[Key: String]>([:])
 
     /// - Parameters:
     ///   - catalog: nil: the one in the data directory.
@@ -143,8 +148,6 @@ final class Ruler: Sendable {
         return false
     }
 
-    private let readings = Mutex<CatalogReadings?>(nil)
-
     private func reconcile(_ known: RuleState) {
         silences.follow(known)
         let stored = Set(known.groups.map(\.key))
@@ -180,9 +183,6 @@ final class Ruler: Sendable {
             }
         }
     }
-
-    /// The stored groups that cannot be parsed, so that each is reported once.
-    private let invalid = Mutex<[Key: String]>([:])
 
     private func show(_ memory: String, to state: GroupState) {
         do throws(FormatError) { if !memory.isEmpty { try state.show(memory) } } catch {
@@ -239,7 +239,9 @@ final class Ruler: Sendable {
                 let key = Key(tenant: file.tenant, namespace: file.namespace, name: group.name)
                 if left.removeValue(forKey: key)?.loop.state.run.group == group { continue }
                 do throws(RuleMistake) {
-                    install(try GroupRun(group), key, file: file.path, memory: memories[key] ?? storedMemory(key))
+                    install(
+                        try GroupRun(group), key, file: file.path,
+                        memory: memories[key] ?? unclaimed.withLock { $0.removeValue(forKey: key) })
                 } catch {
                     log.error("a rule group is not evaluated", metadata: Self.place(key, "\(error)"))
                 }
@@ -247,11 +249,6 @@ final class Ruler: Sendable {
         }
         for key in left.keys { uninstall(key) }
     }
-
-    /// The state of a group whose file was invalid at the start.
-    private func storedMemory(_ key: Key) -> String? { unclaimed.withLock { $0.removeValue(forKey: key) } }
-
-    private let unclaimed = Mutex<[Key: String]>([:])
 
     var fileMistakes: [String]? { folder.withLock { $0?.mistakes } }
 

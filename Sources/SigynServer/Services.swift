@@ -48,9 +48,21 @@ final class Services: Sendable {
         }
         let rules = RuleQueries(queryService, tenants: tenants, source: QueryDataSource(store: store, deletes: deletes, acceptsGaps: false))
         ruler = try Ruler(
-            context, catalog: cluster?.session.catalog, work: { [store] in store.work }, clock: clock, query: rules.answer,
+            context, catalog: cluster?.session.catalog, work: { [store] in store.node == store.work.node ? store.work : nil },
+            refreshWork: cluster == nil ? nil : Self.membershipRefresh(store, clock: clock), clock: clock, query: rules.answer,
             newestLine: rules.newestLine)
         try ruler.load()
+    }
+
+    /// Returns a call that waits two seconds for the catalog. After a failure it does not try for a while, so that an outage delays no alerts.
+    private static func membershipRefresh(_ store: LogStore, clock: WallClock) -> @Sendable () -> Void {
+        let nextAttempt = Monitor(Int64.min)
+        return {
+            guard clock.monotonic() >= nextAttempt.withLock({ $0 }) else { return }
+            do { try Budget.$current.withValue(Budget(timeout: 2 * .nanosecondsPerSecond)) { try store.readCatalog() } } catch {
+                nextAttempt.withLock { $0 = clock.monotonic() + 10 * .nanosecondsPerSecond }
+            }
+        }
     }
 
     private static func openStore(_ context: ServerContext, clock: WallClock) throws(StorageError) -> (LogStore, Cluster?) {

@@ -22,7 +22,10 @@ struct CheckCommand: ParsableCommand {
         if template { return print(LoadedConfig.template(), terminator: "") }
         if markdown { return print(LoadedConfig.markdown(), terminator: "") }
         let loaded = try options.load()
-        do throws(ConfigError) { try loaded.checkOverrides() } catch { throw CommandFailure(sentence: error.description) }
+        do throws(ConfigError) {
+            try loaded.checkOverrides()
+            if !deep { try loaded.checkReceivers() }
+        } catch { throw CommandFailure(sentence: error.description) }
         if deep { return try checkSegments(loaded.config) }
         print(loaded.yaml(), terminator: "")
     }

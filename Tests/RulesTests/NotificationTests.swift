@@ -89,7 +89,7 @@ import Testing
         (audience.alertmanagers, audience.chats, audience.resendDelay) = (["up", "down"], [], 0)
         let first = try await next("a")
         run.outbox.add(first)
-        #expect(first.map(\.receivers) == [["up", "down"]] && run.outbox.remove(1, for: "up"))
+        #expect(first.map(\.receivers) == [["up", "down"]] && run.outbox.remove(1, for: "up", at: 0))
         let second = try await next("ab")
         #expect(second.map(\.receivers) == [["up"], ["down"]] && second.map(\.notices.count) == [2, 1])
     }
@@ -107,10 +107,28 @@ import Testing
         (#"topk(1, sum by (host) (rate({a="b"}[1m])))"#, #"{a="b"} | host="x""#, true),
         (#"rate({a="b"}[1m]) or rate({a="c"}[1m])"#, #"{a="b"} | host="x""#, false),
         (#"label_replace(rate({a="b"}[1m]), "host", "$1", "node", "(.*)")"#, #"{a="b"}"#, false),
+        (#"sum by (host) (rate({a="b"}[1m]) and on (pod) rate({a="c"}[1m]))"#, #"{a="b"} | host="x""#, false),
     ])
     func `a line is quoted only if it belongs to the alert`(query: String, lines: String, isExact: Bool) throws {
         let found = try #require(AlertLines(CompiledRule(Rule(.alert, "A", query)), series: Labels([Label("host", "x")])))
         #expect(found.query.description == lines && found.isExact == isExact)
+    }
+
+    @Test(arguments: [
+        (#"rate({a="b"}[1m])"#, false), (#"sum without (host) (rate({a="b"}[1m]))"#, true), (#"sum by (a) (rate({a="b"}[1m]))"#, true),
+    ])
+    func `a line with a further label is of another series, unless the rule removes that label`(query: String, isIncluded: Bool) throws {
+        let lines = try #require(AlertLines(CompiledRule(Rule(.alert, "A", query)), series: Labels([Label("a", "b")])))
+        #expect(lines.includes(Labels([Label("a", "b")])) && lines.includes(Labels([Label("a", "b"), Label("host", "c")])) == isIncluded)
+    }
+
+    @Test mutating func `an alert that has moved to another group is not resolved`() async throws {
+        #expect(try await told("ab") == ["+a+b"])
+        var empty = GroupRun(empty: "g")
+        empty.inherit(run, at: Self.second + 1)
+        empty.forgetAbandoned { [Labels([Label("alertname", "A"), Label("host", "a")])] }
+        run = empty
+        #expect(try await told("") == ["-b"])
     }
 
     @Test(arguments: SeededRandom.seeds(60)) func `messages fit their service, and users' text is no mention or markup`(seed: UInt64) throws

@@ -56,6 +56,7 @@ final class GarbageCollector: Sendable {
                 logging { try deleteEndedWALs(&progress, interval: grace) }
             }
             logging { try retireAbandoned() }
+            logging { try retireRemovedDuringUpgrade() }
             logging { try deleteRetired(&progress, count: &count) }
             // A summary becomes stale when a segment of its day is retired.
             let now = catalog.clock.monotonic()
@@ -185,6 +186,19 @@ final class GarbageCollector: Sendable {
         change.lifecycle.retiring = abandoned.subtracting(known).sorted().map { Retirement(object: $0, .abandoned, at: catalog.now) }
         if !change.isEmpty { try catalog.commit(change) }
         catalog.objects.forgetAbandoned(abandoned)
+    }
+
+    /// A node of an older release may have left before it has deleted them, and reconciliation examines only the objects of ended nodes.
+    private func retireRemovedDuringUpgrade() throws {
+        let (records, set) = catalog.state.withLock { ($0.cluster.format >= .lifecycle ? $0.unretired : [], $0.segments) }
+        if records.isEmpty { return }
+        var change = CatalogChange()
+        // An older node may have erased some of their lines, so they must never be reinstated.
+        change.lifecycle.retiring = records.filter { !set.index.contains(id: $0.id) && set.lifecycle.retired[$0.id] == nil }.map {
+            Retirement($0, .erased, at: catalog.now)
+        }
+        if !change.isEmpty { try catalog.commit(change) }
+        catalog.state.withLock { $0.unretired = [] }
     }
 
     private func deleteRetired(_ progress: inout Progress, count: inout Int) throws {

@@ -17,6 +17,11 @@ struct Membership {
     func peer(_ number: UInt64) -> OtherServer? { peers.first { $0.node == number } }
 
     mutating func follow(_ catalog: CatalogState) {
+        // A node that has just joined lives, and one that has ended does not, whatever the last heartbeat has shown.
+        if !work.living.isEmpty {
+            let (before, after) = (nodes, Set(catalog.others.map(\.node) + [node]))
+            work.living = work.living.filter(after.contains) + after.subtracting(before).subtracting(work.living).sorted()
+        }
         (node, catalogNumber, format, peers) = (catalog.node, catalog.number, catalog.format, catalog.others)
     }
 

@@ -13,6 +13,8 @@ struct StoreState {
     /// Set while the store belongs to another process or the catalog has been replaced: nothing is read, written or deleted.
     var fault: StorageError?
     var stopping = false
+    /// This node's segments that were removed while the catalog's format could not record their retirement.
+    var unretired: [SegmentRecord] = []
 
     /// Returns this node's unflushed entries of a tenant, oldest first: the segments of head indexes, then the entries that are in none.
     func unflushed(of tenant: String) -> (segments: [LiveSegment], heads: [HeadColumns]) {
@@ -43,7 +45,9 @@ struct StoreState {
     ///
     /// - Returns: the ids of the segments that it no longer names.
     mutating func follow(_ catalog: CatalogState, clock: WallClock) -> [UInt64] {
+        let work = cluster.work
         cluster.follow(catalog)
+        if cluster.work != work { segments.schedule.examineAll(segments.index) }
         let (added, removed) = segments.follow(catalog.segments, now: clock.monotonic())
         note(added: added, removed: removed, isFlush: false)
         follow(catalog.lifecycle, clock: clock)
@@ -57,6 +61,9 @@ struct StoreState {
 
     private mutating func note(added: [SegmentRecord], removed: [SegmentRecord], isFlush: Bool) {
         retention.forget(removed.map(\.id))
+        if cluster.format < .lifecycle {
+            unretired += removed.filter { [node = cluster.node] in OtherServer.node(ofSegment: $0.id) == node }
+        }
         if isFlush { return }
         // Cached query results stay valid only if the tenant has exactly the same entries, as after a local merge.
         let (before, after) = (Dictionary(grouping: removed, by: \.tenant), Dictionary(grouping: added, by: \.tenant))

@@ -9,6 +9,8 @@ public struct NotificationOutbox: Equatable, Sendable {
     /// By receiver, why its last attempt has failed.
     public var errors: [String: String] = [:]
     public private(set) var lastSequence = 0
+    /// By receiver, when it has accepted a notification after an error; it is not stored.
+    private(set) var recoveredAt: [String: Timestamp] = [:]
 
     public init() {}
 
@@ -24,8 +26,9 @@ public struct NotificationOutbox: Equatable, Sendable {
     }
 
     /// Returns whether the stored form has changed.
-    public mutating func remove(_ sequence: Int, for receiver: String) -> Bool {
+    public mutating func remove(_ sequence: Int, for receiver: String, at time: Timestamp) -> Bool {
         guard let place = pending.firstIndex(where: { $0.sequence == sequence }) else { return false }
+        if errors[receiver] != nil { recoveredAt[receiver] = time }
         let isChanged = errors.removeValue(forKey: receiver) != nil || pending[place].isDurable
         pending[place].receivers.removeAll { $0 == receiver }
         if pending[place].receivers.isEmpty { pending.remove(at: place) }

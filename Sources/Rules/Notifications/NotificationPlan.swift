@@ -21,6 +21,8 @@ public struct Audience: Sendable {
     public var chatResendDelay: Int64 = 4 * 3600 * .nanosecondsPerSecond
     public var externalLabels = Labels()
     public var links = AlertLinks()
+    /// Alertmanagers are told of the ruler's own failures without a delay.
+    public var isUrgent = false
 
     public init() {}
 }
@@ -45,8 +47,17 @@ public struct AlertLinks: Sendable {
 }
 
 extension GroupRun {
-    /// A short failure of a rule is no reason to involve an Alertmanager's routing.
+    /// A short failure is no reason to involve an Alertmanager's routing.
     private static let selfAlertDelay: Int64 = 60 * .nanosecondsPerSecond
+
+    /// Keeps chats from being told that an alert has ended, if the same one fires under another rule.
+    public mutating func forgetAbandoned(firing: () -> Set<Labels>) {
+        if abandoned.isEmpty { return }
+        let firing = firing().union(firingLabels)
+        abandoned.removeAll { firing.contains($0.labels) }
+    }
+
+    public var firingLabels: [Labels] { rules.flatMap(\.alerts).filter { $0.state == .firing }.map(\.labels) }
 
     /// Whether a chat would be told of an alert that these silences do not cover.
     public func hasNews(for audience: Audience, at time: Timestamp, silences: [Silence]) -> Bool {
@@ -66,7 +77,10 @@ extension GroupRun {
         for audience: Audience, at time: Timestamp, interval: Int64, isBackfill: Bool = false, silences: [Silence] = [],
         now: Timestamp? = nil
     ) -> [Notification] {
-        func wantsRepeats(_ receiver: String) -> Bool { !isBackfill && outbox.count(for: receiver) == 0 }
+        func wantsRepeats(_ receiver: String) -> Bool {
+            !isBackfill && outbox.count(for: receiver) == 0
+                && time.saturatingSubtract(outbox.recoveredAt[receiver] ?? .min) > min(audience.resendDelay, audience.chatResendDelay)
+        }
         var planned: [Notification] = []
         func add(_ notification: Notification) {
             if notification.notices.isEmpty { return }
@@ -125,12 +139,8 @@ extension GroupRun {
                 var notice = AlertNotice(alert, externalLabels: audience.externalLabels, validUntil: time.saturatingAdd(validity))
                 (notice.isRepeat, notice.link) = (alert.isKnown(to: .alertmanager), link)
                 if notice.isRepeat && !repeats { continue }
-                if source == nil && alert.labels.has("rule")
-                    && (alert.resolvedAt ?? time).saturatingSubtract(alert.activeAt) <= Self.selfAlertDelay,
-                    alert.toldAt[.alertmanager] == nil
-                {
-                    continue
-                }
+                let isEarly = !audience.isUrgent && time.saturatingSubtract(alert.activeAt) <= Self.selfAlertDelay
+                if source == nil && alert.toldAt[.alertmanager] == nil && (isEarly || alert.state == .resolved) { continue }
                 notices.append(notice)
                 book.told(.alertmanager, of: alert.labels, at: time)
             }

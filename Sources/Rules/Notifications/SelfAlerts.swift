@@ -15,12 +15,9 @@ extension GroupRun {
         _ = selfAlerts.take(Array(found.values), at: time, pendingTime: interval.saturatingMultiply(by: 2), keepFiringTime: 0)
     }
 
-    /// Fires while the receiver has an error.
-    public mutating func watchReceiver(_ name: String, error: String?, since: Timestamp, at time: Timestamp) {
-        let labels = Labels([Label("alertname", "SigynReceiverFailing"), Label("receiver", name)])
-        let alert = error.map {
-            Alert(labels: labels, annotations: [Label("summary", "Cannot send to \(name): \($0)")], value: 1, activeAt: since)
-        }
+    /// Fires while there is a summary.
+    public mutating func watch(_ labels: Labels, summary: String?, since: Timestamp, at time: Timestamp) {
+        let alert = summary.map { Alert(labels: labels, annotations: [Label("summary", $0)], value: 1, activeAt: since) }
         _ = selfAlerts.take(alert.map { [$0] } ?? [], at: time, pendingTime: 0, keepFiringTime: 0)
     }
 }

@@ -10,6 +10,13 @@ public struct AlertLines: Equatable, Sendable {
     public var offset: Int64
     /// False where the query's lines may belong to another alert.
     public var isExact: Bool
+    /// The only labels that its lines have; nil: the rule aggregates all others away.
+    private var names: Set<String>?
+
+    /// A filter cannot exclude the lines that have further labels, and so form another series.
+    public var mayMatchOthers: Bool { names != nil }
+
+    public func includes(_ labels: Labels) -> Bool { names.map { names in labels.pairs.allSatisfy { names.contains($0.name) } } ?? true }
 
     /// Nil where the rule reads no lines.
     ///
@@ -17,8 +24,12 @@ public struct AlertLines: Equatable, Sendable {
     public init?(_ rule: CompiledRule, series: Labels) {
         guard case .metric(let metric) = rule.query, let source = Self.source(of: metric) else { return nil }
         (query, range, offset, isExact) = (source.range.log, source.range.range, source.range.offset, source.isExact)
+        names = source.removed?.union(series.pairs.map(\.name))
         // What is missing has no lines.
-        if source.range.operation == .absentOverTime { return }
+        if source.range.operation == .absentOverTime {
+            names = nil
+            return
+        }
         let known = Set(query.matchers.filter { $0.operation == .equal }.map(\.name))
         // A series that lacks a label of the grouping has only the lines that lack it, too.
         for name in source.grouped.union(series.pairs.map(\.name)).subtracting(known).subtracting(source.replaced).sorted() {
@@ -42,9 +53,15 @@ public struct AlertLines: Equatable, Sendable {
         /// The labels that a `by` keeps up to the result, and those that `label_replace` writes.
         var grouped = Set<String>()
         var replaced = Set<String>()
+        /// The labels that `without` and `unwrap` remove; nil: all that are not grouped.
+        var removed: Set<String>? = []
         var isExact = true
+        /// Whether a binary operation has dropped some series by those of another range.
+        var isFiltered = false
 
         mutating func group(_ grouping: Grouping?) {
+            removed = grouping?.without == true ? removed?.union(grouping?.labels ?? []) : nil
+            if isFiltered { isExact = false }
             if grouping?.without == true { grouped.subtract(grouping?.labels ?? []) } else { grouped = Set(grouping?.labels ?? []) }
         }
     }
@@ -54,7 +71,8 @@ public struct AlertLines: Equatable, Sendable {
         switch query {
         case .range(let aggregation):
             found = Source(range: aggregation)
-            found?.group(aggregation.grouping)
+            found?.removed = Set([aggregation.unwrap?.label].compactMap(\.self))
+            if let grouping = aggregation.grouping { found?.group(grouping) }
         case .vector(let aggregation):
             found = source(of: aggregation.inner)
             // `topk` and `sort` keep all labels.
@@ -63,7 +81,11 @@ public struct AlertLines: Equatable, Sendable {
             let (left, right) = (source(of: operation.left), source(of: operation.right))
             found = left ?? right
             if operation.op == .or, let right, right.range.log != left?.range.log { found?.isExact = left == nil }
-            if operation.matching != nil && !operation.op.isSetOperation { found?.grouped = [] }
+            if left != nil && right != nil && (operation.op.isSetOperation || operation.op.isComparison) { found?.isFiltered = true }
+            if operation.matching?.labels.isEmpty == false && !operation.op.isSetOperation {
+                found?.grouped = []
+                found?.isExact = false
+            }
         case .labelReplace(let replace):
             found = source(of: replace.inner)
             found?.replaced.insert(replace.destination)

@@ -48,8 +48,10 @@ final class FailureDetector: Sendable {
         for peer in store.neighbours {
             // A peer at this node's own address is its previous run.
             let timeout = peer.address == address ? min(deadAfter, 10 * .nanosecondsPerSecond) : deadAfter
-            if !peer.isFenced && (silence[peer.node] ?? 0 < timeout || isAlive(peer)) {
-                living.append(peer.node)
+            let hasHeartbeat = silence[peer.node] ?? 0 < timeout
+            if !peer.isFenced && (hasHeartbeat || isAlive(peer)) {
+                // One that is cut off from the catalog keeps its WAL, but can neither merge nor evaluate rules.
+                if hasHeartbeat { living.append(peer.node) }
                 continue
             }
             do throws(StorageError) { try store.takeOver(peer.node) } catch { failures.append((peer, error)) }

@@ -106,13 +106,13 @@ struct QueryService: Sendable {
         return try await run(try Self.plan(InstantQueryRequest(query: metric, time: time)), Mode(), source, work)
     }
 
-    /// The newest line of a query.
-    func newestLine(_ log: LogQuery, in time: TimeRange, over source: Source, in work: Work) async throws(APIError)
-        -> [UInt8]?
+    /// The newest lines of a query.
+    func newestLines(_ log: LogQuery, in time: TimeRange, limit: Int, over source: Source, in work: Work) async throws(APIError)
+        -> [ResultStream]
     {
-        let (result, _) = try await run(try Self.plan(LogQueryRequest(query: log, time: time, limit: 1)), Mode(), source, work)
-        guard case .streams(let streams) = result else { return nil }
-        return streams.first?.entries.first?.line
+        let (result, _) = try await run(try Self.plan(LogQueryRequest(query: log, time: time, limit: limit)), Mode(), source, work)
+        guard case .streams(let streams) = result else { return [] }
+        return streams
     }
 
     private static func plan(_ request: LogQueryRequest) throws(APIError) -> QueryPlan {

@@ -14,7 +14,9 @@ final class GroupLoop: Sendable {
         var work: @Sendable () -> Work
         var audience: Audience
         var silences: @Sendable () -> [Silence]
-        var newestLine: @Sendable (LogQuery, TimeRange) async -> String?
+        /// The labels of the firing alerts of the tenant's other groups.
+        var firing: @Sendable () -> Set<Labels>
+        var newestLine: @Sendable (AlertLines, TimeRange) async -> String?
         /// Reads what other nodes have changed in the catalog; false: that has failed.
         var follow: @Sendable () async -> Bool
         var metrics: RulerMetrics
@@ -83,10 +85,22 @@ final class GroupLoop: Sendable {
                 last = time
             }
         }
+        // The first of the consecutive evaluations in which all rules have failed, as during an outage of the catalog.
+        var blindSince: Timestamp?
         while !Task.isCancelled, state.checkOwned() {
             guard let time = await nextTime(after: last) else { return }
-            await evaluate(at: time, isLate: false)
             last = time
+            guard var draft = await draft(at: time) else { continue }
+            let isBlind = draft.run.rules.allSatisfy { $0.health == .err }
+            if let since = blindSince, !isBlind {
+                for missed in slots.missed(after: since - 1, until: time - 1, age: around.catchUpMax) {
+                    guard let again = await self.draft(at: missed), again.run.rules.contains(where: { $0.health == .ok }) else { continue }
+                    await finish(again, at: missed, isLate: true, watches: false)
+                }
+                draft = await self.draft(at: time) ?? draft
+            }
+            await finish(draft, at: time, isLate: false)
+            blindSince = isBlind ? blindSince ?? time : nil
         }
     }
 
@@ -110,6 +124,11 @@ final class GroupLoop: Sendable {
     }
 
     private func evaluate(at time: Timestamp, isLate: Bool) async {
+        if let draft = await draft(at: time) { await finish(draft, at: time, isLate: isLate) }
+    }
+
+    private func draft(at time: Timestamp) async -> GroupState.Draft? {
+        if Task.isCancelled { return nil }
         let before = state.begin()
         let evaluated = try? await around.work().run { [self] in
             var draft = before
@@ -117,9 +136,15 @@ final class GroupLoop: Sendable {
             return draft
         }
         // Queries that were cancelled have said nothing.
-        guard !Task.isCancelled, var draft = evaluated else { return }
-        logChanges(from: before.run, to: draft.run)
-        draft.run.watchRules(namespace: state.key.namespace, at: time, interval: interval)
+        return Task.isCancelled ? nil : evaluated
+    }
+
+    /// - Parameter watches: false for a time before the last one, which says nothing about the rules' health now.
+    private func finish(_ draft: GroupState.Draft, at time: Timestamp, isLate: Bool, watches: Bool = true) async {
+        var draft = draft
+        logChanges(from: state.run, to: draft.run)
+        if watches { draft.run.watchRules(namespace: state.key.namespace, at: time, interval: interval) }
+        draft.run.forgetAbandoned(firing: around.firing)
         // Another node may have accepted a silence a moment ago.
         if draft.run.hasNews(for: around.audience, at: around.clock.now(), silences: around.silences()) { _ = await around.follow() }
         draft.notifications = draft.run.notifications(
@@ -138,7 +163,7 @@ final class GroupLoop: Sendable {
             let wanted = notifications[number].notices.enumerated().compactMap { place, notice in notice.lineQuery.map { (place, $0) } }
             for (place, query) in wanted.prefix(ChatMessage.entriesMax) {
                 if !found.contains(where: { $0.query == query }) && around.clock.monotonic() < deadline {
-                    found.append((query, await around.newestLine(query.lines.query, query.lines.times(at: query.time))?.cut(to: 4096)))
+                    found.append((query, await around.newestLine(query.lines, query.lines.times(at: query.time))?.cut(to: 4096)))
                 }
                 notifications[number].notices[place].line = found.first { $0.query == query }?.line
             }

@@ -32,6 +32,8 @@ final class GroupState: Sendable {
 
     let key: RuleGroupRecord.Key
     let isOurs: @Sendable () -> Bool
+    /// In a cluster, reads who its nodes are at this moment; blocks briefly.
+    private let refreshOwner: (@Sendable () -> Void)?
     private let notifier: Notifier
     private let writer: RuleStateWriter
     private let clock: WallClock
@@ -39,8 +41,9 @@ final class GroupState: Sendable {
 
     init(
         _ run: GroupRun, _ key: RuleGroupRecord.Key, notifier: Notifier, writer: RuleStateWriter, clock: WallClock,
-        isOurs: @escaping @Sendable () -> Bool
+        refreshOwner: (@Sendable () -> Void)? = nil, isOurs: @escaping @Sendable () -> Bool
     ) {
+        self.refreshOwner = refreshOwner
         (self.key, self.notifier, self.writer, self.clock, self.isOurs) = (key, notifier, writer, clock, isOurs)
         state = Monitor(State(run: run))
     }
@@ -81,7 +84,7 @@ final class GroupState: Sendable {
     /// Begins to evaluate it here, and sends what was left.
     func acquire() {
         state.withLock { ($0.isOwned, $0.tenure, $0.queued, $0.saved) = (true, $0.tenure + 1, 0, $0.run.outbox.lastSequence) }
-        queueNew()
+        queueNew(inheritedAt: refreshOwner == nil ? nil : clock.monotonic())
     }
 
     /// Rules that stay keep their alerts; those of the others end.
@@ -123,7 +126,8 @@ final class GroupState: Sendable {
         queueNew()
     }
 
-    private func queueNew() {
+    /// - Parameter inheritedAt: the monotonic time at which this node has found them in the catalog.
+    private func queueNew(inheritedAt: Int64? = nil) {
         let (notifications, tenure) = state.withLock { state in
             let after = exchange(&state.queued, with: state.run.outbox.lastSequence)
             return (state.run.outbox.pending.filter { $0.sequence > after }, state.tenure)
@@ -133,14 +137,18 @@ final class GroupState: Sendable {
             let (sequence, needed) = (notification.sequence, notification.isDurable ? notification.sequence : 0)
             for receiver in notification.receivers {
                 var message = NotificationSender.Message(tenant: key.tenant, lane: lane, notification: notification)
-                message.waitUntilReady = { [self] in
+                message.readiness = { [self] in
                     _ = state.wait(nanoseconds: max(0, deadline - clock.monotonic())) {
                         $0.saved >= needed || $0.tenure != tenure ? true : nil
                     }
-                    return checkOwned() && state.withLock { $0.tenure } == tenure
+                    if needed > 0 { refreshOwner?() }
+                    guard checkOwned() && state.withLock({ $0.tenure }) == tenure else { return .obsolete }
+                    return inheritedAt.map { .inherited(seconds: Double(clock.monotonic() - $0) / 1e9) } ?? .ready
                 }
                 message.onError = { [self] reason in changeOutbox(tenure) { $0.errors.updateValue(reason, forKey: receiver) == nil } }
-                notifier.send(message, to: receiver) { [self] in changeOutbox(tenure) { $0.remove(sequence, for: receiver) } }
+                notifier.send(message, to: receiver) { [self] in
+                    changeOutbox(tenure) { $0.remove(sequence, for: receiver, at: clock.now()) }
+                }
             }
         }
     }

@@ -15,10 +15,15 @@ final class Notifier: Sendable {
     private let config: Config
     private let clock: WallClock
     private let log: Logger
-    /// By receiver and tenant, the alert about it.
+    private let silences: @Sendable (_ tenant: String) -> [Silence]
+    /// By tenant and label values, the alerts about receivers and rule files.
     private let watches = Monitor<[[String]: GroupRun]>([:])
 
-    init(_ receivers: [Receiver], _ config: Config, _ around: ReceiverChannel.Surroundings) throws(DiskError) {
+    init(
+        _ receivers: [Receiver], _ config: Config, _ around: ReceiverChannel.Surroundings,
+        silences: @escaping @Sendable (String) -> [Silence] = { _ in [] }
+    ) throws(DiskError) {
+        self.silences = silences
         (self.config, clock, log) = (config, around.clock, around.log)
         channels = receivers.map { ReceiverChannel($0, around) }
         senders = try channels.filter { $0.receiver.kind != .remoteWrite }.map { channel throws(DiskError) in
@@ -77,14 +82,30 @@ final class Notifier: Sendable {
         if let failure, failure.attempts < Self.patience.attempts || now - failure.since < Self.patience.nanoseconds { return }
         var audience = audience(of: tenant)
         audience.chats.removeAll { $0.name == name }
+        audience.alertmanagers.removeAll { $0 == name }
+        // People depend on the others, whereas recorded series can wait.
+        audience.isUrgent = channel.receiver.kind != .remoteWrite
+        let labels = Labels([Label("alertname", "SigynReceiverFailing"), Label("receiver", name)])
+        watch(labels, summary: failure.map { "Cannot send to \(name): \($0.reason)" }, tenant: tenant, audience)
+    }
+
+    /// - Parameter error: nil: the file is valid or gone.
+    func watchRuleFile(_ namespace: String, tenant: String, error: String?) {
+        let labels = Labels([Label("alertname", "SigynRuleFileInvalid"), Label("namespace", namespace)])
+        watch(labels, summary: error.map { "Invalid rule file: \($0.cut(to: 1000))" }, tenant: tenant, audience(of: tenant))
+    }
+
+    private func watch(_ labels: Labels, summary: String?, tenant: String, _ audience: Audience) {
+        var audience = audience
+        let now = clock.now()
         // Repeats would pile up for one that fails as well.
         audience.alertmanagers.removeAll { name in channels.contains { $0.receiver.name == name && $0.status.failure(of: tenant) != nil } }
-        audience.alertmanagers.removeAll { $0 == name }
         let notifications = watches.withLock { watches -> [Notification] in
-            guard var run = watches[[name, tenant]] ?? (failure == nil ? nil : GroupRun(empty: "")) else { return [] }
-            defer { watches[[name, tenant]] = failure == nil ? nil : run }
-            run.watchReceiver(name, error: failure?.reason, since: failure?.since ?? now, at: now)
-            return run.notifications(for: audience, at: now, interval: 60 * .nanosecondsPerSecond)
+            let key = [tenant] + labels.pairs.map(\.value)
+            guard var run = watches[key] ?? (summary == nil ? nil : GroupRun(empty: "")) else { return [] }
+            defer { watches[key] = summary == nil ? nil : run }
+            run.watch(labels, summary: summary, since: now, at: now)
+            return run.notifications(for: audience, at: now, interval: 60 * .nanosecondsPerSecond, silences: silences(tenant))
         }
         for notification in notifications {
             for name in notification.receivers {

@@ -38,10 +38,15 @@ struct RuleQueries: Sendable {
         } catch { return .failed((error as? APIError)?.message ?? "\(error)") }
     }
 
-    @Sendable func newestLine(_ log: LogQuery, in time: TimeRange, for tenant: String) async -> String? {
+    /// Returns nil if none is found, also for an error: a notification does without.
+    @Sendable func newestLine(_ lines: AlertLines, in time: TimeRange, for tenant: String) async -> String? {
         let queries = queries.within(tenants.limits(of: [tenant]))
         let work = queries.work(.query, tenant: Self.line(tenant))
-        let line = try? await work.run { try await queries.newestLine(log, in: time, over: source(tenant), in: work) }
-        return line.map { String(decoding: $0, as: UTF8.self) }
+        let limit = lines.mayMatchOthers ? 50 : 1
+        let streams = try? await work.run {
+            try await queries.newestLines(lines.query, in: time, limit: limit, over: source(tenant), in: work)
+        }
+        let entries = streams?.filter { lines.includes($0.labels) }.compactMap(\.entries.first)
+        return entries?.max { $0.time < $1.time }.map { String(decoding: $0.line, as: UTF8.self) }
     }
 }

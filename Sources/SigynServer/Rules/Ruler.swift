@@ -33,10 +33,11 @@ final class Ruler: Sendable {
     let writers: [RemoteWriter]
     let silences: SilenceTable
     let metrics = RulerMetrics()
-    private let newestLine: @Sendable (LogQuery, TimeRange, String) async -> String?
+    private let newestLine: @Sendable (AlertLines, TimeRange, String) async -> String?
     private let query: @Sendable (MetricQuery, Timestamp, String) async -> RuleAnswer
-    /// Which groups this server evaluates, of several.
-    private let work: @Sendable () -> SharedWork
+    /// Which groups this server evaluates, of several; nil: it is fenced.
+    private let work: @Sendable () -> SharedWork?
+    private let refreshWork: (@Sendable () -> Void)?
     /// Other servers change the groups, too.
     private let isShared: Bool
     private let groups = Mutex<[Key: Held]>([:])
@@ -48,8 +49,10 @@ final class Ruler: Sendable {
     private let readings = Mutex<CatalogReadings?>(nil)
     /// The stored groups that cannot be parsed, so that each is reported once.
     private let invalid = Mutex<[Key: String]>([:])
-    /// The state of groups whose file was invalid at the start.
-    private let unclaimed = Mutex<[Key: String]>([:])
+    /// The state of groups whose file is invalid or absent here, and the monotonic time since which it has not changed.
+    private let unclaimed = Mutex<[Key: (memory: String, since: Int64)]>([:])
+    /// After this time without an evaluation on any node, a group whose file is absent counts as removed.
+    private static let filePatience: Int64 = 15 * 60 * .nanosecondsPerSecond
 
     /// - Parameters:
     ///   - catalog: nil: the one in the data directory.
@@ -57,28 +60,31 @@ final class Ruler: Sendable {
     ///   - newestLine: of a tenant's log query.
     /// - Throws: ``StorageError`` when what the configuration names cannot be used.
     init(
-        _ context: ServerContext, catalog: (any RuleCatalog)? = nil, work: @escaping @Sendable () -> SharedWork = { SharedWork() },
+        _ context: ServerContext, catalog: (any RuleCatalog)? = nil, work: @escaping @Sendable () -> SharedWork? = { SharedWork() },
+        refreshWork: (@Sendable () -> Void)? = nil,
         clock: WallClock,
         query: @escaping @Sendable (MetricQuery, Timestamp, String) async -> RuleAnswer,
-        newestLine: @escaping @Sendable (LogQuery, TimeRange, String) async -> String?
+        newestLine: @escaping @Sendable (AlertLines, TimeRange, String) async -> String?
     ) throws(StorageError) {
         config = context.loaded.config
         (tenants, scheduler) = (context.tenants, context.scheduler)
         self.clock = clock
-        self.work = work
+        (self.work, self.refreshWork) = (work, refreshWork)
         isShared = catalog != nil
         self.query = query
         log = context.log
         self.newestLine = newestLine
         let (config, store) = (config, RuleStore(directory: config.storage.directory, shared: catalog))
+        let silences = SilenceTable(store: store, clock: clock, log: log)
         do {
-            notifier = try Notifier([Receiver](config.ruler), config, ReceiverChannel.Surroundings(clock: clock, log: log))
+            notifier = try Notifier(
+                [Receiver](config.ruler), config, ReceiverChannel.Surroundings(clock: clock, log: log), silences: { silences.all(of: $0) })
             writers = try notifier.channels.filter { $0.receiver.kind == .remoteWrite }.map {
                 let directory = config.storage.directory + "/ruler/" + $0.receiver.name
                 return try RemoteWriter($0, disk: SystemDisk(), directory: directory, bytesMax: config.ruler.queueMax)
             }
         } catch { throw StorageError(.cannotOpen, error is DiskError ? "cannot open the queue of recorded series: \(error)" : "\(error)") }
-        (self.store, silences) = (store, SilenceTable(store: store, clock: clock, log: log))
+        (self.store, self.silences) = (store, silences)
         stateWriter = RuleStateWriter(writers, interval: config.ruler.batchSendDeadline, log: log) { change throws(CatalogError) in
             try store.commit(change)
         }
@@ -176,9 +182,14 @@ final class Ruler: Sendable {
         }
         // What a removed group has left is sent, and its alerts are resolved.
         for (key, memory) in known.memories where !key.namespace.isEmpty && !stored.contains(key) && groups.withLock({ $0[key] == nil }) {
-            if folder.withLock({ $0?.isInvalid(tenant: key.tenant, namespace: key.namespace) }) == true {
-                unclaimed.withLock { $0[key] = memory }
+            let since = unclaimed.withLock { $0[key].flatMap { $0.memory == memory ? $0.since : nil } } ?? clock.monotonic()
+            // In a cluster, its file may not have reached this node yet.
+            let mayArrive = isShared && !config.ruler.directory.isEmpty && clock.monotonic() - since < Self.filePatience
+            if mayArrive || folder.withLock({ $0?.isInvalid(tenant: key.tenant, namespace: key.namespace) }) == true {
+                guard unclaimed.withLock({ $0.updateValue((memory, since), forKey: key) }) == nil else { continue }
+                log.warning("this node lacks the file of a rule group", metadata: Self.place(key, "its state is in the catalog"))
             } else {
+                unclaimed.withLock { $0[key] = nil }
                 install(nil, key, memory: memory)
             }
         }
@@ -200,9 +211,9 @@ final class Ruler: Sendable {
         let old = groups.withLock { $0[key]?.loop }
         let state =
             old?.state
-            ?? GroupState(run ?? GroupRun(empty: key.name), key, notifier: notifier, writer: stateWriter, clock: clock) { [work] in
-                work().isOurs("\(key.tenant)/\(key.namespace)/\(key.name)")
-            }
+            ?? GroupState(
+                run ?? GroupRun(empty: key.name), key, notifier: notifier, writer: stateWriter, clock: clock, refreshOwner: refreshWork,
+                isOurs: { [work] in work()?.isOurs("\(key.tenant)/\(key.namespace)/\(key.name)") == true })
         if old != nil || run == nil { state.replace(with: run, endsSeries: endsSeries) }
         if old == nil, let memory { show(memory, to: state) }
         let surroundings = GroupLoop.Surroundings(
@@ -212,6 +223,7 @@ final class Ruler: Sendable {
             ) { [query] metric, time in await query(metric, time, key.tenant) },
             work: { [scheduler, tenants] in scheduler.work(.rule, tenant: key.tenant, limits: tenants.limits(of: [key.tenant])) },
             audience: notifier.audience(of: key.tenant), silences: { [silences] in silences.all(of: key.tenant) },
+            firing: { [weak self] in Set(self?.states(of: key.tenant).filter { $0.key != key }.flatMap(\.run.firingLabels) ?? []) },
             newestLine: { [newestLine] in await newestLine($0, $1, key.tenant) }, follow: { [weak self] in await self?.follow() == true },
             metrics: metrics, clock: clock, log: log, catchUpMax: config.ruler.catchUpMax, catchUpDelay: config.ruler.catchUpDelay)
         let loop = GroupLoop(state, interval: config.ruler.evaluationInterval, surroundings)
@@ -231,8 +243,17 @@ final class Ruler: Sendable {
     }
 
     private func readFolder(memories: [Key: String]) {
+        defer {
+            for known in folder.withLock({ $0?.takeErrors() ?? [] }) {
+                notifier.watchRuleFile(known.file.namespace, tenant: known.file.tenant, error: known.error)
+            }
+        }
         guard let (found, mistakes) = folder.withLock({ $0?.read() }) else { return }
-        for mistake in mistakes { log.error("a file of rules is wrong, what it said before stays", metadata: ["reason": "\(mistake)"]) }
+        for mistake in mistakes {
+            log.error(
+                "a rule file is invalid: only rules that were loaded from it since the start are evaluated",
+                metadata: ["reason": "\(mistake)"])
+        }
         var left = groups.withLock { $0.filter { $0.value.file != nil } }
         for file in found {
             for group in file.groups {
@@ -241,7 +262,7 @@ final class Ruler: Sendable {
                 do throws(RuleMistake) {
                     install(
                         try GroupRun(group), key, file: file.path,
-                        memory: memories[key] ?? unclaimed.withLock { $0.removeValue(forKey: key) })
+                        memory: memories[key] ?? unclaimed.withLock { $0.removeValue(forKey: key)?.memory })
                 } catch {
                     log.error("a rule group is not evaluated", metadata: Self.place(key, "\(error)"))
                 }

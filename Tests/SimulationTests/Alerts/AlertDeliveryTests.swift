@@ -57,10 +57,12 @@ private final class AlertWorld: @unchecked Sendable {
         if node.isDead { return ReceiverResponse(kind: .failed) }
         if simulation.now < throttledUntil["\(name) \(ObjectIdentifier(node))"] ?? 0 { faults.append("\(name): Retry-After was ignored") }
         let mood = moods[name] ?? 0
-        if mood <= 1 { record(request, at: name) }
+        // A slow receiver acts on a request late, even if its sender has gone meanwhile.
+        if mood == 6 { simulation.sleep(Int64(simulation.int(in: 1...9)) * Self.second) }
+        if mood <= 1 || mood == 6 { record(request, at: name) }
         simulation.sleep(mood == 1 || mood == 2 ? 10 * Self.second : 5_000_000)
         switch mood {
-        case 0: return ReceiverResponse(kind: .accepted, status: 200)
+        case 0, 6: return ReceiverResponse(kind: .accepted, status: 200)
         case 1, 2: return ReceiverResponse(kind: .failed, reason: "timeout")
         case 3: return ReceiverResponse(kind: name == "hook" ? .rejected : .failed, status: name == "hook" ? 400 : 403, reason: "no")
         case 4: return ReceiverResponse(kind: .failed, status: 404, reason: "not found")
@@ -106,7 +108,9 @@ private final class AlertWorld: @unchecked Sendable {
             var group = RuleGroup(name: "g\(number)")
             group.rules = [Rule(.alert, "A\(number)", "vector(1)")]
             let key = RuleGroupRecord.Key(tenant: "t", namespace: "n", name: group.name)
-            let state = GroupState(try GroupRun(group), key, notifier: notifier, writer: writer, clock: simulation.clock) { node.isOwner }
+            let state = GroupState(
+                try GroupRun(group), key, notifier: notifier, writer: writer, clock: simulation.clock, refreshOwner: {},
+                isOurs: { node.isOwner })
             if let memory = memories[key] { try state.show(memory) }
             state.acquire()
             node.groups.append(state)
@@ -141,7 +145,7 @@ private final class AlertWorld: @unchecked Sendable {
     }
 
     private func disturb() throws {
-        for name in ["hook", "manager"] where simulation.oneIn(15) { moods[name] = max(0, simulation.int(in: -2...5)) }
+        for name in ["hook", "manager"] where simulation.oneIn(15) { moods[name] = max(0, simulation.int(in: -2...6)) }
         if simulation.oneIn(isCatalogDown ? 5 : 60) { isCatalogDown.toggle() }
         guard simulation.oneIn(25), let node = nodes.last else { return }
         let fate = simulation.int(in: 0...2)
@@ -188,7 +192,7 @@ private final class AlertWorld: @unchecked Sendable {
             }
         }
         // At most the wait for a failing catalog.
-        for (step, change) in zip(steps, changes) where !disturbed.contains(where: { abs($0 - time(step)) < 15 * Self.second }) {
+        for (step, change) in zip(steps, changes) where !disturbed.contains(where: { abs($0 - time(step)) < 25 * Self.second }) {
             let delay = (arrivals[["healthy", "A\(group)", "\(host)", change]] ?? .max) - time(step)
             if delay > 2_500_000_000 { faults.append("the healthy receiver has waited \(delay) ns for \(change)") }
         }

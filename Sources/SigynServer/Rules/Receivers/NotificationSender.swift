@@ -13,11 +13,19 @@ final class NotificationSender: Sendable {
         var notification: Notification
         /// The receiver has rejected the full message.
         var isBrief = false
-        /// Blocks until it may be sent; false: another node has taken over its group.
-        var waitUntilReady: @Sendable () -> Bool = { true }
+        /// May block for a few seconds.
+        var readiness: @Sendable () -> Readiness = { .ready }
         var onError: @Sendable (String) -> Void = { _ in }
 
         var byteCount: Int { notification.byteCount }
+    }
+
+    enum Readiness: Sendable {
+        case ready
+        /// Another node has taken over its group.
+        case obsolete
+        /// This node took over its group so many seconds ago, and the previous one may still have a request under way.
+        case inherited(seconds: Double)
     }
 
     /// Whatever waits is also part of the rule state in the catalog.
@@ -47,7 +55,14 @@ final class NotificationSender: Sendable {
     private func send(_ message: Message) -> DeliveryOutcome<Message> {
         let (isAlertmanager, count) = (channel.receiver.kind == .alertmanager, message.notification.notices.count)
         if isAlertmanager && count > AlertmanagerBody.alertsMax { return .replace(split(message, every: AlertmanagerBody.alertsMax)) }
-        guard message.waitUntilReady(), let request = request(message) else {
+        var request: ReceiverRequest?
+        switch message.readiness() {
+        case .inherited(let seconds) where seconds < channel.receiver.timeoutSeconds:
+            return .retry(.lane, afterSeconds: channel.receiver.timeoutSeconds - seconds)
+        case .ready, .inherited: request = self.request(message)
+        case .obsolete: break
+        }
+        guard let request else {
             channel.clear(lane: message.lane)
             return .done
         }
@@ -73,7 +88,7 @@ final class NotificationSender: Sendable {
             return .retry(.lane, afterSeconds: response.retryAfterSeconds)
         case .failed, .limited:
             message.onError(response.reason)
-            return response.retry(isPerTenant: isAlertmanager && response.kind != .limited)
+            return response.retry(isPerTenant: isAlertmanager && response.retryAfterSeconds == nil)
         }
     }
 
@@ -110,11 +125,14 @@ final class NotificationSender: Sendable {
             request.headers = [HTTPHeader("Content-Type", "application/x-www-form-urlencoded; charset=utf-8")]
         case .alertmanager:
             // After a long wait, a firing alert must not arrive as expired.
-            let validUntil = clock.now().saturatingAdd(message.notification.validity / 4 * 3)
+            let validUntil = clock.now().saturatingAdd(message.notification.validity)
             let notices = message.notification.notices.compactMap { notice -> AlertNotice? in
                 guard let labels = Relabeling.apply(channel.receiver.relabeling, to: notice.labels), !labels.isEmpty else { return nil }
                 var notice = notice
-                (notice.labels, notice.endsAt) = (labels, notice.isResolved ? notice.endsAt : max(notice.endsAt, validUntil))
+                (notice.labels, notice.endsAt) = (
+                    labels,
+                    notice.isResolved || validUntil.saturatingSubtract(notice.endsAt) < .nanosecondsPerSecond ? notice.endsAt : validUntil
+                )
                 return notice
             }
             if notices.isEmpty { return nil }

@@ -118,8 +118,8 @@ final class ReceiverChannel: Sendable {
 }
 
 extension ReceiverResponse {
-    /// A multi-tenant receiver's 4xx may concern one tenant only.
+    /// A multi-tenant receiver's error may concern one tenant only.
     func retry<Message>(isPerTenant: Bool) -> DeliveryOutcome<Message> {
-        .retry(isPerTenant && (400..<500).contains(status) ? .lane : .receiver, afterSeconds: retryAfterSeconds)
+        .retry(isPerTenant && status > 0 ? .lane : .receiver, afterSeconds: retryAfterSeconds)
     }
 }

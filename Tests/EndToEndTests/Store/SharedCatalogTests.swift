@@ -7,7 +7,9 @@ extension EndToEnd {
     @Suite struct SharedCatalogTests {
         let folder = TemporaryFolder()
 
-        private func server(_ place: String, data: String, shared: Bool = true, log: String = "auto") throws -> ServerProcess {
+        private func server(_ place: String, data: String, shared: Bool = true, log: String = "auto", cluster: String = "") throws
+            -> ServerProcess
+        {
             ServerProcess(
                 in: folder, data: data,
                 configuration: """
@@ -15,7 +17,7 @@ extension EndToEnd {
                     s3: {endpoint: "\(try SeaweedServer.shared().endpoint)", cache_size: 0}
                     \(shared ? "catalog: {store: s3}" : "")
                     wal: {ack: \(log)}
-                    cluster: {listen: "127.0.0.1:0", dead_after: 2s}
+                    cluster: {listen: "127.0.0.1:0", dead_after: 2s\(cluster)}
                     limits: {reject_old_samples: false, discover_service_name: [], discover_log_levels: false}
                     """, environment: StoreOnS3.environment)
         }
@@ -41,6 +43,34 @@ extension EndToEnd {
                 Programs.sigyn, arguments + ["--config", config, "--data", "\(folder.path)/\(data)"],
                 environment: StoreOnS3.environment, output: "\(folder.path)/catalog.out", error: "\(folder.path)/catalog.err")
             return (child.wait(seconds: 60), child.output + child.error)
+        }
+
+        @Test func `nodes send entries and shares over TLS, and trust no other key`() throws {
+            let place = try StoreOnS3.place()
+            // With the WAL on disk, only a node itself can send its entries.
+            let nodes = try ["one", "two"].map {
+                try server(place, data: $0, log: "disk", cluster: ", distribute_above: 0, head_timeout: 30s")
+            }
+            for node in nodes { try node.start() }
+            for number in 0..<4 {
+                try push(nodes[1], "line \(number)")
+                if number < 3 { #expect(try nodes[1].send("POST", "/flush").status == 204) }
+            }
+            #expect(try lines(nodes[0]) == (0..<4).map { "line \($0)" })
+            #expect(try nodes[0].get("/metrics").text.contains(#"sigyn_query_shares_total{result="on_peer"} 1"#))
+
+            let fixtures = "\(Repository.root)/Tests/EndToEndTests/Fixtures"
+            let impostor = try ChildProcess(
+                "/usr/bin/env", ["python3"] + ["tls-server.py", "tls-certificate.pem", "tls-key.pem"].map { "\(fixtures)/\($0)" },
+                output: folder.path + "/port", error: folder.path + "/requests")
+            defer { impostor.send(SIGKILL) }
+            #expect(AlertingServers.wait { impostor.output.contains("\n") })
+            let third = try server(place, data: "three", cluster: ", address: '127.0.0.1:\(impostor.output.filter(\.isNumber))'")
+            try third.start()
+            try push(third, "line 4")
+            #expect(try lines(nodes[0]).count == 5)
+            #expect(AlertingServers.wait { nodes[0].log.contains("pinned public key") }, "\(nodes[0].log)")
+            for node in nodes + [third] { try node.stop() }
         }
 
         @Test func `what one server takes another answers, dead or alive, and nothing lies on their disks`() throws {

@@ -110,10 +110,16 @@ def requests() -> list[Request]:
             Request(rules, statuses=(404,)),
             Request(rules + "/*/*", method="DELETE", names=("soak", "soak"), statuses=(202,)),
         ]
+    found += [
+        Request("/sigyn/api/v1/silences/*", method="DELETE", names=("soak",), statuses=(404,)),
+        Request("/sigyn/api/v1/receivers/*/test", method="POST", names=("soak",), statuses=(404,)),
+        Request("/explore", {"left": '{"queries":[{"expr":"vector(1)"}]}'}, statuses=(302,)),
+    ]
     plain = (
         "/ /ready /metrics /config /services /log_level /memberlist /ring /distributor/ring /ingester/ring /compactor/ring /ruler/ring "
         "/scheduler/ring /indexgateway/ring /config/tenant/v1/limits /prometheus/api/v1/rules /prometheus/api/v1/alerts "
-        "/loki/api/v1/status/buildinfo /loki/api/v1/drilldown-limits /loki/api/v1/cache/generation_numbers"
+        "/loki/api/v1/status/buildinfo /loki/api/v1/drilldown-limits /loki/api/v1/cache/generation_numbers "
+        "/sigyn/api/v1/silences /sigyn/api/v1/receivers"
     )
     return found + [Request(route) for route in plain.split()]
 

@@ -45,7 +45,8 @@ import Testing
         "/distributor/ring": .admin, "/ingester/ring": .admin, "/compactor/ring": .admin, "/ruler/ring": .admin,
         "/scheduler/ring": .admin, "/indexgateway/ring": .admin, "/loki/api/v1/rules": .read, "/loki/api/v1/rules/*": .read,
         "/loki/api/v1/rules/*/*": .read, "/api/prom/rules": .read, "/api/prom/rules/*": .read, "/api/prom/rules/*/*": .read,
-        "/prometheus/api/v1/rules": .read, "/prometheus/api/v1/alerts": .read,
+        "/prometheus/api/v1/rules": .read, "/prometheus/api/v1/alerts": .read, "/explore": .nothing, "/sigyn/api/v1/silences": .read,
+        "/sigyn/api/v1/silences/*": .read, "/sigyn/api/v1/receivers": .read, "/sigyn/api/v1/receivers/*/test": .read,
     ]
 
     @Test func `every route has a right that it needs, and refuses without it`() async throws {
@@ -68,7 +69,7 @@ import Testing
                 ]
                 for (token, may) in allowed {
                     let refused = await status(harness, method, path, token, tenant: "a") == 403
-                    let needed = path.contains("/rules/") && method != .get ? .rules : requirement
+                    let needed = (path.contains("/rules/") || path.hasPrefix("/sigyn/")) && method != .get ? .rules : requirement
                     #expect(refused == !may.contains(needed), "\(method) \(path) as \(token)")
                 }
             }

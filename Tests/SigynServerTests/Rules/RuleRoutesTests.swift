@@ -81,6 +81,30 @@ import Testing
         #expect(await harness.get("/loki/api/v1/rules/n/g1", tenant: "a").status == 200)
     }
 
+    @Test func `no tenant sees or expires another's silences`() async throws {
+        let harness = try RouteHarness("auth_enabled: true")
+        let path = "/sigyn/api/v1/silences"
+        let created = await harness.send(
+            .post, path, headers: ["X-Scope-OrgID": "a", "Content-Type": "application/json"],
+            body: #"{"matchers": "{shop=\"north\"}", "duration": "2h", "comment": "deploying"}"#)
+        try #require(created.status == 200)
+        let id = created.text.split(separator: "\"")[3]
+        #expect(!(await harness.get(path, tenant: "b").text.contains("deploying")))
+        #expect(await harness.send(.delete, "\(path)/\(id)", headers: ["X-Scope-OrgID": "b"]).status == 404)
+        #expect(await harness.get(path, tenant: "a").text.contains(#""state":"active""#))
+        #expect(await harness.send(.delete, "\(path)/\(id)", headers: ["X-Scope-OrgID": "a"]).status == 204)
+    }
+
+    @Test func `no tenant sees or tests another's receivers`() async throws {
+        let folder = TemporaryFolder()
+        let file = folder.write("receivers.yaml", "chats:\n- {name: ops, url: 'http://127.0.0.1:1/hook', tenants: [a]}\n")
+        let harness = try RouteHarness("auth_enabled: true\nruler: {receivers_file: '\(file)'}")
+        let path = "/sigyn/api/v1/receivers"
+        #expect(await harness.get(path, tenant: "a").text.contains("ops"))
+        #expect(await harness.get(path, tenant: "b").text == #"{"receivers":[]}"#)
+        #expect(await harness.send(.post, path + "/ops/test", headers: ["X-Scope-OrgID": "b"]).status == 404)
+    }
+
     @Test func `what is no tenant is refused in Loki's words`() async throws {
         let harness = try RouteHarness("auth_enabled: true")
         for tenant in ["a|b", "a/b", String(repeating: "a", count: 151)] {

@@ -60,7 +60,7 @@ import Testing
     private static let withoutTenant: Set<String> = [
         "/ready", "/metrics", "/config", "/loki/api/v1/status/buildinfo", "/flush", "/loki/api/v1/format_query", "/services", "/log_level",
         "/ring", "/distributor/ring", "/ingester/ring", "/compactor/ring", "/ruler/ring", "/scheduler/ring", "/indexgateway/ring",
-        "/memberlist", "/", "/ui/*",
+        "/memberlist", "/", "/ui/*", "/explore",
     ]
 
     /// Routes that store, each with a body: tested by what the others then see.
@@ -85,7 +85,8 @@ import Testing
     private static let ofRules: Set<String> = [
         "/loki/api/v1/rules", "/loki/api/v1/rules/*", "/loki/api/v1/rules/*/*", "/api/prom/rules", "/api/prom/rules/*",
         "/api/prom/rules/*/*",
-        "/prometheus/api/v1/rules", "/prometheus/api/v1/alerts",
+        "/prometheus/api/v1/rules", "/prometheus/api/v1/alerts", "/sigyn/api/v1/silences", "/sigyn/api/v1/silences/*",
+        "/sigyn/api/v1/receivers", "/sigyn/api/v1/receivers/*/test",
     ]
 
     private let folder = TemporaryFolder()

@@ -1,9 +1,11 @@
 """The dialog of rules, receivers and silences."""
+
 import json
 import os
 import urllib.request
 
 from harness import WORK, test
+
 from servers import free_port
 
 

@@ -1,4 +1,5 @@
 import Delivery
+import Glibc
 import HTTPTransport
 import LogModel
 import LogParsing
@@ -72,6 +73,30 @@ import Testing
         #expect(Int(metrics.value("logship_dropped_entries_total", [("reason", "rejected"), ("target", "t")])) == rejected)
         // Attempts are the same to the byte; halves are other pushes.
         if !statuses.contains(413) { #expect(Set(server.requests.map(\.body)).count == 1) }
+    }
+
+    @Test(
+        arguments: [
+            ("bearer_token_file: FILE", ["Bearer old", "Bearer old", "Bearer new"]),
+            ("basic_auth: {username: u, password_file: FILE}", ["Basic dTpvbGQ=", "Basic dTpvbGQ=", "Basic dTpuZXc="]),
+        ])
+    func `a rejected credential is read again, and kept while its file is missing`(setting: String, expected: [String]) throws {
+        let folder = TemporaryFolder()
+        let (path, rotated) = (folder.path + "/secret", folder.write("rotated", "new\n"))
+        let server = PushReceiver { number, _ in
+            // Kubernetes rotates a secret by replacing a symbolic link.
+            if number == 1 { _ = symlink(rotated, path) }
+            return PushReceiver.Answer([401, 403, 204][min(number, 2)])
+        }
+        let text = "targets: [{url: '\(server.url)', \(setting.replacing("FILE", with: path))}]\nsources: [{type: stdin}]"
+        var options = try Configuration.read(text, files: [path: "old\n"]).targets[0]
+        options.backoff = .unlimited(baseSeconds: 0.001, capSeconds: 0.002)
+        let target = try Target(options, world: Listener().world, metrics: Metrics())
+        OwnThread.start { target.run() }
+        let isTaken = target.offer(Self.batch(["one"]), stored: {})
+        target.stop(by: .max)
+        #expect(isTaken && target.finish() == 0)
+        #expect(server.requests.map { String($0.head.firstMatch(of: /Authorization: ([\w =]+)/)?.1 ?? "") } == expected)
     }
 
     @Test func `of a partial rejection only the rejected lines count`() {

@@ -14,7 +14,7 @@ struct FirehoseOptions: SourceType {
         [
             Setting("listen", .text, \.listen, isRequired: true, "`host:port`."),
             Setting("access_key", as: "text, or `access_key_file`", "The access key of the delivery stream; others are refused.") {
-                (section, options) throws(ConfigError) in options.accessKey = try section.secret("access_key")
+                (section, options) throws(ConfigError) in options.accessKey = try section.secret("access_key")?.text
             },
         ] + FormatOptions.settings.map { $0.at(\.format) }
 

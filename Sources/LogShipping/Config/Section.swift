@@ -95,12 +95,12 @@ final class Section {
     }
 
     /// `key`, or the first line of the file that `key_file` names.
-    func secret(_ key: String) throws(ConfigError) -> String? {
+    func secret(_ key: String) throws(ConfigError) -> (text: String, path: String?)? {
         let text = try string(key)
-        guard let path = try string("\(key)_file") else { return text }
+        guard let path = try string("\(key)_file") else { return text.map { ($0, nil) } }
         if text != nil { throw error(key, "and \(key)_file exclude each other") }
         guard let bytes = surroundings.file(path) else { throw error("\(key)_file", "cannot be read: \(path)") }
-        return String(decoding: bytes.prefix { $0 != 0x0A && $0 != 0x0D }, as: UTF8.self)
+        return (CredentialFile.secret(in: bytes), path)
     }
 
     /// Labels with fixed values; a name without one is left out.

@@ -37,7 +37,8 @@ extension TargetOptions {
             guard let basic = try section.section("basic_auth") else { return }
             let user = try basic.required("username")
             guard let password = try basic.secret("password") else { throw basic.error("password", "is missing (or password_file)") }
-            target.headers.append(HTTPHeader("Authorization", "Basic " + Base64.encoded(Array("\(user):\(password)".utf8))))
+            target.headers.append(CredentialFile.header(user: user, secret: password.text))
+            target.credentialFile = password.path.map { CredentialFile(path: $0, user: user) }
             try basic.finish()
         },
         Setting("bearer_token", as: "text, or `bearer_token_file`", "The header `Authorization: Bearer …`.") {
@@ -46,7 +47,8 @@ extension TargetOptions {
             if target.headers.contains(where: { $0.name == "Authorization" }) {
                 throw section.error("bearer_token", "and basic_auth exclude each other")
             }
-            target.headers.append(HTTPHeader("Authorization", "Bearer " + token))
+            target.headers.append(CredentialFile.header(user: nil, secret: token.text))
+            target.credentialFile = token.path.map { CredentialFile(path: $0) }
         },
         Setting("headers", as: "names and texts", "Further headers.") { (section, target) throws(ConfigError) in
             for (name, value) in try section.pairs("headers") ?? [] {

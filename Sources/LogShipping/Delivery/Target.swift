@@ -9,6 +9,8 @@ final class Target: Sendable {
     private let http: HTTPClient
     private let queue: DeliveryQueue<Batch>
     private let wasUp = Atomic(true)
+    /// Replaces the configured `Authorization` header once the credential file has been read again.
+    private let authorization = Mutex<HTTPHeader?>(nil)
     private let world: World
     private let metrics: Metrics
 
@@ -115,14 +117,28 @@ final class Target: Sendable {
             headers.removeAll { $0.name.lowercased() == "x-scope-orgid" }
             headers.append(HTTPHeader("X-Scope-OrgID", batch.tenant))
         }
+        if let current = authorization.withLock({ $0 }) { headers = headers.map { $0.name == current.name ? current : $0 } }
         var request = HTTPRequest(
             .post, options.url.revealed, headers: headers,
             body: batch.body, timeoutSeconds: options.timeoutSeconds)
         request.connectTimeoutSeconds = min(10, options.timeoutSeconds)
         do throws(HTTPFailure) {
-            return PushOutcome(try http.send(request, bodyMax: 1 << 20), batch: batch, now: world.clock.now())
+            let response = try http.send(request, bodyMax: 1 << 20)
+            if [401, 403].contains(response.status) { reloadCredential() }
+            return PushOutcome(response, batch: batch, now: world.clock.now())
         } catch {
             return .later(reason: "\(error)", retryAfterSeconds: nil)
+        }
+    }
+
+    private func reloadCredential() {
+        guard let file = options.credentialFile else { return }
+        do throws(DiskError) {
+            let header = try file.header(on: world.disk)
+            guard header.isSendable else { return world.say("target \(options.name): \(file.path) contains invalid characters") }
+            authorization.withLock { $0 = header }
+        } catch {
+            world.say("target \(options.name): cannot read the credential again: \(error)")
         }
     }
 

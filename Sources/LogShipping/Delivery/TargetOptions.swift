@@ -8,6 +8,8 @@ public struct TargetOptions: Sendable, Equatable {
     /// `http://host:3100/loki/api/v1/push`.
     public var url: Secret
     public var headers: [HTTPHeader] = []
+    /// The source of the `Authorization` header, if it is a file.
+    var credentialFile: CredentialFile?
     public var tls = TLSOptions()
     public var timeoutSeconds: Double = 30
     public var backoff = RetryPolicy.unlimited()

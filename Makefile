@@ -29,11 +29,13 @@ TO     := $(DESTDIR)$(PREFIX)
 MINUTES ?= 30
 SAMPLES ?= ../shared/samples
 FAULTS  ?= ../shared/faults
+SHIPPING := env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m unittest
+SHIPPING_TESTS := shipping.test_files shipping.test_reload shipping.test_docker
 ACCIDENTS := scripts/setup/python -m accidents
 RELEASED_STORES := scripts/setup/python scripts/test/upgrade_fixtures.py --binaries $(BINARIES) Tests/EndToEndTests/Fixtures/af7b7e8
 
 .DEFAULT_GOAL := help
-.PHONY: quick sanitize
+.PHONY: quick sanitize shipping-test kubernetes-test
 .PHONY: accidents accidents-safeguards upgrade-test cluster-conformance cluster-crash help build server run test test-long build-tests conformance crash bench soak dashboards fuzz man install clean samples logship lambda bench-ship bench-rules streams tenants latency steady faults lint web-test package package-test
 
 help:             ## this list
@@ -71,6 +73,7 @@ test: build-tests ## every test; long ones with fewer rounds
 	@$(TIMED) "end-to-end tests" $(TESTS) --filter EndToEndTests
 	@$(TIMED) "stores of af7b7e8" $(RELEASED_STORES)
 	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) --seed 800
+	@$(TIMED) shipping $(SHIPPING) $(SHIPPING_TESTS)
 	@$(TIMED) "the page" scripts/test/web-test $(BINARIES)
 
 test-long: build-tests ## every test, with all rounds
@@ -78,6 +81,7 @@ test-long: build-tests ## every test, with all rounds
 	@SIGYN_TEST_LONG=1 SIGYN_CRASH_ROUNDS=200 $(TIMED) "end-to-end tests" $(TESTS) --filter EndToEndTests
 	@$(TIMED) "stores of af7b7e8" $(RELEASED_STORES)
 	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) --seed 0 --rounds 300
+	@ROUNDS=50 $(TIMED) shipping $(SHIPPING) $(SHIPPING_TESTS)
 	@$(TIMED) soak scripts/setup/python scripts/test/soak.py --binaries $(BINARIES) --minutes 2
 	@$(TIMED) "the page" scripts/test/web-test $(BINARIES)
 	@$(TIMED) streams scripts/setup/python scripts/test/streams.py --binaries $(BINARIES)
@@ -89,6 +93,12 @@ sanitize:         ## library tests with assertions under AddressSanitizer, concu
 
 web-test: build   ## the page in a browser [ONLY=word of a test]
 	@$(TIMED) "the page" scripts/test/web-test $(BINARIES) $(if $(ONLY),--only "$(ONLY)")
+
+shipping-test: build ## logship through rotations, outages, reloads and kills, and against a mock of Docker [ROUNDS=3 SEED=1]
+	@$(TIMED) shipping $(SHIPPING) $(SHIPPING_TESTS)
+
+kubernetes-test: build ## logship's discovery against a real kube-apiserver and etcd, which it installs with micromamba
+	@programs=$$(scripts/setup/conda-tools kubernetes-tools) && KUBERNETES_PROGRAMS=$$programs $(TIMED) kubernetes $(SHIPPING) shipping.kubernetes
 
 lint:             ## linters and type checkers, on all files but those of scripts/lint/exempt.txt [FILES=]
 	@$(TIMED) lint scripts/setup/python scripts/lint/lint.py $(FILES)
@@ -166,7 +176,7 @@ logship: $(BINARIES)/logship ## .work/logship: the agent with every library it n
 lambda: $(BINARIES)/logship ## .work/logship-lambda.zip: a custom runtime of AWS Lambda with every library it needs
 	@packaging/lambda-zip $(BINARIES)/logship .work/logship-lambda.zip
 
-bench-ship: $(BINARIES)/logship ## CPU of logship per GB, and of idle files; peak memory [MB=1000]
+bench-ship: $(BINARIES)/logship ## CPU of logship per GB, and of idle files; peak memory; cost of CloudWatch polling [MB=1000]
 	@scripts/setup/python scripts/bench/ship.py --logship $(BINARIES)/logship $(if $(MB),--megabytes $(MB))
 
 bench-rules: build ## cores that 1,000 rules a minute take over the benchmark's data [BENCH= BYTES=300M]

@@ -53,7 +53,8 @@ let package = Package(
         .target(
             name: "LogShipping",
             dependencies: [
-                "AWS", "Delivery", "GoTemplate", "HTTPTransport", "LogModel", "LogParsing", "LogQL", "LokiAPI", "ObjectStores", "YAMLInput",
+                "AWS", "CShims", "Delivery", "GoTemplate", "HTTPTransport", "LogModel", "LogParsing", "LogQL", "LokiAPI", "ObjectStores",
+                "YAMLInput",
                 .product(name: "Yams", package: "Yams"),
             ],
             swiftSettings: house),
@@ -174,7 +175,7 @@ let package = Package(
         .testTarget(
             name: "SigynServerTests",
             dependencies: [
-                "CShims", "Delivery", "LogModel", "LogStorage", "LokiAPI", "SigynServer", "TestSupport",
+                "CShims", "Delivery", "LogModel", "LogStorage", "LokiAPI", "SigynServer", "TestSupport", "YAMLInput",
                 .product(name: "NIOEmbedded", package: "swift-nio"),
             ],
             swiftSettings: house),

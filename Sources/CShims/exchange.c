@@ -124,6 +124,7 @@ int shim_exchange_perform(shim_exchange *x, const shim_exchange_request *r, long
         curl_easy_setopt(c, CURLOPT_SSL_VERIFYHOST, 0L);
     }
     if (r->proxy) curl_easy_setopt(c, CURLOPT_PROXY, r->proxy);
+    if (r->unix_socket) curl_easy_setopt(c, CURLOPT_UNIX_SOCKET_PATH, r->unix_socket);
     if (r->no_proxy) curl_easy_setopt(c, CURLOPT_NOPROXY, "*");
     if (strcmp(r->method, "HEAD") == 0) {
         curl_easy_setopt(c, CURLOPT_NOBODY, 1L);

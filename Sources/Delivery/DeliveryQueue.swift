@@ -6,6 +6,12 @@ public protocol QueuedMessage: Sendable {
     var lane: String { get }
     /// Its size in memory.
     var byteCount: Int { get }
+    /// Called on a message read from a file, for formats that do not store the lane.
+    mutating func restore(lane: String)
+}
+
+extension QueuedMessage {
+    public mutating func restore(lane: String) {}
 }
 
 /// The result of one attempt to send a message.
@@ -38,6 +44,7 @@ public final class DeliveryQueue<Message: QueuedMessage>: Sendable {
     }
 
     private struct State {
+        var retry: RetryPolicy
         var backlog = Backlog<Message>()
         var nextNumber: UInt64 = 1
         var stopAt: Int64?
@@ -47,18 +54,18 @@ public final class DeliveryQueue<Message: QueuedMessage>: Sendable {
     }
 
     private let files: QueueFiles<Message>?
-    private let retry: RetryPolicy
     private let clock: WallClock
     private let random: @Sendable () -> Double
     private let report: @Sendable (Problem) -> Void
-    private let state = Monitor(State())
+    private let state: Monitor<State>
 
     /// - Parameter files: nil keeps messages in memory.
     public init(
         files: QueueFiles<Message>?, retry: RetryPolicy, clock: WallClock, random: @escaping @Sendable () -> Double,
         report: @escaping @Sendable (Problem) -> Void
     ) throws(DiskError) {
-        (self.files, self.retry, self.clock, self.random, self.report) = (files, retry, clock, random, report)
+        (self.files, self.clock, self.random, self.report) = (files, clock, random, report)
+        state = Monitor(State(retry: retry))
         for file in try files?.existing() ?? [] {
             state.withLock { state in
                 state.backlog.add(Backlog.Entry(bytes: file.bytes), number: file.number, lanes: nil)
@@ -117,6 +124,11 @@ public final class DeliveryQueue<Message: QueuedMessage>: Sendable {
     /// Makes ``run(_:)`` end when nothing waits, at the latest after so many nanoseconds.
     public func stop(within nanoseconds: Int64) { state.change { $0.stopAt = clock.monotonic().saturatingAdd(nanoseconds) } }
 
+    /// Makes a finished queue ready for another ``run(_:)``, which begins without a pause.
+    public func resume(retry: RetryPolicy) {
+        state.change { ($0.retry, $0.stopAt, $0.isFinished, $0.backlog.backoff) = (retry, nil, false, Backlog.Backoff()) }
+    }
+
     /// Returns whether ``run(_:)`` has ended within the time.
     @discardableResult
     public func waitUntilFinished(nanoseconds: Int64? = nil) -> Bool {
@@ -138,8 +150,9 @@ public final class DeliveryQueue<Message: QueuedMessage>: Sendable {
                 state.change { $0.backlog.opened(number, lanes: messages.map(\.lane)) }
             }
             guard case .send(let item, let lane, let failures) = next,
-                let message = item.parts.first ?? messages(of: item.entry)?.dropFirst(item.index).first
+                var message = item.parts.first ?? messages(of: item.entry)?.dropFirst(item.index).first
             else { continue }
+            message.restore(lane: lane)
             var parts: [Message] = []
             switch send(message, failures) {
             case .retry(let scope, let seconds):
@@ -174,7 +187,7 @@ public final class DeliveryQueue<Message: QueuedMessage>: Sendable {
 
     /// - Parameter lane: nil pauses all.
     private func pause(lane: String?, retryAfter: Double?) {
-        let (now, random) = (clock.monotonic(), random())
+        let (now, random, retry) = (clock.monotonic(), random(), state.withLock { $0.retry })
         func extend(_ backoff: inout Backlog<Message>.Backoff) {
             backoff.failures += 1
             let seconds = retry.pauseSeconds(afterFailures: backoff.failures, retryAfter: retryAfter, random: random)

@@ -94,17 +94,18 @@ final class HTTPHandle {
         let texts = CTexts(
             [
                 request.method.rawValue, request.url, tls.caFile, tls.certificateFile, tls.keyFile, request.proxy,
-                tls.pinnedKey.map { "sha256//" + $0 },
+                tls.pinnedKey.map { "sha256//" + $0 }, request.unixSocket,
             ]
                 + request.headers.map { $0.value.isEmpty ? "\($0.name);" : "\($0.name): \($0.value)" })
         return withExtendedLifetime((texts, receiver)) {
             request.body.withUnsafeBytes { body in
-                texts.list(from: 7).withUnsafeBufferPointer { headers in
+                texts.list(from: 8).withUnsafeBufferPointer { headers in
                     var call = shim_exchange_request(
                         method: texts[0]!, url: texts[1]!, headers: headers.baseAddress, body: body.baseAddress, body_count: body.count,
                         timeout_ms: request.timeoutSeconds.map { max(1, Int($0 * 1000)) } ?? 0,
                         connect_timeout_ms: max(1, Int(request.connectTimeoutSeconds * 1000)), stall_seconds: request.stallSeconds ?? 0,
-                        ca_file: texts[2], cert_file: texts[3], key_file: texts[4], proxy: texts[5], pinned_key: texts[6],
+                        ca_file: texts[2], cert_file: texts[3], key_file: texts[4], proxy: texts[5], unix_socket: texts[7],
+                        pinned_key: texts[6],
                         skip_verify: tls.skipsVerification,
                         no_proxy: request.isDirect,
                         on_header: { context, line, count in

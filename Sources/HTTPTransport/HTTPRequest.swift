@@ -24,6 +24,8 @@ public struct HTTPRequest: Sendable {
     public var isDirect = false
     /// `http://host:port`; nil: what the environment says (`http_proxy`, `no_proxy`).
     public var proxy: String?
+    /// The path of a Unix socket to connect to, instead of the URL's host.
+    public var unixSocket: String?
     /// Asked at least once a second; true ends the exchange.
     public var isCancelled: (@Sendable () -> Bool)?
 

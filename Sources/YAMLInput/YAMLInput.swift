@@ -15,7 +15,7 @@ public enum YAMLInput {
     static let expansionBytes = 16 << 20
     private static let nodeBytes = 16
 
-    /// Returns the root of the first document, or nil if there is none.
+    /// Returns the root of the first document with its merge keys resolved, or nil if there is none.
     ///
     /// - Parameter isSingle: a second document is an error.
     /// - Throws: ``LimitError``, `YamlError` or `BudgetError`.
@@ -24,7 +24,8 @@ public enum YAMLInput {
         defer { withExtendedLifetime(memory) {} }
         try measure(text, documents: isSingle ? 2 : 1, memory: memory)
         let parser = try Parser(yaml: text)
-        return isSingle ? try parser.singleRoot() : try parser.nextRoot()
+        let root = isSingle ? try parser.singleRoot() : try parser.nextRoot()
+        return text.contains("<<") ? root.map(MergeKeys.resolve) : root
     }
 
     /// Goes through the parser's events. Syntax errors end it silently: building the document reports them.

@@ -5,7 +5,8 @@ import BuildInfo
 @main
 struct Logship: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "logship", abstract: "Ships logs from files, stdin, syslog, the journal, S3 and CloudWatch to Sigyn or any Loki.",
+        commandName: "logship",
+        abstract: "Ships logs from files, Docker, Kubernetes, stdin, syslog, the journal, S3 and CloudWatch to Sigyn or any Loki.",
         version: SigynVersion.line(program: "logship"),
         subcommands: [RunCommand.self, CheckCommand.self, TestCommand.self, OnceCommand.self, LambdaCommand.self, ConvertCommand.self])
 }

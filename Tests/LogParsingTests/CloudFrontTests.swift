@@ -62,7 +62,7 @@ import Testing
         let (record, outcome) = Self.parse([line])[0]
         #expect(outcome == .record)
         #expect(record.time == 1_782_900_000_123_000_000)
-        #expect(record.metadata.labels.description == #"{country="DE", path="/ ", status="200"}"#)
+        #expect(record.metadata.labels.description == #"{country="DE", detected_level="info", path="/ ", status="200"}"#)
         #expect(record.line == Array(line.utf8))
     }
 

@@ -167,6 +167,7 @@ import Testing
             options.clientIP = .truncate
             var parser = LineParser(format, options: options)
             var record = Record()
+            parser.prepare(head: Array(lines.joined(separator: "\n").utf8))
             for line in lines {
                 record = Record()
                 let outcome = Array(line.utf8).withUnsafeBytes { parser.parse($0, into: &record) }

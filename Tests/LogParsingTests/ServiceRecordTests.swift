@@ -59,7 +59,7 @@ import Testing
     @Test func `events of CloudTrail are one entry each, in parts of any size`() {
         let bytes = Array(Self.trail.utf8)
         for size in 1...bytes.count {
-            var elements = ArrayElements()
+            var elements = JSONDocuments()
             var found: [String] = []
             for start in stride(from: 0, to: bytes.count, by: size) {
                 Array(bytes[start..<min(start + size, bytes.count)]).withUnsafeBytes { part in

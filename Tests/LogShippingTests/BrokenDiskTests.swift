@@ -15,7 +15,7 @@ import Testing
         let end = monotonicSeconds() + 600
         while !isDone() {
             if monotonicSeconds() > end { return false }
-            Pause.seconds(0.01)
+            OwnThread.sleep(seconds: 0.01)
         }
         return true
     }
@@ -68,7 +68,7 @@ import Testing
             for number in 0..<5 { _ = target.offer(DeliveryTests.batch(["\(number)"]), stored: { stored.add() }) }
         }
         #expect(wait { stored.value == 1 })
-        Pause.seconds(0.1)
+        OwnThread.sleep(seconds: 0.1)
         #expect(stored.value == 1 && disk.paths(below: "state/buffer/").count == 1)
         OwnThread.start { target.run() }
         #expect(server.wait { $0.count == 5 })
@@ -108,7 +108,7 @@ import Testing
             let steps = Int.random(in: 0...40, using: &random)
             for part in 0..<20 {
                 File.append(FileSourceTests.lines(part * 10..<part * 10 + 10), to: path)
-                Pause.seconds(0.01)
+                OwnThread.sleep(seconds: 0.01)
                 // From here on nothing reaches the disk; what the agent still does, it does without.
                 if part == 5 { disk.fail(at: steps, .error(5), lasting: true) }
             }

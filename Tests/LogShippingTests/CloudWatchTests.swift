@@ -35,11 +35,9 @@ extension ObjectTests {
 
         private static func worker(_ server: PushReceiver) throws -> LambdaWorker {
             let config = try Configuration.read("targets: [{url: '\(server.url)'}]\nbatch: {age: 50ms}")
-            let delivery = try Delivery(config.targets, world: Listener().world, metrics: Metrics())
-            delivery.start()
             var place = AWSPlace()
             (place.region, place.s3Endpoint) = ("us-east-1", "http://127.0.0.1:1")
-            return try LambdaWorker(config, delivery: delivery, place: place)
+            return try LambdaWorker(config, world: Listener().world, place: place)
         }
 
         @Test(arguments: ["1782900000123", "1e400", "-1e30"])
@@ -49,7 +47,7 @@ extension ObjectTests {
             for text in [Self.delivery.replacing("1782900000", with: "1782900000000"), "plain"] {
                 let record = #"{"sequenceNumber":"1","approximateArrivalTimestamp":\#(arrival),"data":"\#(try Self.packed(text))"}"#
                 let event = #"{"Records":[{"eventSource":"aws:kinesis","kinesis":\#(record)}]}"#
-                #expect(worker.handle(Array(event.utf8), deadlineMilliseconds: .max / 2_000_000) == .done(#"{"batchItemFailures":[]}"#))
+                #expect(worker.answer(Array(event.utf8), deadlineMilliseconds: .max / 2_000_000) == .done(#"{"batchItemFailures":[]}"#))
             }
             #expect(server.stored.map(\.text) == ["START", "START", "two\nlines", "plain"])
             #expect(server.stored.allSatisfy { (start...WallClock.system.now()).contains($0.time) })
@@ -65,11 +63,11 @@ extension ObjectTests {
                     way == "kinesis"
                     ? #"{"Records":[{"eventSource":"aws:kinesis","kinesis":{"sequenceNumber":"1","data":"\#(data)"}}]}"#
                     : #"{"awslogs":{"data":"\#(data)"}}"#
-                let answer = worker.handle(Array(event.utf8), deadlineMilliseconds: WallClock.system.now() / 1_000_000 + 60_000)
+                let answer = worker.answer(Array(event.utf8), deadlineMilliseconds: WallClock.system.now() / 1_000_000 + 60_000)
                 #expect(answer == .done(way == "kinesis" ? #"{"batchItemFailures":[]}"# : "{}"))
             }
             Self.expect(server)
-            guard case .failed = worker.handle(Array(#"{"awslogs":{"data":"H4sI"}}"#.utf8), deadlineMilliseconds: .max / 2_000_000) else {
+            guard case .failed = worker.answer(Array(#"{"awslogs":{"data":"H4sI"}}"#.utf8), deadlineMilliseconds: .max / 2_000_000) else {
                 return #expect(Bool(false))
             }
         }

@@ -33,7 +33,7 @@ import Testing
         let wrong = try run(
             ProcessTests.logship, ["check", "--config", folder.write("wrong.yaml", "targets: [{url: http://h}]\ntypo: 1\n")])
         #expect(wrong.poll() != .status(0))
-        #expect(wrong.error.contains("wrong.yaml") && wrong.error.contains("typo is no setting"), "\(wrong.error)")
+        #expect(wrong.error.contains("wrong.yaml") && wrong.error.contains("typo is an unknown key"), "\(wrong.error)")
     }
 
     @Test func `test and a dry run show records, send nothing and leave nothing`() throws {

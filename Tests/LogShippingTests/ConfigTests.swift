@@ -34,7 +34,7 @@ import Testing
     @Test(
         arguments: [
             ("targets: []", "targets is missing"), ("targets: [{url: ftp://h}]", "http://"),
-            ("targets: [{url: http://h, typo: 1}]", "targets[0].typo is no setting"),
+            ("targets: [{url: http://h, typo: 1}]", "targets[0].typo is an unknown key"),
             ("a: 1", "targets is missing"), ("targets: [{url: http://h}]\nsources: [{type: x}]", "file, stdin, syslog"),
             ("targets: [{url: http://h}]\nsources: [{type: file}]", "paths is missing"), ("- 1", "mapping"), ("", "empty"),
             ("targets: [{url: http://h}, {url: http://h, name: main}]", "taken"), ("targets: [{url: '${NOPE}'}]", "variable NOPE"),
@@ -47,19 +47,17 @@ import Testing
         #expect(error?.description.contains(reason) == true, "\(error?.description ?? "")")
     }
 
-    @Test(
-        arguments: [("500ms", 0.5), ("1h30m", 5400), ("2d", 172_800), ("0", 0), ("1", nil), ("", nil), ("x", nil), ("1y", nil)]
-            as [(String, Double?)])
-    func `durations`(text: String, seconds: Double?) { #expect(Units.seconds(text) == seconds) }
-
-    @Test func `the longest duration fits into 64 bits of nanoseconds`() throws {
-        #expect(Int64(exactly: try #require(Units.seconds("99999999999999999999d")) * 1e9) != nil)
+    @Test func `merge keys, booleans and sizes are spelled as for the server`() throws {
+        let config = try Configuration.read(
+            """
+            shutdown_timeout: 200y
+            targets:
+              - &first {url: http://a, tls: {insecure_skip_verify: True}, buffer: {bytes: 1TiB}}
+              - {<<: *first, url: http://b}
+            """)
+        #expect(config.targets.map(\.bufferBytes) == [1 << 40, 1 << 40] && config.targets[1].tls.skipsVerification)
+        #expect(config.targets[1].url.revealed.hasPrefix("http://b/") && config.shutdownSeconds == 100 * 365 * 86_400)
     }
-
-    @Test(
-        arguments: [("1", 1), ("256KiB", 262_144), ("1MB", 1_048_576), ("8kb", 8192), ("1.5 GiB", 1_610_612_736), ("x", nil), ("1zb", nil)]
-            as [(String, Int?)])
-    func `sizes`(text: String, bytes: Int?) { #expect(Units.bytes(text) == bytes) }
 
     @Test(
         arguments: [
@@ -77,11 +75,6 @@ import Testing
         #expect(
             try #require(Repository.text("docs/logship-configuration.md")) == ConfigPage.markdown,
             "run: logship check --markdown > docs/logship-configuration.md")
-    }
-
-    @Test(arguments: [(0.5, "500ms"), (30, "30s"), (5400, "90m"), (172_800, "48h"), (604_800, "7d"), (0, "0")] as [(Double, String)])
-    func `durations are written as they are read`(seconds: Double, text: String) {
-        #expect(Units.text(seconds: seconds) == text && Units.seconds(text) == seconds)
     }
 
     @Test func `the example of every setting is read`() throws {
@@ -112,18 +105,6 @@ import Testing
             "\(TestServers.folder())/cfn-lint", ["\(Repository.root)/config/aws/logship-lambda.yaml"], output: "\(folder.path)/out",
             error: "\(folder.path)/err")
         #expect(lint.wait(seconds: 60) == .status(0), "\(lint.output)\(lint.error)")
-    }
-
-    @Test func `variables of lambda-promtail make a configuration`() throws {
-        let variables = [
-            "WRITE_ADDRESS": "https://h/loki/api/v1/push", "USERNAME": "u", "PASSWORD": "p", "TENANT_ID": "t",
-            "EXTRA_LABELS": "env,prod,team,a b",
-            "BATCH_SIZE": "131072",
-        ]
-        let config = try Configuration.read(LambdaEnvironment.yaml { variables[$0] }, variables: variables)
-        #expect(config.targets[0].url.revealed == "https://h/loki/api/v1/push")
-        #expect(config.batch.bytes == 131_072)
-        #expect(throws: ConfigError.self) { try LambdaEnvironment.yaml { _ in nil } }
     }
 
     @Test(arguments: [

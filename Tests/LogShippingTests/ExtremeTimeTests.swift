@@ -55,8 +55,14 @@ import Testing
     }
 
     @Test(arguments: [#"{"settled":-9223372036854775808,"newest":0}"#, #"{"settled":0,"newest":0,"way":[9223372036854775807,0]}"#])
-    func `log group progress with a time out of range is discarded`(text: String) throws {
-        #expect(LogGroupProgress(try JSONValue(parsing: Array(text.utf8))) == nil)
+    func `log group progress with a time out of range is rejected`(text: String) throws {
+        let folder = TemporaryFolder()
+        folder.write("cloudwatch.groups.json", #"{"version":1,"groups":{"/a":\#(text)}}"#)
+        let source = "  - {type: cloudwatch, groups: /a, aws: {region: us-east-1, logs_endpoint: 'http://127.0.0.1:1'}}"
+        let error = #expect(throws: ConfigError.self) {
+            try RunningAgent(Configuration.text(PushReceiver(), state: folder.path, sources: source))
+        }
+        #expect(error?.description.contains("is corrupt") == true)
     }
 
     @Test func `container lines that are centuries apart are both shipped`() throws {

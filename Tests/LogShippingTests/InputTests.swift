@@ -61,7 +61,7 @@ import Testing
         let descriptor = open(path, O_RDONLY)
         defer { close(descriptor) }
         let place = SourcePlace(flow: flow, stateFolder: folder.path, lineBytesMax: 10, isDelivered: { false })
-        StdinSource(FormatOptions(), place, descriptor: descriptor).run()
+        try StdinSource(FormatOptions(), place, descriptor: descriptor).run()
         #expect(delivery.stop(by: .max) == 0)
         #expect(server.stored.map(\.text) == ["one", "two", "0123456789", "last"])
         #expect(server.stored[2].metadata["truncated"] == "true")

@@ -38,6 +38,31 @@ import Testing
         #expect(server.stored.contains { $0.text == "disk error" && $0.labels == #"{severity="err"}"# })
     }
 
+    @Test func `rules see Promtail's names`() throws {
+        let rules =
+            "[{source_labels: __journal_priority_keyword, regex: error, action: keep}, {action: labelmap, regex: __journal__(transport)}]"
+        let run = try RunningAgent(try config(", builtin_labels: false, relabel_configs: \(rules)"))
+        #expect(server.wait { $0.count == 1 })
+        run.stop()
+        #expect(server.stored.map(\.labels) == [#"{transport="kernel"}"#])
+        #expect(run.metrics.records(source: "journal", target: "main") == RecordCounts(read: 3, delivered: 1, dropped: ["relabel": 2]))
+    }
+
+    @Test(arguments: ["unit=a.service", "PRIORITY", "=3"]) func `an invalid match is an error`(match: String) {
+        #expect(throws: ConfigError.self) { try Configuration.read(try config(", matches: ['\(match)']")) }
+    }
+
+    @Test func `a file that is truncated while it is read does not end the agent`() throws {
+        // The stage holds the agent in the middle of the file.
+        let agent = try ProcessTests.start(try config(", stages: [{limit: {rate: 1}}]").replacing("age: 50ms", with: "bytes: 1"), folder, 0)
+        #expect(server.wait { !$0.isEmpty })
+        File.truncate("\(folder.path)/journal/web.journal")
+        let end = monotonicSeconds() + 60
+        while !agent.error.contains("truncated"), agent.poll() == nil, monotonicSeconds() < end { usleep(10_000) }
+        agent.send(SIGTERM)
+        #expect(agent.wait(seconds: 20) == .status(0) && agent.error.contains("a journal file was truncated"), "\(agent.error)")
+    }
+
     @Test func `matches choose, and json keeps every field`() throws {
         let run = try RunningAgent(try config(", matches: [PRIORITY=3], json: true"))
         #expect(server.wait { $0.count == 1 })

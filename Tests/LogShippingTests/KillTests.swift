@@ -44,9 +44,9 @@ extension ObjectTests {
 
         private func unblock(_ name: String) { TemporaryFolder.remove("\(state)/\(name).new") }
 
-        @Test(arguments: [("file", "positions"), ("s3", "objects"), ("cloudwatch", "groups")])
+        @Test(arguments: [("file", "positions.json"), ("s3", "objects.json"), ("cloudwatch", "events.1")])
         func `a position or a checkpoint that was not written`(type: String, kept: String) throws {
-            let file = "\(type).\(kept).json"
+            let file = "\(type).\(kept)"
             let block = block(file)
             // From the first push on: what has to be on disk before that is.
             let server = PushReceiver { number, _ in

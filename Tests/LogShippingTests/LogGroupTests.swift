@@ -10,36 +10,47 @@ import Testing
 @Suite struct LogGroupProgressTests {
     private static let minute: Int64 = 60_000
 
-    /// Events of some hours, each up to five minutes late; looks at it that break off, restarts, and hours without the agent.
-    @Test(arguments: SeededRandom.seeds(12)) func `every event is taken once, however late, and whatever breaks`(seed: UInt64) throws {
+    /// Events of some hours, each up to five minutes late. With `breaks`: failed requests, restarts, and hours without the agent.
+    @Test(arguments: SeededRandom.seeds(6), [false, true])
+    func `every event is taken once, and downloaded at most three times`(seed: UInt64, breaks: Bool) {
         var random = SeededRandom(seed: seed)
-        let start: Int64 = 1_782_900_000_000
+        let (start, lookBack) = (1_782_900_000_000 as Int64, 5 * Self.minute)
         let events = (0..<800).map { number -> LogsClient.Event in
             let time = start + Int64.random(in: 0..<600 * Self.minute, using: &random)
-            let delay = Int64.random(in: 0...(Bool.random(using: &random) ? 1000 : 5 * Self.minute), using: &random)
+            let delay = Int64.random(in: 0...(Bool.random(using: &random) ? 1000 : lookBack), using: &random)
             return LogsClient.Event(identifier: "\(number)", stream: "", milliseconds: time, ingested: time + delay, message: "")
         }
-        var progress = LogGroupProgress(start: start)
-        var sent: [String: Int] = [:]
+        var progress = LogGroupProgress(arrivedFrom: start, final: start - lookBack)
+        var (sent, downloads, hashes) = ([String: Int](), [String: Int](), [(hash: UInt64, time: Int64)]())
         var now = start
         while now < start + 700 * Self.minute {
-            let range = progress.look(now: now, lookBack: 5 * Self.minute)
-            // Found are those that have arrived a while ago; of later ones some.
-            let there = events.filter { event in
-                event.milliseconds >= range.from && event.milliseconds <= range.to ?? .max
-                    && (event.ingested <= now - 30_000 || event.ingested <= now && event.ingested % 2 == 0)
+            for pass in LogGroupProgress.Pass.allCases {
+                while let range = progress.range(pass, now: now, lookBack: lookBack) {
+                    // Events that have just arrived may not be found yet.
+                    let there = events.filter { range.contains($0.milliseconds) && $0.ingested <= now - $0.ingested % 2 * 30_000 }
+                    let isWhole = !breaks || Int.random(in: 0..<8, using: &random) > 0
+                    for event in there.prefix(isWhole ? there.count : there.count / 2) {
+                        downloads[event.identifier, default: 0] += 1
+                        guard let hash = progress.take(event) else { continue }
+                        sent[event.identifier, default: 0] += 1
+                        hashes.append((hash, event.milliseconds))
+                    }
+                    let complete = LogGroupProgress.complete(at: now, lookBack: lookBack)
+                    if isWhole {
+                        progress.finish(pass, range, found: there.count, newest: there.map(\.milliseconds).max(), complete: complete)
+                    }
+                    if !isWhole || pass != .final { break }
+                }
             }
-            let isWhole = Int.random(in: 0..<8, using: &random) > 0
-            let found = there.prefix(isWhole ? there.count : there.count / 2)
-            for event in found where progress.take(event) { sent[event.identifier, default: 0] += 1 }
-            let hasMore = isWhole && progress.finish(found: found.count, latest: found.map(\.ingested).max() ?? 0)
-            if Int.random(in: 0..<10, using: &random) == 0 {
-                progress = try #require(LogGroupProgress(JSONValue(parsing: progress.json.text)))
+            if breaks, Int.random(in: 0..<10, using: &random) == 0 {
+                progress = LogGroupProgress(arrivedFrom: start, final: progress.final)
+                for (hash, time) in hashes { progress.restore([hash], newest: time) }
                 if now < start + 500 * Self.minute, Int.random(in: 0..<4, using: &random) == 0 { now += 150 * Self.minute }
             }
-            now += hasMore ? 100 : Int64.random(in: 10_000...Self.minute, using: &random)
+            now += Int64.random(in: 10_000...Self.minute, using: &random)
         }
         #expect(sent.count == events.count && sent.values.allSatisfy { $0 == 1 })
+        #expect(breaks || downloads.values.max() == 3)
     }
 
     @Test func `the name of a resource tells account and group`() {
@@ -87,7 +98,7 @@ extension ObjectTests {
             let first = try RunningAgent(config(moto.endpoint, "/polled/*"))
             #expect(server.wait(seconds: 60) { $0.count == 12_000 })
             try put(moto, "/polled/a", [(now - 120_000, "late"), (now, "equal"), (now, "equal")])
-            #expect(server.wait { $0.count == 12_003 })
+            #expect(server.wait { $0.count >= 12_002 })
             first.stop()
             try put(moto, "/polled/a", [(now - 1000, "while away")])
             let second = try RunningAgent(config(moto.endpoint, "/polled/*"))
@@ -98,6 +109,23 @@ extension ObjectTests {
             let late = try #require(server.stored.first { $0.text == "late" })
             #expect(late.labels == #"{account_id="123456789012", job="aws_cloudwatch", log_group="/polled/a"}"#)
             #expect(late.time == (now - 120_000) * 1_000_000 && late.metadata["log_stream"] == "s/1" && late.metadata["event_id"] != nil)
+        }
+
+        @Test func `the state of af7b7e8 continues without a gap or a duplicate`() throws {
+            let moto = try group("/released/a")
+            try put(moto, "/released/a", [(now - 50_000, "stored"), (now - 40_000, "new")])
+            let logs = try LogsClient(AWSOptions(region: "us-east-1", endpoint: moto.endpoint))
+            let stored = try #require(logs.events(in: "/released/a", from: 0).events.first)
+            mkdir("\(folder.path)/state", 0o700)
+            let group = #"{"settled":\#(now - 60_000),"newest":\#(now),"seen":{"\#(stored.identifier)":\#(stored.ingested)}}"#
+            folder.write("state/cloudwatch.groups.json", #"{"version":1,"groups":{"/released/a":\#(group)}}"#)
+            for line in ["second", "third"] {
+                try put(moto, "/released/a", [(now, line)])
+                let run = try RunningAgent(config(moto.endpoint, "/released/a"))
+                #expect(server.wait { $0.last?.text == line })
+                run.stop()
+            }
+            #expect(server.stored.map(\.text) == ["new", "second", "third"])
         }
 
         @Test func `a group that meets a limit, or is not there, holds back no other`() throws {

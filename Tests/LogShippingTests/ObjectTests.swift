@@ -166,12 +166,10 @@ import Testing
 
     private func worker(_ cloud: Cloud, _ server: PushReceiver) throws -> LambdaWorker {
         let config = try Configuration.read("targets: [{url: '\(server.url)', backoff: {min: 10ms, max: 50ms}}]\nbatch: {age: 50ms}")
-        let delivery = try Delivery(config.targets, world: Listener().world, metrics: Metrics())
-        delivery.start()
         var place = AWSPlace()
         place.region = "us-east-1"
         place.s3Endpoint = cloud.moto.endpoint
-        return try LambdaWorker(config, delivery: delivery, place: place)
+        return try LambdaWorker(config, world: Listener().world, place: place)
     }
 
     private func inAMinute() -> Int64 { WallClock.system.now() / 1_000_000 + 60_000 }
@@ -193,14 +191,14 @@ import Testing
         try cloud.put("three", "three\n")
         let worker = try worker(cloud, server)
         let bodies = [("m1", cloud.event("one")), ("m2", "not json"), ("m3", cloud.event("three")), ("m4", #"{"Records":[]}"#)]
-        #expect(worker.handle(sqs(bodies), deadlineMilliseconds: inAMinute()) == .done(#"{"batchItemFailures":[{"itemIdentifier":"m2"}]}"#))
+        #expect(worker.answer(sqs(bodies), deadlineMilliseconds: inAMinute()) == .done(#"{"batchItemFailures":[{"itemIdentifier":"m2"}]}"#))
         #expect(Set(server.stored.map(\.text)) == ["one", "three"])
-        let ordered = worker.handle(sqs(bodies, fifo: true), deadlineMilliseconds: inAMinute())
+        let ordered = worker.answer(sqs(bodies, fifo: true), deadlineMilliseconds: inAMinute())
         #expect(ordered == .done(#"{"batchItemFailures":[{"itemIdentifier":"m2"},{"itemIdentifier":"m3"},{"itemIdentifier":"m4"}]}"#))
-        #expect(worker.handle(Array(cloud.event("one").utf8), deadlineMilliseconds: inAMinute()) == .done("{}"))
+        #expect(worker.answer(Array(cloud.event("one").utf8), deadlineMilliseconds: inAMinute()) == .done("{}"))
         let record =
             #"{"Records":[{"eventSource":"aws:kinesis","kinesis":{"sequenceNumber":"49","data":"aGVsbG8K","approximateArrivalTimestamp":1782900000.5}}]}"#
-        #expect(worker.handle(Array(record.utf8), deadlineMilliseconds: inAMinute()) == .done(#"{"batchItemFailures":[]}"#))
+        #expect(worker.answer(Array(record.utf8), deadlineMilliseconds: inAMinute()) == .done(#"{"batchItemFailures":[]}"#))
         #expect(server.stored.contains { $0.text == "hello" })
     }
 
@@ -210,7 +208,7 @@ import Testing
         let elsewhere = cloud.event("one").replacing(cloud.bucket, with: "no-such-bucket")
         for bodies in [[("m1", elsewhere)], [("m1", "not json"), ("m2", elsewhere)]] {
             let soon = WallClock.system.now() / 1_000_000 + 2500
-            guard case .failed = worker.handle(sqs(bodies), deadlineMilliseconds: soon) else { return #expect(Bool(false)) }
+            guard case .failed = worker.answer(sqs(bodies), deadlineMilliseconds: soon) else { return #expect(Bool(false)) }
         }
     }
 
@@ -232,7 +230,8 @@ import Testing
         let worker = try worker(cloud, server)
         let soon = WallClock.system.now() / 1_000_000 + 2500
         #expect(
-            worker.handle(sqs([("m1", cloud.event("one"))]), deadlineMilliseconds: soon) == .failed("lines were not stored in time"))
-        guard case .failed = worker.handle(Array(cloud.event("one").utf8), deadlineMilliseconds: soon) else { return #expect(Bool(false)) }
+            worker.answer(sqs([("m1", cloud.event("one"))]), deadlineMilliseconds: soon)
+                == .failed("lines were not stored before the function's timeout"))
+        guard case .failed = worker.answer(Array(cloud.event("one").utf8), deadlineMilliseconds: soon) else { return #expect(Bool(false)) }
     }
 }

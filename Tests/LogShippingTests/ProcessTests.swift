@@ -179,7 +179,7 @@ import Testing
         #expect(server.stored.map(\.text) == ["one", "two"], "\(runtime.error)")
         #expect(api.requests.count == 2, "\(runtime.error)")
         #expect(api.requests.last?.hasPrefix("POST /2018-06-01/runtime/invocation/r1/response ") == true)
-        #expect(api.requests.last?.hasSuffix(#"{"batchItemFailures":[]}"#) == true)
+        #expect(api.requests.last?.contains(#"{"batchItemFailures":[],"records":{"read":"#) == true)
     }
 
     @Test func `packed with its libraries, it runs where nothing is installed`() throws {

@@ -10,7 +10,7 @@ import Testing
 @Suite struct PromtailTests {
     private func converted(_ text: String) throws -> (config: ShipConfig, missing: [String], yaml: String) {
         let converter = try PromtailConverter(text)
-        return (try Configuration.read(converter.yaml, variables: ["HOST": "web-1"]), converter.missing, converter.yaml)
+        return (try Configuration.read(converter.yaml, variables: ["HOST": "web-1", "HOSTNAME": "web-1"]), converter.notes, converter.yaml)
     }
 
     private static let files = """
@@ -40,7 +40,11 @@ import Testing
 
     @Test func `files, labels, stages and positions are carried over`() throws {
         let (config, missing, yaml) = try converted(Self.files)
-        #expect(missing == ["clients[0].backoff_config.max_retries: a batch is tried until it is stored or rejected"], "\(missing)")
+        #expect(
+            missing.map { $0.prefix { $0 != ":" } } == [
+                "server.grpc_listen_port", "scrape_configs[0].pipeline_stages[2].match.pipeline_name",
+                "clients[0].backoff_config.max_retries",
+            ])
         #expect(
             config.targets[0].url.revealed == "http://loki:3100/loki/api/v1/push"
                 && config.targets[0].backoff == .unlimited(baseSeconds: 0.1, capSeconds: 60))
@@ -48,49 +52,89 @@ import Testing
         let source = config.sources[0]
         let files = try #require(source.kind as? FileOptions)
         #expect(files.paths == ["/var/log/*log"] && files.exclude == ["/var/log/*.gz"] && files.positionsFrom == "/tmp/positions.yaml")
-        #expect(Labels(source.labels).description == #"{host="web-1", job="varlogs"}"#)
+        #expect(Labels(source.labels).description == #"{job="varlogs"}"# && config.targets[0].externalLabels == [Label("host", "web-1")])
         #expect(source.stages.count == 4 && source.name == "system")
         #expect((source.stages[3] as? PackStage)?.takesNow == true)
-        #expect(yaml.hasPrefix("# Not carried over:\n# - clients[0]"))
+        #expect(yaml.hasPrefix("# Not carried over:\n# - server"))
     }
 
-    @Test func `service discovery becomes paths, and what only Kubernetes knows is listed`() throws {
-        let (config, missing, _) = try converted(
-            """
-            clients: [{url: "http://loki:3100"}]
-            scrape_configs:
-              - job_name: kubernetes-pods
-                kubernetes_sd_configs: [{role: pod}]
-                pipeline_stages: [{cri: {}}, {json: {expressions: {level: ''}}}]
-                relabel_configs:
-                  - {source_labels: [__meta_kubernetes_pod_node_name], target_label: __host__}
-                  - {source_labels: [__meta_kubernetes_namespace], target_label: namespace}
-                  - {source_labels: [__meta_kubernetes_namespace, __meta_kubernetes_pod_container_name], separator: /, target_label: job}
-                  - {source_labels: [__meta_kubernetes_pod_label_app], target_label: app}
-                  - {action: labelmap, regex: __meta_kubernetes_pod_label_(.+)}
-                  - {source_labels: [__meta_kubernetes_pod_uid, __meta_kubernetes_pod_container_name], separator: /, replacement: /var/log/pods/*$1/*.log, target_label: __path__}
-                  - {action: drop, source_labels: [__meta_kubernetes_namespace], regex: kube-system}
-            """)
-        let source = config.sources[0]
-        #expect((source.kind as? FileOptions)?.paths == ["/var/log/pods/*/*/*.log"] && source.kind.format.format == .cri)
-        #expect(source.stages.map { "\(type(of: $0))" } == ["RelabelStage", "RelabelStage", "JSONStage"])
-        #expect(missing.count == 3 && missing[0].contains("__meta_kubernetes_pod_label_app"), "\(missing)")
+    @Test(arguments: [
+        ("pipeline_stages: [{mask_cards: {}}]", "mask_cards"), ("pipeline_stage: [{drop: {expression: x}}]", "pipeline_stage"),
+        ("pipeline_stages: {drop: {expression: x}}", "pipeline_stages"), ("pipeline_stages: [{drop: , expression: x}]", "exactly one key"),
+        ("pipeline_stages: [{match: {selector: '{a=\"b\"}', stages: [{replace: {expression: '(?<=x)'}}]}}]", "expression"),
+        ("pipeline_stages: [{json: {expressions: {a: 'length(b)'}}}]", "length(b)"),
+        ("relabel_configs: [{action: keep, source_label: [a], regex: b}]", "source_label"),
+        ("kubernetes_sd_configs: [{role: pod, kubeconfig_file: /k}]", "kubeconfig_file"),
+        ("syslog: {listen_address: ':1514', tls_config: {cert_file: a}}", "tls_config"),
+    ])
+    func `what might ship more, or unmasked, data does not run until a person decides`(key: String, named: String) throws {
+        let converter = try PromtailConverter(
+            "clients: [{url: 'http://h'}]\nscrape_configs:\n  - job_name: a\n    static_configs: [{labels: {__path__: /a}}]\n    \(key)")
+        let error = #expect(throws: ConfigError.self) { try Configuration.read(converter.yaml) }
+        #expect(error?.description.contains(named) == true, "\(converter.yaml)")
+        let decided = try #require(converter.yaml.firstRange(of: "state_dir:"))
+        #expect(try !Configuration.read(String(converter.yaml[decided.lowerBound...])).sources.isEmpty)
     }
 
-    @Test func `hashmod and keepequal rules are converted`() throws {
-        let (config, missing, _) = try converted(
+    /// The results are those of Promtail 3.5.8.
+    @Test(arguments: [
+        ("[{replace: {expression: 'a(b)(c)', replace: '$1', Name: x}}]", "abc", #"a$1$1 {app="shop"}"#),
+        ("[{structured_metadata: {app: }}]", "x", #"x {} {app="shop"}"#),
+        ("[{labeldrop: [app]}, {labels: {old: app}}]", "x", #"x {old="shop"}"#),
+        ("[{docker: }]", #"{"level":"x"}"#, #"{"level":"x"} {app="shop"}"#),
+        (
+            "[{cri: {}}, {labels: {flags: , content: }}]", "2026-07-01T10:00:00Z stdout F x",
+            #"x {app="shop", content="x", flags="F", stream="stdout"} @1782900000000000000"#
+        ),
+    ])
+    func `converted stages mean the same`(stages: String, line: String, result: String) throws {
+        let yaml = try PromtailConverter("clients: []\nscrape_configs: [{job_name: a, journal: {}, pipeline_stages: \(stages)}]").yaml
+        #expect(try StageTests.run(String(try #require(yaml.split(separator: "  stages:\n").last)), [line]) == [result])
+    }
+
+    @Test func `rules see a file target's internal labels, and each client has its external labels`() throws {
+        let (folder, first, second) = (TemporaryFolder(), PushReceiver(), PushReceiver())
+        for name in ["a", "b", "c"] { folder.write("\(name).log", "\(name)\n") }
+        let list = folder.write("targets.json", #"[{"targets": ["db"], "labels": {"__path__": "\#(folder.path)/b.log"}}]"#)
+        let converter = try PromtailConverter(
             """
-            clients: [{url: "http://loki:3100"}]
+            clients:
+              - {url: "\(first.url)", external_labels: {site: one, host: unknown}, batchwait: 10ms}
+              - {url: "\(second.url)", external_labels: {site: two}}
+            positions: {filename: \(folder.path)/none}
             scrape_configs:
-              - job_name: files
-                static_configs: [{labels: {__path__: /var/log/*.log}}]
-                relabel_configs:
-                  - {source_labels: [__path__], action: HashMod, modulus: 4, target_label: shard}
-                  - {source_labels: [wanted], action: keepequal, target_label: __path__}
+              - job_name: a
+                static_configs:
+                  - {targets: [web], labels: {__path__: \(folder.path)/a.log}}
+                  - {targets: [web], labels: {__path__: \(folder.path)/c.log, __host__: elsewhere}}
+                file_sd_configs: [{files: [\(list)]}]
+                relabel_configs: [{source_labels: [__address__], regex: '(?P<name>.+)', replacement: '${name}-1', target_label: host}]
+                pipeline_stages: [{labelallow: [host]}]
             """)
-        let rules = config.sources[0].stages.compactMap { ($0 as? RelabelStage)?.rule }
-        #expect(missing == [])
-        #expect(rules.map { "\($0.action) \($0.modulus) \($0.targetLabel)" } == ["hashmod 4 shard", "keepequal 0 filename"])
+        let run = try RunningAgent(converter.yaml.replacing("/var/lib/logship", with: folder.path).replacing("${HOSTNAME}", with: "here"))
+        #expect(first.wait { $0.count >= 2 } && second.wait { $0.count >= 2 })
+        run.stop()
+        #expect(first.stored.map { $0.text + $0.labels }.sorted() == [#"a{host="web-1", site="one"}"#, #"b{host="db-1", site="one"}"#])
+        #expect(second.stored.map { $0.text + $0.labels }.sorted() == [#"a{host="web-1", site="two"}"#, #"b{host="db-1", site="two"}"#])
+    }
+
+    @Test func `syslog has Promtail's internal labels, and no others`() throws {
+        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let converter = try PromtailConverter(
+            """
+            clients: [{url: "\(server.url)", batchwait: 10ms}]
+            scrape_configs:
+              - job_name: a
+                syslog: {listen_address: "127.0.0.1:0", label_structured_data: True}
+                relabel_configs: [{action: labelmap, regex: '__syslog_(?:message|connection)_(.+)'}]
+            """)
+        let run = try RunningAgent(converter.yaml.replacing("/var/lib/logship", with: folder.path))
+        let port = try #require(run.listener.said.compactMap { UInt16($0.split(separator: " ").last ?? "") }.first)
+        #expect(SyslogSender.send("<110>1 - router dhcp 7 M1 [net@1 if=\"a\"] hello\n", port: port) && server.wait { $0.count == 1 })
+        run.stop()
+        #expect(
+            server.stored[0].labels == #"{app_name="dhcp", facility="security", hostname="router", ip_address="127.0.0.1", msg_id="M1", "#
+                + #"proc_id="7", sd_net_1_if="a", severity="informational"}"#)
     }
 
     @Test func `the journal and syslog are sources, others are named`() throws {
@@ -111,7 +155,7 @@ import Testing
         let journal = try #require(config.sources[0].kind as? JournalOptions)
         #expect(journal.matches == ["_TRANSPORT=kernel", "PRIORITY=3"] && journal.maxAgeSeconds == 43_200)
         #expect((config.sources[1].kind as? SyslogOptions)?.tcp == "0.0.0.0:1514")
-        #expect(missing == ["scrape_configs[2].kafka: there is no such source"], "\(missing)")
+        #expect(missing == ["scrape_configs[2].kafka: unsupported; these logs are not shipped"], "\(missing)")
     }
 
     @Test func `its own file says how to convert it, another one that it is none`() {

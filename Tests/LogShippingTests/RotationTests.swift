@@ -189,6 +189,14 @@ import Testing
     func `a name before it was rotated`(name: String, root: String) { #expect(Rotation.root(name) == root) }
 
     @Test(arguments: [
+        ("app.log.2.gz", ["app.log.2", "app.log"]), ("app-20260701.log.1", ["app-20260701.log", "app.log"]), ("syslog.1", ["syslog"]),
+        ("app.1.log", []), ("app.log", []), ("web-1.log", []),
+    ])
+    func `only rotation makes these names of others`(name: String, earlier: [String]) {
+        #expect(Rotation.earlierNames(of: name).filter(\.isCertain).map(\.name) == earlier)
+    }
+
+    @Test(arguments: [
         (["a/**"], ["a/b/c/deep.log", "a/b/mid.txt", "a/top.log"]), (["a/**/*.log"], ["a/b/c/deep.log", "a/top.log"]),
         (["a/{top,b/mid}.{log,txt}"], ["a/top.log", "a/b/mid.txt"]), (["a/*.log", "a/top.log"], ["a/top.log"]), (["a/[xy]op.log"], []),
         (["a/{b,none}/**/*.log"], ["a/b/c/deep.log"]), (["none/*.log"], []),

@@ -34,7 +34,7 @@ import Testing
             let verdict = pipeline.run(&record, context)
             show(record, verdict)
         }
-        pipeline.flush(context, all: true) { show($0, $1) }
+        while let (record, verdict) = pipeline.due(context, all: true) { show(record, verdict) }
         return out
     }
 
@@ -177,7 +177,7 @@ import Testing
             ("- regex: {expression: '('}", "cannot be read"),
             ("- drop: {}", "needs a condition"), ("- labels: {'a-b': }", "is no name of a label"), ("- output: {}", "source is missing"),
             ("- match: {selector: 'app'}", "begins with {"), ("- template: {source: a, template: '{{'}", "cannot be read"),
-            ("- timestamp: {source: a, format: RFC3339, unknown: 1}", "unknown is no setting"),
+            ("- timestamp: {source: a, format: RFC3339, unknown: 1}", "unknown is an unknown key"),
             ("- pattern: {pattern: '<a><b>'}", "needs a capture"),
             ("- timestamp: {source: a, format: '2006', location: Nowhere/X}", "no time zone"), ("- limit: {rate: 0}", "lines a second"),
             ("- json: {}\n  logfmt: {}", "exactly one key"), ("- json: {expressions: {a: 'length(x)'}}", "is a path"),

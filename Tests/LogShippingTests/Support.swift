@@ -52,7 +52,7 @@ final class RunningAgent {
         var world = listener.world
         world.clock = clock
         agent = try Agent(Configuration.read(config), world: world)
-        try agent.start()
+        agent.start()
     }
 
     @discardableResult
@@ -88,4 +88,14 @@ final class Counter: Sendable {
     private let number = Atomic(0)
     var value: Int { number.load(ordering: .acquiring) }
     func add() { number.add(1, ordering: .acquiringAndReleasing) }
+}
+
+extension LambdaWorker {
+    /// The answer without its counts.
+    func answer(_ body: [UInt8], deadlineMilliseconds: Int64) -> Answer {
+        switch try! handle(body, deadlineMilliseconds: deadlineMilliseconds) {
+        case .done(let text): .done(JSONValue.members(try! JSONValue(parsing: text).object!.filter { $0.name != "records" }).text)
+        case .failed(let text): .failed(String(text.split(separator: "; records: ")[0]))
+        }
+    }
 }

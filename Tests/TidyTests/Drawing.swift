@@ -21,7 +21,10 @@ enum Drawing {
         ("LogEngine", ["CShims", "LogModel", "GoTemplate", "LogQL", "LogStorage"]),
         (
             "LogShipping",
-            ["Delivery", "LogModel", "YAMLInput", "HTTPTransport", "AWS", "ObjectStores", "LogParsing", "LogQL", "LokiAPI", "GoTemplate"]
+            [
+                "Delivery", "LogModel", "YAMLInput", "HTTPTransport", "AWS", "CShims", "ObjectStores", "LogParsing", "LogQL", "LokiAPI",
+                "GoTemplate",
+            ]
         ),
         ("Rules", ["LogModel", "GoTemplate", "YAMLInput", "LogQL", "LokiAPI", "LogStorage", "LogEngine"]),
         ("SigynLogging", []),

@@ -21,9 +21,30 @@ data:
         url: http://sigyn.sigyn.svc:3100
     sources:
       - name: pods
-        type: file
-        paths: [/var/log/pods/*/*/*.log]
-        format: cri
+        type: kubernetes
+        relabel_configs:
+          - {source_labels: [__meta_kubernetes_pod_label_app], target_label: app}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: logship
+  namespace: sigyn
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: logship
+rules:
+  - {apiGroups: [""], resources: [pods], verbs: [list, watch]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: logship
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: logship}
+subjects:
+  - {kind: ServiceAccount, name: logship, namespace: sigyn}
 ---
 apiVersion: v1
 kind: Service
@@ -84,6 +105,7 @@ spec:
     metadata:
       labels: {app: logship}
     spec:
+      serviceAccountName: logship
       tolerations:
         - {operator: Exists}
       containers:

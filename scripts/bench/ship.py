@@ -1,10 +1,10 @@
-"""CPU seconds and memory of logship, for a file that is tailed, for 4000 in which nothing happens, and for gzipped ALB records; a server in
-another process takes what it sends.
+"""CPU seconds and memory of logship, for a file that is tailed, for 4000 in which nothing happens, and for gzipped ALB and VPC flow
+records; then the cost of polling CloudWatch Logs. A server in another process takes what it sends.
 
     scripts/setup/python scripts/bench/ship.py --logship .build/release/logship [--megabytes 1000]
 
-At most 10 CPU seconds per GB tailed, 16 per GB of unpacked ALB records, 1 % of a core for the idle files, 100 MB of memory: exit status 1
-where that is not so.
+At most 10 CPU seconds per GB tailed, 16 per GB of unpacked ALB records, 20 of flow records, 1 % of a core for the idle files, 100 MB of
+memory, three downloads per event, less state than events: exit status 1 where that is not so.
 """
 
 import argparse
@@ -20,7 +20,9 @@ import sys
 import tempfile
 import time
 
-TAIL_SECONDS, ALB_SECONDS, IDLE_PERCENT, MEMORY_MB = 10, 16, 1, 100
+import ship_cloudwatch
+
+TAIL_SECONDS, ALB_SECONDS, FLOW_SECONDS, IDLE_PERCENT, MEMORY_MB = 10, 16, 20, 1, 100
 # As often as all files are looked at though nothing tells of them.
 IDLE_PERIOD = 60
 
@@ -63,6 +65,15 @@ def alb_lines(generator):
                % (generator.randrange(10**6), generator.randrange(256), generator.randrange(65536), generator.randrange(256),
                   generator.randrange(1000), generator.randrange(2000), generator.randrange(10**6), generator.randrange(10**5),
                   generator.randrange(50), generator.getrandbits(32), generator.getrandbits(96), generator.getrandbits(128)))
+
+
+def flow_lines(generator):
+    while True:
+        start = 1782900000 + generator.randrange(600)
+        yield ("2 123456789012 eni-%017x 10.0.%d.%d 172.31.%d.%d %d %d 6 %d %d %d %d %s OK\n"
+               % (generator.randrange(40), generator.randrange(256), generator.randrange(256), generator.randrange(256), generator.randrange(256),
+                  generator.randrange(65536), generator.choice([22, 80, 443, 5432]), generator.randrange(500), generator.randrange(10**6), start,
+                  start + 60, generator.choice(["ACCEPT"] * 9 + ["REJECT"])))
 
 
 def write(path, lines, size, opener=open):
@@ -153,18 +164,22 @@ def main():
         print("4000 idle files:  %5.2f %% of a core (at most %d), peak %.0f MB" % (percent, IDLE_PERCENT, memory))
         failed |= percent > IDLE_PERCENT or memory > MEMORY_MB
 
-        packed = os.path.join(folder, "1_elasticloadbalancing_eu-central-1_app.web.50_20260701T1005Z_1.2.3.4_x.log.gz")
-        size = write(packed, alb_lines(generator), arguments.megabytes * 10**6, lambda path, mode: gzip.open(path, mode, compresslevel=1))
-        before = resource.getrusage(resource.RUSAGE_CHILDREN)
-        child = subprocess.Popen([arguments.logship, "once", "--target", "http://127.0.0.1:%d" % port.value, packed])
-        memory = 0
-        while child.poll() is None:
-            memory = max(memory, peak(child.pid) if os.path.exists("/proc/%d/status" % child.pid) else 0)
-            time.sleep(0.1)
-        after = resource.getrusage(resource.RUSAGE_CHILDREN)
-        seconds = (after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime) * 1e9 / size
-        print("ALB, gzip  %4d MB: %5.2f CPU s/GB (at most %d), peak %.0f MB" % (size / 1e6, seconds, ALB_SECONDS, memory))
-        failed |= seconds > ALB_SECONDS or memory > MEMORY_MB or child.returncode != 0
+        for title, name, lines, limit in [
+                ("ALB, gzip", "1_elasticloadbalancing_eu-central-1_app.web.50_20260701T1005Z_1.2.3.4_x.log.gz", alb_lines, ALB_SECONDS),
+                ("VPC, gzip", "123456789012_vpcflowlogs_eu-central-1_fl-1_20260701T1005Z_x.log.gz", flow_lines, FLOW_SECONDS)]:
+            packed = os.path.join(folder, name)
+            size = write(packed, lines(generator), arguments.megabytes * 10**6, lambda path, mode: gzip.open(path, mode, compresslevel=1))
+            before = resource.getrusage(resource.RUSAGE_CHILDREN)
+            child = subprocess.Popen([arguments.logship, "once", "--target", "http://127.0.0.1:%d" % port.value, packed])
+            memory = 0
+            while child.poll() is None:
+                memory = max(memory, peak(child.pid) if os.path.exists("/proc/%d/status" % child.pid) else 0)
+                time.sleep(0.1)
+            after = resource.getrusage(resource.RUSAGE_CHILDREN)
+            seconds = (after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime) * 1e9 / size
+            print("%-10s %4d MB: %5.2f CPU s/GB (at most %d), peak %.0f MB" % (title, size / 1e6, seconds, limit, memory))
+            failed |= seconds > limit or memory > MEMORY_MB or child.returncode != 0
+    failed |= not ship_cloudwatch.measure(arguments.logship, "http://127.0.0.1:%d" % port.value)
     server.terminate()
     sys.exit(1 if failed else 0)
 

@@ -121,7 +121,7 @@ def lint(root: Path, files: Sequence[str], exempt: Collection[str], tools: str) 
 
 
 def install_tools() -> str:
-    result = subprocess.run([ROOT / "scripts/setup/lint-tools"], stdout=subprocess.PIPE, text=True)
+    result = subprocess.run([ROOT / "scripts/setup/conda-tools", "lint-tools"], stdout=subprocess.PIPE, text=True)
     if result.returncode != 0:
         sys.exit(result.returncode)
     return result.stdout.strip()

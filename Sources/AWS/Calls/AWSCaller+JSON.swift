@@ -9,7 +9,7 @@ extension AWSCaller {
     ///   - place: for messages: the queue, the log group.
     func perform(
         _ target: String, _ version: String, on place: String, at endpoint: Endpoint, _ members: [(name: String, value: JSONValue)],
-        timeoutSeconds: Double? = nil
+        timeoutSeconds: Double? = nil, onResponse: (HTTPResponse) -> Void = { _ in }
     ) throws(AWSError) -> JSONValue {
         let what = "\(target.split(separator: ".").last ?? "") \(place)"
         var call = Call(what: what, method: .post, endpoint: endpoint, region: options.region, path: "/")
@@ -17,6 +17,7 @@ extension AWSCaller {
         call.body = Array(JSONValue.members(members).text.utf8)
         call.timeoutSeconds = timeoutSeconds
         let answer = try send(call, bodyMax: 32 << 20)
+        onResponse(answer)
         if answer.body.isEmpty { return .members([]) }
         do { return try JSONValue(parsing: answer.body) } catch { throw AWSError(.badAnswer, "\(what): \(error)") }
     }

@@ -1,3 +1,4 @@
+import HTTPTransport
 import LogModel
 
 /// Log groups of CloudWatch Logs. Safe to share; every call blocks.
@@ -21,6 +22,8 @@ public final class LogsClient: Sendable {
         public var events: [Event]
         /// Names the next page, which there may be though this one is empty; nil: this was the last.
         public var next: String?
+        /// AWS' clock, if the response has a `Date` header.
+        public var date: Timestamp?
     }
 
     public struct Group: Equatable, Sendable {
@@ -60,14 +63,17 @@ public final class LogsClient: Sendable {
         if let to { members.append(("endTime", .number("\(to)"))) }
         if let pattern { members.append(("filterPattern", .text(pattern))) }
         if let page { members.append(("nextToken", .text(page))) }
-        let answer = try perform("FilterLogEvents", on: group, members)
+        var date: Timestamp?
+        let answer = try caller.perform("Logs_20140328.FilterLogEvents", "1.1", on: group, at: endpoint, members) {
+            date = $0.headers["date"].flatMap(AmazonTime.parse(http:))
+        }
         let events = (answer["events"]?.array ?? []).compactMap { event -> Event? in
             guard let time = event["timestamp"]?.integer, let message = event["message"]?.string else { return nil }
             return Event(
                 identifier: event["eventId"]?.string ?? "", stream: event["logStreamName"]?.string ?? "", milliseconds: time,
                 ingested: event["ingestionTime"]?.integer ?? time, message: message)
         }
-        return Page(events: events, next: answer["nextToken"]?.string)
+        return Page(events: events, next: answer["nextToken"]?.string, date: date)
     }
 
     /// Groups whose names begin so.
@@ -77,7 +83,7 @@ public final class LogsClient: Sendable {
         repeat {
             var members: [(name: String, value: JSONValue)] = prefix.isEmpty ? [] : [("logGroupNamePrefix", .text(prefix))]
             if let page { members.append(("nextToken", .text(page))) }
-            let answer = try perform("DescribeLogGroups", on: "\(prefix)*", members)
+            let answer = try caller.perform("Logs_20140328.DescribeLogGroups", "1.1", on: "\(prefix)*", at: endpoint, members)
             for group in answer["logGroups"]?.array ?? [] {
                 guard let name = group["logGroupName"]?.string else { continue }
                 groups.append(Group(name: name, resource: group["logGroupArn"]?.string ?? group["arn"]?.string ?? ""))
@@ -85,10 +91,5 @@ public final class LogsClient: Sendable {
             page = answer["nextToken"]?.string
         } while page != nil
         return groups
-    }
-
-    private func perform(_ operation: String, on group: String, _ members: [(name: String, value: JSONValue)]) throws(AWSError) -> JSONValue
-    {
-        try caller.perform("Logs_20140328.\(operation)", "1.1", on: group, at: endpoint, members)
     }
 }

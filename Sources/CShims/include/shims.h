@@ -143,6 +143,11 @@ void shim_tls_end(shim_tls *);
 size_t shim_tls_sealed(shim_tls *);
 size_t shim_tls_take(shim_tls *, void *out, size_t capacity);
 
+// From now on, this thread reads zeros where a mapped file was truncated, instead of ending the process with SIGBUS.
+void shim_guard_mapped_files(void);
+// Whether that has happened since the last call.
+bool shim_take_mapped_file_fault(void);
+
 // ---- exchange.c: libcurl easy, one blocking request whose answer comes in parts
 // `own`, or what SSL_CERT_FILE names: libcurl knows one path, set when it was built; a package that brings its own has others.
 const char *_Nullable shim_ca_file(const char *_Nullable own);
@@ -160,6 +165,7 @@ typedef struct {
     const char *_Nullable cert_file;
     const char *_Nullable key_file;
     const char *_Nullable proxy;                           // a URL; NULL: what the environment says
+    const char *_Nullable unix_socket;                     // the path to connect to, instead of the URL's host
     const char *_Nullable pinned_key;                      // "sha256//BASE64"; it replaces the verification of the certificate
     bool skip_verify;
     bool no_proxy;                                         // whatever the environment says of proxies

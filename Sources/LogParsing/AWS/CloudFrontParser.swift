@@ -24,13 +24,12 @@ struct CloudFrontParser: Sendable {
 
     mutating func parse(_ line: UnsafeRawBufferPointer, into record: inout Record) -> LineOutcome {
         guard let first = line.first(where: { $0 != 0x20 && $0 != 0x09 }) else { return .dropped(reason: "empty") }
-        if first == UInt8(ascii: "#") {
+        if line.isDirective {
             if line.starts(with: "#Fields:".utf8) { readHeader(UnsafeRawBufferPointer(rebasing: line[8...])) }
             return .dropped(reason: "directive")
         }
         if record.labels.index(of: "job") == nil { record.labels.append("job", "aws_cloudfront") }
         if first == UInt8(ascii: "{") { return json(line, into: &record) }
-        if line.starts(with: "PAR1".utf8) { return unparsed(line, "this is Parquet: let CloudFront write JSON or w3c", &record) }
         return columns(line, into: &record)
     }
 
@@ -71,7 +70,7 @@ struct CloudFrontParser: Sendable {
             add(roles[index], text, to: &record.metadata)
         }
         if let own = time ?? dateTime() { record.time = own } else { return timeless(line, &record) }
-        addStatusClass(&record)
+        record.addLevel(labelsStatusClass: options.labelsStatusClass)
         if options.line == .raw { rawLine(line, &record) } else { render(line, &record) }
         return .record
     }
@@ -148,13 +147,6 @@ struct CloudFrontParser: Sendable {
         return twice
     }
 
-    private func addStatusClass(_ record: inout Record) {
-        guard options.labelsStatusClass, let first = record.metadata.valueBytes(of: "status")?.first, first > 0x30, first < 0x36 else {
-            return
-        }
-        record.labels.append("status_class", [first, UInt8(ascii: "x"), UInt8(ascii: "x")])
-    }
-
     // MARK: Lines
 
     private func rawLine(_ line: UnsafeRawBufferPointer, _ record: inout Record) {
@@ -220,7 +212,7 @@ struct CloudFrontParser: Sendable {
             return timeless(line, &record)
         }
         record.time = own
-        addStatusClass(&record)
+        record.addLevel(labelsStatusClass: options.labelsStatusClass)
         if writes {
             rendering.end(&rendered)
             record.line.append(contentsOf: rendered)

@@ -11,15 +11,23 @@ struct LoadBalancerParser: Sendable {
 
     init(_ options: RecordOptions) { self.options = options }
 
-    /// Whether a line may be one of these.
+    /// Whether a line has all the marks of a record, including a known type.
     static func looksRight(_ line: UnsafeRawBufferPointer) -> Bool {
         var columns = SpacedColumns()
-        return columns.split(line) && layout(line, columns) != nil
+        guard columns.split(line), let layout = layout(line, columns), columns.count >= layout.countMin else { return false }
+        func starts(_ index: Int, _ text: String) -> Bool { line[columns.ranges[index]].starts(with: text.utf8) }
+        let hasType = ["http", "h2", "h3", "grpc", "ws"].contains { starts(0, $0) } && columns.ranges[0].count <= 5
+        return switch layout {
+        case .application: hasType && starts(2, "app/")
+        case .network: starts(3, "net/")
+        case .health: hasType
+        case .classic, .connection: true
+        }
     }
 
     mutating func parse(_ line: UnsafeRawBufferPointer, into record: inout Record) -> LineOutcome {
         guard let first = line.first(where: { $0 != 0x20 && $0 != 0x09 }) else { return .dropped(reason: "empty") }
-        if first == UInt8(ascii: "#") {
+        if line.isDirective {
             readHeader(line)
             return .dropped(reason: "directive")
         }
@@ -29,7 +37,7 @@ struct LoadBalancerParser: Sendable {
         if lastLabels.map({ $0.before == labels }) != true, labels.index(of: "job") == nil { record.labels.append("job", "aws_alb") }
         guard columns.split(line) else { return unparsed(line, "a quote does not end", &record) }
         guard let layout = Self.layout(line, columns) else {
-            return unparsed(line, "no record of a load balancer: it begins neither with a type and a time nor with a time", &record)
+            return unparsed(line, "no record of a load balancer: the first columns do not fit", &record)
         }
         guard columns.count >= layout.countMin else {
             return unparsed(line, "\(columns.count) columns, at least \(layout.countMin) are needed", &record)
@@ -47,10 +55,14 @@ struct LoadBalancerParser: Sendable {
         func part(_ index: Int) -> UnsafeRawBufferPointer { UnsafeRawBufferPointer(rebasing: line[columns.ranges[index]]) }
         let first = part(0)
         if let digit = first.first, TimeText.isDigit(digit), TimeText.iso(first) != nil {
-            // The second is an address, or a name; names have no colon and are no four numbers.
-            let second = part(1)
-            let isAddress = second.contains(UInt8(ascii: ":")) || second.allSatisfy { TimeText.isDigit($0) || $0 == UInt8(ascii: ".") }
-            return isAddress ? .connection : .classic
+            // Many application logs begin with a time, too.
+            func isNumber(_ index: Int) -> Bool { part(index).allSatisfy { TimeText.isDigit($0) || $0 == 0x2E || $0 == 0x2D } }
+            func isAddress(_ index: Int) -> Bool {
+                part(index).contains { $0 == 0x2E || $0 == 0x3A }
+                    && part(index).allSatisfy { TimeText.isDigit($0) || ($0 | 0x20) &- 0x61 < 6 || ".:[]".utf8.contains($0) }
+            }
+            if isAddress(1) { return isNumber(2) && isNumber(3) ? .connection : nil }
+            return columns.count > 10 && isAddress(2) && (4...10).allSatisfy(isNumber) ? .classic : nil
         }
         if first.elementsEqual("tls".utf8), TimeText.iso(part(2)) != nil { return .network }
         guard TimeText.iso(part(1)) != nil else { return nil }
@@ -103,9 +115,7 @@ struct LoadBalancerParser: Sendable {
             }
         }
         if let column = layout.requestColumn, column < columns.count { RequestText(part(line, column)).fill(&record.metadata) }
-        if options.labelsStatusClass, let first = record.metadata.valueBytes(of: "status")?.first, first > 0x30, first < 0x36 {
-            record.labels.append("status_class", [first, UInt8(ascii: "x"), UInt8(ascii: "x")])
-        }
+        if layout.requestColumn != nil { record.addLevel(labelsStatusClass: options.labelsStatusClass) }
     }
 
     mutating func label(_ layout: LoadBalancerLayout, _ line: UnsafeRawBufferPointer, _ before: Fields, _ record: inout Record) {

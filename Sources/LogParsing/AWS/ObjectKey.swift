@@ -17,7 +17,7 @@ public struct ObjectKey: Equatable, Sendable {
     public init(_ key: String) {
         let name = key.split(separator: "/").last.map(String.init) ?? ""
         if name == "ELBAccessLogTestFile" { skipReason = "test_file" }
-        if name.contains("_CloudTrail-Digest_") || name.contains("_CloudTrail-Insight_") { skipReason = "digest" }
+        if name.contains("_CloudTrail-Digest_") { skipReason = "digest" }
         loadBalancer(name)
         if format == nil { service(name) }
         if format == nil { cloudFront(name) }
@@ -51,8 +51,8 @@ public struct ObjectKey: Equatable, Sendable {
         case "vpcflowlogs": format = .vpcFlow
         case "waflogs":
             format = .waf
-            labels.append(Label("web_acl", String(parts[3])))
-        case "CloudTrail": format = .cloudTrail
+            labels.append(Label("web_acl", parts[3..<max(4, parts.count - 2)].joined(separator: "_")))
+        case "CloudTrail", "CloudTrail-Insight", "CloudTrail-Aggregated": format = .cloudTrail
         default: return
         }
         labels += [Label("account_id", String(parts[0])), Label("region", String(parts[2]))]

@@ -1,27 +1,17 @@
 import LogModel
 
-/// Reads records of further services of AWS: VPC flow logs, S3's access logs, WAF, CloudTrail. Each is an entry at its own time.
+/// Reads records of further services of AWS: S3's access logs, WAF, CloudTrail. Each is an entry at its own time.
 struct ServiceRecords: Sendable {
     private let options: RecordOptions
     private let format: LineFormat
-    /// Of VPC flow logs, whose first line names the columns.
-    private var names = [
-        "version", "account-id", "interface-id", "srcaddr", "dstaddr", "srcport", "dstport", "protocol", "packets", "bytes", "start", "end",
-        "action", "log-status",
-    ]
 
     init(_ format: LineFormat, _ options: RecordOptions) { (self.format, self.options) = (format, options) }
 
-    mutating func parse(_ line: UnsafeRawBufferPointer, into record: inout Record) -> LineOutcome {
+    func parse(_ line: UnsafeRawBufferPointer, into record: inout Record) -> LineOutcome {
         if line.allSatisfy({ $0 <= 0x20 }) { return .dropped(reason: "empty") }
-        if format == .vpcFlow, line.starts(with: "version ".utf8) || line.starts(with: "account-id ".utf8) {
-            names = line.split(separator: 0x20).map { String(decoding: $0, as: UTF8.self) }
-            return .dropped(reason: "directive")
-        }
         record.line.append(contentsOf: line)
         let fault: String?
         switch format {
-        case .vpcFlow: fault = flow(line, &record)
         case .s3Access: fault = access(line, &record)
         case .waf: fault = json(line, &record, job: "aws_waf", time: "timestamp", Self.wafNames)
         default: fault = json(line, &record, job: "aws_cloudtrail", time: "eventTime", Self.trailNames)
@@ -42,27 +32,7 @@ struct ServiceRecords: Sendable {
     private func add(_ record: inout Record, _ name: String, _ value: some Collection<UInt8>) {
         if value.isEmpty || value.elementsEqual("-".utf8) { return }
         let text = Array(value.prefix(options.textBytesMax))
-        record.metadata.set(name, ["client_ip", "srcaddr", "dstaddr"].contains(name) ? options.clientIP.masked(text) : text)
-    }
-
-    // MARK: VPC flow logs
-
-    /// `2 123456789010 eni-1235b8ca 172.31.16.139 172.31.16.21 20641 22 6 20 4249 1418530010 1418530070 ACCEPT OK`
-    private func flow(_ line: UnsafeRawBufferPointer, _ record: inout Record) -> String? {
-        let words = line.split(separator: 0x20)
-        guard words.count == names.count else { return "\(words.count) columns, \(names.count) were named" }
-        var time: Timestamp?
-        for (name, word) in zip(names, words) {
-            switch name {
-            case "start": time = TimeText.epoch(UnsafeRawBufferPointer(rebasing: word))
-            case "version", "account-id", "end", "log-status": break
-            default: add(&record, LabelName.sanitized(name), word)
-            }
-        }
-        label(&record, "job", "aws_vpc_flow".utf8)
-        guard let time else { return "there is no column `start`" }
-        record.time = time
-        return nil
+        record.metadata.set(name, name == "client_ip" ? options.clientIP.masked(text) : text)
     }
 
     // MARK: S3's access logs
@@ -84,7 +54,15 @@ struct ServiceRecords: Sendable {
         label(&record, "job", "aws_s3_access".utf8)
         label(&record, "bucket", line[columns[1]])
         for (index, name) in Self.accessNames where index < columns.count { add(&record, name, line[columns[index]]) }
+        record.addLevel(labelsStatusClass: false)
         return nil
+    }
+
+    /// Whether a line begins with a canonical user ID, a bucket and a time in brackets.
+    static func isAccessRecord(_ line: UnsafeRawBufferPointer) -> Bool {
+        guard line.count > 100, line[64] == 0x20, line[..<64].allSatisfy({ TimeText.isDigit($0) || $0 &- 0x61 < 6 }) else { return false }
+        let columns = accessColumns(line)
+        return columns.count >= 10 && bracketTime(UnsafeRawBufferPointer(rebasing: line[columns[2]])) != nil
     }
 
     /// Apart by spaces, but for those in quotes and brackets.

@@ -25,16 +25,23 @@ public struct ContainerLines: Sendable {
     private var ready: [Part] = []
     private let lineBytesMax: Int
 
-    public init(lineBytesMax: Int) { self.lineBytesMax = lineBytesMax }
+    private let isStage: Bool
+    /// Parts that were appended to an earlier part so far.
+    public private(set) var joinedCount = 0
+
+    /// - Parameter isStage: extracts Promtail's values, and does not mark a line in another format with `parse_error`.
+    public init(lineBytesMax: Int, isStage: Bool = false) { (self.lineBytesMax, self.isStage) = (lineBytesMax, isStage) }
+
+    public var heldCount: Int { parts.count + ready.count }
 
     /// Where the earliest part that waits for its end begins.
     public var heldStart: Int64? { parts.isEmpty && ready.isEmpty ? nil : (parts + ready).map(\.start).min() }
 
     /// Whether a record is ready besides the one that was given out.
-    var hasMore: Bool { !ready.isEmpty }
+    public var hasMore: Bool { !ready.isEmpty }
 
     /// Gives out a record that is ready, or one that still waits for its end; false when there is none.
-    mutating func takeHeld(into record: inout Record, all: Bool) -> Bool {
+    public mutating func takeHeld(into record: inout Record, all: Bool) -> Bool {
         guard let part = !ready.isEmpty ? ready.removeFirst() : all && !parts.isEmpty ? parts.removeFirst() : nil else { return false }
         record.line.append(contentsOf: part.line)
         record.start = part.start
@@ -53,7 +60,16 @@ public struct ContainerLines: Sendable {
         let rest = line[(second + 1)...]
         let tagsEnd = rest.firstIndex(of: 0x20) ?? line.count
         guard Self.isStream(stream), tagsEnd > second + 1 else { return unparsed(line, "not CRI: the stream is stdout or stderr", &record) }
-        let isPart = line[second + 1] == UInt8(ascii: "P") && (tagsEnd == second + 2 || line[second + 2] == UInt8(ascii: ":"))
+        let isPart = line[second + 1] == UInt8(ascii: "P")
+        // Older runtimes write no tags, so this may be the first word of the message.
+        guard isPart || line[second + 1] == UInt8(ascii: "F"), tagsEnd == second + 2 || line[second + 2] == UInt8(ascii: ":") else {
+            return unparsed(line, "not CRI: the stream is not followed by the tag P or F", &record)
+        }
+        if isStage {
+            record.extracted.set("time", line[..<first])
+            record.extracted.set("stream", stream)
+            record.extracted.set("flags", line[second + 1..<tagsEnd])
+        }
         let text = UnsafeRawBufferPointer(rebasing: line[min(tagsEnd + 1, line.count)...])
         return join(stream, text, time, endsLine: !isPart, patience: text.count < 8 << 10 ? Self.second : 60 * Self.second, into: &record)
     }
@@ -62,35 +78,42 @@ public struct ContainerLines: Sendable {
     public mutating func docker(_ line: UnsafeRawBufferPointer, into record: inout Record) -> LineOutcome {
         var log: [UInt8]?
         var stream: [UInt8] = []
-        var time: Timestamp?
+        var timeText: [UInt8] = []
         var attributes = Fields()
         var members = JSONFields(line)
         while let member = members.next() {
             switch member.key {
             case "log": log = member.text
             case "stream": stream = member.text ?? []
-            case "time": time = member.text.flatMap { $0.withUnsafeBytes { TimeText.iso($0) } }
+            case "time": timeText = member.text ?? []
             case "attrs":
                 var inner = JSONFields(UnsafeRawBufferPointer(rebasing: line[member.range]))
                 while let pair = inner.next() { if let text = pair.text { attributes.set(LabelName.sanitized(pair.key), text) } }
             default: break
             }
         }
-        guard members.isComplete, var log, stream.withUnsafeBytes({ Self.isStream($0) }) else {
+        guard members.isComplete, let log, stream.withUnsafeBytes({ Self.isStream($0) }) else {
             return unparsed(line, "not Docker's json-file: an object with log, stream and time", &record)
         }
-        let endsLine = log.last == 0x0A
-        if endsLine { log.removeLast() }
-        let outcome = stream.withUnsafeBytes { stream in
-            // Docker cuts at 16 KiB. What is shorter and has no line feed is all that the container said.
-            log.withUnsafeBytes {
-                join(
-                    stream, $0, time, endsLine: endsLine, patience: $0.count < 16 << 10 ? Self.second / 200 : 60 * Self.second,
-                    into: &record)
-            }
+        if isStage {
+            record.extracted.set("stream", stream)
+            record.extracted.set("timestamp", timeText)
         }
+        let time = timeText.withUnsafeBytes { TimeText.iso($0) }
+        let outcome = stream.withUnsafeBytes { stream in log.withUnsafeBytes { docker(message: $0, stream, time, into: &record) } }
         if outcome == .record { record.metadata.merge(attributes) }
         return outcome
+    }
+
+    /// One of Docker's messages, from a file or the Engine API.
+    public mutating func docker(
+        message: UnsafeRawBufferPointer, _ stream: UnsafeRawBufferPointer, _ time: Timestamp?, into record: inout Record
+    ) -> LineOutcome {
+        let endsLine = message.last == 0x0A
+        let text = UnsafeRawBufferPointer(rebasing: message.dropLast(endsLine ? 1 : 0))
+        // Docker cuts at 16 KiB. What is shorter and has no line feed is all that the container said.
+        let patience = text.count < 16 << 10 ? Self.second / 200 : 60 * Self.second
+        return join(stream, text, time, endsLine: endsLine, patience: patience, into: &record)
     }
 
     private static let second = Timestamp.nanosecondsPerSecond
@@ -104,6 +127,7 @@ public struct ContainerLines: Sendable {
             ready.append(parts.remove(at: index))
             held = nil
         }
+        if held != nil { joinedCount += 1 }
         if !endsLine {
             let index = held ?? parts.count
             if held == nil { parts.append(Part(stream: Array(stream), time: time, start: record.start, patience: patience)) }
@@ -127,7 +151,7 @@ public struct ContainerLines: Sendable {
 
     private func unparsed(_ line: UnsafeRawBufferPointer, _ reason: String, _ record: inout Record) -> LineOutcome {
         record.line.append(contentsOf: line)
-        record.metadata.append("parse_error", reason)
+        if !isStage { record.metadata.append("parse_error", reason) }
         return .unparsed(reason: reason)
     }
 

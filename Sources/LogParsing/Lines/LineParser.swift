@@ -7,7 +7,10 @@ public struct LineParser: Sendable {
     private var container: ContainerLines
     private var elb: LoadBalancerParser
     private var cloudFront: CloudFrontParser
-    private var service: ServiceRecords?
+    private var flowLog: FlowLogParser?
+    private var realtime: CloudFrontParser?
+    /// Whether the last record has an identifier, by which it differs from every other.
+    public private(set) var isIdentified = false
     /// What `auto` has found out.
     private var found: LineFormat?
 
@@ -17,7 +20,7 @@ public struct LineParser: Sendable {
         self.options = options
         container = ContainerLines(lineBytesMax: lineBytesMax)
         elb = LoadBalancerParser(options)
-        cloudFront = CloudFrontParser(options, isRealtime: format == .cloudfrontRealtime)
+        cloudFront = CloudFrontParser(options, isRealtime: false)
         if format == .auto { found = ObjectKey(key).format }
     }
 
@@ -33,6 +36,9 @@ public struct LineParser: Sendable {
     /// Reads a line into a record that is empty but for labels and a time to fall back on.
     public mutating func parse(_ line: UnsafeRawBufferPointer, into record: inout Record) -> LineOutcome {
         let outcome = read(line, into: &record)
+        isIdentified = outcome == .record && hasIdentifier(record)
+        // Such a record keeps its time to the nanosecond.
+        if isIdentified { record.givenTime = record.time }
         if options.clientIP != .keep {
             // An address that is to be masked never leaves, whatever the line is.
             if case .unparsed = outcome { record.line = options.clientIP.masked(record.line) }
@@ -51,53 +57,57 @@ public struct LineParser: Sendable {
         case .cri: return container.cri(line, into: &record)
         case .docker: return container.docker(line, into: &record)
         case .syslog: return SyslogParser(usesMessageTime: true).parse(line, into: &record, now: record.time)
-        case .elb: return unique(elb.parse(line, into: &record), &record)
-        case .cloudfront, .cloudfrontRealtime: return unique(cloudFront.parse(line, into: &record), &record)
-        case let other:
-            var parser = service ?? ServiceRecords(other, options)
-            let outcome = parser.parse(line, into: &record)
-            service = parser
-            return unique(outcome, &record)
+        case .elb: return elb.parse(line, into: &record)
+        case .cloudfront: return cloudFront.parse(line, into: &record)
+        case .cloudfrontRealtime:
+            if realtime == nil { realtime = CloudFrontParser(options, isRealtime: true) }
+            return realtime!.parse(line, into: &record)
+        case .vpcFlow:
+            if flowLog == nil { flowLog = FlowLogParser(options) }
+            return flowLog!.parse(line, into: &record)
+        case let other: return ServiceRecords(other, options).parse(line, into: &record)
         }
     }
 
-    /// Whether the lines are records of AWS: each has an identifier and is different from every other.
-    public var isOfAWS: Bool { (found ?? format).isOfAWS }
-
-    /// Such a record keeps its own time to the nanosecond.
-    private func unique(_ outcome: LineOutcome, _ record: inout Record) -> LineOutcome {
-        record.givenTime = record.time
-        return outcome
+    /// Users choose the columns of CloudFront and flow logs, and may leave out those that identify a record.
+    private func hasIdentifier(_ record: Record) -> Bool {
+        switch current {
+        case .cloudfront, .cloudfrontRealtime: record.metadata.index(of: "request_id") != nil
+        case .vpcFlow: flowLog?.hasUniqueRecords == true
+        case let other: other.isOfAWS
+        }
     }
 
-    private static func ofObject(_ line: UnsafeRawBufferPointer) -> LineFormat {
-        if line.contains(bytes: "x-edge-location") { return .cloudfront }
-        if line.contains(bytes: "\"elb\"") || line.contains(bytes: "\"target_group_id\"") { return .elb }
-        return line.contains(bytes: "\"terminatingRuleId\"") && line.contains(bytes: "\"httpRequest\"") ? .waf : .raw
+    /// The configured or detected format; `auto` until it is known.
+    public var current: LineFormat { found ?? format }
+
+    /// Detects the format from the first bytes of a text.
+    ///
+    /// - Parameter isResumed: parsing continues in the middle, so the header is read from `head`.
+    public mutating func prepare(head: [UInt8], isResumed: Bool = false) {
+        head.withUnsafeBytes { head in
+            var record = Record()
+            for var line in head.split(separator: 0x0A, maxSplits: 3, omittingEmptySubsequences: false).dropLast() {
+                if line.last == 0x0D { line = line.dropLast() }
+                if line.starts(with: [0xEF, 0xBB, 0xBF]) { line = line.dropFirst(3) }
+                let line = UnsafeRawBufferPointer(rebasing: line)
+                if format == .auto { _ = decided(line) }
+                if isResumed && current.isOfAWS { _ = read(line, into: &record) }
+            }
+        }
     }
 
-    /// What the key told, or the configuration.
-    public var isList: Bool { (found ?? format) == .cloudTrail }
+    /// Parses a message that may have any format, whatever the one before had, and is never a header.
+    public mutating func parse(event: UnsafeRawBufferPointer, into record: inout Record) -> LineOutcome {
+        if format == .auto { found = FormatEvidence.format(ofRecord: event, fields: options.fields) ?? .raw }
+        return parse(event, into: &record)
+    }
 
-    /// The first line decides where the key did not.
+    /// The first line with content decides, where the key did not.
     private mutating func decided(_ line: UnsafeRawBufferPointer) -> LineFormat {
         if let found { return found }
-        let format: LineFormat
-        if line.starts(with: "#Fields".utf8) {
-            format = line.contains(bytes: " elb") || line.contains(bytes: "target_group") ? .elb : .cloudfront
-        } else if line.starts(with: "#Version".utf8) {
-            // The next line tells more.
-            return .cloudfront
-        } else if CloudFrontParser.looksPlain(line) {
-            format = .cloudfront
-        } else if LoadBalancerParser.looksRight(line) {
-            format = .elb
-        } else if line.starts(with: "version account-id ".utf8) {
-            format = .vpcFlow
-        } else {
-            format = line.first == UInt8(ascii: "{") ? Self.ofObject(line) : .raw
-        }
-        found = format
-        return format
+        if line.isEmpty || line.starts(with: "#Version:".utf8) { return .raw }
+        found = FormatEvidence.format(ofHeader: line) ?? FormatEvidence.format(ofRecord: line, fields: options.fields) ?? .raw
+        return current
     }
 }

@@ -62,8 +62,13 @@ public struct Fields: Equatable, Sendable {
     /// Adds a pair whose name is known when the program is built.
     @inline(__always)
     public mutating func append(_ name: StaticString, _ value: UnsafeRawBufferPointer) {
+        append(name: UnsafeRawBufferPointer(start: name.utf8Start, count: name.utf8CodeUnitCount), value)
+    }
+
+    @inline(__always)
+    mutating func append(name: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) {
         let start = bytes.count
-        bytes.append(contentsOf: UnsafeRawBufferPointer(start: name.utf8Start, count: name.utf8CodeUnitCount))
+        bytes.append(contentsOf: name)
         let nameEnd = bytes.count
         bytes.append(contentsOf: value)
         spans.append(Span(start: Int32(start), nameEnd: Int32(nameEnd), end: Int32(bytes.count)))

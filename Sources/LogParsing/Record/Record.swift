@@ -4,6 +4,8 @@ import LogModel
 public struct Record: Sendable {
     /// Which of the source's files, connections or objects it comes from.
     public var slot = 0
+    /// Distinguishes the writers that share a slot: processes, hosts, log streams.
+    public var sender = 0
     /// Where the line begins in its file, and where the next one does: bytes, or a count of lines.
     public var start: Int64 = 0
     public var end: Int64 = 0
@@ -25,6 +27,7 @@ public struct Record: Sendable {
     /// Empties it for the next line.
     public mutating func reset(labels: Fields, time: Timestamp, origin: Fields = Fields()) {
         self.origin = origin
+        sender = 0
         if !tenant.isEmpty { tenant = "" }
         self.time = time
         givenTime = time

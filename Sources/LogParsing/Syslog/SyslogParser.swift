@@ -9,7 +9,11 @@ public struct SyslogParser: Sendable {
     private let zoneSeconds: Int
     private let usesMessageTime: Bool
 
-    public init(zoneSeconds: Int = 0, usesMessageTime: Bool = false) {
+    private let extracts: Bool
+
+    /// - Parameter extracts: also provides Promtail's `__syslog_message_*` as extracted values.
+    public init(zoneSeconds: Int = 0, usesMessageTime: Bool = false, extracts: Bool = false) {
+        self.extracts = extracts
         self.zoneSeconds = zoneSeconds
         self.usesMessageTime = usesMessageTime
     }
@@ -22,6 +26,21 @@ public struct SyslogParser: Sendable {
 
     /// - Parameter now: stands in the record already, as the time of receipt; a message's own time replaces it where that is wanted.
     public func parse(_ message: UnsafeRawBufferPointer, into record: inout Record, now: Timestamp) -> LineOutcome {
+        let outcome = read(message, into: &record, now: now)
+        guard extracts else { return outcome }
+        for (ours, name) in [("host", "hostname"), ("proc", "proc_id"), ("msgid", "msg_id")] {
+            if let value = record.metadata[ours] { record.extracted.set("__syslog_message_" + name, value) }
+        }
+        if record.extracted.index(of: "__syslog_message_app_name") == nil, let program = record.labels["app"] {
+            record.extracted.set("__syslog_message_app_name", program)
+        }
+        return outcome
+    }
+
+    private static let promtailSeverities = ["emergency", "alert", "critical", "error", "warning", "notice", "informational", "debug"]
+    private static let promtailFacilities = facilities[..<13] + ["security", "console", "solaris-cron"] + facilities[16...]
+
+    private func read(_ message: UnsafeRawBufferPointer, into record: inout Record, now: Timestamp) -> LineOutcome {
         var text = message
         while let last = text.last, last == 0x0A || last == 0x0D || last == 0 { text = UnsafeRawBufferPointer(rebasing: text.dropLast()) }
         guard let (priority, at) = Self.priority(text) else {
@@ -55,6 +74,9 @@ public struct SyslogParser: Sendable {
     private func label(_ priority: Int, _ record: inout Record) {
         record.labels.set("severity", Self.severities[priority & 7])
         record.labels.set("facility", Self.facilities[priority >> 3])
+        guard extracts else { return }
+        record.extracted.set("__syslog_message_severity", Self.promtailSeverities[priority & 7])
+        record.extracted.set("__syslog_message_facility", Self.promtailFacilities[priority >> 3])
     }
 
     // MARK: RFC 5424
@@ -77,6 +99,7 @@ public struct SyslogParser: Sendable {
             record.metadata.set(name, words[index])
         }
         if !isNil(words[2]) {
+            if extracts { record.extracted.set("__syslog_message_app_name", words[2]) }
             let (program, process) = SyslogHead.program(words[2], 0..<words[2].count)
             if let program { record.labels.set("app", UnsafeRawBufferPointer(rebasing: words[2][program])) }
             if let process, isNil(words[3]) { record.metadata.set("proc", UnsafeRawBufferPointer(rebasing: words[2][process])) }
@@ -95,7 +118,8 @@ public struct SyslogParser: Sendable {
         var at = start
         while at < text.count, text[at] == UInt8(ascii: "[") {
             guard let end = text[at...].firstIndex(where: { $0 == 0x20 || $0 == UInt8(ascii: "]") }) else { return nil }
-            let name = String(decoding: text[at + 1..<end], as: UTF8.self).prefix { $0 != "@" }
+            let identifier = String(decoding: text[at + 1..<end], as: UTF8.self)
+            let name = identifier.prefix { $0 != "@" }
             at = end
             while at < text.count, text[at] == 0x20 {
                 guard let equals = text[at...].firstIndex(of: UInt8(ascii: "=")), equals + 1 < text.count,
@@ -113,6 +137,7 @@ public struct SyslogParser: Sendable {
                 guard at < text.count else { return nil }
                 at += 1
                 record.metadata.set(LabelName.sanitized("sd_\(name)_\(key)"), value)
+                if extracts { record.extracted.set(LabelName.sanitized("__syslog_message_sd_\(identifier)_\(key)"), value) }
             }
             guard at < text.count, text[at] == UInt8(ascii: "]") else { return nil }
             at += 1

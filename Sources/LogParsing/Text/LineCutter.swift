@@ -1,15 +1,9 @@
 import LogModel
 
-#if canImport(Glibc)
-    import Glibc
-#else
-    import Darwin
-#endif
-
 /// Cuts bytes that come in parts into lines; holds one line at most, and of that no more than `lineBytesMax`.
 ///
 /// A line ends with a line feed; one carriage return before it is left out, as are zero bytes before its text. What a line has beyond the
-/// most is not held, only counted.
+/// most is not held, only counted. Carriage returns end lines only where no line feed comes: within `lineBytesMax`, or before a flush.
 public struct LineCutter: Sendable {
     public let encoding: TextEncoding
     public let lineBytesMax: Int
@@ -51,11 +45,20 @@ public struct LineCutter: Sendable {
                 continue
             }
             let rest = UnsafeRawBufferPointer(rebasing: part[at...])
-            guard let feed = memchr(rest.baseAddress!, 0x0A, rest.count) else {
+            let count = rest.index(of: 0x0A) ?? rest.count
+            if heldCount + count > lineBytesMax && heldCount == held.count {
+                let room = UnsafeRawBufferPointer(rebasing: rest[..<(lineBytesMax - heldCount)])
+                if room.index(of: 0x0D) != nil || held.contains(0x0D) {
+                    hold(room)
+                    at += room.count
+                    if !cutAtCarriageReturns(line) { return false }
+                    continue
+                }
+            }
+            if count == rest.count {
                 hold(rest)
                 return true
             }
-            let count = rest.baseAddress!.distance(to: UnsafeRawPointer(feed))
             let start = position
             at += count + 1
             var goesOn: Bool
@@ -75,11 +78,28 @@ public struct LineCutter: Sendable {
 
     /// Gives out the line that has not ended.
     public mutating func flush(line: (_ bytes: UnsafeRawBufferPointer, _ start: Int64, _ end: Int64) -> Bool) {
+        if heldCount == held.count && !encoding.isWide { _ = cutAtCarriageReturns(line) }
         if heldCount == 0 { return }
         let start = position
         position += Int64(heldCount)
         _ = held.withUnsafeBytes { line(encoding.isWide ? $0 : Self.trimmed($0), start, position) }
         forget()
+    }
+
+    private mutating func cutAtCarriageReturns(_ line: (UnsafeRawBufferPointer, Int64, Int64) -> Bool) -> Bool {
+        var (at, goesOn, position) = (0, true, position)
+        held.withUnsafeBytes { bytes in
+            while goesOn, let end = bytes.index(of: 0x0D, from: at) {
+                let start = position
+                position += Int64(end + 1 - at)
+                goesOn = line(UnsafeRawBufferPointer(rebasing: bytes[at..<end]), start, position)
+                at = end + 1
+            }
+        }
+        self.position = position
+        held.removeSubrange(..<at)
+        heldCount = held.count
+        return goesOn
     }
 
     private mutating func takeWide(_ line: (UnsafeRawBufferPointer, Int64, Int64) -> Bool) -> Bool {

@@ -3,129 +3,125 @@ import LogParsing
 import ObjectStores
 import Synchronization
 
-/// All sources and targets of a configuration, while they run.
+/// The running sources and targets of one configuration.
 public final class Agent: Sendable {
-    private let config: ShipConfig
+    public typealias Show = @Sendable (Record) -> Void
+
+    /// State that the sources' threads share with the agent.
+    private final class Control: Sendable {
+        let isStopping = Atomic(false)
+        let isReloading = Atomic(false)
+        let isDelivered = Atomic(false)
+        let threads = Monitor((reading: 0, running: 0))
+    }
+
+    private struct OpenSource: @unchecked Sendable {
+        // Sendable: only the source's thread uses it once that has started.
+        let source: any Source
+        let ledger: Ledger
+    }
+
     public let delivery: Delivery
     public let world: World
-    private let isStopping = Atomic(false)
-    private let isDelivered = Atomic(false)
-    private struct Threads {
-        var reading = 0
-        var running = 0
-        var isAsked = false
-    }
-    private let threads = Monitor(Threads())
+    private let config: ShipConfig
+    private let show: Show?
+    private let resources: SharedResources
+    private let control = Control()
+    private let sources: [OpenSource]
 
-    private let show: (@Sendable (Record) -> Void)?
-    private let handover: Handover
-
-    /// - Parameters:
-    ///   - show: gets each record instead of the targets, and nothing is committed; only for sources whose reading changes nothing.
-    ///   - handover: between the agents of one process.
-    public init(
-        _ config: ShipConfig, world: World = .system, metrics: Metrics = Metrics(), show: (@Sendable (Record) -> Void)? = nil,
-        handover: Handover = Handover()
-    ) throws {
-        self.show = show
-        self.handover = handover
-        self.config = config
-        self.world = world
-        try world.disk.makeDirectory(config.stateFolder)
-        delivery = try Delivery(config.targets, world: world, metrics: metrics)
+    /// Locks the state directory and opens all sources and targets. Nothing is read before ``start()``.
+    ///
+    /// - Parameter show: receives each record instead of the targets, and nothing is committed.
+    public convenience init(_ config: ShipConfig, world: World = .system, metrics: Metrics = Metrics(), show: Show? = nil) throws {
+        try self.init(config, world, metrics, show, SharedResources())
     }
 
-    /// Whether lines can go out.
+    private init(_ config: ShipConfig, _ world: World, _ metrics: Metrics, _ show: Show?, _ resources: SharedResources) throws {
+        (self.config, self.world, self.show, self.resources) = (config, world, show, resources)
+        do {
+            if show == nil { try resources.lock(directory: config.stateFolder, "state_dir", on: world.disk) }
+            let delivery = try Delivery(config.targets, world: world, metrics: metrics, resources: resources)
+            self.delivery = delivery
+            sources = try config.sources.map { [control] source in
+                if show != nil && !source.kind.isReadOnly {
+                    throw ConfigError("source \(source.name): a dry run needs sources whose reading changes nothing, such as files")
+                }
+                var flow = SourceFlow(
+                    source, delivery: delivery, limits: config.batch, lineBytesMax: config.lineBytesMax,
+                    isStopping: { control.isStopping.load(ordering: .acquiring) })
+                flow.show = show
+                let place = SourcePlace(
+                    flow: flow, stateFolder: config.stateFolder, lineBytesMax: config.lineBytesMax,
+                    isDelivered: { control.isDelivered.load(ordering: .acquiring) },
+                    isReloading: { control.isReloading.load(ordering: .acquiring) }, resources: resources)
+                return OpenSource(source: try source.kind.open(place), ledger: flow.batcher.ledger)
+            }
+        } catch {
+            resources.release()
+            throw error
+        }
+    }
+
+    /// Whether every target accepted its last push.
     public var isReady: Bool { delivery.isUp }
 
-    /// Starts every thread.
-    ///
-    /// - Throws: when a source cannot be opened.
-    public func start() throws {
-        let isDelivered: @Sendable () -> Bool = { self.isDelivered.load(ordering: .acquiring) }
-        let runners = try config.sources.map { try runner($0, isDelivered) }
-        handover.close()
-        delivery.adopt(handover.takeUnsent())
+    public func start() {
         delivery.start()
-        threads.change {
-            $0.reading = runners.count
-            $0.running = runners.count
-        }
-        for runner in runners {
-            OwnThread.start {
-                runner.read()
-                self.threads.change { $0.reading -= 1 }
-                runner.finish()
-                self.threads.change { $0.running -= 1 }
+        control.threads.change { $0 = (sources.count, sources.count) }
+        for open in sources {
+            OwnThread.start { [control] in
+                open.source.run()
+                control.threads.change { $0.reading -= 1 }
+                _ = open.ledger.settle(unless: { control.isDelivered.load(ordering: .acquiring) })
+                open.source.finish()
+                control.threads.change { $0.running -= 1 }
             }
         }
     }
 
-    /// Waits until every source has come to its end, or for so long; true when they have.
+    /// Returns whether every source has reached its end within the time.
     public func waitForSources(nanoseconds: Int64? = nil) -> Bool {
-        threads.wait(nanoseconds: nanoseconds) { $0.reading == 0 ? true : nil } ?? false
+        control.threads.wait(nanoseconds: nanoseconds) { $0.reading == 0 ? true : nil } ?? false
     }
 
-    /// Asks ``waitForEnd()`` to return.
-    public func requestStop() { threads.change { $0.isAsked = true } }
-
-    /// Takes it back.
-    public func withdrawStop() { threads.change { $0.isAsked = false } }
-
-    /// Waits for ``requestStop()``, or until every source came to its end by itself.
-    public func waitForEnd() { _ = threads.wait { $0.isAsked || $0.reading == 0 ? true : nil } }
-
-    /// Stops reading, delivers what was read, commits positions.
-    ///
-    /// - Parameter handsOver: whether another agent follows, which gets sockets and what was not delivered.
-    /// - Returns: how many batches were not delivered in time.
+    /// Stops reading, delivers what was read and commits positions. Returns the number of batches that were not delivered in time.
     @discardableResult
-    public func stop(handsOver: Bool = false) -> Int {
-        if handsOver { handover.open() }
-        isStopping.store(true, ordering: .releasing)
-        let seconds = handsOver ? min(config.shutdownSeconds, Self.handoverSeconds) : config.shutdownSeconds
-        let deadline = world.clock.now() + Int64(seconds * 1e9)
-        _ = threads.wait(nanoseconds: Int64(seconds * 1e9)) { $0.reading == 0 ? true : nil }
-        let left = delivery.stop(by: deadline)
-        if handsOver { handover.leave(delivery.unsent) }
-        isDelivered.store(true, ordering: .releasing)
-        _ = threads.wait(nanoseconds: 5 * Timestamp.nanosecondsPerSecond) { $0.running == 0 ? true : nil }
-        return left
+    public func stop() -> Int {
+        halt(within: config.shutdownSeconds)
+        _ = control.threads.wait(nanoseconds: 5 * Timestamp.nanosecondsPerSecond) { $0.running == 0 ? true : nil }
+        resources.release()
+        return delivery.unsentCount
     }
 
-    /// A target that is away is not waited for long when the configuration is read again: that may be why it is.
-    private static let handoverSeconds = 3.0
-
-    private func runner(_ source: SourceOptions, _ isDelivered: @escaping @Sendable () -> Bool) throws -> Runner {
-        if show != nil && !source.kind.isReadOnly {
-            throw ConfigError("source \(source.name): a dry run is for sources whose reading changes nothing, such as files and syslog")
+    /// Returns the agent that runs afterwards, and the error if that still has this configuration.
+    ///
+    /// - Throws: if neither configuration can be started any more.
+    public func reload(_ next: ShipConfig) throws -> (agent: Agent, failure: (any Error)?) {
+        func open(_ config: ShipConfig) throws -> Agent {
+            try Agent(config, world, delivery.metrics, show, SharedResources(sharing: resources))
         }
-        var flow = SourceFlow(
-            source, delivery: delivery, limits: config.batch, lineBytesMax: config.lineBytesMax,
-            isStopping: { self.isStopping.load(ordering: .acquiring) })
-        flow.show = show
-        let ledger = flow.batcher.ledger
-        let place = SourcePlace(
-            flow: flow, stateFolder: config.stateFolder, lineBytesMax: config.lineBytesMax, isDelivered: isDelivered, handover: handover)
-        let opened = Owned(try source.kind.open(place))
-        return Runner(
-            read: { opened.value.run() },
-            finish: {
-                _ = ledger.settle(unless: isDelivered)
-                opened.value.finish()
-            })
+        // A trial opens everything while this agent runs. Its sources have read positions that are about to change, so it is never started.
+        let trial: Agent
+        do { trial = try open(next) } catch { return (self, error) }
+        defer { for claims in [trial.resources, resources] { claims.release() } }
+        control.isReloading.store(true, ordering: .releasing)
+        halt(within: min(config.shutdownSeconds, Self.reloadSeconds))
+        _ = control.threads.wait { $0.running == 0 ? true : nil }
+        var result: (agent: Agent, failure: (any Error)?)
+        do { result = (try open(next), nil) } catch { result = (try open(config), error) }
+        result.agent.delivery.adopt(from: delivery)
+        result.agent.start()
+        return result
     }
 
-    /// What one thread does.
-    private struct Runner: Sendable {
-        var read: @Sendable () -> Void
-        var finish: @Sendable () -> Void
-    }
+    /// A reload does not wait long for a target: its outage may be the reason for the reload.
+    private static let reloadSeconds = 3.0
 
-    /// A source that its own thread alone touches once that has started.
-    private final class Owned: @unchecked Sendable {
-        // Sendable: `value` is handed over before the thread starts and used by it alone.
-        let value: any Source
-        init(_ value: any Source) { self.value = value }
+    private func halt(within seconds: Double) {
+        control.isStopping.store(true, ordering: .releasing)
+        let deadline = world.clock.now() + Int64(seconds * 1e9)
+        _ = waitForSources(nanoseconds: Int64(seconds * 1e9))
+        _ = delivery.stop(by: deadline)
+        control.isDelivered.store(true, ordering: .releasing)
     }
 }

@@ -31,6 +31,7 @@ public final class Backfill {
         flow.show = show
         ledger = flow.batcher.ledger
         isOver = isStopping
+        flow.baseLabels = source.kind.sampleLabels(flow.baseLabels)
         reader = ObjectReader(source.kind.format, flow: flow, lineBytesMax: config.lineBytesMax)
     }
 
@@ -56,7 +57,7 @@ public final class Backfill {
                 if count < 0 && errno == EINTR { continue }
                 if count < 0 { report.failure = "cannot be read: \(String(cString: strerror(errno)))" }
                 if count <= 0 { break }
-                let goesOn = try buffer.withBytes { (bytes) throws(Unpacker.Damage) in
+                let goesOn = try buffer.withBytes { (bytes) throws(ObjectReader.Unreadable) in
                     try reader.take(UnsafeRawBufferPointer(rebasing: bytes[..<count]))
                 }
                 progress(reader.lines.counts.bytes, Int64(info.st_size))
@@ -67,6 +68,7 @@ public final class Backfill {
                 reader.lines.flow.tick()
             }
             if report.failure == nil { try reader.end() }
+            if report.failure == nil && reader.lines.flow.isOver { report.failure = "stopped before its end" }
         } catch { report.failure = "\(error)" }
         let counts = reader.lines.counts
         (report.lines, report.records, report.unparsed, report.dropped) = (counts.lines, counts.records, counts.unparsed, counts.dropped)

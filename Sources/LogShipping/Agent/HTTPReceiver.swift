@@ -7,8 +7,12 @@ import Synchronization
 final class HTTPReceiver: Sendable {
     struct Request: Sendable {
         var method: String
+        /// Without the query.
+        var path: String
         var headers: [String: String]
         var body: [UInt8]
+        /// Whether the client closes the connection afterwards.
+        var isLast: Bool
     }
 
     struct Answer: Sendable {
@@ -20,38 +24,33 @@ final class HTTPReceiver: Sendable {
 
     let port: UInt16
     private let listener: Int32
-    private let open = Atomic(0)
+    private let connections = Mutex<Set<Int32>>([])
+    private let contentType: String
+    private let bodyBytesMax: Int
 
     private static let connectionsMax = 64
     private static let headBytesMax = 16 << 10
-    private static let bodyBytesMax = 64 << 20
     private static let idleSeconds = 120
 
     /// - Parameter answer: called on the connection's thread; may take its time.
-    init(_ address: String, answer: @escaping @Sendable (Request) -> Answer) throws {
+    init(_ address: String, contentType: String, bodyBytesMax: Int, answer: @escaping @Sendable (Request) -> Answer) throws {
         (listener, port) = try Sockets.listen(address, type: Int32(SOCK_STREAM.rawValue))
-        let listener = listener
-        OwnThread.start { [weak self] in
+        (self.contentType, self.bodyBytesMax) = (contentType, bodyBytesMax)
+        OwnThread.start { [self] in
             while true {
                 let connection = accept(listener, nil, nil)
                 if connection < 0 {
-                    if errno == EINTR || errno == ECONNABORTED || errno == EMFILE { continue }
-                    return
-                }
-                guard let server = self else {
+                    if errno == EINVAL { return }
+                    OwnThread.sleep(seconds: 0.05)
+                } else if connections.withLock({ $0.count < Self.connectionsMax && $0.insert(connection).inserted }) {
+                    OwnThread.start { [self] in
+                        serve(connection, answer)
+                        connections.withLock { _ = $0.remove(connection) }
+                        close(connection)
+                    }
+                } else {
+                    send(Answer(503, "{}"), connection, isLast: true)
                     close(connection)
-                    return
-                }
-                if server.open.add(1, ordering: .relaxed).newValue > Self.connectionsMax {
-                    Self.send(Answer(503, "{}"), connection, isLast: true)
-                    close(connection)
-                    server.open.subtract(1, ordering: .relaxed)
-                    continue
-                }
-                OwnThread.start {
-                    Self.serve(connection, answer)
-                    close(connection)
-                    server.open.subtract(1, ordering: .relaxed)
                 }
             }
         }
@@ -59,11 +58,14 @@ final class HTTPReceiver: Sendable {
 
     deinit { close(listener) }
 
-    /// Takes no further connections.
-    func stop() { shutdown(listener, Int32(SHUT_RDWR)) }
+    /// Accepts no more connections or requests. Responses in progress are still sent.
+    func stop() {
+        shutdown(listener, Int32(SHUT_RDWR))
+        connections.withLock { for connection in $0 { shutdown(connection, Int32(SHUT_RD)) } }
+    }
 
-    private static func serve(_ connection: Int32, _ answer: (Request) -> Answer) {
-        var limit = timeval(tv_sec: idleSeconds, tv_usec: 0)
+    private func serve(_ connection: Int32, _ answer: (Request) -> Answer) {
+        var limit = timeval(tv_sec: Self.idleSeconds, tv_usec: 0)
         setsockopt(connection, SOL_SOCKET, SO_RCVTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
         setsockopt(connection, SOL_SOCKET, SO_SNDTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
         var held: [UInt8] = []
@@ -77,7 +79,7 @@ final class HTTPReceiver: Sendable {
             var from = 0
             var end = headEnd(held, &from)
             while end == nil {
-                if held.count > headBytesMax { return send(Answer(431, "{}"), connection, isLast: true) }
+                if held.count > Self.headBytesMax { return send(Answer(431, "{}"), connection, isLast: true) }
                 if !more() { return }
                 end = headEnd(held, &from)
             }
@@ -91,14 +93,14 @@ final class HTTPReceiver: Sendable {
             while held.count < end + length { if !more() { return } }
             request.body = Array(held[end..<end + length])
             held.removeSubrange(..<(end + length))
-            let isLast = request.headers["connection"]?.lowercased() == "close"
+            let isLast = request.isLast
             send(answer(request), connection, isLast: isLast)
             if isLast { return }
         }
     }
 
     /// Behind the blank line; `from` is up to where there is none.
-    private static func headEnd(_ bytes: [UInt8], _ from: inout Int) -> Int? {
+    private func headEnd(_ bytes: [UInt8], _ from: inout Int) -> Int? {
         for at in max(3, from)..<max(3, bytes.count) where bytes[at] == 0x0A && bytes[at - 1] == 0x0D && bytes[at - 2] == 0x0A {
             return at + 1
         }
@@ -106,7 +108,7 @@ final class HTTPReceiver: Sendable {
         return nil
     }
 
-    private static func head(_ bytes: ArraySlice<UInt8>) -> Request? {
+    private func head(_ bytes: ArraySlice<UInt8>) -> Request? {
         let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\r\n")
         guard let words = lines.first?.split(separator: " "), words.count == 3, words[2].hasPrefix("HTTP/1.") else { return nil }
         var headers: [String: String] = [:]
@@ -114,16 +116,18 @@ final class HTTPReceiver: Sendable {
             guard let colon = line.firstIndex(of: ":") else { return nil }
             headers[line[..<colon].lowercased()] = String(line[line.index(after: colon)...].drop { $0 == " " })
         }
-        return Request(method: String(words[0]), headers: headers, body: [])
+        return Request(
+            method: String(words[0]), path: String(words[1].prefix { $0 != "?" }), headers: headers, body: [],
+            isLast: words[2] == "HTTP/1.0" || headers["connection"]?.lowercased() == "close")
     }
 
-    private static func send(_ answer: Answer, _ connection: Int32, isLast: Bool) {
+    private func send(_ answer: Answer, _ connection: Int32, isLast: Bool) {
         sendText(
-            "HTTP/1.1 \(answer.status) \(answer.status == 200 ? "OK" : "No")\r\nContent-Type: application/json\r\n"
+            "HTTP/1.1 \(answer.status) \(answer.status == 200 ? "OK" : "No")\r\nContent-Type: \(contentType)\r\n"
                 + "Content-Length: \(answer.body.utf8.count)\r\n\(isLast ? "Connection: close\r\n" : "")\r\n\(answer.body)", connection)
     }
 
-    private static func sendText(_ text: String, _ connection: Int32) {
+    private func sendText(_ text: String, _ connection: Int32) {
         let bytes = Array(text.utf8)
         var sent = 0
         while sent < bytes.count {

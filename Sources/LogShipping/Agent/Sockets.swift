@@ -16,6 +16,17 @@ enum Sockets {
         return name.hasPrefix("::ffff:") && name.contains(".") ? String(name.dropFirst(7)) : name
     }
 
+    /// The name of an IP address by reverse DNS, or empty. Blocks.
+    static func name(of address: String) -> String {
+        var (hints, found) = (addrinfo(), UnsafeMutablePointer<addrinfo>?.none)
+        hints.ai_flags = AI_NUMERICHOST
+        guard getaddrinfo(address, nil, &hints, &found) == 0, let found else { return "" }
+        defer { freeaddrinfo(found) }
+        var text = [CChar](repeating: 0, count: 1025)
+        guard getnameinfo(found.pointee.ai_addr, found.pointee.ai_addrlen, &text, 1025, nil, 0, NI_NAMEREQD) == 0 else { return "" }
+        return String(decoding: text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
+    }
+
     /// - Parameter address: `127.0.0.1:1514`, `[::]:1514`, `:1514` for all of IPv4.
     /// - Returns: the socket and its port.
     static func listen(_ address: String, type: Int32) throws(ConfigError) -> (descriptor: Int32, port: UInt16) {

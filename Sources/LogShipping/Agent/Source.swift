@@ -1,3 +1,5 @@
+import LogParsing
+
 /// Reads lines from somewhere into a flow, on a thread of its own.
 protocol Source: AnyObject {
     /// Reads until the flow is over, or there is no more.
@@ -29,6 +31,8 @@ protocol SourceType: Sendable {
     var isReadOnly: Bool { get }
     /// Whether it reads again, after a restart, what was not stored.
     var comesAgain: Bool { get }
+    /// The labels of lines that `logship once` and `logship test` read in its place.
+    func sampleLabels(_ labels: Fields) -> Fields
     func open(_ place: SourcePlace) throws -> any Source
 }
 
@@ -36,6 +40,7 @@ extension SourceType {
     mutating func check(_ section: Section) throws(ConfigError) {}
     var isReadOnly: Bool { true }
     var comesAgain: Bool { true }
+    func sampleLabels(_ labels: Fields) -> Fields { labels }
 }
 
 /// What a source gets of the agent.
@@ -46,15 +51,22 @@ struct SourcePlace {
     var lineBytesMax: Int
     /// Whether the delivery has ended: nothing will be stored any more.
     var isDelivered: @Sendable () -> Bool
-    /// What an agent before left, and what is left to the next.
-    var handover = Handover()
+    /// Whether the agent stops for another one, which continues with the shared resources.
+    var isReloading: @Sendable () -> Bool = { false }
+    var resources = SharedResources()
+
+    /// Returns the listener on an address, which may be open from before a reload.
+    func listener<Listener: SharedResource>(_ kind: String, _ address: String, open: () throws -> Listener) throws -> Listener {
+        // Port 0 is another port for each source.
+        try resources.claim("\(kind) on \(address)" + (address.hasSuffix(":0") ? " of \(flow.name)" : ""), open: open)
+    }
 }
 
 /// The list of them.
 enum SourceTypes {
     static let all: [any SourceType.Type] = [
         FileOptions.self, StdinOptions.self, SyslogOptions.self, QueueOptions.self, BucketOptions.self, LambdaOptions.self,
-        LogGroupOptions.self, FirehoseOptions.self, JournalOptions.self,
+        LogGroupOptions.self, FirehoseOptions.self, JournalOptions.self, DockerOptions.self, KubernetesOptions.self,
     ]
 
     static func read<Options: SourceType>(_ type: Options.Type, _ section: Section) throws(ConfigError) -> any SourceType {

@@ -1,108 +1,81 @@
 import AWS
 import LogModel
 
-/// What of a log group is stored. All times are AWS' milliseconds since 1970.
+/// Which events of a log group are stored, and what to request next. Times are milliseconds since 1970.
 ///
-/// An event has two: its own, by which AWS finds it, and that of its arrival, which is later. So each look begins well before the last one
-/// ended, and who arrived when tells old from new:
+/// CloudWatch finds events by their own timestamps, but they may arrive minutes later. So three passes cross each time range, each only
+/// once, and no event is downloaded more than three times:
 ///
-///     ── stored ──┤ settled      those who arrived later and are stored are known by name
-///                 ├── a ── b ── c ──→
-///
-/// A long way back is gone in steps, each of which is stored before the next.
+///     ── complete ──┤ final      look_back and a minute behind the clock
+///                   ├────────┤ second      30 seconds behind, for the usual delays
+///                   ├────────────────┤ first      after the newest event, at every poll
 struct LogGroupProgress: Equatable {
-    /// Whoever arrived before is stored, or was not asked for.
-    private(set) var settled: Int64
-    /// The latest arrival so far.
-    private var newest: Int64
-    /// When those arrived that are stored and came after ``settled``, by identifier.
-    private var seen: [String: Int64] = [:]
-    /// On a long way: up to which of the events' own times all is stored, and what ``settled`` becomes at its end.
-    private var way: Way?
+    enum Pass: CaseIterable { case final, second, first }
 
-    private struct Way: Equatable {
-        var position: Int64
-        var settles: Int64
-        var step = LogGroupProgress.stepMin
-        /// Found in this step, and not to be met again behind it.
-        var passed: [String] = []
+    /// Events that arrived earlier are not wanted, or were stored by a version that recorded arrival times.
+    private let arrivedFrom: Int64
+    /// Where each pass continues.
+    private(set) var final: Int64
+    private var second: Int64
+    private var first: Int64
+    /// The timestamps of the stored events from ``final`` on, by a hash of their ID.
+    private var seen: [UInt64: Int64] = [:]
+    /// The longest range of one request, which adapts to the number of events.
+    private var step = 15 * LogGroupProgress.minute
 
-        var isAtEnd: Bool { position >= settles }
-    }
+    private static let minute: Int64 = 60_000
+    /// An event can be found at most this long after its arrival.
+    private static let indexingDelay = minute
+    private static let secondDelay: Int64 = 30_000
+    private static let stepEvents = 100_000
 
-    /// An event can be found so long after its arrival, at the latest; a clock that is wrong by more cannot sign.
-    private static let settleTime: Int64 = 60_000
-    private static let clockFault: Int64 = 360_000
-    private static let wayMin: Int64 = 3_600_000
-    private static let stepMin: Int64 = 60_000
-    /// A step with fewer events is followed by a longer one.
-    private static let stepEvents = 10_000
+    init(arrivedFrom: Int64, final: Int64) { (self.arrivedFrom, self.final, second, first) = (arrivedFrom, final, final, final) }
 
-    /// - Parameter start: events that arrived before are not wanted.
-    init(start: Int64) { (settled, newest) = (start, start) }
-
-    /// Which of the events' own times to ask for; `to` nil: there is no end.
-    mutating func look(now: Int64, lookBack: Int64) -> (from: Int64, to: Int64?) {
-        if way == nil, now - settled > Self.wayMin + Self.clockFault {
-            way = Way(position: settled - lookBack, settles: now - Self.clockFault)
+    /// The timestamps to request; nil if the pass is not due. Until the final pass has caught up, it is the only one.
+    func range(_ pass: Pass, now: Int64, lookBack: Int64) -> ClosedRange<Int64>? {
+        let complete = Self.complete(at: now, lookBack: lookBack)
+        switch pass {
+        case .final: return complete - final >= Self.minute ? final...min(complete, final + step) - 1 : nil
+        case _ where complete - final >= Self.minute: return nil
+        case .second: return now - second >= 2 * Self.secondDelay ? second...now - Self.secondDelay - 1 : nil
+        case .first: return first <= now ? first...now : nil
         }
-        guard let way else { return (settled - lookBack, nil) }
-        return (way.position, way.isAtEnd ? nil : way.position + way.step - 1)
     }
 
-    /// Whether an event is to be sent, which it is then.
-    mutating func take(_ event: LogsClient.Event) -> Bool {
-        guard event.ingested >= settled else { return false }
-        if event.identifier.isEmpty { return true }
-        guard seen.updateValue(event.ingested, forKey: event.identifier) == nil else { return false }
-        if let way, event.ingested < way.settles { self.way?.passed.append(event.identifier) }
-        return true
+    /// Returns the event's hash if it is new.
+    mutating func take(_ event: LogsClient.Event) -> UInt64? {
+        guard event.ingested >= arrivedFrom else { return nil }
+        let hash = Self.hash(event.identifier.isEmpty ? "\(event.stream) \(event.milliseconds) \(event.message)" : event.identifier)
+        return seen.updateValue(event.milliseconds, forKey: hash) == nil ? hash : nil
     }
 
-    /// All that the look has found is stored.
+    /// Records that all events of a range are stored.
     ///
-    /// - Parameter latest: when the last of them arrived.
-    /// - Returns: whether the next look should follow at once.
-    mutating func finish(found: Int, latest: Int64) -> Bool {
-        defer { newest = max(newest, latest) }
-        guard var way else {
-            // Whoever arrived well before the look before had ended was there in this one.
-            settled = max(settled, newest - Self.settleTime)
-            seen = seen.filter { $0.value >= settled }
-            return false
+    /// - Parameters:
+    ///   - newest: the latest timestamp among the `found` events.
+    ///   - complete: by AWS' clock, no more events with an earlier timestamp than this can arrive in time.
+    mutating func finish(_ pass: Pass, _ range: ClosedRange<Int64>, found: Int, newest: Int64?, complete: Int64) {
+        switch pass {
+        case .first: if let newest { first = max(first, min(newest, range.upperBound) + 1) }
+        case .second: second = range.upperBound + 1
+        case .final:
+            final = max(final, min(range.upperBound + 1, complete))
+            seen = seen.filter { $0.value >= final }
+            step = found < Self.stepEvents ? min(2 * step, 60 * Self.minute) : max(step / 2, Self.minute)
         }
-        if way.isAtEnd {
-            settled = way.settles
-            seen = seen.filter { $0.value >= settled }
-            self.way = nil
-            return false
-        }
-        for name in way.passed { seen[name] = nil }
-        way.passed = []
-        way.position += way.step
-        way.step = found < Self.stepEvents ? min(2 * way.step, Self.wayMin) : max(way.step / 2, Self.stepMin)
-        self.way = way
-        return true
+        second = max(second, final)
+        first = max(first, second)
     }
 
-    init?(_ value: JSONValue) {
-        guard let settled = value["settled"]?.integer, let newest = value["newest"]?.integer else { return nil }
-        (self.settled, self.newest) = (settled, newest)
-        for (name, time) in value["seen"]?.object ?? [] { seen[name] = time.integer }
-        if let position = value["way"]?[0]?.integer, let settles = value["way"]?[1]?.integer {
-            way = Way(position: position, settles: settles)
-        }
-        let times = [settled, newest, way?.position ?? 0, way?.settles ?? 0]
-        guard times.allSatisfy({ Timestamp(unixMilliseconds: $0) != nil }) else { return nil }
+    static func complete(at now: Int64, lookBack: Int64) -> Int64 { now - lookBack - indexingDelay }
+
+    /// Remembers events that were stored before a restart, and have timestamps up to `newest`.
+    mutating func restore(_ hashes: [UInt64], newest: Int64) { if newest >= final { for hash in hashes { seen[hash] = newest } } }
+
+    static func hash(_ identifier: String) -> UInt64 {
+        CryptoHash.sha256.digest(Array(identifier.utf8)).prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
     }
 
-    var json: JSONValue {
-        func number(_ value: Int64) -> JSONValue { .number("\(value)") }
-        var members: [(name: String, value: JSONValue)] = [
-            ("settled", number(settled)), ("newest", number(newest)),
-            ("seen", .members(seen.sorted { $0.key < $1.key }.map { ($0.key, number($0.value)) })),
-        ]
-        if let way { members.append(("way", .array([number(way.position), number(way.settles)]))) }
-        return .members(members)
-    }
+    /// The other passes begin again at ``final`` after a restart.
+    var json: JSONValue { .array([.number("\(arrivedFrom)"), .number("\(final)")]) }
 }

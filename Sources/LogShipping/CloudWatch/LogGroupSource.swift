@@ -12,9 +12,10 @@ final class LogGroupSource: Source {
     private let name: String
     private let ledger: Ledger
     private let isDelivered: @Sendable () -> Bool
-    private let statePath: String
-    private var progress: [String: LogGroupProgress] = [:]
-    private var saved: [UInt8] = []
+    private let lookBack: Int64
+    private var state: LogGroupState
+    /// How far this machine's clock is ahead of AWS', in milliseconds.
+    private var clockAhead: Int64 = 0
 
     init(_ options: LogGroupOptions, _ place: SourcePlace) throws {
         let flow = place.flow
@@ -23,13 +24,8 @@ final class LogGroupSource: Source {
         reader = ObjectReader(options.format, flow: flow, lineBytesMax: place.lineBytesMax)
         (metrics, world, name, ledger) = (flow.metrics, flow.world, flow.name, flow.batcher.ledger)
         isDelivered = place.isDelivered
-        statePath = "\(place.stateFolder)/\(flow.name).groups.json"
-        guard let bytes = try world.disk.readWhole(statePath) else { return }
-        guard let document = try? JSONValue(parsing: bytes), document["version"]?.integer == 1, let groups = document["groups"]?.object
-        else {
-            throw ConfigError("\(statePath) is no file of log groups of this version; remove it to begin with `start_from` again")
-        }
-        for (group, value) in groups { progress[group] = LogGroupProgress(value) }
+        lookBack = Int64(options.lookBackSeconds * 1000)
+        state = try LogGroupState(place, lookBack: lookBack)
     }
 
     private var isOver: Bool { reader.lines.flow.isOver }
@@ -46,11 +42,14 @@ final class LogGroupSource: Source {
             }
             for group in groups where !isOver {
                 // One that fails holds back no other.
-                attempt(group.name) { () throws(AWSError) in while !isOver, try look(at: group) {} }
+                attempt(group.name) { () throws(AWSError) in try poll(group) }
             }
-            while !isOver && world.clock.now() - began < Int64(options.pollSeconds * 1e9) { Pause.seconds(0.1) }
+            state.save(force: state.isUrgent)
+            while !isOver && world.clock.now() - began < Int64(options.pollSeconds * 1e9) { OwnThread.sleep(seconds: 0.1) }
         }
     }
+
+    func finish() { state.save(force: true) }
 
     private func attempt(_ what: String, _ body: () throws(AWSError) -> Void) {
         do throws(AWSError) { try body() } catch {
@@ -60,32 +59,52 @@ final class LogGroupSource: Source {
     }
 
     private func find(_ pattern: String) throws(AWSError) -> [LogsClient.Group] {
-        if pattern.hasSuffix("*") { return try logs.groups(prefix: String(pattern.dropLast())) }
-        return [LogsClient.Group(name: pattern, resource: pattern.hasPrefix("arn:") ? pattern : "")]
+        // The console and CloudFormation end the ARN of a single group with `:*`.
+        if pattern.hasPrefix("arn:") {
+            return [LogsClient.Group(name: pattern.hasSuffix(":*") ? String(pattern.dropLast(2)) : pattern, resource: pattern)]
+        }
+        return pattern.hasSuffix("*") ? try logs.groups(prefix: String(pattern.dropLast())) : [LogsClient.Group(name: pattern)]
     }
 
-    /// Reads what is new in a group, or a step of it; true when there is more.
-    private func look(at group: LogsClient.Group) throws(AWSError) -> Bool {
-        let now = world.clock.now() / 1_000_000
-        var progress = self.progress[group.name] ?? LogGroupProgress(start: now - Int64(options.startSeconds * 1000))
-        let range = progress.look(now: now, lookBack: Int64(options.lookBackSeconds * 1000))
+    private var now: Int64 { world.clock.now() / 1_000_000 - clockAhead }
+
+    private func poll(_ group: LogsClient.Group) throws(AWSError) {
+        if state.groups[group.name] == nil {
+            let start = now - Int64(options.startSeconds * 1000)
+            state.groups[group.name] = LogGroupProgress(arrivedFrom: start, final: start - lookBack)
+            state.isUrgent = true
+        }
         let place = LogGroupName(group)
-        reader.begin(place.name, place.account)
-        var (found, latest, page) = (0, Int64(0), String?.none)
+        reader.begin(key: "", time: 0)
+        reader.lines.begin(group: place.name, account: place.account)
+        for pass in LogGroupProgress.Pass.allCases {
+            while !isOver, let range = state.groups[group.name]?.range(pass, now: now, lookBack: lookBack) {
+                try read(pass, range, of: group.name)
+                if pass != .final { break }
+            }
+        }
+    }
+
+    private func read(_ pass: LogGroupProgress.Pass, _ range: ClosedRange<Int64>, of group: String) throws(AWSError) {
+        guard var progress = state.groups[group] else { return }
+        var (found, newest, new, page) = (0, Int64?.none, [UInt64](), String?.none)
         var failure: AWSError?
         repeat {
             let next: LogsClient.Page
-            do throws(AWSError) {
-                next = try logs.events(in: group.name, from: range.from, to: range.to, pattern: options.pattern, page: page)
+            do {
+                next = try logs.events(in: group, from: range.lowerBound, to: range.upperBound, pattern: options.pattern, page: page)
             } catch {
                 failure = error
                 break
             }
+            // A clock that is ahead would declare a range complete while events still arrive. The header is precise to a second.
+            if let date = next.date { clockAhead = max(0, (world.clock.now().saturatingSubtract(date)) / 1_000_000 - 5000) }
             page = next.next
             found += next.events.count
             for event in next.events {
-                latest = max(latest, event.ingested)
-                guard progress.take(event) else { continue }
+                newest = max(newest ?? .min, event.milliseconds)
+                guard let hash = progress.take(event) else { continue }
+                new.append(hash)
                 let line = LogEvents.Event(identifier: event.identifier, milliseconds: event.milliseconds, message: event.message)
                 reader.lines.take(line, of: event.stream)
             }
@@ -94,27 +113,18 @@ final class LogGroupSource: Source {
         reader.lines.end(at: 0)
         reader.lines.flow.finish()
         // When the agent stops, what was read is still delivered.
-        guard !reader.lines.flow.batcher.isClosed, ledger.settle(unless: isDelivered) else { return false }
-        // What was read before a failure is stored, and known by name at the next look.
-        let hasMore = failure == nil && page == nil && progress.finish(found: found, latest: latest)
-        self.progress[group.name] = progress
-        save()
-        if let failure { throw failure }
-        return hasMore
-    }
-
-    /// A disk that fails is tried again after the next look.
-    private func save() {
-        let groups = progress.sorted { $0.key < $1.key }.map { (name: $0.key, value: $0.value.json) }
-        let bytes = Array(JSONValue.members([("version", .number("1")), ("groups", .members(groups))]).text.utf8)
-        if bytes == saved { return }
-        do throws(DiskError) {
-            try world.disk.writeWhole(bytes, to: statePath)
-            saved = bytes
-        } catch {
-            metrics.add("logship_position_failures_total", [("source", name)])
-            world.say("source \(name): \(error)")
+        guard !reader.lines.flow.batcher.isClosed, ledger.settle(unless: isDelivered) else { return }
+        if failure == nil && page == nil {
+            progress.finish(pass, range, found: found, newest: newest, complete: LogGroupProgress.complete(at: now, lookBack: lookBack))
         }
+        state.groups[group] = progress
+        if let newest, newest >= progress.final {
+            state.stored(new, newest: newest, in: group)
+        } else if !new.isEmpty {
+            state.isUrgent = true
+            state.save(force: false)
+        }
+        if let failure { throw failure }
     }
 }
 

@@ -1,3 +1,5 @@
+import HTTPTransport
+
 /// docs/logship-configuration.md, made of the tables that read the file.
 public enum ConfigPage {
     public static var markdown: String {
@@ -9,7 +11,7 @@ public enum ConfigPage {
 
             - `${NAME}` and `${NAME:-default}` are variables of the environment; `$${` is a plain `${`.
             - Durations: `500ms`, `3s`, `1h30m`, `7d`. Sizes: `256KiB`, `1MB`; KB, MB and GB are multiples of 1024, like KiB, MiB and GiB.
-            - Unknown keys are errors.
+            - Booleans are `true`, `yes`, `on` and their opposites, in any case. Merge keys (`<<: *common`) work. Unknown keys are errors.
 
             ## General
 
@@ -17,10 +19,11 @@ public enum ConfigPage {
             """
         text += table(ShipConfig.general.rows(in: ShipConfig()))
         text += "\n## targets\n\nWhere lines go: each gets all of them.\n\n"
-        text += table(TargetOptions.settings.rows(in: TargetOptions(name: "main", url: "")))
+        text += tableWithLinks(TargetOptions.settings.rows(in: TargetOptions(name: "main", url: "")))
         text += "\n## sources\n\nWhere lines come from. Every source has `type` and\n\n"
         text += table(SourceOptions.settings.rows(in: SourceOptions(name: "", kind: StdinOptions())))
         for type in SourceTypes.all { text += source(type) }
+        for group in shared { text += "\n### \(group.title)\n\n" + table(group.rows) }
         text +=
             "\n## Stages\n\nIn the list `stages` of a source each element has one key, the stage's name: `- json: {expressions: {level: }}`.\n"
         for stage in StageTypes.all {
@@ -30,8 +33,25 @@ public enum ConfigPage {
         return text
     }
 
+    /// Settings that several types of source have.
+    private static let shared: [(title: String, rows: [SettingRow])] = [
+        ("Following files", FileOptions.following.rows(in: FileOptions()).dropLast(formatRows.count)),
+        ("Formats", formatRows.filter { $0.name != "format" }),
+        ("AWS access", [Setting("aws", AWSPlace.settings, \AWSPlace.self)].rows(in: AWSPlace())),
+        ("TLS", [Setting("tls", TargetOptions.tls, \TLSOptions.self)].rows(in: TLSOptions())),
+    ]
+    private static let formatRows = FormatOptions.settings.rows(in: FormatOptions())
+
     private static func source<Options: SourceType>(_ type: Options.Type) -> String {
-        "\n### type: \(Options.type)\n\n\(Options.meaning)\n\n" + table(Options.settings.rows(in: Options()))
+        "\n### type: \(Options.type)\n\n\(Options.meaning)\n\n" + tableWithLinks(Options.settings.rows(in: Options()))
+    }
+
+    /// Links to shared settings instead of repeating them.
+    private static func tableWithLinks(_ rows: [SettingRow]) -> String {
+        let groups = shared.filter { $0.rows.allSatisfy(rows.contains) }
+        let links = groups.map { "[\($0.title)](#\($0.title.lowercased().replacing(" ", with: "-")))" }
+        return table(rows.filter { row in !groups.contains { $0.rows.contains(row) } })
+            + (links.isEmpty ? "" : "\nMore settings: \(links.joined(separator: ", ")).\n")
     }
 
     private static func table(_ rows: [SettingRow]) -> String {

@@ -18,12 +18,17 @@ public struct ConfigReader {
     /// - Throws: ``ConfigError``.
     public func read(_ text: String) throws(ConfigError) -> ShipConfig {
         let root: Node?
-        do { root = try YAMLInput.root(text) } catch { throw ConfigError("this is no YAML: \(error)") }
+        do { root = try YAMLInput.settings(text) } catch { throw ConfigError(error.description) }
         guard let root else { throw ConfigError("the file is empty; it needs `targets` and `sources`") }
         if root.mapping?["scrape_configs"] != nil {
             throw ConfigError("this is a configuration of Promtail; make ours of it: logship convert FILE > logship.yaml")
         }
         let section = try Section(root, path: "", surroundings)
+        if section.names.contains("unresolved"), let unresolved = try section.strings("unresolved"), !unresolved.isEmpty {
+            throw ConfigError(
+                "the conversion from Promtail needs a decision. Fix or accept each of these, then delete the key `unresolved`:\n"
+                    + unresolved.map { "  - \($0)" }.joined(separator: "\n"))
+        }
         var config = ShipConfig()
         try ShipConfig.settings.read(section, into: &config)
         try section.finish()

@@ -1,4 +1,5 @@
 import LogModel
+import YAMLInput
 
 /// How a value is written in the YAML file.
 struct Form<Value>: Sendable {
@@ -8,6 +9,8 @@ struct Form<Value>: Sendable {
     let read: @Sendable (Section, String) throws(ConfigError) -> Value?
     let show: @Sendable (Value) -> String
 }
+
+private func durationText(_ seconds: Double) -> String { seconds == 0 ? "0" : DurationText.prometheus(Int64((seconds * 1e9).rounded())) }
 
 extension Form where Value == String {
     static var text: Form {
@@ -33,7 +36,7 @@ extension Form where Value == Bool {
 
 extension Form where Value == Double {
     static var seconds: Form {
-        Form(name: "duration", read: { (section, key) throws(ConfigError) in try section.seconds(key) }, show: Units.text(seconds:))
+        Form(name: "duration", read: { (section, key) throws(ConfigError) in try section.seconds(key) }, show: { durationText($0) })
     }
 
     static var number: Form {
@@ -45,7 +48,7 @@ extension Form where Value == Int64 {
     static var nanoseconds: Form {
         Form(
             name: "duration", read: { (section, key) throws(ConfigError) in try section.seconds(key).map { Int64($0 * 1e9) } },
-            show: { Units.text(seconds: Double($0) / 1e9) })
+            show: { durationText(Double($0) / 1e9) })
     }
 }
 
@@ -55,13 +58,13 @@ extension Form where Value == Int {
     }
 
     static var size: Form {
-        Form(name: "size", read: { (section, key) throws(ConfigError) in try section.bytes(key) }, show: Units.text(bytes:))
+        Form(name: "size", read: { (section, key) throws(ConfigError) in try section.bytes(key) }, show: SettingText.text(size:))
     }
 
     static var wholeSeconds: Form {
         Form(
             name: "duration", read: { (section, key) throws(ConfigError) in try section.seconds(key).map { Int($0) } },
-            show: { Units.text(seconds: Double($0)) })
+            show: { durationText(Double($0)) })
     }
 }
 

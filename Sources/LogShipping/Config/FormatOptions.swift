@@ -10,6 +10,7 @@ public struct FormatOptions: Sendable {
 
     /// Of events of CloudWatch Logs: else it is metadata.
     var labelsLogStream = false
+    var hasAWSLabels = false
 
     /// Whether metadata says which object or file a line comes from.
     enum Origin: String, CaseIterable, Sendable {
@@ -28,7 +29,7 @@ public struct FormatOptions: Sendable {
     }()
 
     static let settings: [Setting<FormatOptions>] = [
-        Setting("format", .choice, \.format, "What lines are; `auto` looks at names and first lines."),
+        Setting("format", .choice, \.format, "The format of lines; `auto` detects AWS formats by name and content."),
         Setting("encoding", .encoding, \.encoding, "Of the text; without it a byte order mark says, else it is UTF-8."),
         Setting(
             "origin", .choice, \.origin,
@@ -37,6 +38,9 @@ public struct FormatOptions: Sendable {
         Setting(
             "log_stream_label", .flag, \.labelsLogStream,
             "Events of CloudWatch Logs have the label `log_stream` instead of metadata: often a stream for each container."),
+        Setting(
+            "aws_labels", .flag, \.hasAWSLabels,
+            "Adds lambda-promtail's `__aws_*` labels. Without it, stages have them as extracted values."),
         Setting("records", RecordOptions.settings, \.records),
     ]
 }
@@ -79,7 +83,7 @@ extension RecordOptions {
             }
         },
         Setting("hash_key", as: "text", "The secret of `client_ip: hash`.") { (_, _) throws(ConfigError) in },
-        Setting("fields", .texts, \.fields, "Columns of CloudFront records that come without a header."),
+        Setting("fields", .texts, \.fields, "Columns of CloudFront and flow log records that come without a header."),
         Setting("delimiter", as: "one character", "What stands between them.", standard: "tab") { (section, options) throws(ConfigError) in
             guard let delimiter = try section.string("delimiter") else { return }
             let text = delimiter == "\\t" ? "\t" : delimiter

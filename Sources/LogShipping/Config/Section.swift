@@ -1,11 +1,14 @@
 import LogModel
 import LogParsing
+import YAMLInput
 import Yams
 
 /// What the YAML file refers to: variables of the environment, and files with secrets.
 struct ConfigSurroundings {
     var variable: (String) -> String?
     var file: (String) -> [UInt8]?
+    /// False during a conversion, which may run on another machine.
+    var readsFiles = true
 }
 
 /// A mapping of the YAML file while it is read: every key must be asked for, so that a misspelled one is an error with its line.
@@ -14,6 +17,7 @@ final class Section {
     let path: String
     private let node: Node
     private var left: [String: Node] = [:]
+    private var validKeys: [String] = []
     private let surroundings: ConfigSurroundings
 
     init(_ node: Node, path: String, _ surroundings: ConfigSurroundings) throws(ConfigError) {
@@ -33,16 +37,18 @@ final class Section {
 
     func error(_ key: String, _ reason: String) -> ConfigError { Self.error(node, join(key), reason) }
 
-    func join(_ key: String) -> String { path.isEmpty ? key : "\(path).\(key)" }
+    /// An environment variable, unless it is empty.
+    func variable(_ name: String) -> String? { surroundings.variable(name).flatMap { $0.isEmpty ? nil : $0 } }
+
+    func join(_ key: String) -> String { path.isEmpty || key.isEmpty ? path + key : "\(path).\(key)" }
 
     /// Keys that nobody has asked for.
     var names: [String] { left.keys.sorted() }
 
     /// Takes a key's value; nil when it is not there, or null.
     func take(_ key: String) -> Node? {
-        guard let value = left.removeValue(forKey: key) else { return nil }
-        if let scalar = value.scalar, Self.isNull(scalar) { return nil }
-        return value
+        validKeys.append(key)
+        return left.removeValue(forKey: key).flatMap { $0.isNull ? nil : $0 }
     }
 
     func string(_ key: String) throws(ConfigError) -> String? {
@@ -57,11 +63,8 @@ final class Section {
 
     func bool(_ key: String) throws(ConfigError) -> Bool? {
         guard let text = try string(key) else { return nil }
-        switch text {
-        case "true", "yes", "on": return true
-        case "false", "no", "off": return false
-        default: throw error(key, "must be true or false, not `\(text)`")
-        }
+        guard let flag = SettingText.flag(text) else { throw error(key, "must be true or false, not `\(text)`") }
+        return flag
     }
 
     func integer(_ key: String) throws(ConfigError) -> Int? {
@@ -79,16 +82,17 @@ final class Section {
     /// `500ms`, `3s`, `2m`, `1h`, `7d`: seconds.
     func seconds(_ key: String) throws(ConfigError) -> Double? {
         guard let text = try string(key) else { return nil }
-        guard let seconds = Units.seconds(text) else {
+        guard let nanoseconds = SettingText.duration(text) else {
             throw error(key, "must be a duration such as 500ms, 3s, 2m, 1h or 7d, not `\(text)`")
         }
-        return seconds
+        // Times plus a century still fit 64 bits.
+        return min(Double(nanoseconds) / 1e9, 100 * 365 * 86_400)
     }
 
     /// `262144`, `256KiB`, `1MB`, `1GiB`.
     func bytes(_ key: String) throws(ConfigError) -> Int? {
         guard let text = try string(key) else { return nil }
-        guard let bytes = Units.bytes(text), bytes > 0 else {
+        guard let bytes = SettingText.size(text), bytes > 0, bytes < 1 << 50 else {
             throw error(key, "must be a size such as 256KiB, 1MB or 1GiB, not `\(text)`")
         }
         return bytes
@@ -101,6 +105,14 @@ final class Section {
         if text != nil { throw error(key, "and \(key)_file exclude each other") }
         guard let bytes = surroundings.file(path) else { throw error("\(key)_file", "cannot be read: \(path)") }
         return (CredentialFile.secret(in: bytes), path)
+    }
+
+    /// The content of the file that a required key names; nil during a conversion.
+    func file(_ key: String) throws(ConfigError) -> [UInt8]? {
+        let path = try required(key)
+        guard surroundings.readsFiles else { return nil }
+        guard let bytes = surroundings.file(path) else { throw error(key, "cannot be read: \(path)") }
+        return bytes
     }
 
     /// Labels with fixed values; a name without one is left out.
@@ -129,7 +141,7 @@ final class Section {
         var pairs: [(String, String?)] = []
         for (name, node) in mapping {
             let name = try text(name, join(key))
-            pairs.append((name, node.scalar.map(Self.isNull) == true ? nil : try text(node, "\(join(key)).\(name)")))
+            pairs.append((name, node.isNull ? nil : try text(node, "\(join(key)).\(name)")))
         }
         return pairs
     }
@@ -172,14 +184,12 @@ final class Section {
                 throw Self.error(value, join(key), "must be a mapping of names and sources")
             }
             guard LabelName.isValid(name) else { throw Self.error(value, "\(join(key)).\(name)", "is no name of a label") }
-            let text = Self.isNull(scalar) ? "" : try expanded(scalar.string, value, "\(join(key)).\(name)")
+            let text = value.isNull ? "" : try expanded(scalar.string, value, "\(join(key)).\(name)")
             // `level: ''` is what templates and writers of YAML make of `level:`.
             mapping.append((name, text.isEmpty && standsForItself ? name : text))
         }
         return mapping
     }
-
-    private static func isNull(_ scalar: Node.Scalar) -> Bool { scalar.style == .plain && ["", "null", "~"].contains(scalar.string) }
 
     func inner(_ node: Node, _ key: String) throws(ConfigError) -> Section {
         try Section(node, path: join(key), surroundings)
@@ -187,7 +197,9 @@ final class Section {
 
     /// - Throws: when the file has a key that nobody asked for.
     func finish() throws(ConfigError) {
-        if let (key, value) = left.min(by: { $0.key < $1.key }) { throw Self.error(value, join(key), "is no setting of this place") }
+        guard let (key, value) = left.min(by: { $0.key < $1.key }) else { return }
+        let hint = SettingText.nearest(to: key, in: validKeys).map { "did you mean `\($0)`?" }
+        throw Self.error(value, join(key), "is an unknown key; " + (hint ?? "valid keys here: \(validKeys.joined(separator: ", "))"))
     }
 
     private func text(_ node: Node, _ path: String) throws(ConfigError) -> String {

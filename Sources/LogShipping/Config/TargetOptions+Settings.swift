@@ -30,7 +30,7 @@ extension TargetOptions {
             }
         },
         Setting("tenant", as: "text", "The header `X-Scope-OrgID`.") { (section, target) throws(ConfigError) in
-            if let tenant = try section.string("tenant") { target.headers.append(HTTPHeader("X-Scope-OrgID", tenant)) }
+            if let tenant = try section.string("tenant"), !tenant.isEmpty { target.headers.append(HTTPHeader("X-Scope-OrgID", tenant)) }
         },
         Setting("basic_auth", as: "`username`, `password` or `password_file`", "HTTP Basic authentication.") {
             (section, target) throws(ConfigError) in
@@ -57,6 +57,13 @@ extension TargetOptions {
                 target.headers.append(header)
             }
         },
+        Setting("external_labels", as: "names and texts", "Labels added after all stages, for this target only. A stream's own label wins.")
+        {
+            (section, target) throws(ConfigError) in target.externalLabels = try section.labels("external_labels")
+        },
+        Setting("proxy_url", as: "URL", "An HTTP proxy.", standard: "from the environment") { (section, target) throws(ConfigError) in
+            target.proxy = try section.string("proxy_url").map { Secret(url: $0) }
+        },
         Setting("tls", tls, \.tls),
         Setting("timeout", .seconds, \.timeoutSeconds, "Of one push."),
         Setting("backoff", backoff, \.backoff),
@@ -73,7 +80,7 @@ extension TargetOptions {
         },
     ]
 
-    private static let tls: [Setting<TLSOptions>] = [
+    static let tls: [Setting<TLSOptions>] = [
         Setting(
             "ca_file", .text, \.caFile,
             "PEM file with the authorities that a server's certificate may be signed by, instead of the system's."),
@@ -90,6 +97,10 @@ extension TargetOptions {
 
 /// Names that are also those of files.
 enum ShipName {
+    static func sanitized(_ name: String) -> String {
+        String(name.map { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) ? $0 : "-" })
+    }
+
     static func isValid(_ name: String) -> Bool {
         !name.isEmpty && name.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "/") }
     }

@@ -9,6 +9,7 @@ public struct Batch: Sendable {
     var tenant = ""
     /// The source, so that one which meets a limit holds back no other.
     public var lane = ""
+    var source: String { String(lane.prefix { $0 != " " }) }
     /// Whether the source reads its lines again when they are not stored.
     var comesAgain = true
 

@@ -30,4 +30,6 @@ struct BatchFormat: QueueFormat {
 
 extension Batch: QueuedMessage {
     public var byteCount: Int { body.count }
+
+    public mutating func restore(lane: String) { self.lane = lane }
 }

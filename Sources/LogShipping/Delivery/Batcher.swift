@@ -15,6 +15,8 @@ struct Batcher {
     private var openedAt: Timestamp = 0
     /// Whether the delivery has stopped: nothing is taken any more.
     private(set) var isClosed = false
+    /// Whether `beforeSend` has failed.
+    private var isBlocked = false
     private let lane: String
     private let comesAgain: Bool
     /// Called before a batch goes out, to bring on disk what must be there before; false when the source stops instead.
@@ -34,10 +36,12 @@ struct Batcher {
     mutating func add(_ record: Record) {
         if isEmpty { openedAt = delivery.world.clock.now() }
         if record.tenant.isEmpty { builder.add(record) } else { tenants[record.tenant, default: BatchBuilder()].add(record) }
-        if builder.bytes >= limits.bytes || !tenants.isEmpty && tenants.values.reduce(builder.bytes, { $0 + $1.bytes }) >= limits.bytes {
-            seal()
-        }
     }
+
+    var isFull: Bool { (tenants.isEmpty ? builder.bytes : tenants.values.reduce(builder.bytes) { $0 + $1.bytes }) >= limits.bytes }
+
+    /// Records that are not sealed yet.
+    var count: Int { tenants.values.reduce(builder.entries) { $0 + $1.entries } }
 
     /// The source's slot needs nothing before that position any more, once what is in this batch is stored.
     mutating func reached(_ slot: Int, _ reached: Reached) {
@@ -66,9 +70,8 @@ struct Batcher {
     /// Sends what there is.
     mutating func seal() {
         if isEmpty { return tick() }
-        if isClosed { return }
-        if beforeSend?() == false {
-            isClosed = true
+        if isBlocked || beforeSend?() == false {
+            (isClosed, isBlocked) = (true, true)
             return
         }
         var batches: [Batch] = []
@@ -86,10 +89,7 @@ struct Batcher {
             // A tenant that has met a limit holds back no other.
             batch.lane = batch.tenant.isEmpty ? lane : "\(lane) for \(batch.tenant)"
             batch.comesAgain = comesAgain
-            if !delivery.offer(batch, stored: { left.step() }) {
-                isClosed = true
-                return
-            }
+            if !delivery.offer(batch, stored: { left.step() }) { isClosed = true }
         }
     }
 }

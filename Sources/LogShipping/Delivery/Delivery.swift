@@ -8,17 +8,41 @@ public final class Delivery: Sendable {
     public let metrics: Metrics
     public let world: World
 
-    public init(_ options: [TargetOptions], world: World, metrics: Metrics) throws(DiskError) {
-        var targets: [Target] = []
-        for options in options { targets.append(try Target(options, world: world, metrics: metrics)) }
-        self.targets = targets
+    /// For commands that wait until everything is stored: a target's disk buffer, which belongs to the agent, is not used.
+    public convenience init(_ options: [TargetOptions], world: World, metrics: Metrics) throws {
+        let unbuffered = options.map { options in
+            var options = options
+            options.bufferFolder = nil
+            return options
+        }
+        try self.init(unbuffered, world: world, metrics: metrics, resources: SharedResources())
+    }
+
+    init(_ options: [TargetOptions], world: World, metrics: Metrics, resources: SharedResources) throws {
+        targets = try options.map { options in
+            let buffer = try options.bufferFolder.map { folder in
+                try resources.lock(directory: folder, "the buffer", on: world.disk)
+                return try resources.claim("the buffer \(Nearby.realpath(folder))") {
+                    try TargetQueue(options, world: world, metrics: metrics)
+                }
+            }
+            return try Target(options, world: world, metrics: metrics, queue: buffer)
+        }
         self.metrics = metrics
         self.world = world
     }
 
     /// Starts a thread per target.
     public func start() {
-        for target in targets { OwnThread.start { target.run() } }
+        for target in targets {
+            target.resume()
+            OwnThread.start { target.run() }
+        }
+    }
+
+    /// Accounts for a change that concerns all targets.
+    func account(_ change: RecordCounts, source: String) {
+        for target in targets { metrics.account(change, source: source, target: target.options.name) }
     }
 
     /// Whether every target answered last time.
@@ -30,10 +54,7 @@ public final class Delivery: Sendable {
     func offer(_ batch: Batch, stored: @escaping @Sendable () -> Void) -> Bool {
         if targets.isEmpty { stored() }
         let left = CountDown(targets.count, stored)
-        for target in targets {
-            guard target.offer(batch, stored: { left.step() }) else { return false }
-        }
-        return true
+        return targets.map { $0.offer(batch.adding($0.options.externalLabels), stored: { left.step() }) }.allSatisfy { $0 }
     }
 
     /// Sends what waits, up to the deadline, and ends the threads.
@@ -44,14 +65,30 @@ public final class Delivery: Sendable {
         return targets.reduce(0) { $0 + $1.finish() }
     }
 
-    /// After ``stop(by:)``: what no source reads again, by the names of the targets that did not get it.
-    var unsent: [String: [Batch]] {
-        Dictionary(uniqueKeysWithValues: targets.map { ($0.options.name, $0.unsent) }).filter { !$0.value.isEmpty }
-    }
+    /// After ``stop(by:)``: the batches that are neither delivered nor on disk.
+    var unsentCount: Int { targets.reduce(0) { $0 + $1.unsent.count } }
 
-    /// Takes what an agent before could not send; of a target that is no more, the first one does.
-    func adopt(_ unsent: [String: [Batch]]) {
-        for (name, batches) in unsent { (targets.first { $0.options.name == name } ?? targets.first)?.adopt(batches) }
+    /// Takes the batches that the delivery before a reload did not send, and that no source reads again.
+    func adopt(from old: Delivery) {
+        for target in targets { target.resume() }
+        for previous in old.targets {
+            let name = previous.options.name
+            let heir = targets.first { $0.options.name == name } ?? targets.first
+            for batch in previous.unsent {
+                func drop(_ reason: DropReason) {
+                    let change = RecordCounts(dropped: [reason.rawValue: batch.entries], pending: -batch.entries)
+                    metrics.account(change, source: batch.source, target: name)
+                }
+                guard !batch.comesAgain, let heir else {
+                    drop(.reread)
+                    continue
+                }
+                heir.adopt(batch)
+                if heir.options.name == name { continue }
+                drop(.targetRemoved)
+                metrics.account(RecordCounts(read: batch.entries, pending: batch.entries), source: batch.source, target: heir.options.name)
+            }
+        }
     }
 }
 

@@ -18,4 +18,10 @@ public enum DropReason: String, CaseIterable, Sendable {
     case empty
     /// `#Version`, `#Fields`: describes the lines behind it.
     case directive
+    /// CloudWatch Logs tests whether a destination is reachable.
+    case controlMessage = "control_message"
+    /// Not delivered before a reload; the source reads it again.
+    case reread
+    /// A reload removed the target; the first target gets it instead.
+    case targetRemoved = "target_removed"
 }

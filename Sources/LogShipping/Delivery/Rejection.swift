@@ -1,5 +1,4 @@
 import LogModel
-import LokiAPI
 
 /// How many lines of a batch a server has rejected, by what it says.
 ///
@@ -52,7 +51,8 @@ enum Rejection {
             guard let start = text.firstRange(of: "stream '"), let end = text[start.upperBound...].firstRange(of: "' has") else {
                 return nil
             }
-            return BatchContent.entries(of: Array(text[start.upperBound..<end.lowerBound].utf8), in: batch)
+            let labels = Array(text[start.upperBound..<end.lowerBound].utf8)
+            return BatchContent(batch)?.streams.reduce(0) { $0 + ($1.labels == labels ? $1.entries.count : 0) } ?? 0
         }
         let wordsOfLines = ["entry for stream", "max entry size", "structured metadata", "entry with timestamp"]
         guard wordsOfLines.contains(where: { text.contains($0) }) else { return nil }
@@ -67,28 +67,5 @@ enum Rejection {
             if let count = Int(rest.prefix { $0.isNumber }) { sum = Int(Int64(sum ?? 0).saturatingAdd(Int64(count))) }
         }
         return sum
-    }
-}
-
-/// What a packed batch holds.
-enum BatchContent {
-    /// Entries of the stream with these labels.
-    static func entries(of labels: [UInt8], in batch: Batch) -> Int {
-        guard let body = batch.body.withUnsafeBytes({ try? Snappy.decode($0, limit: 1 << 30) }) else { return 0 }
-        var count = 0
-        try? body.withUnsafeBytes { bytes in
-            var streams = ByteReader(bytes)
-            while !streams.atEnd {
-                try streams.skip(1)
-                var stream = ByteReader(try streams.bytes(count: streams.varintCount()))
-                var isAsked = false
-                while !stream.atEnd {
-                    let tag = try stream.uint8()
-                    let field = try stream.bytes(count: stream.varintCount())
-                    if tag == 0x0A { isAsked = field.elementsEqual(labels) } else if isAsked { count += 1 }
-                }
-            }
-        }
-        return count
     }
 }

@@ -13,21 +13,14 @@ final class Target: Sendable {
     private let authorization = Mutex<HTTPHeader?>(nil)
     private let world: World
     private let metrics: Metrics
+    /// Batches that were offered after the queue had finished.
+    private let late = Mutex<[Batch]>([])
 
-    init(_ options: TargetOptions, world: World, metrics: Metrics) throws(DiskError) {
+    /// - Parameter queue: the buffer of the configuration before a reload.
+    init(_ options: TargetOptions, world: World, metrics: Metrics, queue: TargetQueue? = nil) throws(DiskError) {
         (self.options, self.world, self.metrics) = (options, world, metrics)
         http = HTTPClient(connectionsMax: 1, tls: options.tls)
-        let files = try options.bufferFolder.map { folder throws(DiskError) in
-            try QueueFiles(BatchFormat(), on: world.disk, directory: folder)
-        }
-        queue = try DeliveryQueue(files: files, retry: options.backoff, clock: world.clock, random: world.random) { problem in
-            switch problem {
-            case .disk(let error): world.say("target \(options.name): \(error)")
-            case .corruptFile(let number):
-                metrics.add("logship_buffer_damaged_total", [("target", options.name)])
-                world.say("target \(options.name): batch \(number) in \(files?.directory ?? "") is damaged and was set aside")
-            }
-        }
+        self.queue = if let queue { queue.batches } else { try TargetQueue(options, world: world, metrics: metrics).batches }
     }
 
     /// Whether the last attempt was answered.
@@ -35,24 +28,32 @@ final class Target: Sendable {
 
     /// Takes a batch; waits while the target holds as much as it may. `stored` is called once it is safe: on the server, or on our disk.
     ///
-    /// - Returns: false when the target stops before there was room; the batch is not taken then.
+    /// - Returns: false when the target stops before there was room; the batch is ``unsent`` then.
     func offer(_ batch: Batch, stored: @escaping @Sendable () -> Void) -> Bool {
         let isDurable = options.bufferFolder != nil
-        while queue.waitForRoom(for: batch, bytesMax: isDurable ? options.bufferBytes : options.memoryBytes) {
+        let (source, entries, name, metrics) = (batch.source, batch.entries, options.name, metrics)
+        while true {
+            let hasRoom = queue.waitForRoom(for: batch, bytesMax: isDurable ? options.bufferBytes : options.memoryBytes)
+            // At a stop, what cannot be read again goes to the buffer even if that is full.
+            guard hasRoom || isDurable && !batch.comesAgain else { break }
             do throws(DiskError) {
-                let isTaken = try queue.append([batch]) { [weak self] _ in
+                let isTaken = try queue.append([batch]) { [weak self] wasSent in
                     self?.updateQueueBytes()
+                    if !wasSent { metrics.account(RecordCounts(rejected: entries, pending: -entries), source: source, target: name) }
                     if !isDurable { stored() }
                 }
+                guard isTaken else { break }
                 updateQueueBytes()
                 if isDurable { stored() }
-                return isTaken
+                return true
             } catch {
                 metrics.add("logship_buffer_failures_total", [("target", options.name)])
                 world.say("target \(options.name): \(error); trying again in a second")
+                guard hasRoom else { break }
                 queue.waitUntilFinished(nanoseconds: .nanosecondsPerSecond)
             }
         }
+        late.withLock { $0.append(batch) }
         return false
     }
 
@@ -64,14 +65,19 @@ final class Target: Sendable {
     /// Waits until ``run()`` has ended; how many batches are left in memory, unsent.
     func finish() -> Int {
         queue.waitUntilFinished()
-        return queue.unsent.count
+        return unsent.count
     }
 
-    /// After ``finish()``: what is left that no source reads again.
-    var unsent: [Batch] { queue.unsent.filter { !$0.comesAgain } }
+    /// After ``finish()``: the batches that are neither delivered nor on disk.
+    var unsent: [Batch] { queue.unsent + late.withLock { $0 } }
+
+    /// Prepares the queue, which the target before a reload may have used.
+    func resume() { queue.resume(retry: options.backoff) }
 
     /// Takes what an agent before could not send, whether there is room or not.
-    func adopt(_ batches: [Batch]) { for batch in batches { queue.appendInMemory([batch]) } }
+    func adopt(_ batch: Batch) {
+        do throws(DiskError) { try queue.append([batch]) } catch { queue.appendInMemory([batch]) }
+    }
 
     /// Sends until it is stopped.
     func run() {
@@ -86,16 +92,15 @@ final class Target: Sendable {
         metrics.add("logship_requests_total", labels)
         switch outcome {
         case .stored:
-            metrics.add("logship_sent_entries_total", labels, batch.entries)
+            settle(batch, rejected: 0)
             metrics.add("logship_sent_bytes_total", labels, batch.lineBytes)
             metrics.set("logship_last_success_seconds", labels, Double(world.clock.now() / Timestamp.nanosecondsPerSecond))
         case .rejected(let reason, let rejected):
-            metrics.add("logship_sent_entries_total", labels, batch.entries - rejected)
-            reject(rejected, reason)
+            settle(batch, rejected: rejected, reason)
         case .tooLarge(let reason):
             tell(isUp: true)
-            if let halves = BatchSplit.halves(batch) { return .replace(halves) }
-            reject(batch.entries, reason)
+            if let halves = batch.halves { return .replace(halves) }
+            settle(batch, rejected: batch.entries, reason)
         case .limited(let reason, let retryAfter):
             metrics.add("logship_batch_retries_total", labels)
             if failures == 0 {
@@ -121,6 +126,7 @@ final class Target: Sendable {
         var request = HTTPRequest(
             .post, options.url.revealed, headers: headers,
             body: batch.body, timeoutSeconds: options.timeoutSeconds)
+        request.proxy = options.proxy?.revealed
         request.connectTimeoutSeconds = min(10, options.timeoutSeconds)
         do throws(HTTPFailure) {
             let response = try http.send(request, bodyMax: 1 << 20)
@@ -142,7 +148,14 @@ final class Target: Sendable {
         }
     }
 
-    private func reject(_ entries: Int, _ reason: String) {
+    private func settle(_ batch: Batch, rejected entries: Int, _ reason: String = "") {
+        metrics.add("logship_sent_entries_total", [("target", options.name)], batch.entries - entries)
+        // A batch that an earlier process buffered has no source, and was read before these counters began.
+        if !batch.source.isEmpty {
+            let change = RecordCounts(delivered: batch.entries - entries, rejected: entries, pending: -batch.entries)
+            metrics.account(change, source: batch.source, target: options.name)
+        }
+        if reason.isEmpty { return }
         metrics.add("logship_dropped_entries_total", [("reason", DropReason.rejected.rawValue), ("target", options.name)], entries)
         world.say("target \(options.name) rejected \(entries) lines: \(reason)")
     }

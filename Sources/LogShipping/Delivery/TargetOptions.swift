@@ -11,6 +11,9 @@ public struct TargetOptions: Sendable, Equatable {
     /// The source of the `Authorization` header, if it is a file.
     var credentialFile: CredentialFile?
     public var tls = TLSOptions()
+    var proxy: Secret?
+    /// Added to streams that lack them.
+    var externalLabels: [Label] = []
     public var timeoutSeconds: Double = 30
     public var backoff = RetryPolicy.unlimited()
     /// Bytes of batches held in memory for it; a source waits when there are more.

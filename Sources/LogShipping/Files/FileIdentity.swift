@@ -8,6 +8,8 @@ struct FileIdentity: Equatable, Sendable {
     /// Bytes that the checksum is of: as many as there were, at most ``headBytesMax``. Of a packed file, unpacked ones.
     var headCount: Int
     var headChecksum: UInt32
+    /// The first line within those bytes, by which a copy that is shorter than them is recognized.
+    var firstLine: FileTail?
 
     static let headBytesMax = 1024
 
@@ -20,11 +22,18 @@ struct FileIdentity: Equatable, Sendable {
         self.inode = inode
         headCount = head.count
         headChecksum = CRC32C.checksum(head)
+        firstLine = head.firstIndex(of: 0x0A).map { FileTail(head[...$0], end: Int64($0 + 1)) }
     }
 
     /// Whether a file that begins with `head` begins as this one did.
     func matches(head: [UInt8]) -> Bool {
         head.count >= headCount && CRC32C.checksum(Array(head[..<headCount])) == headChecksum
+    }
+
+    /// Whether a file, which may be shorter, begins as this one did.
+    func mayContinue(head: [UInt8]) -> Bool {
+        if head.count >= headCount { return matches(head: head) }
+        return firstLine.map { FileTail(head.prefix($0.count), end: $0.end) == $0 } ?? false
     }
 
     func isSameInode(_ info: stat) -> Bool { device == UInt64(info.st_dev) && inode == UInt64(info.st_ino) }
@@ -34,7 +43,7 @@ struct FileIdentity: Equatable, Sendable {
         let count = Int(min(Int64(Self.headBytesMax), end))
         guard count > headCount else { return }
         let head = FileView.read(descriptor, count, at: 0)
-        if head.count == count { self = FileIdentity(device: device, inode: inode, head: head) }
+        if head.count == count && matches(head: head) { self = FileIdentity(device: device, inode: inode, head: head) }
     }
 
     var node: FileNode { FileNode(device: device, inode: inode) }

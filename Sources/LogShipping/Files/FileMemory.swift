@@ -13,6 +13,8 @@ struct FileMemory {
     private let saves: Bool
     /// Whether there was no file.
     let isNew: Bool
+    /// Seconds since 1970: every file that was read and modified after this has an entry.
+    private(set) var horizon: Int64
     /// Files that are not open.
     private(set) var known: [Positions.Entry] = [] { didSet { knownBytes = nil } }
     private struct Closing {
@@ -39,7 +41,9 @@ struct FileMemory {
         saves = flow.show == nil
         let bytes = try world.disk.readWhole(path)
         isNew = bytes == nil
-        if let bytes { known = try Positions(bytes, path: path).entries }
+        let positions = try bytes.map { try Positions($0, path: path) } ?? Positions()
+        horizon = positions.horizon ?? positions.entries.map(\.seenAt).max() ?? world.clock.now() / Timestamp.nanosecondsPerSecond
+        known = positions.entries
     }
 
     /// Entries of files that are closed, those first that were closed last.
@@ -49,6 +53,48 @@ struct FileMemory {
     mutating func remove(_ entries: [Positions.Entry]) {
         known.removeAll { entries.contains($0) }
         for (slot, closed) in closing where entries.contains(closed.entry) { supersede(slot: slot) }
+    }
+
+    /// Records a file that was rotated before the first start, so that a later compressed copy is not taken for new.
+    mutating func skip(_ view: FileView, path: String, name: String, now: Timestamp) {
+        let size = Int64(view.info.st_size)
+        if view.isPacked && view.info.st_mtim.tv_sec < horizon - 1 || known.contains(where: { $0.identity.isSameInode(view.info) }) {
+            return
+        }
+        var entry = Positions.Entry(
+            path: path, name: name, identity: FileIdentity(view.info, head: view.head), offset: view.isPacked ? 0 : size,
+            marks: TimeMarks(),
+            seenAt: now / Timestamp.nanosecondsPerSecond)
+        let count = min(size, Int64(FileTail.bytesMax))
+        if view.isPacked {
+            entry.packedBytes = size
+        } else {
+            entry.tail = FileTail(FileView.read(view.descriptor, Int(count), at: size - count), end: size)
+        }
+        known.append(entry)
+    }
+
+    /// Whether all of a file is stored, or under way, according to its entries.
+    func isRead(_ view: FileView, _ entries: [Positions.Entry]) -> Bool {
+        if view.isPacked { return entries.contains { $0.packedBytes == Int64(view.info.st_size) } }
+        let end = closing.values.filter { entries.contains($0.entry) }.map(\.end).max() ?? entries.map(\.offset).min()
+        return end.map { $0 >= Int64(view.info.st_size) } ?? false
+    }
+
+    /// Keeps the latest entries of a path that is still followed, however old: its previous file is compressed only at the next rotation.
+    private mutating func expire(_ files: [TailedFile], seconds: Int64) {
+        guard known.count > Positions.keptMax || known.contains(where: { seconds - $0.seenAt > Positions.keptSeconds }) else { return }
+        var spared = Dictionary(files.map { ($0.name, 4) }) { $1 }
+        var kept: [Positions.Entry] = []
+        for entry in known.reversed() {
+            spared[entry.name]? -= 1
+            if kept.count < Positions.keptMax && (seconds - entry.seenAt <= Positions.keptSeconds || spared[entry.name] ?? -1 >= 0) {
+                kept.append(entry)
+            } else {
+                horizon = max(horizon, entry.seenAt.saturatingAdd(2))
+            }
+        }
+        if kept.count < known.count { known = kept.reversed() }
     }
 
     mutating func supersede(slot: Int) { closing[slot]?.isSuperseded = true }
@@ -90,7 +136,7 @@ struct FileMemory {
     mutating func saveBeforeSending(_ files: [TailedFile]) -> Bool {
         while !save(files, now: world.clock.now(), force: true) {
             if isStopping() { return false }
-            Pause.seconds(1)
+            OwnThread.sleep(seconds: 1)
         }
         return true
     }
@@ -102,10 +148,7 @@ struct FileMemory {
         guard isChanged || knownBytes == nil || files.contains(where: \.isChanged) else { return true }
         savedAt = now
         let seconds = now / Timestamp.nanosecondsPerSecond
-        if known.contains(where: { seconds - $0.seenAt > Positions.keptSeconds }) {
-            known.removeAll { seconds - $0.seenAt > Positions.keptSeconds }
-        }
-        if known.count > Positions.keptMax { known.removeFirst(known.count - Positions.keptMax) }
+        expire(files, seconds: seconds)
         if knownBytes == nil { knownBytes = known.map(\.bytes) }
         var entries: [[UInt8]] = []
         for file in files where !file.isClosed {
@@ -115,8 +158,13 @@ struct FileMemory {
             }
             entries.append(openBytes[file.slot] ?? [])
         }
-        entries += closing.sorted { $0.key < $1.key }.map(\.value.entry.bytes) + (knownBytes ?? [])
-        let bytes = Positions.bytes(entries)
+        for (_, closed) in closing.sorted(by: { $0.key < $1.key }) {
+            var entry = closed.entry
+            // A compressed file is complete only when its last line is stored.
+            if entry.packedBytes != nil { entry.packedBytes = 0 }
+            entries.append(entry.bytes)
+        }
+        let bytes = Positions.bytes(entries + (knownBytes ?? []), horizon: horizon)
         isChanged = false
         if bytes == lastSaved { return true }
         do throws(DiskError) {

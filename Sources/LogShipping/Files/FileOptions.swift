@@ -12,6 +12,8 @@ struct FileOptions: SourceType {
     var exclude: [String] = []
     var format = FormatOptions()
     var labelsPods = true
+    var targetFiles: [String] = []
+    var relabeling = RelabelConfigs()
     /// Of files that are there at the first start.
     var start = Start.beginning
     var pollSeconds = 0.25
@@ -29,7 +31,18 @@ struct FileOptions: SourceType {
     static let meaning = "Files that are followed, whatever rotation does with them."
     static let settings: [Setting<FileOptions>] =
         [
-            Setting("paths", .texts, \.paths, isRequired: true, "globs of files; `**` is any depth of folders."),
+            Setting("paths", .texts, \.paths, "Globs of files; `**` is any depth of directories. Required without `target_files`."),
+            Setting(
+                "target_files", .texts, \.targetFiles, "Globs of JSON or YAML lists of `labels` with a `__path__`, as in `file_sd_configs`."
+            ),
+            Setting(
+                "kubernetes_labels", .flag, \.labelsPods,
+                "Files of `/var/log/pods` and `/var/log/containers` have the labels `namespace`, `pod` and `container`."),
+        ] + RelabelConfigs.settings("the glob as `__path__`", builtin: nil).map { $0.at(\.relabeling) } + following
+
+    /// The settings of every source that follows files.
+    static let following: [Setting<FileOptions>] =
+        [
             Setting("exclude", .texts, \.exclude, "Globs of files that are left out."),
             Setting("start_at", .choice, \.start, "Where files that are there at the first start are read from."),
             Setting("poll", .seconds, \.pollSeconds, "How often a file is looked at."),
@@ -40,14 +53,16 @@ struct FileOptions: SourceType {
             Setting(
                 "positions_from", .text, \.positionsFrom,
                 "Promtail's `positions.yaml`: at the first start files go on where that has ended."),
-            Setting(
-                "kubernetes_labels", .flag, \.labelsPods,
-                "Files of `/var/log/pods` and `/var/log/containers` have the labels `namespace`, `pod` and `container`."),
         ] + FormatOptions.settings.map { $0.at(\.format) }
 
-    mutating func check(_ section: Section) throws(ConfigError) { pollSeconds = max(0.01, pollSeconds) }
+    mutating func check(_ section: Section) throws(ConfigError) {
+        if paths.isEmpty && targetFiles.isEmpty { throw section.error("paths", "is missing: globs of files") }
+        pollSeconds = max(0.01, pollSeconds)
+    }
 
-    var summary: String { "files \(paths.joined(separator: ", ")) as \(format.format.rawValue)" }
+    func sampleLabels(_ labels: Fields) -> Fields { TargetFiles(self, labels: labels) { _ in }.configured.first?.labels ?? labels }
+
+    var summary: String { "files \((paths + targetFiles.map { "listed in " + $0 }).joined(separator: ", ")) as \(format.format.rawValue)" }
 
     func open(_ place: SourcePlace) throws -> any Source { try FileSource(self, place) }
 }

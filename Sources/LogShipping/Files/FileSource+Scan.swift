@@ -16,50 +16,59 @@ extension FileSource {
 
     /// Looks at the globs: new files are opened, renamed ones noticed.
     func scan() {
-        let found = Glob.expand(options.paths, except: options.exclude)
-        for (folder, reason) in found.failures { report(folder, "cannot be read: \(reason)") }
-        isBlind = false
-        for folder in found.folders where !watch.watch(folder: folder) { isBlind = true }
+        (isBlind, hasUndecidedFile) = (false, false)
         var open: [FileNode: TailedFile] = [:]
         for file in files where !file.isClosed { open[file.identity.node] = file }
-        var reached: Set<Int> = []
-        var new: [(path: String, info: stat)] = []
-        for path in found.paths {
-            var info = stat()
-            guard stat(path, &info) == 0 else { continue }
-            if let file = open[FileNode(info)] {
-                if reached.insert(file.slot).inserted, !leads(file.path, to: file) { file.path = path }
-            } else {
-                new.append((path, info))
+        var (matched, lookouts, folders) = (Set<FileNode>(), Set<Lookout>(), Set<String>())
+        var new: [(path: String, info: stat, labels: Fields)] = []
+        for target in targets {
+            let found = Glob.expand(target.paths, except: target.exclude + options.exclude)
+            for (folder, reason) in found.failures { report(folder, "cannot be read: \(reason)") }
+            for folder in found.folders where folders.insert(folder).inserted && !watch.watch(folder: folder) { isBlind = true }
+            guard let labels = target.labels else {
+                for path in found.paths { pin(path, target) }
+                continue
+            }
+            for leaf in found.leaves { lookouts.insert(Lookout(folder: leaf.folder, word: leaf.word)) }
+            for path in found.paths {
+                var info = stat()
+                // Two links, or two targets, may lead to one file.
+                guard stat(path, &info) == 0, matched.insert(FileNode(info)).inserted else { continue }
+                guard let file = open[FileNode(info)] else {
+                    new.append((path, info, labels))
+                    continue
+                }
+                if !leads(file.path, to: file) { file.path = path }
+                if file.targetLabels != labels { (file.targetLabels, file.labels) = (labels, self.labels(labels, file.name)) }
             }
         }
         for file in files where !file.isClosed {
-            if reached.contains(file.slot) {
+            if matched.contains(file.identity.node) {
                 file.rotatedAt = nil
             } else if file.rotatedAt == nil {
-                file.rotatedAt = now
-                isIdle = false
+                (file.rotatedAt, isIdle) = (now, false)
+                // It is where it was, so its target is gone.
+                if file.path == file.name && leads(file.path, to: file) && target(of: file.name) == nil { close(file) }
             }
         }
         // Behind a link the next file comes in a folder that nobody watches.
         if files.contains(where: { !$0.isClosed && $0.rotatedAt != nil }) { isBlind = true }
         suspects = suspects.filter { suspect in new.contains { FileNode($0.info) == suspect.key } }
-        var closed = new.isEmpty ? KnownFiles([]) : memory.closed
-        for (path, info) in new where !flow.isOver {
-            if let seconds = options.ignoreOlderSeconds,
-                Double(now / Timestamp.nanosecondsPerSecond) - Double(info.st_mtim.tv_sec) > seconds
+        var closed = new.isEmpty ? nil : memory.closed
+        for (path, info, labels) in new where !flow.isOver && !isTooOld(info) {
+            // A packed file that was read to its end.
+            if closed?.candidates(FileNode(info), path).same.contains(where: { $0.packedBytes == Int64(info.st_size) && info.st_size > 0 })
+                == true
             {
                 continue
             }
-            // Two links may lead to one new file.
-            if files.contains(where: { !$0.isClosed && $0.identity.isSameInode(info) }) { continue }
-            // A packed file that was read to its end.
-            if closed.candidates(FileNode(info), path).same.contains(where: { $0.packedBytes == Int64(info.st_size) && info.st_size > 0 }) {
-                continue
+            do throws(FileFailure) { self.open(try FileView(path), path, labels, &closed) } catch {
+                if error.code != ENOENT { report(path, "cannot be opened: \(error.text)") }
             }
-            self.open(path, &closed)
         }
-        isFirstScan = false
+        releasePinned()
+        openRotated(lookouts, matched: matched)
+        if discovery.isSettled { isFirstScan = false }
         metrics.set("logship_open_files", [("source", name)], Double(files.count))
     }
 
@@ -68,39 +77,89 @@ extension FileSource {
         return stat(path, &info) == 0 && file.identity.isSameInode(info)
     }
 
-    private func open(_ path: String, _ closed: inout KnownFiles) {
-        let view: FileView
-        do throws(FileFailure) { view = try FileView(path) } catch {
-            if error.code != ENOENT { report(path, "cannot be opened: \(error.text)") }
+    func isTooOld(_ info: stat) -> Bool { options.ignoreOlderSeconds.map { Double(now - info.modified) / 1e9 > $0 } ?? false }
+
+    /// The target that a path belongs to.
+    func target(of path: String) -> FileTarget? {
+        options.exclude.flatMap(Glob.alternatives).contains { Glob.matches(path, $0) } ? nil : targets.first { $0.matches(path) }
+    }
+
+    private func pin(_ path: String, _ target: FileTarget) {
+        do throws(FileFailure) {
+            let view = try FileView(path)
+            pinned[FileNode(view.info)] = (view, path, target.identifier)
+        } catch { if error.code != ENOENT { report(path, "cannot be opened: \(error.text)") } }
+    }
+
+    /// Reads the pinned files that were removed while they waited. A scan finds the others.
+    private func releasePinned() {
+        for (node, file) in pinned {
+            let target = targets.first { $0.identifier == file.target }
+            if target != nil && target?.labels == nil { continue }
+            pinned[node] = nil
+            guard let labels = target?.labels, let view = try? FileView(descriptor: dup(file.view.descriptor)), view.info.st_nlink == 0
+            else { continue }
+            var closed: KnownFiles?
+            open(view, file.path, labels, &closed)
+            hasNewNames = true
+        }
+    }
+
+    /// Reports a file that is not text.
+    func isBinary(_ view: FileView, _ path: String) -> Bool {
+        guard options.format.encoding == nil, let binary = BinaryInput(head: view.head) else { return false }
+        report(path, "\(binary)")
+        return true
+    }
+
+    private func open(_ view: FileView, _ path: String, _ labels: Fields, _ closed: inout KnownFiles?) {
+        if isBinary(view, path) { return }
+        failures.remove(path)
+        let name = Rotation.name(path)
+        // Nobody but rotation writes `app.log.1`.
+        if view.isPacked || Rotation.earlierNames(of: name).contains(where: { $0.isCertain && name.hasPrefix($0.name) }) {
+            guard canDecide(view, rotatedFrom: path, &closed) else { return }
+        }
+        if files.contains(where: { !$0.isClosed && $0.identity.isSameInode(view.info) }) { return }
+        if closed == nil { closed = memory.closed }
+        let past = closed.map { self.past(of: view, at: path, $0) } ?? []
+        if past.isEmpty && isSuspect(view, path) { return }
+        suspects[FileNode(view.info)] = nil
+        closed?.use(past)
+        guard past.isEmpty else {
+            follow(view, at: path, name: path, labels: labels, after: past)
             return
         }
-        failures.remove(path)
-        let identity = FileIdentity(view.info, head: view.head)
-        let past = past(of: view, at: path, closed)
-        if !past.isEmpty {
-            suspects[identity.node] = nil
-            closed.use(past)
-            return go(on: past, view, path)
-        }
-        if isSuspect(view, path) { return }
-        suspects[identity.node] = nil
         var start = Reached(position: 0)
         if isFirstScan && options.start == .end && !view.isPacked { start.position = Int64(view.info.st_size) }
         if isFirstScan, !view.isPacked, let offset = inherited[path], offset <= Int64(view.info.st_size) { start.position = offset }
-        append(view, path, path, start, TimeMarks())
+        append(view, path, path, labels, start, TimeMarks())
     }
 
     /// What is known of a file: of itself, or of the one whose copy it is.
-    private func past(of view: FileView, at path: String, _ closed: KnownFiles) -> [Positions.Entry] {
-        let (same, related) = closed.candidates(FileNode(view.info), path)
-        return same.filter { $0.identity.headCount == 0 || view.holds($0.identity, $0.tail) }
+    ///
+    /// - Parameter name: the followed path that it was rotated from, if that is known.
+    func past(of view: FileView, at path: String, _ closed: KnownFiles, name: String? = nil) -> [Positions.Entry] {
+        let (same, related) = closed.candidates(FileNode(view.info), path, name: name)
+        let whole =
+            same.filter { $0.identity.headCount == 0 || view.holds($0.identity, $0.tail) }
             + related.filter { isCopy(view, of: $0) && view.holds($0.identity, $0.tail) }
+        return whole.isEmpty ? related.filter { path != $0.name && isShortCopy(view, of: $0) } : whole
+    }
+
+    /// With `copytruncate`, lines that are written between the copy and the truncation may be read, but are not in the copy.
+    private func isShortCopy(_ view: FileView, of entry: Positions.Entry) -> Bool {
+        guard entry.identity.mayContinue(head: view.head), let lastRead = entry.marks.marks.last?.time,
+            view.info.modified <= lastRead.saturatingAdd(.nanosecondsPerSecond), isCopy(view, of: entry),
+            view.isShorter(than: max(entry.tail?.end ?? 0, Int64(entry.identity.headCount)))
+        else { return false }
+        return copy(of: entry) == nil
     }
 
     /// Whether a file may be what rotation has made of another: a copy of one that was emptied, or one that was packed and removed. Files
     /// with one text are different files otherwise.
     private func isCopy(_ view: FileView, of entry: Positions.Entry) -> Bool {
-        guard entry.identity.headCount > 0, entry.offset > 0 else { return false }
+        guard entry.identity.headCount > 0, entry.offset > 0 || !entry.marks.marks.isEmpty else { return false }
         let original = try? FileView(entry.path)
         let isThere = original.map { entry.identity.isSameInode($0.info) } ?? false
         if isThere, let original { return !original.holds(entry.identity, entry.tail) }
@@ -133,17 +192,23 @@ extension FileSource {
         return view.holds(file.identity, FileTail(file.last, end: file.readOffset))
     }
 
-    /// Goes on where earlier reading ended.
-    private func go(on entries: [Positions.Entry], _ view: FileView, _ path: String) {
-        guard let first = entries.min(by: { $0.offset < $1.offset }) else { return }
+    /// Continues where the entries end, under their name; without any, from the beginning.
+    @discardableResult
+    func follow(_ view: FileView, at path: String, name: String, labels: Fields, after entries: [Positions.Entry]) -> TailedFile {
+        let first = entries.min { $0.offset < $1.offset }
         var marks = TimeMarks()
         for entry in entries { marks.merge(entry.marks) }
         memory.remove(entries)
-        append(view, path, first.name, Reached(position: first.offset, place: first.place), marks)
+        // A copy may end before what was read.
+        let position = min(first?.offset ?? 0, view.isPacked ? .max : Int64(view.info.st_size))
+        return append(view, path, first?.name ?? name, labels, Reached(position: position, place: first?.place), marks)
     }
 
     @discardableResult
-    private func append(_ view: FileView, _ path: String, _ name: String, _ from: Reached, _ marks: TimeMarks) -> TailedFile {
+    private func append(_ view: FileView, _ path: String, _ name: String, _ labels: Fields, _ from: Reached, _ marks: TimeMarks)
+        -> TailedFile
+    {
+        if path != name { noteRotation(to: path, of: name) }
         // In the middle of a file no byte order mark comes.
         let mark = view.isPacked || from.position == 0 ? nil : TextEncoding.mark(view.head)?.encoding
         let file = TailedFile(
@@ -152,7 +217,8 @@ extension FileSource {
             marks: marks,
             text: TextLines(encoding: options.format.encoding ?? mark, lineBytesMax: lineBytesMax + 1, position: from.position),
             parser: LineParser(options.format.format, options: options.format.records, lineBytesMax: lineBytesMax, key: path),
-            labels: labels(name), now: now)
+            targetLabels: labels, labels: self.labels(labels, name), now: now)
+        if view.isPacked || from.position > 0 { file.parser.prepare(head: view.head, isResumed: from.position > 0) }
         if view.isPacked {
             file.unpacker = view.packing.map { Unpacker($0) }
             file.skip = from.position
@@ -168,11 +234,12 @@ extension FileSource {
         return file
     }
 
-    private func labels(_ path: String) -> Fields {
-        var labels = flow.baseLabels
+    private func labels(_ target: Fields, _ path: String) -> Fields {
+        var labels = target
         if options.labelsPods {
             for label in PodPath.labels(path) where labels.index(of: label.name) == nil { labels.set(label.name, label.value) }
         }
+        labels.set("filename", path)
         return labels
     }
 
@@ -188,42 +255,49 @@ extension FileSource {
             let from = Reached(position: past.offset, place: flow.place(slot: file.slot, at: past.offset))
             leave(file)
             memory.supersede(slot: file.slot)
-            append(copy, path, file.name, from, file.marks)
+            append(copy, path, file.name, file.targetLabels, from, file.marks).rotatedAt = now
         } else {
             close(file)
         }
+        // There may be further copies.
+        hasNewNames = true
         guard let view = try? FileView(descriptor: dup(file.descriptor)) else { return }
-        append(view, file.path, file.name, Reached(position: 0), TimeMarks())
+        append(view, file.path, file.name, file.targetLabels, Reached(position: 0), TimeMarks()).rotatedAt = file.rotatedAt
     }
 
     /// The first bytes say that a file is packed which was found empty.
     func isPacked(_ file: TailedFile) {
-        guard let view = try? FileView(descriptor: dup(file.descriptor)) else { return }
         file.isClosed = true
         flow.end(slot: file.slot)
-        append(view, file.path, file.name, Reached(position: 0), TimeMarks())
+        // A scan finds out whether it is a copy.
+        hasNewNames = true
     }
 
     /// After a start: the rest of files that were renamed, moved, copied or packed while nobody watched, where no glob may name it.
     func openRemains() {
+        let labels = Dictionary(uniqueKeysWithValues: unresumed.compactMap { name in target(of: name)?.labels.map { (name, $0) } })
+        if labels.isEmpty { return }
+        unresumed.subtract(labels.keys)
         var closed = memory.closed
         var nodes: [String: [FileNode: String]] = [:]
         for entry in memory.known where !closed.isUsed(entry) {
-            // In its place: the scan goes on with it.
-            if let view = try? FileView(entry.path), entry.identity.isSameInode(view.info), view.holds(entry.identity, entry.tail) {
-                continue
+            guard let labels = labels[entry.name] else { continue }
+            let inPlace = (try? FileView(entry.path)).flatMap {
+                entry.identity.isSameInode($0.info) && $0.holds(entry.identity, entry.tail) ? (entry.path, $0) : nil
             }
-            guard let (path, view) = moved(entry, &nodes) ?? copy(of: entry), !files.contains(where: { $0.identity.isSameInode(view.info) })
+            // The scan continues with it.
+            if inPlace != nil && entry.path == entry.name { continue }
+            guard let (path, view) = inPlace ?? moved(entry, &nodes) ?? copy(of: entry),
+                !files.contains(where: { $0.identity.isSameInode(view.info) })
             else { continue }
+            noteRotation(to: path, of: entry.name)
             let past = past(of: view, at: path, closed)
-            let isRead = past.contains {
-                view.isPacked ? $0.packedBytes == Int64(view.info.st_size) : $0.offset >= Int64(view.info.st_size)
-            }
             closed.use(past)
-            if !isRead { go(on: past, view, path) }
+            // It is read to its end and closed, unless a glob leads there.
+            if !past.isEmpty && !memory.isRead(view, past) {
+                follow(view, at: path, name: entry.name, labels: labels, after: past).rotatedAt = now
+            }
         }
-        // They are read to their end and closed, unless a glob leads there.
-        for file in files { file.rotatedAt = now }
     }
 
     /// Where a file is now that was renamed or moved nearby.
@@ -249,44 +323,5 @@ extension FileSource {
             }
         }
         return nil
-    }
-}
-
-/// Where rotation moves files: beside the old place, below it, or to a folder beside it.
-enum Nearby {
-    private static let foldersMax = 200
-
-    /// - Parameter besides: also folders beside that of the file. Texts are only compared within its own: others may have the same names.
-    static func folders(of path: String, besides: Bool) -> [String] {
-        var folders: [String] = []
-        // Kubernetes' paths are links: the file is renamed where it is.
-        for place in Set([path, realpath(path)]).sorted() {
-            let own = Rotation.folder(place)
-            folders += [own] + below(own) + (besides ? below(Rotation.folder(own)) : [])
-        }
-        var seen: Set<String> = []
-        return Array(folders.filter { seen.insert($0).inserted }.prefix(foldersMax))
-    }
-
-    private static func below(_ folder: String) -> [String] {
-        ((try? FolderNames.list(folder)) ?? []).map { folder == "/" ? "/\($0)" : "\(folder)/\($0)" }.filter { path in
-            var info = stat()
-            return lstat(path, &info) == 0 && info.st_mode & S_IFMT == S_IFDIR
-        }
-    }
-
-    static func realpath(_ path: String) -> String {
-        guard let real = Glibc.realpath(path, nil) else { return path }
-        defer { free(real) }
-        return String(cString: real)
-    }
-
-    static func nodes(in folder: String) -> [FileNode: String] {
-        var nodes: [FileNode: String] = [:]
-        for name in (try? FolderNames.list(folder)) ?? [] {
-            var info = stat()
-            if lstat("\(folder)/\(name)", &info) == 0, info.st_mode & S_IFMT == S_IFREG { nodes[FileNode(info)] = "\(folder)/\(name)" }
-        }
-        return nodes
     }
 }

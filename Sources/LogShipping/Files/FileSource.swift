@@ -26,6 +26,19 @@ final class FileSource: Source {
     /// Folders where the kernel does not tell of new names.
     var isBlind = false
     var isFirstScan: Bool
+    private(set) var startedAt: Timestamp = 0
+    let discovery: any FileDiscovery
+    var targets: [FileTarget] = []
+    /// Files of targets that have no labels yet, kept open so that their removal loses nothing.
+    var pinned: [FileNode: (view: FileView, path: String, target: String)] = [:]
+    /// Names whose entries from before the start have not been continued yet.
+    var unresumed: Set<String>
+    /// By `filename`: the folder that its files are rotated to if that is another, and the shapes of their names.
+    var archives: [String: String] = [:]
+    var rotatedShapes: [String: Set<String>] = [:]
+    /// Folders without unread rotated files, and their state then.
+    var examined: [String: (modified: Timestamp, lookouts: Set<Lookout>)] = [:]
+    var hasUndecidedFile = false
     /// Where another agent was in files at its end.
     let inherited: [String: Int64]
     private var scannedAt: Timestamp = .min
@@ -39,7 +52,10 @@ final class FileSource: Source {
     /// All files and folders are looked at that often, though the kernel says that nothing has changed.
     private static let sweepNanoseconds = 60 * Timestamp.nanosecondsPerSecond
 
-    init(_ options: FileOptions, _ place: SourcePlace) throws {
+    /// - Parameter discovery: nil follows the options' paths.
+    init(_ options: FileOptions, _ place: SourcePlace, discovery: (any FileDiscovery)? = nil) throws {
+        let say = { [world = place.flow.world, name = place.flow.name] (message: String) in world.say("source \(name): \(message)") }
+        self.discovery = discovery ?? TargetFiles(options, labels: place.flow.baseLabels, say: say)
         self.options = options
         flow = place.flow
         name = flow.name
@@ -49,6 +65,7 @@ final class FileSource: Source {
         lineBytesMax = place.lineBytesMax
         memory = try FileMemory(place.flow, path: "\(place.stateFolder)/\(flow.name).positions.json")
         isFirstScan = memory.isNew
+        unresumed = Set(memory.known.map(\.name))
         inherited = try memory.isNew ? options.positionsFrom.map { try PromtailPositions.read($0) } ?? [:] : [:]
     }
 
@@ -58,7 +75,7 @@ final class FileSource: Source {
     func run() {
         // Called between filling a batch and sending it: the marks must be on disk first.
         flow.batcher.beforeSend = { [unowned self] in self.memory.saveBeforeSending(self.files) }
-        openRemains()
+        startedAt = now
         while !flow.isOver {
             let hasRead = look()
             if !isIdle && files.contains(where: \.isClosed) {
@@ -67,23 +84,22 @@ final class FileSource: Source {
             }
             flow.tick()
             memory.take(ledger.takeProgress(), files)
-            memory.save(files, now: now)
+            if !isFirstScan { memory.save(files, now: now) }
             if !hasRead {
                 watch.wait(seconds: min(options.pollSeconds, 0.25))
             } else if !files.contains(where: \.isReady) {
                 // A program that writes line by line must not wake us for each.
-                Pause.seconds(min(options.pollSeconds, 0.02))
+                OwnThread.sleep(seconds: min(options.pollSeconds, 0.02))
             }
         }
         // What stages and files hold is read again: only whole lines are handed in.
-        flow.tellCounts()
-        flow.batcher.seal()
+        flow.suspend()
     }
 
     /// Commits what has been stored meanwhile.
     func finish() {
         memory.take(ledger.takeProgress(), files)
-        memory.save(files, now: now, force: true)
+        if !isFirstScan || !files.isEmpty { memory.save(files, now: now, force: true) }
     }
 
     /// Looks for files where that is due, and reads those that have changed.
@@ -92,8 +108,12 @@ final class FileSource: Source {
         let isSweep = changes.missed || sweptAt == .min || now - sweptAt >= Self.sweepNanoseconds
         if isSweep { sweptAt = now }
         if changes.names { hasNewNames = true }
+        if let discovered = discovery.poll(now: now) {
+            (targets, hasNewNames, scannedAt) = (discovered, true, .min)
+            openRemains()
+        }
         let isDue = scannedAt == .min || now - scannedAt >= Int64(options.rescanSeconds * 1e9)
-        if isDue && (isSweep || isBlind || hasNewNames || !suspects.isEmpty) {
+        if isDue && (isSweep || isBlind || hasNewNames || hasUndecidedFile || !suspects.isEmpty || isFirstScan) {
             hasNewNames = false
             scannedAt = now
             scan()
@@ -101,10 +121,13 @@ final class FileSource: Source {
         if isIdle && !isSweep && changes.files.isEmpty { return false }
         isIdle = true
         var hasRead = false
+        /// Names with a rotated file that is not read to its end: its lines come first.
+        var behind: Set<String> = []
         // New files may join while one is read.
         for file in files where !flow.isOver {
             if isSweep || !file.isWatched || changes.files.contains(file.slot) { file.isReady = true }
-            if file.isReady, read(file) { hasRead = true }
+            if file.isReady, behind.isEmpty || !behind.contains(file.name), read(file) { hasRead = true }
+            if file.isReady && !file.isClosed && file.rotatedAt != nil { behind.insert(file.name) }
             if !file.isReady && (file.rotatedAt != nil || file.holdsText) { rest(file) }
             if file.isReady || file.isClosed || !file.isWatched || file.rotatedAt != nil || file.holdsText { isIdle = false }
         }
@@ -112,7 +135,7 @@ final class FileSource: Source {
     }
 
     /// The kernel has told of some since the last scan.
-    private var hasNewNames = false
+    var hasNewNames = false
 
     func newSlot() -> Int {
         nextSlot += 1
@@ -164,12 +187,23 @@ final class FileSource: Source {
             isPacked(file)
             return 0
         }
+        if file.readOffset == 0 {
+            let head = Array(buffer[..<min(got, FileIdentity.headBytesMax)])
+            if options.format.encoding == nil, let binary = BinaryInput(head: head) {
+                report(file.path, "\(binary)")
+                close(file)
+                return 0
+            }
+            // It may have been truncated and written again since it was opened.
+            file.identity = FileIdentity(device: file.identity.device, inode: file.identity.inode, head: head)
+            file.parser.prepare(head: head)
+        }
         if known == nil { file.marks.append(start: file.readOffset, end: file.readOffset + Int64(count), time: now) }
         file.readOffset += Int64(count)
         file.last = Array(buffer[max(0, got - FileTail.bytesMax)..<got])
+        if file.identity.headCount < FileIdentity.headBytesMax { file.identity.grow(file.descriptor, to: file.readOffset) }
         buffer.withUnsafeBytes { take(UnsafeRawBufferPointer(rebasing: $0[before..<got]), of: file) }
         if file.marks.isCut(file.readOffset) { endLine(of: file) }
-        if file.identity.headCount < FileIdentity.headBytesMax { file.identity.grow(file.descriptor, to: file.readOffset) }
         return count
     }
 

@@ -51,6 +51,17 @@ final class FileView {
         return CRC32C.checksum(bytes) == tail.checksum
     }
 
+    /// Whether it has fewer bytes than that, after decompression.
+    func isShorter(than end: Int64) -> Bool {
+        (packing.map { Self.unpacked(descriptor, $0, to: end, keeping: 1).count } ?? Int64(info.st_size)) < end
+    }
+
+    /// The length that a gzip file's trailer gives for its last member, modulo 2^32.
+    var gzipLength: UInt32? {
+        guard packing == .gzip, info.st_size > 18 else { return nil }
+        return Self.read(descriptor, 4, at: Int64(info.st_size) - 4).reversed().reduce(0) { $0 << 8 | UInt32($1) }
+    }
+
     static func read(_ descriptor: Int32, _ count: Int, at offset: Int64) -> [UInt8] {
         var bytes = [UInt8](repeating: 0, count: count)
         bytes.removeSubrange(max(0, pread(descriptor, &bytes, count, off_t(offset)))...)

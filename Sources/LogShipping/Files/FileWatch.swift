@@ -12,7 +12,6 @@ final class FileWatch {
     private let descriptor: Int32
     private var watched: [Int32: Watched] = [:]
     private var numbers: [Int: Int32] = [:]
-    private var folders: [String: Int32] = [:]
     private var mounts = Mounts()
     /// Since they were last asked for.
     private(set) var changed: Set<Int> = []
@@ -24,14 +23,12 @@ final class FileWatch {
 
     deinit { if descriptor >= 0 { close(descriptor) } }
 
-    /// False when new names there go unnoticed.
+    /// False when new names there go unnoticed. A watch follows a folder, not its name, so every scan adds it again.
     func watch(folder: String) -> Bool {
-        if let known = folders[folder] { return known >= 0 }
         var info = stat()
         guard descriptor >= 0, stat(folder, &info) == 0, !mounts.isRemote(UInt64(info.st_dev)) else { return false }
         let events = UInt32(IN_CREATE | IN_MOVED_TO | IN_MOVED_FROM | IN_DELETE | IN_DELETE_SELF | IN_MOVE_SELF | IN_ATTRIB)
         let number = inotify_add_watch(descriptor, folder, events)
-        folders[folder] = number
         if number >= 0 { watched[number] = .folder }
         return number >= 0
     }
@@ -56,7 +53,7 @@ final class FileWatch {
 
     /// Waits until something has changed, or for so long.
     func wait(seconds: Double) {
-        guard descriptor >= 0 else { return Pause.seconds(seconds) }
+        guard descriptor >= 0 else { return OwnThread.sleep(seconds: seconds) }
         var polled = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
         if poll(&polled, 1, Int32(seconds * 1000)) > 0 { take() }
     }
@@ -90,10 +87,9 @@ final class FileWatch {
         switch watched[event.wd] {
         case .folder:
             hasNewNames = true
-            if event.mask & UInt32(IN_IGNORED) != 0 {
-                watched[event.wd] = nil
-                folders = folders.filter { $0.value != event.wd }
-            }
+            guard event.mask & UInt32(IN_IGNORED | IN_MOVE_SELF) != 0 else { return }
+            watched[event.wd] = nil
+            inotify_rm_watch(descriptor, event.wd)
         case .file(let slot):
             changed.insert(slot)
             if event.mask & UInt32(IN_ATTRIB | IN_MOVE_SELF | IN_DELETE_SELF) != 0 { hasNewNames = true }

@@ -7,6 +7,8 @@ enum Glob {
         var paths: [String] = []
         /// Folders in which a further file would be one of these.
         var folders: Set<String> = []
+        /// Each folder in which files were looked for, with the last word of the pattern.
+        var leaves: [(folder: String, word: String)] = []
         /// Folders that could not be read, with the reason.
         var failures: [String: String] = [:]
     }
@@ -73,6 +75,7 @@ enum Glob {
             }
             return
         }
+        if rest.isEmpty { found.leaves.append((folder.isEmpty ? "." : folder, word)) }
         if !word.contains(where: { "*?[\\".contains($0) }) {
             let path = join(folder, word)
             let kind = kind(path, follows: true)
@@ -105,7 +108,10 @@ enum Glob {
         }
     }
 
-    private static func join(_ folder: String, _ name: String) -> String {
+    /// A pattern that matches only this text.
+    static func escaped(_ text: String) -> String { String(text.flatMap { "*?[\\".contains($0) ? ["\\", $0] : [$0] }) }
+
+    static func join(_ folder: String, _ name: String) -> String {
         folder.isEmpty ? name : folder == "/" ? "/\(name)" : "\(folder)/\(name)"
     }
 

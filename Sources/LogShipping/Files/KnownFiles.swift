@@ -18,9 +18,11 @@ struct KnownFiles {
     }
 
     /// Entries of that file, and of those that rotation may have made it of.
-    func candidates(_ node: FileNode, _ path: String) -> (same: [Positions.Entry], related: [Positions.Entry]) {
+    func candidates(_ node: FileNode, _ path: String, name: String? = nil) -> (same: [Positions.Entry], related: [Positions.Entry]) {
         let same = (byNode[node] ?? []).filter { !used.contains($0) }
-        let related = (byRoot[Rotation.root(Rotation.name(path))] ?? []).filter { !used.contains($0) && entries[$0].identity.node != node }
+        let related = (byRoot[Rotation.root(Rotation.name(name ?? path))] ?? []).filter {
+            !used.contains($0) && entries[$0].identity.node != node
+        }
         return (same.map { entries[$0] }, related.map { entries[$0] })
     }
 

@@ -20,6 +20,8 @@ struct Positions: Equatable, Sendable {
     }
 
     var entries: [Entry] = []
+    /// Seconds since 1970: every file that was read and modified after this has an entry.
+    var horizon: Int64?
 
     static let version = 1
     /// Entries that are kept for files that are gone: their gzipped copies may turn up days later.
@@ -36,23 +38,24 @@ struct Positions: Equatable, Sendable {
             throw ConfigError(
                 "\(path) was written by a later version of logship; use that, or remove the file to read every log from its start")
         }
+        horizon = document["horizon"]?.integer.map { max(0, $0) }
         for file in files {
             guard let entry = Entry(file) else { throw broken }
             entries.append(entry)
         }
     }
 
-    var bytes: [UInt8] { Self.bytes(entries.map(\.bytes)) }
+    var bytes: [UInt8] { Self.bytes(entries.map(\.bytes), horizon: horizon) }
 
     /// The file, of entries that were written before.
-    static func bytes(_ entries: [[UInt8]]) -> [UInt8] {
+    static func bytes(_ entries: [[UInt8]], horizon: Int64?) -> [UInt8] {
         var out = Array("{\"version\":\(version),\"files\":[".utf8)
         out.reserveCapacity(entries.reduce(64) { $0 + $1.count + 1 })
         for (index, entry) in entries.enumerated() {
             if index > 0 { out.append(UInt8(ascii: ",")) }
             out += entry
         }
-        return out + Array("]}".utf8)
+        return out + Array(("]" + (horizon.map { ",\"horizon\":\($0)" } ?? "") + "}").utf8)
     }
 }
 
@@ -65,6 +68,9 @@ extension Positions.Entry {
         var identity = FileIdentity(device: device, inode: inode, head: [])
         identity.headCount = Int(count)
         identity.headChecksum = UInt32(truncatingIfNeeded: checksum)
+        if let line = file["first_line"], let count = line[0]?.integer, (1...Int64(FileIdentity.headBytesMax)).contains(count) {
+            identity.firstLine = FileTail(end: count, count: Int(count), checksum: UInt32(truncatingIfNeeded: line[1]?.integer ?? 0))
+        }
         let marks = (file["marks"]?.array ?? []).compactMap { mark -> TimeMarks.Mark? in
             guard let start = mark[0]?.integer, let end = mark[1]?.integer, let time = mark[2]?.integer else { return nil }
             return TimeMarks.Mark(start: start, end: end, time: time)
@@ -98,6 +104,7 @@ extension Positions.Entry {
             ("cuts", .array(marks.cuts.map { .number("\($0)") })),
         ]
         if let tail { members.append(("tail", numbers(tail.end, Int64(tail.count), Int64(tail.checksum)))) }
+        if let line = identity.firstLine { members.append(("first_line", numbers(line.end, Int64(line.checksum)))) }
         if let place { members.append(("place", numbers(place.start, place.time))) }
         if let packedBytes { members.append(("packed_bytes", .number("\(packedBytes)"))) }
         return Array(JSONValue.members(members).text.utf8)

@@ -22,8 +22,35 @@ enum Rotation {
         return words.joined(separator: ".")
     }
 
+    /// The names that a file may have had before rotation. One with a number in the middle is not certain.
+    ///
+    ///     app.log.2.gz → app.log.2, app.log        app-20260701.log → app.log        app.1.log → app.log, not certain
+    static func earlierNames(of name: String) -> [(name: String, isCertain: Bool)] {
+        var (names, rest) = ([(name: String, isCertain: Bool)](), name)
+        while true {
+            if let dot = rest.lastIndex(of: "."), dot != rest.startIndex, isAdded(String(rest[dot...].dropFirst())) {
+                rest = String(rest[..<dot])
+            } else if case let shorter = withoutDate(rest), shorter != rest {
+                rest = shorter
+            } else {
+                break
+            }
+            names.append((rest, true))
+        }
+        let root = root(name)
+        guard root != rest else { return names }
+        return names + [(root, rest.count(where: \.isNumber) - root.count(where: \.isNumber) >= 6)]
+    }
+
+    /// A name without its numbers and compression: the same for all files that one scheme rotates.
+    static func shape(_ name: String) -> String {
+        name.split(separator: ".").filter { !compressed.contains(String($0)) }.joined(separator: ".").filter { !$0.isNumber }
+    }
+
+    private static let compressed = ["gz", "bz2", "xz", "zst", "Z"]
+
     private static func isAdded(_ word: String) -> Bool {
-        if ["gz", "bz2", "xz", "zst", "Z", "old", "bak", "prev"].contains(word) { return true }
+        if compressed.contains(word) || ["old", "bak", "prev"].contains(word) { return true }
         return !word.isEmpty && word.utf8.allSatisfy { $0 >= 0x30 && $0 <= 0x39 || $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "_") }
     }
 

@@ -12,8 +12,12 @@ final class TailedFile {
     let name: String
     /// ``name`` before rotation.
     let root: String
-    /// The source's, and `filename`.
-    let labels: Fields
+    /// What a link of that name points to.
+    let linkTarget: String?
+    /// Its target's labels.
+    var targetLabels: Fields
+    /// Those, `filename`, and what the path tells.
+    var labels: Fields
     let origin: Fields
     var identity: FileIdentity { didSet { isChanged = true } }
     /// The next byte to read; of a packed file, of its packed bytes.
@@ -43,16 +47,16 @@ final class TailedFile {
     /// - Parameter from: where to go on; of a new file, 0.
     init(
         slot: Int, descriptor: Int32, path: String, name: String, identity: FileIdentity, from: Reached, marks: TimeMarks, text: TextLines,
-        parser: LineParser, labels: Fields, now: Timestamp
+        parser: LineParser, targetLabels: Fields, labels: Fields, now: Timestamp
     ) {
         self.slot = slot
         self.descriptor = descriptor
         self.path = path
         self.name = name
         root = Rotation.root(Rotation.name(name))
-        var labels = labels
-        labels.set("filename", name)
-        self.labels = labels
+        var info = stat()
+        linkTarget = lstat(name, &info) == 0 && info.st_mode & S_IFMT == S_IFLNK ? Nearby.realpath(name) : nil
+        (self.targetLabels, self.labels) = (targetLabels, labels)
         origin = Fields([("filename", name)])
         self.identity = identity
         readOffset = from.position
@@ -80,7 +84,18 @@ final class TailedFile {
         let count = Int(min(Int64(FileTail.bytesMax), position))
         if position == readOffset && last.count == count { return FileTail(last, end: position) }
         let bytes = FileView.read(descriptor, count, at: position - Int64(count))
-        return count > 0 && bytes.count == count ? FileTail(bytes, end: position) : nil
+        return count > 0 && bytes.count == count && !wasTruncated ? FileTail(bytes, end: position) : nil
+    }
+
+    /// Whether the last bytes that were read are gone.
+    var wasTruncated: Bool { unpacker == nil && FileView.read(descriptor, last.count, at: readOffset - Int64(last.count)) != last }
+
+    /// Where it is now, or was when it was removed.
+    var currentPath: String {
+        var buffer = [CChar](repeating: 0, count: 4096)
+        let count = readlink("/proc/self/fd/\(descriptor)", &buffer, buffer.count)
+        let link = String(decoding: buffer.prefix(max(0, count)).map { UInt8(bitPattern: $0) }, as: UTF8.self)
+        return count <= 0 ? path : link.hasSuffix(" (deleted)") ? String(link.dropLast(10)) : link
     }
 
     /// Whether lines or parts of lines wait for their end.

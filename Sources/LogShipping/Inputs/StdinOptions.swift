@@ -14,5 +14,5 @@ struct StdinOptions: SourceType {
     var comesAgain: Bool { false }
     var summary: String { "stdin as \(format.format.rawValue)" }
 
-    func open(_ place: SourcePlace) throws -> any Source { StdinSource(format, place) }
+    func open(_ place: SourcePlace) throws -> any Source { try StdinSource(format, place) }
 }

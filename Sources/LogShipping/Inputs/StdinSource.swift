@@ -4,33 +4,54 @@ import LogParsing
 
 /// Reads lines of standard input up to its end. They cannot be asked for again: a target with a buffer on disk keeps them.
 final class StdinSource: Source {
+    /// The line that has not ended yet, which survives a reload.
+    private final class Input: SharedResource, @unchecked Sendable {
+        // Sendable: one source's thread uses it at a time; the next starts after that has ended.
+        var text: TextLines
+        var parser: LineParser
+        var lastTime: Timestamp = 0
+
+        init(_ text: TextLines, _ parser: LineParser) { (self.text, self.parser) = (text, parser) }
+        func close() {}
+    }
+
     private let descriptor: Int32
     private var flow: SourceFlow
     private let world: World
-    private var text: TextLines
-    private var parser: LineParser
+    private let input: Input
+    private let configuredParser: LineParser
+    private let isReloading: @Sendable () -> Bool
     private var record = Record()
-    private var lastTime: Timestamp = 0
 
-    init(_ format: FormatOptions, _ place: SourcePlace, descriptor: Int32 = 0) {
+    init(_ format: FormatOptions, _ place: SourcePlace, descriptor: Int32 = 0) throws {
         self.descriptor = descriptor
         flow = place.flow
         world = flow.world
-        text = TextLines(encoding: format.encoding, lineBytesMax: place.lineBytesMax + 1)
-        parser = LineParser(format.format, options: format.records, lineBytesMax: place.lineBytesMax)
+        isReloading = place.isReloading
+        let parser = LineParser(format.format, options: format.records, lineBytesMax: place.lineBytesMax)
+        configuredParser = parser
+        input = try place.resources.claim("standard input") {
+            Input(TextLines(encoding: format.encoding, lineBytesMax: place.lineBytesMax + 1), parser)
+        }
     }
 
     /// Reads until the end, or until the agent stops.
     func run() {
+        if input.parser.format != configuredParser.format || input.parser.options != configuredParser.options {
+            takeHeld(all: true)
+            input.parser = configuredParser
+        }
         var buffer = [UInt8](repeating: 0, count: 64 << 10)
+        var hasEnded = false
         while !flow.isOver {
             var polled = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
             if poll(&polled, 1, 200) > 0 {
                 let count = read(descriptor, &buffer, buffer.count)
                 if count < 0 && errno == EINTR { continue }
-                if count <= 0 { break }
+                hasEnded = count <= 0
+                if hasEnded { break }
                 buffer.withUnsafeBytes { bytes in
-                    _ = text.take(UnsafeRawBufferPointer(rebasing: bytes[..<count])) { line, start, end in
+                    _ = input.text.take(UnsafeRawBufferPointer(rebasing: bytes[..<count])) { line, start, end in
                         give(line, start, end)
                         return true
                     }
@@ -38,21 +59,28 @@ final class StdinSource: Source {
             }
             flow.tick()
         }
-        text.flush { line, start, end in
-            give(line, start, end)
-            return true
-        }
-        begin(text.position)
-        while parser.takeHeld(into: &record, all: true) {
-            flow.take(.record, &record, as: parser.format)
-            begin(text.position)
+        if hasEnded || !isReloading() {
+            input.text.flush { line, start, end in
+                give(line, start, end)
+                return true
+            }
+            takeHeld(all: true)
         }
         flow.finish()
     }
 
+    private func takeHeld(all: Bool) {
+        let position = record.end
+        begin(position)
+        while input.parser.takeHeld(into: &record, all: all) {
+            flow.take(.record, &record, as: input.parser.format)
+            begin(position)
+        }
+    }
+
     private func begin(_ start: Int64) {
-        lastTime = max(world.clock.now(), lastTime + 1)
-        flow.begin(&record, labels: flow.baseLabels, time: lastTime)
+        input.lastTime = max(world.clock.now(), input.lastTime + 1)
+        flow.begin(&record, labels: flow.baseLabels, time: input.lastTime)
         record.start = start
         record.end = start
     }
@@ -60,7 +88,8 @@ final class StdinSource: Source {
     private func give(_ line: UnsafeRawBufferPointer, _ start: Int64, _ end: Int64) {
         begin(start)
         record.end = end
-        let outcome = parser.parse(line, into: &record)
-        flow.take(outcome, &record, as: parser.format)
+        let outcome = input.parser.parse(line, into: &record)
+        flow.take(outcome, &record, as: input.parser.format)
+        if input.parser.hasMore { takeHeld(all: false) }
     }
 }

@@ -15,26 +15,36 @@ struct SyslogOptions: SourceType {
     var usesMessageTime = false
     /// East of UTC, of RFC 3164 messages, which name no zone.
     var zoneSeconds = 0
+    var relabeling = RelabelConfigs()
+    var labelsStructuredData = true
+    var keepsWholeMessage = false
 
     static let type = "syslog"
     static let meaning = "Messages of RFC 5424 and RFC 3164, and what routers make of them."
-    static let settings: [Setting<SyslogOptions>] = [
-        Setting("udp", .text, \.udp, "`host:port` to listen on,"),
-        Setting("tcp", .text, \.tcp, "and over TCP; one of them is needed."),
-        Setting("message_bytes_max", .size, \.messageBytesMax, "Longer messages are cut."),
-        Setting("idle_timeout", .seconds, \.idleSeconds, "A connection that is silent for so long is closed."),
-        Setting("connections_max", .count, \.connectionsMax, "Further connections are closed at once."),
-        Setting("use_message_time", .flag, \.usesMessageTime, "The message's own time; else that of its receipt."),
-        Setting("zone", as: "`Z` or `+02:00`", "Of message times that name no zone.", standard: "Z") {
-            (section, options) throws(ConfigError) in
-            guard let zone = try section.string("zone") else { return }
-            let text = Array("2000-01-01T00:00:00\(zone)".utf8)
-            guard let time = text.withUnsafeBytes({ TimeText.iso($0) }) else {
-                throw section.error("zone", "is Z or an offset such as +02:00")
-            }
-            options.zoneSeconds = Int((946_684_800_000_000_000 - time) / Timestamp.nanosecondsPerSecond)
-        },
-    ]
+    static let settings: [Setting<SyslogOptions>] =
+        [
+            Setting("udp", .text, \.udp, "`host:port` to listen on,"),
+            Setting("tcp", .text, \.tcp, "and over TCP; one of them is needed."),
+            Setting("message_bytes_max", .size, \.messageBytesMax, "Longer messages are cut."),
+            Setting("idle_timeout", .seconds, \.idleSeconds, "A connection that is silent for so long is closed."),
+            Setting("connections_max", .count, \.connectionsMax, "Further connections are closed at once."),
+            Setting("use_message_time", .flag, \.usesMessageTime, "The message's own time; else that of its receipt."),
+            Setting("whole_message", .flag, \.keepsWholeMessage, "The line includes the priority and header."),
+            Setting("label_structured_data", .flag, \.labelsStructuredData, "Rules also see `__syslog_message_sd_ID_NAME`."),
+            Setting("zone", as: "`Z` or `+02:00`", "Of message times that name no zone.", standard: "Z") {
+                (section, options) throws(ConfigError) in
+                guard let zone = try section.string("zone") else { return }
+                let text = Array("2000-01-01T00:00:00\(zone)".utf8)
+                guard let time = text.withUnsafeBytes({ TimeText.iso($0) }) else {
+                    throw section.error("zone", "is Z or an offset such as +02:00")
+                }
+                options.zoneSeconds = Int((946_684_800_000_000_000 - time) / Timestamp.nanosecondsPerSecond)
+            },
+        ]
+        + RelabelConfigs.settings(
+            "Promtail's `__syslog_message_*` and `__syslog_connection_*`",
+            builtin: "the labels `severity`, `facility` and `app`, and the header as metadata"
+        ).map { $0.at(\.relabeling) }
 
     mutating func check(_ section: Section) throws(ConfigError) {
         if udp == nil && tcp == nil { throw section.error("udp", "or tcp is missing: host:port to listen on, e.g. 0.0.0.0:1514") }
@@ -42,9 +52,6 @@ struct SyslogOptions: SourceType {
 
     /// Syslog has its own; files with lines of it are read with `format: syslog`.
     var format: FormatOptions { FormatOptions() }
-
-    /// By which an agent finds what the one before left.
-    var addresses: String { "\(udp ?? "-") \(tcp ?? "-")" }
 
     var comesAgain: Bool { false }
 

@@ -8,10 +8,12 @@ final class SyslogSource: Source {
     private var flow: SourceFlow
     private let world: World
     private let metrics: Metrics
-    private let handover: Handover
+    private let isReloading: @Sendable () -> Bool
     private let parser: SyslogParser
-    private var ports: SyslogPorts
-    private var nextSlot = 1
+    private let udp: SyslogListener?
+    private let tcp: SyslogListener?
+    /// Names of senders, if a rule needs them.
+    private var hostNames: RecentlyUsed<String, String>?
     private var record = Record()
     private var lastTime: Timestamp = 0
     /// Messages so far: the place of each.
@@ -22,18 +24,29 @@ final class SyslogSource: Source {
     /// Values that the label `app` may have; what comes beyond is metadata. Whoever sends may write anything there.
     private static let programsMax = 1000
 
-    init(_ options: SyslogOptions, _ place: SourcePlace) throws(ConfigError) {
+    init(_ options: SyslogOptions, _ place: SourcePlace) throws {
         self.options = options
         flow = place.flow
         world = flow.world
         metrics = flow.metrics
-        handover = place.handover
-        parser = SyslogParser(zoneSeconds: options.zoneSeconds, usesMessageTime: options.usesMessageTime)
-        if let left = handover.takeSyslog(at: options.addresses) { ports = left } else { ports = try SyslogPorts(options) }
-        nextSlot = (ports.connections.map(\.slot).max() ?? 0) + 1
-        if let port = ports.udpPort { world.say("source \(flow.name): syslog over UDP on port \(port)") }
-        if let port = ports.tcpPort { world.say("source \(flow.name): syslog over TCP on port \(port)") }
+        isReloading = place.isReloading
+        let extracts = flow.hasStages || !options.relabeling.rules.isEmpty
+        parser = SyslogParser(zoneSeconds: options.zoneSeconds, usesMessageTime: options.usesMessageTime, extracts: extracts)
+        if options.relabeling.rules.contains(where: { $0.sourceLabels.contains(Self.hostNameLabel) }) {
+            hostNames = RecentlyUsed(bytesMax: 1 << 20)
+        }
+        func listen(_ kind: String, _ address: String?) throws -> SyslogListener? {
+            guard let address else { return nil }
+            return try place.listener("syslog over \(kind)", address) {
+                let listener = try SyslogListener(address, isTCP: kind == "TCP")
+                place.flow.world.say("source \(place.flow.name): syslog over \(kind) on port \(listener.port)")
+                return listener
+            }
+        }
+        (udp, tcp) = (try listen("UDP", options.udp), try listen("TCP", options.tcp))
     }
+
+    private static let hostNameLabel = "__syslog_connection_hostname"
 
     /// Receives until the agent stops.
     func run() {
@@ -42,21 +55,27 @@ final class SyslogSource: Source {
             flow.tick()
             closeIdle()
         }
-        if handover.isOpen { handover.leave(ports, at: options.addresses) } else { ports.close() }
+        if !isReloading() { for connection in tcp?.connections ?? [] { connection.framer.rest { give($0, from: connection) } } }
         flow.finish()
     }
 
     private func wait() {
-        let listeners = [ports.udp, ports.tcp].compactMap { $0 }
-        var polled = (listeners + ports.connections.map(\.descriptor)).map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
+        let listeners = [udp, tcp].compactMap { $0?.descriptor }
+        var polled = (listeners + (tcp?.connections ?? []).map(\.descriptor)).map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
         guard poll(&polled, nfds_t(polled.count), 200) > 0 else { return }
         for entry in polled where entry.revents != 0 {
-            if entry.fd == ports.udp { receiveDatagrams() } else if entry.fd == ports.tcp { acceptOne() } else { receive(entry.fd) }
+            if entry.fd == udp?.descriptor {
+                receiveDatagrams()
+            } else if entry.fd == tcp?.descriptor {
+                acceptOne()
+            } else {
+                receive(entry.fd)
+            }
         }
     }
 
     private func receiveDatagrams() {
-        guard let udp = ports.udp else { return }
+        guard let udp = udp?.descriptor else { return }
         for _ in 0..<1024 {
             var address = sockaddr_storage()
             var length = socklen_t(MemoryLayout<sockaddr_storage>.size)
@@ -72,50 +91,72 @@ final class SyslogSource: Source {
     }
 
     private func acceptOne() {
-        guard let tcp = ports.tcp else { return }
+        guard let tcp else { return }
         var address = sockaddr_storage()
         var length = socklen_t(MemoryLayout<sockaddr_storage>.size)
         let descriptor = withUnsafeMutablePointer(to: &address) { address in
-            address.withMemoryRebound(to: sockaddr.self, capacity: 1) { accept(tcp, $0, &length) }
+            address.withMemoryRebound(to: sockaddr.self, capacity: 1) { accept(tcp.descriptor, $0, &length) }
         }
         if descriptor < 0 { return }
-        if ports.connections.count >= options.connectionsMax {
+        if tcp.connections.count >= options.connectionsMax {
             metrics.add("logship_syslog_refused_total", [("source", flow.name)])
             close(descriptor)
             return
         }
-        ports.connections.append(
-            SyslogPorts.Connection(
-                descriptor: descriptor, slot: nextSlot, sender: Sockets.host(address),
+        tcp.connections.append(
+            SyslogListener.Connection(
+                descriptor: descriptor, sender: Sockets.host(address),
                 framer: SyslogFramer(messageBytesMax: options.messageBytesMax), touchedAt: world.clock.now()))
-        nextSlot += 1
     }
 
     private func receive(_ descriptor: Int32) {
-        guard let index = ports.connections.firstIndex(where: { $0.descriptor == descriptor }) else { return }
+        guard let tcp, let index = tcp.connections.firstIndex(where: { $0.descriptor == descriptor }) else { return }
         let count = recv(descriptor, &buffer, buffer.count, Int32(MSG_DONTWAIT))
         if count < 0 && (errno == EAGAIN || errno == EINTR) { return }
-        var connection = ports.connections[index]
+        let connection = tcp.connections[index]
+        var framer = connection.framer
         if count <= 0 {
-            connection.framer.flush { give($0, slot: connection.slot, connection.sender) }
+            framer.flush { give($0, from: connection) }
             close(descriptor)
-            ports.connections.remove(at: index)
+            tcp.connections.remove(at: index)
             return
         }
         let part = Array(buffer[..<count])
-        var framer = connection.framer
-        part.withUnsafeBytes { bytes in framer.take(bytes) { give($0, slot: connection.slot, connection.sender) } }
-        ports.connections[index].framer = framer
-        ports.connections[index].touchedAt = world.clock.now()
+        part.withUnsafeBytes { bytes in framer.take(bytes) { give($0, from: connection) } }
+        tcp.connections[index].framer = framer
+        tcp.connections[index].touchedAt = world.clock.now()
     }
 
     private func closeIdle() {
+        guard let tcp else { return }
         let now = world.clock.now()
-        for connection in ports.connections where Double(now - connection.touchedAt) / 1e9 > options.idleSeconds {
-            connection.framer.rest { give($0, slot: connection.slot, connection.sender) }
+        for connection in tcp.connections where Double(now - connection.touchedAt) / 1e9 > options.idleSeconds {
+            connection.framer.rest { give($0, from: connection) }
             close(connection.descriptor)
-            ports.connections.removeAll { $0.descriptor == connection.descriptor }
+            tcp.connections.removeAll { $0.descriptor == connection.descriptor }
         }
+    }
+
+    private func give(_ message: UnsafeRawBufferPointer, from connection: SyslogListener.Connection) {
+        give(message, slot: Int(connection.descriptor), connection.sender)
+    }
+
+    /// Provides the internal labels, and removes the built-in ones if they are not wanted.
+    private func label(_ sender: String) {
+        record.extracted.set("__syslog_connection_ip_address", sender)
+        if hostNames != nil {
+            let name = hostNames?.value(sender) ?? Sockets.name(of: sender)
+            hostNames?.keep(name, for: sender, bytes: 100 + name.utf8.count)
+            record.extracted.set(Self.hostNameLabel, name)
+        }
+        if !options.labelsStructuredData {
+            for name in (0..<record.extracted.count).map(record.extracted.name) where name.hasPrefix("__syslog_message_sd_") {
+                record.extracted.remove(name)
+            }
+        }
+        guard !options.relabeling.hasBuiltinLabels else { return }
+        record.labels = flow.baseLabels
+        record.metadata.removeAll()
     }
 
     private func give(_ message: UnsafeRawBufferPointer, slot: Int, _ sender: String) {
@@ -128,8 +169,13 @@ final class SyslogSource: Source {
         record.start = count
         record.end = count
         let outcome = parser.parse(message, into: &record, now: lastTime)
+        var hasher = Hasher()
+        for value in [sender, record.metadata["host"], record.labels["app"], record.metadata["proc"]] { hasher.combine(value) }
+        record.sender = hasher.finalize()
+        if options.keepsWholeMessage { record.line = Array(message.dropLast(message.reversed().prefix { $0 == 0x0A }.count)) }
+        if flow.hasStages || !options.relabeling.rules.isEmpty || !options.relabeling.hasBuiltinLabels { label(sender) }
         if !sender.isEmpty { record.metadata.set("sender", sender) }
-        if let program = record.labels["app"], !programs.contains(program) {
+        if options.relabeling.hasBuiltinLabels, let program = record.labels["app"], !programs.contains(program) {
             if programs.count < Self.programsMax {
                 programs.insert(program)
             } else {
@@ -137,6 +183,6 @@ final class SyslogSource: Source {
                 record.metadata.set("app", program)
             }
         }
-        flow.take(outcome, &record, as: .syslog)
+        flow.take(outcome, &record, as: .syslog, after: options.relabeling)
     }
 }

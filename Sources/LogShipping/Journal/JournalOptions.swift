@@ -8,15 +8,38 @@ struct JournalOptions: SourceType {
     var maxAgeSeconds = 7.0 * 3600
     var matches: [String] = []
     var isJSON = false
+    var relabeling = RelabelConfigs()
+    var positionsFrom: String?
 
     static let type = "journal"
     static let meaning = "The journal of systemd: `unit` and `severity` are labels; `boot`, `host`, `proc` and `identifier` metadata."
-    static let settings: [Setting<JournalOptions>] = [
-        Setting("path", .text, \.path, "Folder of another machine's journal."),
-        Setting("max_age", .seconds, \.maxAgeSeconds, "At the first start, how old entries may be."),
-        Setting("matches", .texts, \.matches, "Only these, e.g. `_SYSTEMD_UNIT=nginx.service`; of one field any, of several all."),
-        Setting("json", .flag, \.isJSON, "The line is an object with all fields instead of the message."),
-    ]
+    static let settings: [Setting<JournalOptions>] =
+        [
+            Setting("path", .text, \.path, "Folder of another machine's journal."),
+            Setting("max_age", .seconds, \.maxAgeSeconds, "At the first start, how old entries may be."),
+            Setting("matches", .texts, \.matches, "Only these, e.g. `_SYSTEMD_UNIT=nginx.service`; of one field any, of several all."),
+            Setting("json", .flag, \.isJSON, "The line is an object with all fields instead of the message."),
+            Setting(
+                "positions_from", .text, \.positionsFrom,
+                "Promtail's `positions.yaml`: the first start continues after the job of this name."),
+        ]
+        + RelabelConfigs.settings(
+            "`__journal_FIELD` in lowercase, and `__journal_priority_keyword`", builtin: "the labels and metadata above"
+        ).map {
+            $0.at(\.relabeling)
+        }
+
+    mutating func check(_ section: Section) throws(ConfigError) {
+        for match in matches {
+            let field = match.utf8.prefix { $0 != UInt8(ascii: "=") }
+            guard field.count < match.utf8.count, !field.isEmpty, !match.hasPrefix("__"),
+                field.allSatisfy({ $0 == UInt8(ascii: "_") || (0x41...0x5A).contains($0) || (0x30...0x39).contains($0) })
+            else {
+                throw section.error(
+                    "matches", "has the invalid match `\(match)`: expected an uppercase FIELD=value, such as _SYSTEMD_UNIT=nginx.service")
+            }
+        }
+    }
 
     var format: FormatOptions { FormatOptions() }
     var summary: String { "the journal\(path.map { " in \($0)" } ?? "")" }

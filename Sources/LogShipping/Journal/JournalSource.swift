@@ -1,3 +1,4 @@
+import CShims
 import Glibc
 import LogModel
 import LogParsing
@@ -11,7 +12,10 @@ final class JournalSource: Source {
     private let world: World
     private let name: String
     private let library: JournalLibrary
-    private let journal: JournalLibrary.Journal
+    private var journal: JournalLibrary.Journal
+    /// The cursor of the last entry that was read.
+    private var last: String?
+    private var lastFailure = ""
     private let statePath: String
     private let saves: Bool
     private var record = Record()
@@ -22,6 +26,7 @@ final class JournalSource: Source {
     private var saved: String?
     private var lastTime: Timestamp = 0
 
+    private static let promtailSeverities = ["emerg", "alert", "crit", "error", "warning", "notice", "info", "debug"]
     private static let severities = ["emerg", "alert", "crit", "err", "warning", "notice", "info", "debug"]
 
     init(_ options: JournalOptions, _ place: SourcePlace) throws {
@@ -31,24 +36,37 @@ final class JournalSource: Source {
         (world, name, saves) = (flow.world, flow.name, flow.show == nil)
         let library = try JournalLibrary()
         self.library = library
-        var opened: JournalLibrary.Journal?
-        let code: Int32
-        // 1 is SD_JOURNAL_LOCAL_ONLY.
-        if let path = options.path { code = library.openDirectory(&opened, path, 0) } else { code = library.open(&opened, 1) }
-        guard code >= 0, let opened else {
-            throw ConfigError("source \(name): the journal cannot be opened: \(String(cString: strerror(-code)))")
-        }
-        journal = opened
-        // Long entries come whole; they are cut as other lines are.
-        _ = library.setThreshold(journal, 0)
-        for match in options.matches { _ = library.addMatch(journal, match, match.utf8.count) }
         statePath = "\(place.stateFolder)/\(name).journal.json"
         if let bytes = try world.disk.readWhole(statePath) {
             guard let cursor = (try? JSONValue(parsing: bytes))?["cursor"]?.string else {
                 throw ConfigError("\(statePath) is no file of a journal's position; remove it to begin with `max_age` again")
             }
             saved = cursor
+        } else if let path = options.positionsFrom {
+            let key = "journal-\(name)"
+            saved = try PromtailPositions.texts(path).first { ShipName.sanitized($0.key) == key }?.value
         }
+        last = saved
+        journal = try Self.open(library, options, name)
+    }
+
+    private static func open(_ library: JournalLibrary, _ options: JournalOptions, _ name: String) throws(ConfigError)
+        -> JournalLibrary.Journal
+    {
+        shim_guard_mapped_files()
+        var opened: JournalLibrary.Journal?
+        // 1 is SD_JOURNAL_LOCAL_ONLY.
+        let code = if let path = options.path { library.openDirectory(&opened, path, 0) } else { library.open(&opened, 1) }
+        guard code >= 0, let opened else {
+            throw ConfigError("source \(name): the journal cannot be opened: \(String(cString: strerror(-code)))")
+        }
+        // Long entries come whole; they are cut as other lines are.
+        _ = library.setThreshold(opened, 0)
+        if let match = options.matches.first(where: { library.addMatch(opened, $0, $0.utf8.count) < 0 }) {
+            library.close(opened)
+            throw ConfigError("source \(name): the journal rejects the match `\(match)`")
+        }
+        return opened
     }
 
     deinit { library.close(journal) }
@@ -59,33 +77,48 @@ final class JournalSource: Source {
             self.note()
             return true
         }
+        shim_guard_mapped_files()
         seek()
         while !flow.isOver {
-            var read = 0
-            while read < 1000, !flow.isOver, library.next(journal) > 0 {
-                take()
-                read += 1
+            var (read, code, isTruncated) = (0, Int32(1), false)
+            while read < 1000, code > 0, !isTruncated, !flow.isOver {
+                code = library.next(journal)
+                isTruncated = code > 0 ? !take() : shim_take_mapped_file_fault()
+                if code > 0 { read += 1 }
             }
             flow.tick()
             commit()
-            if read == 0 { _ = library.wait(journal, 200_000) }
+            if read == 0 && code == 0 { code = library.wait(journal, 200_000) }
+            if isTruncated || code < 0 { reopen(after: isTruncated ? "a journal file was truncated" : String(cString: strerror(-code))) }
         }
         flow.finish()
+    }
+
+    /// Opening the journal again leaves out a file that has become invalid.
+    private func reopen(after failure: String) {
+        flow.metrics.add("logship_journal_failures_total", [("source", name)])
+        if exchange(&lastFailure, with: failure) != failure {
+            world.say("source \(name): cannot read the journal: \(failure); opening it again")
+        }
+        OwnThread.sleep(seconds: 1)
+        do { library.close(exchange(&journal, with: try Self.open(library, options, name))) } catch { return world.say("\(error)") }
+        seek()
     }
 
     func finish() { commit() }
 
     private func seek() {
-        if let saved, library.seekCursor(journal, saved) >= 0, library.next(journal) > 0 {
+        if let last, library.seekCursor(journal, last) >= 0 {
             // The entry itself is stored; where it is gone, the next one is not.
-            if library.testCursor(journal, saved) <= 0 { take() }
+            if library.next(journal) > 0, library.testCursor(journal, last) <= 0 { _ = take() }
             return
         }
         let oldest = world.clock.now() - Int64(options.maxAgeSeconds * 1e9)
         if oldest <= 0 { _ = library.seekHead(journal) } else { _ = library.seekTime(journal, UInt64(oldest / 1000)) }
     }
 
-    private func take() {
+    /// Returns false, and takes nothing, if the entry was read from a truncated file.
+    private func take() -> Bool {
         var microseconds: UInt64 = 0
         _ = library.time(journal, &microseconds)
         count += 1
@@ -101,25 +134,47 @@ final class JournalSource: Source {
             guard let equals = bytes.firstIndex(of: UInt8(ascii: "=")) else { continue }
             take(String(decoding: bytes[..<equals], as: UTF8.self), UnsafeRawBufferPointer(rebasing: bytes[(equals + 1)...]), &fields)
         }
+        var text: UnsafeMutablePointer<CChar>?
+        let cursor = library.cursor(journal, &text) >= 0 ? text.map { String(cString: $0) } : nil
+        free(text)
+        if shim_take_mapped_file_fault() {
+            count -= 1
+            return false
+        }
+        last = cursor ?? last
+        var hasher = Hasher()
+        for name in ["host", "proc"] { hasher.combine(record.metadata.valueBytes(of: name)) }
+        record.sender = hasher.finalize()
+        if !options.relabeling.hasBuiltinLabels {
+            record.labels = flow.baseLabels
+            record.metadata.removeAll()
+        }
         if options.isJSON { record.line = Array(JSONValue.members(fields).text.utf8) }
-        if record.labels.isEmpty { record.labels.set("job", "journal") }
+        if record.labels.isEmpty && options.relabeling.rules.isEmpty { record.labels.set("job", "journal") }
         // Two entries of one microsecond are two.
         if record.time <= lastTime && lastTime - record.time < 1000 { record.time = lastTime.saturatingAdd(1) }
         lastTime = record.time
         record.givenTime = record.time
-        flow.take(.record, &record, as: .raw)
+        flow.take(.record, &record, as: .raw, after: options.relabeling)
+        return true
     }
 
     private func take(_ field: String, _ value: UnsafeRawBufferPointer, _ fields: inout [(name: String, value: JSONValue)]) {
         if options.isJSON { fields.append((field, .text(String(decoding: value, as: UTF8.self)))) }
         // Promtail's names, for stages.
-        if flow.hasStages { record.extracted.set("__journal_" + field.lowercased(), value) }
+        let extracts = flow.hasStages || !options.relabeling.rules.isEmpty
+        if extracts { record.extracted.set("__journal_" + field.lowercased(), value) }
         switch field {
         case "MESSAGE": if !options.isJSON { record.line.append(contentsOf: value) }
+        case "_SYSTEMD_UNIT" where value.starts(with: "session-".utf8) && value.suffix(6).elementsEqual(".scope".utf8):
+            // Each login has a unit of its own.
+            record.labels.set("unit", "session.scope")
+            record.metadata.set("session", value)
         case "_SYSTEMD_UNIT": record.labels.set("unit", value)
         case "PRIORITY":
             if let number = value.first.map({ Int($0) - 0x30 }), Self.severities.indices.contains(number) {
                 record.labels.set("severity", Self.severities[number])
+                if extracts { record.extracted.set("__journal_priority_keyword", Self.promtailSeverities[number]) }
             }
         case "_BOOT_ID": record.metadata.set("boot", value)
         case "_HOSTNAME": record.metadata.set("host", value)
@@ -130,12 +185,7 @@ final class JournalSource: Source {
     }
 
     /// Remembers where the journal stands.
-    private func note() {
-        var text: UnsafeMutablePointer<CChar>?
-        guard library.cursor(journal, &text) >= 0, let text else { return }
-        cursors.append((count, String(cString: text)))
-        free(text)
-    }
+    private func note() { if let last { cursors.append((count, last)) } }
 
     private func commit() {
         guard let reached = ledger.takeProgress()[0]?.position else { return }
@@ -145,11 +195,8 @@ final class JournalSource: Source {
         let cursor = cursors[index].cursor
         cursors.removeFirst(index + 1)
         guard saves, cursor != saved else { return }
-        saved = cursor
-        let bytes = Array(JSONValue.members([("version", .number("1")), ("cursor", .text(cursor))]).text.utf8)
-        do throws(DiskError) { try world.disk.writeWhole(bytes, to: statePath) } catch {
-            flow.metrics.add("logship_position_failures_total", [("source", name)])
-            world.say("source \(name): \(error)")
+        if StateFile.write(StateFile.bytes(version: 1, [("cursor", .text(cursor))]), to: statePath, source: name, flow.delivery) {
+            saved = cursor
         }
     }
 }

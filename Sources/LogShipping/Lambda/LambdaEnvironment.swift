@@ -1,49 +1,103 @@
+import AWS
 import LogModel
+import LogParsing
+import YAMLInput
+import Yams
 
-/// A configuration out of the variables that lambda-promtail has, for who changes over.
-public enum LambdaEnvironment {
-    /// `WRITE_ADDRESS`, `TENANT_ID`, `USERNAME` and `PASSWORD`, `BEARER_TOKEN`, `EXTRA_LABELS` (`name,value,name,value`), `BATCH_SIZE`,
-    /// `SKIP_TLS_VERIFY`, `KEEP_STREAM`, `DROP_LABELS` (`name,name`), `RELABEL_CONFIGS`.
-    ///
-    /// - Throws: ``ConfigError`` when WRITE_ADDRESS is missing or EXTRA_LABELS is odd.
-    public static func yaml(_ variable: (String) -> String?) throws(ConfigError) -> String {
-        guard variable("WRITE_ADDRESS") != nil else {
-            throw ConfigError("there is neither a logship.yaml nor the variable WRITE_ADDRESS: where should lines go?")
+/// A configuration from the environment variables of lambda-promtail. An empty variable is unset.
+public struct LambdaEnvironment {
+    /// The text of the configuration. It contains credentials.
+    public private(set) var yaml = ""
+    /// What has no effect here.
+    public private(set) var notes: [String] = []
+    private let lookup: (String) -> String?
+
+    /// - Parameter secret: returns the value of a Secrets Manager or SSM ARN.
+    /// - Throws: if a variable is invalid or cannot be carried out.
+    public init(_ lookup: @escaping (String) -> String?, secret: (String) throws -> String = { try SecretReader.value(of: $0) }) throws {
+        self.lookup = lookup
+        var tree = YAMLTree()
+        tree.set("targets", [try target(secret).node])
+        tree.set("batch", YAMLTree([("bytes", variable("BATCH_SIZE"))]))
+        tree.set("labels", try extraLabels())
+        tree.set("sources", [try source().node])
+        for name in ["PIPELINE_TIMEOUT", "PRINT_LOG_LINE", "LOG_LEVEL"] where variable(name) != nil {
+            notes.append("\(name) has no effect")
         }
-        var text = "targets:\n  - url: ${WRITE_ADDRESS}\n"
-        if variable("TENANT_ID") != nil { text += "    tenant: ${TENANT_ID}\n" }
-        if variable("BEARER_TOKEN") != nil {
-            text += "    bearer_token: ${BEARER_TOKEN}\n"
-        } else if variable("USERNAME") != nil {
-            text += "    basic_auth: {username: \"${USERNAME}\", password: \"${PASSWORD:-}\"}\n"
+        yaml = try tree.yaml()
+    }
+
+    /// Escaped, because the value is not a template for further variables.
+    private func variable(_ name: String) -> String? { lookup(name).flatMap { $0.isEmpty ? nil : $0.replacing("${", with: "$${") } }
+
+    private func flag(_ name: String) throws(ConfigError) -> Bool {
+        guard let text = variable(name) else { return false }
+        guard let flag = SettingText.flag(text) ?? ["1": true, "0": false][text] else {
+            throw ConfigError("invalid \(name) `\(text)`: expected true or false")
         }
-        if variable("SKIP_TLS_VERIFY") == "true" { text += "    tls: {insecure_skip_verify: true}\n" }
-        if variable("BATCH_SIZE") != nil { text += "batch: {bytes: \"${BATCH_SIZE}\"}\n" }
-        if let extra = variable("EXTRA_LABELS"), !extra.isEmpty {
-            let words = extra.split(separator: ",", omittingEmptySubsequences: false)
-            guard words.count % 2 == 0 else { throw ConfigError("EXTRA_LABELS needs name,value,name,value, not `\(extra)`") }
-            let omits = variable("OMIT_EXTRA_LABELS_PREFIX") == "true"
-            text += "labels:\n"
-            for index in stride(from: 0, to: words.count, by: 2) {
-                let value = words[index + 1].reduce(into: "") { out, character in
-                    if character == "\"" || character == "\\" { out.append("\\") }
-                    out.append(character)
-                }
-                text += "  \(omits ? "" : "__extra_")\(words[index]): \"\(value)\"\n"
+        return flag
+    }
+
+    private func list(_ name: String) -> [String] {
+        variable(name)?.split(separator: ",", omittingEmptySubsequences: false).map(String.init) ?? []
+    }
+
+    private func target(_ secret: (String) throws -> String) throws -> YAMLTree {
+        guard let url = variable("WRITE_ADDRESS") else { throw ConfigError("no target: set WRITE_ADDRESS, or package a logship.yaml") }
+        func credential(_ name: String) throws -> String? {
+            guard let text = variable(name), text.hasPrefix("arn:") else { return variable(name) }
+            do { return try secret(text).replacing("${", with: "$${") } catch {
+                throw ConfigError("cannot read the secret in \(name): \(error)")
             }
         }
-        var lambda = "sources:\n  - type: lambda\n"
-        if variable("KEEP_STREAM") == "true" { lambda += "    log_stream_label: true\n" }
-        var stages = ""
-        if let names = variable("DROP_LABELS"), !names.isEmpty {
-            stages += "      - labeldrop: [\(names.split(separator: ",").map { "'\($0)'" }.joined(separator: ", "))]\n"
+        var target = YAMLTree([("url", url), ("tenant", variable("TENANT_ID")), ("bearer_token", try credential("BEARER_TOKEN"))])
+        if variable("BEARER_TOKEN") == nil, let user = try credential("USERNAME") {
+            target.set("basic_auth", YAMLTree([("username", user), ("password", try credential("PASSWORD") ?? "")]))
         }
-        // JSON is YAML.
-        if let rules = variable("RELABEL_CONFIGS"), !rules.isEmpty {
-            guard let list = (try? JSONValue(parsing: rules))?.array else { throw ConfigError("RELABEL_CONFIGS is no list in JSON") }
-            for rule in list { stages += "      - relabel: \(rule.text)\n" }
+        if try flag("SKIP_TLS_VERIFY") { target.set("tls", YAMLTree([("insecure_skip_verify", "true")])) }
+        return target
+    }
+
+    private func extraLabels() throws(ConfigError) -> YAMLTree {
+        let (words, prefix) = (list("EXTRA_LABELS"), try flag("OMIT_EXTRA_LABELS_PREFIX") ? "" : "__extra_")
+        guard words.count % 2 == 0 else {
+            throw ConfigError("invalid EXTRA_LABELS `\(words.joined(separator: ","))`: expected name,value,name,value")
         }
-        if !stages.isEmpty { lambda += "    stages:\n" + stages }
-        return text + lambda
+        return YAMLTree(stride(from: 0, to: words.count, by: 2).map { (prefix + words[$0].drop { $0 == " " }, words[$0 + 1]) })
+    }
+
+    private func json(_ name: String) throws(ConfigError) -> [Node] {
+        guard let text = variable(name) else { return [] }
+        func node(_ value: JSONValue) -> Node {
+            if let members = value.object { return .mapping(Node.Mapping(members.map { (YAMLTree.text($0.name), node($0.value)) })) }
+            return value.array.map { YAMLTree.list($0.map(node)) } ?? value.string.map(YAMLTree.text)
+                ?? .scalar(Node.Scalar(value.text, .implicit, .plain))
+        }
+        guard let list = (try? JSONValue(parsing: text))?.array else { throw ConfigError("invalid \(name): expected a JSON array") }
+        return list.map(node)
+    }
+
+    private mutating func source() throws(ConfigError) -> YAMLTree {
+        var (stages, report) = ([Node](), ConversionReport())
+        var dropped = list("DROP_LABELS").map { String($0.drop { $0 == " " }) }
+        if dropped.contains("__aws_cloudwatch_log_stream") { dropped.append("log_stream") }
+        if dropped.contains("__aws_cloudwatch_log_group") { dropped.append("log_group") }
+        if !dropped.isEmpty { stages.append(YAMLTree.stage("labeldrop", YAMLTree.list(dropped.map(YAMLTree.text)))) }
+        stages += PromtailRelabel.rules(try json("RELABEL_CONFIGS"), "RELABEL_CONFIGS", &report).map { YAMLTree.stage("relabel", $0) }
+        stages += PromtailStages.convert(try json("LOKI_STAGE_CONFIGS"), "LOKI_STAGE_CONFIGS", &report)
+        guard report.unresolved.isEmpty else { throw ConfigError(report.unresolved.joined(separator: "; ")) }
+        notes += report.notes
+        let sendsLabels = try flag("LOGSHIP_AWS_LABELS")
+        var source = YAMLTree([("type", "lambda"), ("format", variable("LOGSHIP_FORMAT"))])
+        if try flag("KEEP_STREAM") { source.set("log_stream_label", "true") }
+        if sendsLabels || !stages.isEmpty { source.set("aws_labels", "true") }
+        if !sendsLabels && !stages.isEmpty {
+            stages.append(YAMLTree.stage("relabel", YAMLTree([("action", "labeldrop"), ("regex", "__aws_.*")]).node))
+        }
+        var records = YAMLTree()
+        records.set("fields", list("LOGSHIP_FIELDS").map(YAMLTree.text))
+        source.set("records", records)
+        source.set("stages", stages)
+        return source
     }
 }

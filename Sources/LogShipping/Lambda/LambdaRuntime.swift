@@ -1,4 +1,5 @@
 import HTTPTransport
+import LogModel
 
 /// The Runtime API of AWS Lambda (docs.aws.amazon.com/lambda/latest/dg/runtimes-api.html): the next event, and what came of it.
 struct LambdaRuntime: Sendable {
@@ -56,6 +57,6 @@ struct LambdaRuntime: Sendable {
     }
 
     private static func error(_ message: String, _ type: String) -> String {
-        LambdaAnswer.object([("errorMessage", message), ("errorType", type)])
+        JSONValue.members([("errorMessage", .text(message)), ("errorType", .text(type))]).text
     }
 }

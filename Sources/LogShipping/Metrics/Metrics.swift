@@ -5,6 +5,8 @@ public final class Metrics: Sendable {
     private struct State {
         var values: [String: [String: Double]] = [:]
         var gauges: Set<String> = []
+        /// By source, then by target.
+        var records: [String: [String: RecordCounts]] = [:]
     }
 
     private let state = Mutex(State())
@@ -43,6 +45,16 @@ public final class Metrics: Sendable {
         }
     }
 
+    /// Applies changes that balance in one step, so that every scrape balances.
+    func account(_ change: RecordCounts, source: String, target: String) {
+        state.withLock { $0.records[source, default: [:]][target, default: RecordCounts()].add(change) }
+    }
+
+    public func records(source: String, target: String) -> RecordCounts { state.withLock { $0.records[source]?[target] ?? RecordCounts() } }
+
+    /// Returns a source's counts by target, and resets them.
+    func takeRecords(source: String) -> [String: RecordCounts] { state.withLock { $0.records.removeValue(forKey: source) ?? [:] } }
+
     /// The value of one series, 0 where there is none.
     public func value(_ name: String, _ labels: [(String, String)] = []) -> Double {
         state.withLock { $0.values[name]?[Self.text(labels)] ?? 0 }
@@ -54,7 +66,21 @@ public final class Metrics: Sendable {
     }
 
     public var text: String {
-        let (values, gauges) = state.withLock { ($0.values, $0.gauges) }
+        var (values, gauges, records) = state.withLock { ($0.values, $0.gauges, $0.records) }
+        gauges.insert("logship_records_pending")
+        for (source, targets) in records {
+            for (target, counts) in targets {
+                func set(_ name: String, _ count: Int, _ more: [(String, String)] = []) {
+                    values["logship_records_" + name, default: [:]][Self.text(more + [("source", source), ("target", target)])] = Double(
+                        count)
+                }
+                set("read_total", counts.read)
+                set("delivered_total", counts.delivered)
+                set("rejected_total", counts.rejected)
+                set("pending", counts.pending)
+                for (reason, count) in counts.dropped { set("dropped_total", count, [("reason", reason)]) }
+            }
+        }
         var out = ""
         for (name, series) in values.sorted(by: { $0.key < $1.key }) {
             out += "# TYPE \(name) \(gauges.contains(name) ? "gauge" : "counter")\n"

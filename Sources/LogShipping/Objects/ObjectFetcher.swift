@@ -73,10 +73,10 @@ final class ObjectFetcher {
 
     private func stream(_ reference: S3ObjectReference, _ key: String) throws(AWSError) -> ObjectOutcome {
         reader.begin(key: key, time: reference.time ?? 0, origin: ("object", key))
-        var damage: Unpacker.Damage?
+        var damage: ObjectReader.Unreadable?
         do throws(AWSError) {
             try s3.stream(reference.bucket, key) { part in
-                do throws(Unpacker.Damage) { return try reader.take(part) } catch {
+                do throws(ObjectReader.Unreadable) { return try reader.take(part) } catch {
                     damage = error
                     return false
                 }
@@ -85,7 +85,8 @@ final class ObjectFetcher {
             if let damage { return .failed(reason: "\(damage)") }
             throw error
         }
-        do throws(Unpacker.Damage) { try reader.end() } catch { return .failed(reason: "\(error)") }
-        return .read
+        do throws(ObjectReader.Unreadable) { try reader.end() } catch { return .failed(reason: "\(error)") }
+        // A stop may have cut the last part short.
+        return reader.lines.flow.isOver ? .failed(reason: "the agent stopped meanwhile") : .read
     }
 }

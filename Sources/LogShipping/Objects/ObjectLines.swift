@@ -28,7 +28,9 @@ struct ObjectLines {
     var common: [(String, String)] = []
     var flow: SourceFlow
     var counts = Counts()
-    private let format: FormatOptions
+    /// `__aws_*` labels of the stream that all that follows came through.
+    var envelope = Fields()
+    private let options: FormatOptions
     private let lineBytesMax: Int
     private var record = Record()
     private var slot = 0
@@ -37,16 +39,20 @@ struct ObjectLines {
     private var fallback: Timestamp = 0
     private var labels = Fields()
     private var origin = Fields()
+    private var key = ""
+    /// The labels of the object, to which those of a log group are added.
+    private var objectLabels = Fields()
+    /// `__aws_*` labels, for stages.
+    private var internals = Fields()
 
     init(_ format: FormatOptions, flow: SourceFlow, lineBytesMax: Int) {
         self.flow = flow
-        self.format = format
+        options = format
         self.lineBytesMax = lineBytesMax
         parser = LineParser(format.format)
     }
 
-    /// Whether the object is one list, whose elements are the records.
-    var isList: Bool { parser.isList }
+    var format: LineFormat { parser.current }
 
     mutating func begin(key: String, time: Timestamp, origin: (name: String, value: String)?) {
         self.origin = origin.map { Fields([($0.name, $0.value)]) } ?? Fields()
@@ -56,13 +62,35 @@ struct ObjectLines {
         for label in about.labels { labels.set(label.name, label.value) }
         for (name, value) in common { labels.set(name, value) }
         fallback = about.time ?? time
-        parser = LineParser(format.format, options: format.records, lineBytesMax: lineBytesMax, key: key)
+        parser = LineParser(options.format, options: options.records, lineBytesMax: lineBytesMax, key: key)
+        (self.key, objectLabels, internals) = (key, labels, Fields())
         counts = Counts()
     }
 
-    /// Adds labels that the configuration does not have; one without a value is none.
-    mutating func setLabels(_ pairs: [(String, String)]) {
-        for (name, value) in pairs where !value.isEmpty && labels.index(of: name) == nil { labels.set(name, value) }
+    /// - Parameter head: the first bytes after decompression.
+    mutating func prepare(head: [UInt8]) {
+        parser.prepare(head: head)
+        labelObject()
+    }
+
+    private mutating func labelObject() {
+        labels = objectLabels
+        if flow.hasStages || options.hasAWSLabels { provide(key.isEmpty ? Fields() : AWSLabels.object(key: key, format: parser.current)) }
+    }
+
+    private mutating func provide(_ own: Fields) {
+        internals = own
+        internals.merge(envelope)
+        if options.hasAWSLabels { labels.merge(internals) }
+    }
+
+    /// Events of this log group follow. An unknown account is empty.
+    mutating func begin(group: String, account: String) {
+        labels = objectLabels
+        for (name, value) in [("job", "aws_cloudwatch"), ("log_group", group), ("account_id", account)] {
+            if !value.isEmpty && labels.index(of: name) == nil { labels.append(name, value) }
+        }
+        provide(AWSLabels.cloudWatch(group: group, owner: account))
     }
 
     /// - Returns: false when the agent stops.
@@ -79,10 +107,29 @@ struct ObjectLines {
         return !flow.isStopping() && !flow.batcher.isClosed
     }
 
-    /// An element of a list: its place is its number.
-    mutating func give(element: UnsafeRawBufferPointer) -> Bool {
-        let number = Int64(counts.lines)
-        return give(element, number, number + 1)
+    /// One of concatenated JSON documents: a delivery of CloudWatch Logs, or a record whose position is its number.
+    mutating func give(document: UnsafeRawBufferPointer) -> Bool {
+        guard let delivery = LogEvents(document) else {
+            if parser.current == .auto {
+                parser.prepare(head: document + [0x0A])
+                labelObject()
+            }
+            let number = Int64(counts.lines)
+            return give(document, number, number + 1)
+        }
+        if delivery.isControlMessage {
+            counts.lines += 1
+            begin(at: Int64(counts.lines))
+            hand(.dropped(reason: DropReason.controlMessage.rawValue))
+            return true
+        }
+        let objectParser = parser
+        begin(group: delivery.group, account: delivery.owner)
+        for event in delivery.events { take(event, of: delivery.stream) }
+        takeHeld(at: 0, all: true)
+        parser = objectParser
+        labelObject()
+        return !flow.isStopping() && !flow.batcher.isClosed
     }
 
     /// Takes an event of CloudWatch Logs: one record, whatever it holds.
@@ -93,10 +140,16 @@ struct ObjectLines {
         record.givenTime = record.time
         var message = Array(event.message.utf8)
         if message.last == 0x0A { message.removeLast() }
-        let outcome = message.withUnsafeBytes { parser.parse($0, into: &record) }
-        // By these the event is different from every other.
-        if !event.identifier.isEmpty { record.metadata.set("event_id", event.identifier) }
-        if format.labelsLogStream {
+        let outcome = message.withUnsafeBytes { parser.parse(event: $0, into: &record) }
+        record.sender = stream.hashValue
+        // By this the event is different from every other.
+        if !event.identifier.isEmpty {
+            record.metadata.set("event_id", event.identifier)
+            (record.origin, record.givenTime) = (Fields(), record.time)
+        }
+        if flow.hasStages { record.extracted.set("__aws_cloudwatch_log_stream", stream) }
+        if options.labelsLogStream {
+            if options.hasAWSLabels { record.labels.set("__aws_cloudwatch_log_stream", stream) }
             record.labels.set("log_stream", stream)
         } else if !stream.isEmpty {
             record.metadata.set("log_stream", stream)
@@ -113,6 +166,7 @@ struct ObjectLines {
     private mutating func begin(at start: Int64) {
         // Lines without a time of their own keep their order, and equal ones stay two.
         flow.begin(&record, labels: labels, time: fallback.saturatingAdd(Int64(counts.lines)), origin: origin)
+        if !internals.isEmpty { record.extracted.merge(internals) }
         record.slot = slot
         record.start = start
         record.end = start
@@ -128,7 +182,7 @@ struct ObjectLines {
 
     private mutating func hand(_ outcome: LineOutcome) {
         counts.add(outcome)
-        if format.origin == .auto && parser.isOfAWS { record.origin = Fields() }
+        if options.origin == .auto && parser.isIdentified { record.origin = Fields() }
         flow.take(outcome, &record, as: parser.format)
     }
 }

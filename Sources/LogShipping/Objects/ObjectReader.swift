@@ -1,71 +1,129 @@
 import LogModel
 import LogParsing
 
-/// Reads one object after another, packed or not, in parts as they come: memory does not grow with them.
+/// Reads objects, files and stream records in parts, with constant memory. It removes their envelopes: compression, CloudWatch Logs
+/// deliveries and CloudTrail's lists.
 final class ObjectReader {
+    /// The input is corrupt or binary. It has been counted as one rejected record.
+    struct Unreadable: Error, CustomStringConvertible {
+        var description: String
+    }
+
+    private enum Framing {
+        case undecided, lines, documents
+        case binary(BinaryInput)
+    }
+
     var lines: ObjectLines
-    private let encoding: TextEncoding?
+    private let format: FormatOptions
     private let lineBytesMax: Int
-    private var text: TextLines
-    private var elements = ArrayElements()
-    private var unpacker: Unpacker?
+    private var decompression = Decompression()
+    private var framing = Framing.undecided
+    /// The first decompressed bytes, until the framing is known.
     private var head: [UInt8] = []
-    private var hasBegun = false
+    private var text: TextLines
+    private var documents = JSONDocuments()
+    private var isStreamRecord = false
+    private static let headBytes = 16 << 10
 
     init(_ format: FormatOptions, flow: SourceFlow, lineBytesMax: Int) {
         lines = ObjectLines(format, flow: flow, lineBytesMax: lineBytesMax)
-        encoding = format.encoding
-        self.lineBytesMax = lineBytesMax
+        (self.format, self.lineBytesMax) = (format, lineBytesMax)
         text = TextLines(encoding: format.encoding, lineBytesMax: lineBytesMax + 1)
     }
 
-    /// Begins with an object.
-    ///
     /// - Parameters:
     ///   - time: of the object, the same whenever it is read.
-    ///   - origin: what tells its lines from equal ones of others.
+    ///   - origin: metadata that distinguishes its lines from equal lines of other objects.
     func begin(key: String, time: Timestamp, origin: (name: String, value: String)? = nil) {
         lines.begin(key: key, time: time, origin: origin)
-        text = TextLines(encoding: encoding, lineBytesMax: lineBytesMax + 1)
-        elements = ArrayElements()
-        (unpacker, hasBegun, head) = (nil, false, [])
+        text = TextLines(encoding: format.encoding, lineBytesMax: lineBytesMax + 1)
+        (decompression, framing, head, documents) = (Decompression(), .undecided, [], JSONDocuments())
+        isStreamRecord = key.isEmpty
     }
 
-    /// Takes the next part; false when the agent stops.
-    func take(_ part: UnsafeRawBufferPointer) throws(Unpacker.Damage) -> Bool {
+    /// Returns false when the agent stops.
+    func take(_ part: UnsafeRawBufferPointer) throws(Unreadable) -> Bool {
         lines.counts.bytes += Int64(part.count)
-        if hasBegun { return try unpack(part) }
-        head.append(contentsOf: part)
-        // The first bytes say whether it is packed; names and headers do not.
-        return Packing.mayBegin(head) ? true : try start()
+        let goesOn: Bool
+        do throws(Unpacker.Damage) { goesOn = try decompression.take(part, output: frame) } catch { throw fail(error) }
+        if case .binary(let input) = framing { throw fail(input) }
+        return goesOn
     }
 
-    /// The object is complete.
-    func end() throws(Unpacker.Damage) {
-        if !hasBegun && !head.isEmpty { _ = try start() }
+    func end() throws(Unreadable) {
+        do throws(Unpacker.Damage) { try decompression.end(output: frame) } catch { throw fail(error) }
+        if case .undecided = framing { _ = start() }
+        if case .binary(let input) = framing { throw fail(input) }
         text.flush { line, start, end in lines.give(line, start, end) }
+        documents.flush { lines.give(document: $0) }
         lines.end(at: text.position)
-        try unpacker?.end()
     }
 
-    private func start() throws(Unpacker.Damage) -> Bool {
-        hasBegun = true
-        unpacker = Packing(head).map { Unpacker($0) }
-        let bytes = head
-        head = []
-        return try bytes.withBytes { (bytes) throws(Unpacker.Damage) in try unpack(bytes) }
+    /// Reads a record of Kinesis, Firehose or a subscription. Returns false when the agent stops.
+    ///
+    /// - Parameter identifier: the same at every retry.
+    func record(_ data: [UInt8], time: Timestamp, identifier: String) throws(Unreadable) -> Bool {
+        begin(key: "", time: time, origin: identifier.isEmpty ? nil : ("record_id", identifier))
+        guard try data.withBytes({ (bytes) throws(Unreadable) in try take(bytes) }) else { return false }
+        try end()
+        return !lines.flow.isOver
     }
 
-    private func unpack(_ part: UnsafeRawBufferPointer) throws(Unpacker.Damage) -> Bool {
-        guard let unpacker else { return Self.cut(part, &text, &elements, &lines) }
-        return try unpacker.take(part) { Self.cut($0, &text, &elements, &lines) }
+    /// Complete lines before the damage are still delivered.
+    private func fail(_ cause: some CustomStringConvertible) -> Unreadable {
+        if case .undecided = framing { _ = start() }
+        lines.end(at: text.position)
+        lines.flow.reject()
+        return Unreadable(description: cause.description)
     }
 
-    /// What it changes comes in once for a part: to look it up for each line costs as much as some lines do.
-    private static func cut(
-        _ part: UnsafeRawBufferPointer, _ text: inout TextLines, _ elements: inout ArrayElements, _ lines: inout ObjectLines
-    ) -> Bool {
-        if lines.isList { return elements.take(part) { lines.give(element: $0) } }
-        return text.take(part) { line, start, end in lines.give(line, start, end) }
+    private func frame(_ part: UnsafeRawBufferPointer) -> Bool {
+        switch framing {
+        case .lines: return Self.cut(part, &text, &lines)
+        case .documents: return documents.take(part) { lines.give(document: $0) }
+        case .binary: return false
+        case .undecided:
+            head.append(contentsOf: part)
+            return head.count < Self.headBytes || start()
+        }
+    }
+
+    /// Takes its state as parameters: checking exclusive access for each line costs as much as some lines do.
+    private static func cut(_ part: UnsafeRawBufferPointer, _ text: inout TextLines, _ lines: inout ObjectLines) -> Bool {
+        text.take(part) { line, start, end in lines.give(line, start, end) }
+    }
+
+    private func start() -> Bool {
+        // Only the same bytes may decide, however the input was split into parts.
+        let (all, first) = (exchange(&head, with: []), Self.headBytes)
+        let head = Array(all.prefix(first))
+        if format.encoding == nil, let binary = BinaryInput(head: head) {
+            framing = .binary(binary)
+            return false
+        }
+        let hasDocuments = head.withUnsafeBytes(isConcatenatedJSON)
+        // Otherwise the first document decides the format.
+        lines.prepare(head: hasDocuments ? [] : head)
+        framing = hasDocuments ? .documents : .lines
+        return all.withUnsafeBytes(frame)
+    }
+
+    private func isConcatenatedJSON(_ head: UnsafeRawBufferPointer) -> Bool {
+        guard head.first(where: { $0 > 0x20 }) == UInt8(ascii: "{"), format.format != .raw || isStreamRecord else { return false }
+        var (probe, first, count) = (JSONDocuments(), [UInt8](), 0)
+        _ = probe.take(head) { document in
+            if count == 0 { first = Array(document) }
+            count += 1
+            return true
+        }
+        func has(_ key: String) -> Bool {
+            (count == 0 ? Array(head) : first).withUnsafeBytes { $0.contains(bytes: Array("\"\(key)\"".utf8)) }
+        }
+        if has("logEvents") && (count == 0 || has("messageType")) || lines.format == .cloudTrail { return true }
+        if format.format == .raw { return false }
+        if head.lazy.filter({ $0 > 0x20 }).starts(with: #"{"Records":["#.utf8) { return has("eventVersion") && !has("s3") }
+        // Firehose writes records without separators unless it is told otherwise.
+        return count > 0 && head.drop { $0 <= 0x20 }.dropFirst(first.count).first == UInt8(ascii: "{")
     }
 }

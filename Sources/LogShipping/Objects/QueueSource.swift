@@ -45,7 +45,7 @@ final class QueueSource: Source {
                 let pause = RetryPolicy.unlimited(baseSeconds: 1, capSeconds: 60).pauseSeconds(
                     afterFailures: failures, retryAfter: error.retryAfterSeconds, random: world.random())
                 let end = world.clock.now() + Int64(pause * 1e9)
-                while !isOver && world.clock.now() < end { Pause.seconds(0.1) }
+                while !isOver && world.clock.now() < end { OwnThread.sleep(seconds: 0.1) }
             }
         }
     }

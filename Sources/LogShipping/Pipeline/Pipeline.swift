@@ -9,6 +9,9 @@ struct Pipeline: Sendable {
 
     var isEmpty: Bool { stages.isEmpty }
 
+    /// Whether labels can decide if a line is dropped, masked or sent for another tenant.
+    var isConditional: Bool { stages.contains { $0 is MatchStage || $0 is DropStage || $0 is RelabelStage || $0 is TenantStage } }
+
     /// Runs a record through the stages from `first` on.
     mutating func run(_ record: inout Record, _ context: StageContext, from first: Int = 0) -> Verdict {
         for index in first..<stages.count {
@@ -18,27 +21,23 @@ struct Pipeline: Sendable {
         return .keep
     }
 
-    /// Gives out what stages held for too long, or all of it, after the stages behind them.
-    mutating func flush(_ context: StageContext, all: Bool = false, _ give: (inout Record, Verdict) -> Void) {
+    /// Returns the next record that a stage has held for too long, or at all, after the stages that follow it.
+    mutating func due(_ context: StageContext, all: Bool) -> (Record, Verdict)? {
         for index in stages.indices {
-            while var record = stages[index].due(context, all: all) {
-                let verdict = run(&record, context, from: index + 1)
-                give(&record, verdict)
+            while var (record, verdict) = stages[index].due(context, all: all) {
+                if verdict == .keep { verdict = run(&record, context, from: index + 1) }
+                if verdict != .held { return (record, verdict) }
             }
         }
-    }
-
-    /// Gives out the first record that is due and comes through.
-    mutating func flushOne(_ context: StageContext, all: Bool, _ give: (Record) -> Void) {
-        for index in stages.indices {
-            while var record = stages[index].due(context, all: all) {
-                if run(&record, context, from: index + 1) == .keep { return give(record) }
-            }
-        }
+        return nil
     }
 
     func heldStart(_ slot: Int) -> Int64? {
-        if stages.isEmpty { return nil }
-        return stages.compactMap { $0.heldStart(slot) }.min()
+        var first: Int64?
+        for stage in stages { if let start = stage.heldStart(slot) { first = min(first ?? start, start) } }
+        return first
     }
+
+    var heldCount: Int { stages.reduce(0) { $0 + $1.heldCount } }
+    var joinedCount: Int { stages.reduce(0) { $0 + $1.joinedCount } }
 }

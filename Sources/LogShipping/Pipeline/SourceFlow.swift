@@ -4,16 +4,19 @@ import LogParsing
 /// What every source does with a record: stages, limits, counts, batches. Used by the source's thread alone.
 struct SourceFlow {
     let name: String
-    let baseLabels: Fields
+    var baseLabels: Fields
     private var pipeline: Pipeline
     var batcher: Batcher
     let delivery: Delivery
     private let lineBytesMax: Int
     let isStopping: @Sendable () -> Bool
     private var read = 0
+    /// Changes that are not yet in the metrics.
+    private var counts = RecordCounts()
+    /// The pipeline's numbers when they were last accounted for.
+    private var accounted = (held: 0, joined: 0)
+    private let pause: @Sendable (Double) -> Void
     private var readBytes = 0
-    /// Lines dropped since the counters were last told, by reason.
-    private var dropped: [String: Int] = [:]
     private var places = LinePlaces()
     private var unparsed: [LineFormat: Int] = [:]
     /// Shows what comes out instead of sending it (`--dry-run`, `logship test`).
@@ -29,6 +32,11 @@ struct SourceFlow {
         self.delivery = delivery
         self.lineBytesMax = lineBytesMax
         self.isStopping = isStopping
+        pause = { seconds in
+            for elapsed in stride(from: 0, to: seconds, by: 0.1) where !isStopping() {
+                OwnThread.sleep(seconds: min(0.1, seconds - elapsed))
+            }
+        }
     }
 
     var world: World { delivery.world }
@@ -48,6 +56,7 @@ struct SourceFlow {
 
     /// Whether labels may become others on the way.
     var hasStages: Bool { !pipeline.isEmpty }
+    var hasConditionalStages: Bool { pipeline.isConditional }
 
     /// Begins with a file or an object, or goes on behind what is stored of it.
     mutating func begin(slot: Int, at place: LinePlaces.Place? = nil) { places.begin(slot, at: place) }
@@ -65,16 +74,19 @@ struct SourceFlow {
         case .unparsed:
             unparsed[format, default: 0] += 1
             take(&record, heldStart: heldStart)
-        case .dropped(let reason): drop(reason, slot: record.slot, end: record.end, heldStart: heldStart)
+        case .dropped(let reason):
+            counts.read += 1
+            drop(reason, slot: record.slot, end: record.end, heldStart: heldStart)
         case .held: break
         }
     }
 
     /// - Parameter heldStart: where the earliest line of the slot begins that the source itself holds back.
     mutating func take(_ record: inout Record, heldStart: Int64? = nil) {
-        read += 1
-        readBytes += record.line.count
         if read >= 4096 { tellCounts() }
+        read += 1
+        counts.read += 1
+        readBytes += record.line.count
         if pipeline.isEmpty { return send(&record, heldStart: heldStart) }
         let (slot, end) = (record.slot, record.end)
         switch pipeline.run(&record, context) {
@@ -85,9 +97,28 @@ struct SourceFlow {
     }
 
     /// Counts a line that is not sent.
-    mutating func drop(_ reason: String, slot: Int, end: Int64, heldStart: Int64? = nil) {
-        dropped[reason, default: 0] += 1
+    private mutating func drop(_ reason: String, slot: Int, end: Int64, heldStart: Int64? = nil) {
+        counts.dropped[reason, default: 0] += 1
         reached(slot, end, heldStart)
+    }
+
+    /// Takes a record after a source's `relabel_configs`, whose internal labels are the record's extracted values.
+    mutating func take(_ outcome: LineOutcome, _ record: inout Record, as format: LineFormat, after configs: RelabelConfigs) {
+        take(configs.apply(to: &record) ? outcome : .dropped(reason: DropReason.relabel.rawValue), &record, as: format)
+    }
+
+    /// Counts a record that cannot be decoded.
+    mutating func reject() {
+        counts.read += 1
+        counts.rejected += 1
+    }
+
+    /// Sends the complete records. The others are read again by the next agent.
+    mutating func suspend() {
+        tellCounts()
+        batcher.seal()
+        let count = accounted.held + batcher.count
+        if count > 0 { delivery.account(RecordCounts(dropped: [DropReason.reread.rawValue: count], pending: -count), source: name) }
     }
 
     /// To be called several times a second: lines held for too long, batches old enough.
@@ -108,10 +139,14 @@ struct SourceFlow {
         metrics.add("logship_read_lines_total", [("source", name)], read)
         metrics.add("logship_read_bytes_total", [("source", name)], readBytes)
         (read, readBytes) = (0, 0)
-        for (reason, count) in dropped {
+        for (reason, count) in counts.dropped {
             metrics.add("logship_dropped_entries_total", [("reason", reason), ("source", name)], count)
         }
-        dropped.removeAll(keepingCapacity: true)
+        let now = (held: pipeline.heldCount, joined: pipeline.joinedCount)
+        counts.pending += now.held - accounted.held
+        counts.read -= now.joined - accounted.joined
+        accounted = now
+        if counts != RecordCounts() { delivery.account(exchange(&counts, with: RecordCounts()), source: name) }
         for (format, count) in unparsed {
             metrics.add("logship_unparsed_entries_total", [("format", format.rawValue), ("source", name)], count)
         }
@@ -119,15 +154,12 @@ struct SourceFlow {
     }
 
     private var context: StageContext {
-        StageContext(now: world.clock.now(), random: world.random, pause: Pause.seconds, metrics: metrics)
+        StageContext(now: world.clock.now(), random: world.random, pause: pause, metrics: metrics, lineBytesMax: lineBytesMax)
     }
 
     private mutating func flush(all: Bool) {
         if pipeline.isEmpty { return }
-        var out: [(Record, Verdict)] = []
-        pipeline.flush(context, all: all) { out.append(($0, $1)) }
-        for (record, verdict) in out {
-            var record = record
+        while case (var record, let verdict)? = pipeline.due(context, all: all) {
             switch verdict {
             case .keep: send(&record, heldStart: nil)
             case .drop(let reason): drop(reason, slot: record.slot, end: record.end)
@@ -154,7 +186,11 @@ struct SourceFlow {
         }
         let (slot, end) = (record.slot, record.end)
         if let show { show(record) } else { batcher.add(record) }
+        counts.pending += 1
         reached(slot, end, heldStart)
+        guard batcher.isFull else { return }
+        tellCounts()
+        batcher.seal()
     }
 
     private mutating func reached(_ slot: Int, _ end: Int64, _ heldStart: Int64?) {

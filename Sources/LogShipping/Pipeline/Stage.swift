@@ -5,14 +5,20 @@ import LogParsing
 protocol Stage: Sendable {
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict
     /// The next record that this stage held for too long; nil: none. Called until it answers nil.
-    mutating func due(_ context: StageContext, all: Bool) -> Record?
+    mutating func due(_ context: StageContext, all: Bool) -> (Record, Verdict)?
     /// Where the earliest line that this stage holds of a slot begins.
     func heldStart(_ slot: Int) -> Int64?
+    /// Records that it holds now.
+    var heldCount: Int { get }
+    /// Lines that it has appended to other records so far.
+    var joinedCount: Int { get }
 }
 
 extension Stage {
-    mutating func due(_ context: StageContext, all: Bool) -> Record? { nil }
+    mutating func due(_ context: StageContext, all: Bool) -> (Record, Verdict)? { nil }
     func heldStart(_ slot: Int) -> Int64? { nil }
+    var heldCount: Int { 0 }
+    var joinedCount: Int { 0 }
 }
 
 /// What becomes of a record.
@@ -32,4 +38,5 @@ struct StageContext: Sendable {
     var pause: @Sendable (Double) -> Void
     /// Only the stage `metrics` writes there.
     var metrics: Metrics?
+    var lineBytesMax = 256 << 10
 }

@@ -2,168 +2,179 @@ import LogModel
 import YAMLInput
 import Yams
 
-/// Makes a configuration of logship out of one of Promtail.
+/// Converts a Promtail configuration. Every key is carried over or reported.
 public struct PromtailConverter {
-    /// The new configuration, with what it lacks as comments before it.
     public private(set) var yaml = ""
-    /// What could not be carried over, each with the reason.
-    public private(set) var missing: [String] = []
-    private var positions: String?
+    /// Differences that cannot ship more data, or unmasked data.
+    public var notes: [String] { report.notes }
+    /// What a person must decide: logship rejects the result while it has the key `unresolved`.
+    public var unresolved: [String] { report.unresolved }
+    private var report = ConversionReport()
 
-    /// - Throws: ``ConfigError`` when the file is no configuration of Promtail.
-    public init(_ bytes: [UInt8]) throws(ConfigError) { try self.init(try ConfigError.text(of: bytes)) }
+    /// Promtail's `-client.url`.
+    private let clientURL: String?
 
-    /// - Throws: ``ConfigError`` when the text is no configuration of Promtail.
-    public init(_ text: String) throws(ConfigError) {
-        let root: Node?
-        do { root = try YAMLInput.root(text) } catch { throw ConfigError("this is no YAML: \(error)") }
-        guard let root, root.mapping?["scrape_configs"] != nil || root.mapping?["clients"] != nil else {
-            throw ConfigError("this is no configuration of Promtail: it has neither `scrape_configs` nor `clients`")
-        }
-        var file = PromtailSection(root, "")
-        var tree = YAMLTree()
-        if var places = file.section("positions") {
-            positions = places.text("filename")
-            left(&places, "logship has files of its own in `state_dir`")
-        }
-        tree.set("state_dir", "/var/lib/logship")
-        server(&file, &tree)
-        var limits = file.section("limits_config")
-        tree.set("line_bytes_max", limits?.text("max_line_size"))
-        if limits?.text("max_line_size_truncate") == "false" {
-            missing.append("limits_config.max_line_size_truncate: longer lines are cut, never dropped")
-        }
-        if limits != nil { left(&limits!, "there is the stage `limit` for each source") }
-        clients(&file, &tree)
-        var sources: [Node] = []
-        for (index, node) in file.list("scrape_configs").enumerated() {
-            var job = PromtailSection(node, "scrape_configs[\(index)]")
-            sources += PromtailSources(job: &job, positions: positions, missing: &missing).nodes
-        }
-        tree.set("sources", sources)
-        for key in ["target_config", "tracing", "options", "global"] { _ = file.section(key) }
-        left(&file, "there is nothing like it")
-        let notes = missing.isEmpty ? "" : "# Not carried over:\n" + missing.map { "# - \($0)\n" }.joined() + "\n"
-        yaml = notes + (try tree.yaml())
+    public init(_ bytes: [UInt8], clientURL: String? = nil) throws(ConfigError) {
+        try self.init(try ConfigError.text(of: bytes), clientURL: clientURL)
     }
 
-    /// Lists what nobody has taken.
-    private mutating func left(_ section: inout PromtailSection, _ reason: String) {
-        for key in section.names { missing.append("\(section.join(key)): \(reason)") }
+    /// - Throws: if the text is not a Promtail configuration.
+    public init(_ text: String, clientURL: String? = nil) throws(ConfigError) {
+        self.clientURL = clientURL
+        guard let root = try parse(text), ["scrape_configs", "clients", "client"].contains(where: { root.mapping?[$0] != nil }) else {
+            throw ConfigError("not a Promtail configuration: it has neither `scrape_configs` nor `clients`")
+        }
+        var (file, tree) = (PromtailSection(Self.withOurVariables(root), ""), YAMLTree([("state_dir", "/var/lib/logship")]))
+        var positions = file.section("positions")
+        var sources = PromtailSources(positions: positions?.text("filename") ?? "/var/log/positions.yaml")
+        if let positions { report.note(rest: positions, "no effect; positions are kept in `state_dir`") }
+        server(&file, &tree)
+        sources.lastStages = limits(&file, &tree)
+        for job in file.sections("scrape_configs") { sources.add(job, &report) }
+        clients(&file, &tree, mayLoseLabels: sources.mayRemoveLabels)
+        tree.set("sources", sources.nodes)
+        for var section in ["target_config", "tracing", "options", "global"].compactMap({ file.section($0) }) {
+            if section.flag("stdin") == true { report.unresolved.append("\(section.join("stdin")): add a source of type stdin") }
+            report.note(rest: section, "no effect")
+        }
+        report.block(rest: file)
+        var head = YAMLTree()
+        head.set("unresolved", unresolved.map { YAMLTree.text($0.replacing("${", with: "$${")) })
+        let comments = notes.map { "# - \(String($0.map { $0.isNewline ? " " : $0 }))\n" }.joined()
+        yaml =
+            (notes.isEmpty ? "" : "# Not carried over:\n\(comments)\n") + (head.isEmpty ? "" : try head.yaml() + "\n") + (try tree.yaml())
+    }
+
+    /// A file with variables runs with `-config.expand-env`, which also turns each two backslashes into one.
+    private mutating func parse(_ text: String) throws(ConfigError) -> Node? {
+        let hasVariables = text.split(separator: "\n").contains { line in
+            line.first { $0 != " " } != "#"
+                && line.split(separator: "${", omittingEmptySubsequences: false).dropFirst().contains { $0.first?.isUppercase == true }
+        }
+        if hasVariables, text.contains("\\\\"), let halved = try? YAMLInput.settings(text.replacing("\\\\", with: "\\")) {
+            report.notes.append("double backslashes became single ones, as with -config.expand-env, because the file uses variables")
+            return halved
+        }
+        do { return try YAMLInput.settings(text) } catch { throw ConfigError(error.description) }
     }
 
     private mutating func server(_ file: inout PromtailSection, _ tree: inout YAMLTree) {
-        guard var server = file.section("server"), server.text("disable") != "true" else { return }
+        guard var server = file.section("server"), server.flag("disable") != true else { return }
         let (host, port) = (server.text("http_listen_address") ?? "0.0.0.0", server.text("http_listen_port") ?? "80")
-        var listen = YAMLTree()
-        // 0 stands for any port.
-        listen.set("listen", "\(host):\(port)")
-        tree.set("server", listen)
+        tree.set("server", YAMLTree([("listen", "\(host):\(port)")]))
+        tree.set("shutdown_timeout", server.text("graceful_shutdown_timeout"))
+        report.note(rest: server, "no effect; logship serves only /metrics and /ready")
     }
 
-    private mutating func clients(_ file: inout PromtailSection, _ tree: inout YAMLTree) {
-        var targets: [Node] = []
-        var labels: Node?
-        var batch = YAMLTree()
-        let nodes = file.list("clients") + [file.node("client")].compactMap { $0 }
-        for (index, node) in nodes.enumerated() {
-            var client = PromtailSection(node, "clients[\(index)]")
-            var target = YAMLTree()
-            target.set("name", client.text("name"))
-            target.set("url", client.text("url"))
-            target.set("tenant", client.text("tenant_id"))
-            target.set("basic_auth", client.node("basic_auth"))
-            target.set("bearer_token", client.text("bearer_token"))
-            target.set("bearer_token_file", client.text("bearer_token_file"))
-            target.set("headers", client.node("headers"))
-            if var tls = client.section("tls_config") {
-                var ours = YAMLTree()
-                for key in ["ca_file", "cert_file", "key_file", "insecure_skip_verify"] { ours.set(key, tls.text(key)) }
-                target.set("tls", ours)
-                left(&tls, "the name in the certificate must be that of the address")
+    /// Returns the stages that every source ends with.
+    private mutating func limits(_ file: inout PromtailSection, _ tree: inout YAMLTree) -> [Node] {
+        guard var limits = file.section("limits_config") ?? file.section("limit_config") else { return [] }
+        var stages: [Node] = []
+        let truncates = limits.flag("max_line_size_truncate") ?? false
+        if let size = limits.text("max_line_size"), SettingText.size(size) != 0 {
+            tree.set("line_bytes_max", size)
+            if !truncates {
+                stages.append(YAMLTree.stage("drop", YAMLTree([("longer_than", size), ("drop_counter_reason", "line_too_long")]).node))
             }
-            target.set("timeout", client.text("timeout"))
-            if var backoff = client.section("backoff_config") {
-                var ours = YAMLTree()
-                ours.set("min", backoff.text("min_period"))
-                ours.set("max", backoff.text("max_period"))
-                target.set("backoff", ours)
-                if backoff.text("max_retries") != nil {
-                    missing.append("\(backoff.join("max_retries")): a batch is tried until it is stored or rejected")
-                }
+        }
+        let rate = YAMLTree([
+            ("rate", limits.text("readline_rate") ?? "10000"), ("burst", limits.text("readline_burst") ?? "10000"),
+            ("drop", limits.text("readline_rate_drop") ?? "true"),
+        ])
+        if limits.flag("readline_rate_enabled") == true {
+            stages.append(YAMLTree.stage("limit", rate.node))
+            report.notes.append("\(limits.join("readline_rate")): applies to each source, not to their sum")
+        }
+        if limits.text("max_streams") != nil {
+            report.notes.append("\(limits.join("max_streams")): no effect; use the server's stream limit")
+        }
+        report.block(rest: limits)
+        return stages
+    }
+
+    private mutating func clients(_ file: inout PromtailSection, _ tree: inout YAMLTree, mayLoseLabels: Bool) {
+        var clients = file.sections("clients") + [file.section("client")].compactMap { $0 }
+        if clients.isEmpty || clientURL != nil && clients.allSatisfy({ $0.names.contains("url") }) {
+            clients.append(PromtailSection(YAMLTree().node, "client"))
+        }
+        let labels = clients.indices.map { clients[$0].node("external_labels") }
+        // Labels of all sources are cheaper, but stages and rules can remove them.
+        let areShared = !mayLoseLabels && labels.allSatisfy { $0 == labels[0] }
+        var (targets, batch) = ([Node](), YAMLTree())
+        for (index, var client) in clients.enumerated() {
+            var target = self.target(&client)
+            if !areShared { target.set("external_labels", labels[index]) }
+            if index == 0 { client.move(["batchsize": "bytes", "batchwait": "age"], to: &batch) }
+            for key in ["batchsize", "batchwait"] where client.text(key) != nil {
+                report.notes.append("\(client.join(key)): the first client's applies")
             }
-            if index == 0 {
-                batch.set("bytes", client.text("batchsize"))
-                batch.set("age", client.text("batchwait"))
-            } else {
-                _ = (client.text("batchsize"), client.text("batchwait"))
+            for key in ["drop_rate_limited_batches", "follow_redirects", "enable_http2", "stream_lag_labels"] where client.node(key) != nil
+            {
+                report.notes.append("\(client.join(key)): no effect")
             }
-            if let external = client.node("external_labels") {
-                if nodes.count == 1 {
-                    labels = external
-                } else {
-                    missing.append("\(client.join("external_labels")): labels are those of a source, for all targets")
-                }
-            }
-            _ = client.text("drop_rate_limited_batches")
-            left(&client, "there is nothing like it")
+            report.block(rest: client)
             targets.append(target.node)
         }
         tree.set("batch", batch)
-        tree.set("labels", labels)
+        if areShared { tree.set("labels", labels.first ?? nil) }
         tree.set("targets", targets)
     }
-}
 
-/// A mapping of Promtail's file: what is not taken is listed in the end. Variables stay as they are, in our spelling.
-struct PromtailSection {
-    let path: String
-    private var left: [(key: String, value: Node)]
-
-    init(_ node: Node, _ path: String) {
-        self.path = path
-        left = node.mapping?.compactMap { key, value in key.scalar.map { ($0.string, Self.spelled(value)) } } ?? []
+    private mutating func target(_ client: inout PromtailSection) -> YAMLTree {
+        let url = client.text("url") ?? clientURL
+        if url == nil {
+            report.unresolved.append("\(client.join("url")): missing; convert again with --client-url, as in Promtail's -client.url")
+        }
+        var target = YAMLTree([("name", client.text("name").map(ShipName.sanitized)), ("url", url)])
+        client.move(
+            [
+                "tenant_id": "tenant", "bearer_token": "bearer_token", "bearer_token_file": "bearer_token_file", "proxy_url": "proxy_url",
+                "timeout": "timeout",
+            ],
+            to: &target)
+        if var basic = client.section("basic_auth"), !basic.names.isEmpty {
+            let file = basic.text("password_file")
+            let password = basic.text("password") ?? (file == nil ? "" : nil)
+            target.set(
+                "basic_auth", YAMLTree([("username", basic.text("username") ?? ""), ("password", password), ("password_file", file)]))
+            report.block(rest: basic)
+        }
+        if var authorization = client.section("authorization") {
+            if let type = authorization.text("type"), type.lowercased() != "bearer" {
+                report.unresolved.append("\(authorization.join("type")): only Bearer is converted; set the header in `headers`")
+            }
+            authorization.move(["credentials": "bearer_token", "credentials_file": "bearer_token_file"], to: &target)
+            report.block(rest: authorization)
+        }
+        target.set("headers", client.node("headers"))
+        target.set("tls", client.tls(&report))
+        if var backoff = client.section("backoff_config") {
+            target.set(
+                "backoff",
+                YAMLTree([
+                    ("min", backoff.text("min_period") ?? backoff.text("minbackoff")),
+                    ("max", backoff.text("max_period") ?? backoff.text("maxbackoff")),
+                ]))
+            report.note(rest: backoff, "no effect; a batch is retried until it is stored or rejected")
+        }
+        return target
     }
 
-    var names: [String] { left.map(\.key) }
-
-    func join(_ key: String) -> String { path.isEmpty ? key : "\(path).\(key)" }
-
-    mutating func node(_ key: String) -> Node? {
-        guard let index = left.firstIndex(where: { $0.key == key }) else { return nil }
-        let value = left.remove(at: index).value
-        if let scalar = value.scalar, scalar.style == .plain, ["", "null", "~"].contains(scalar.string) { return nil }
-        return value
-    }
-
-    mutating func text(_ key: String) -> String? { node(key)?.scalar?.string }
-
-    mutating func section(_ key: String) -> PromtailSection? { node(key).map { PromtailSection($0, join(key)) } }
-
-    mutating func list(_ key: String) -> [Node] { node(key)?.sequence.map { Array($0) } ?? [] }
-
-    /// `${NAME:default}` → `${NAME:-default}`
-    private static func spelled(_ node: Node) -> Node {
+    /// `${NAME:default}` becomes `${NAME:-default}`.
+    private static func withOurVariables(_ node: Node) -> Node {
         switch node {
         case .scalar(var scalar):
-            var out = ""
-            var rest = scalar.string[...]
-            while let open = rest.firstRange(of: "${"), let close = rest[open.upperBound...].firstIndex(of: "}") {
-                let inside = rest[open.upperBound..<close]
-                out += rest[..<open.upperBound]
-                if let colon = inside.firstIndex(of: ":"), !inside[colon...].hasPrefix(":-") {
-                    out += inside[..<colon] + ":-" + inside[inside.index(after: colon)...]
-                } else {
-                    out += inside
-                }
-                out += "}"
-                rest = rest[rest.index(after: close)...]
-            }
-            if out.isEmpty { return node }
-            scalar.string = out + rest
-            return .scalar(scalar)
-        case .mapping(let mapping): return .mapping(Node.Mapping(mapping.map { ($0.key, spelled($0.value)) }, mapping.tag, mapping.style))
-        case .sequence(let list): return .sequence(Node.Sequence(list.map(spelled), list.tag, list.style))
+            let parts = scalar.string.split(separator: "${", omittingEmptySubsequences: false)
+            scalar.string = parts.enumerated().map { index, part in
+                let name = part.prefix { $0 == "_" || $0.isLetter || $0.isNumber }
+                let rest = part[name.endIndex...]
+                guard index > 0, rest.hasPrefix(":"), !rest.hasPrefix(":-"), rest.contains("}") else { return String(part) }
+                return "\(name):-\(rest.dropFirst(rest.hasPrefix(":=") ? 2 : 1))"
+            }.joined(separator: "${")
+            return .scalar(Node.Scalar(scalar.string, scalar.tag, scalar.style, scalar.mark))
+        case .mapping(let mapping):
+            return .mapping(Node.Mapping(mapping.map { ($0.key, withOurVariables($0.value)) }, mapping.tag, mapping.style, mapping.mark))
+        case .sequence(let list): return .sequence(Node.Sequence(list.map(withOurVariables), list.tag, list.style, list.mark))
         default: return node
         }
     }

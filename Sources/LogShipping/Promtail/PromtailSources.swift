@@ -1,109 +1,187 @@
 import LogParsing
 import Yams
 
-/// Sources out of one of Promtail's `scrape_configs`.
+/// Converts `scrape_configs` to sources.
 struct PromtailSources {
+    /// A source, without what all sources of its job share.
+    private struct Source {
+        var tree: YAMLTree
+        /// Applied after the job's.
+        var rules: [Node] = []
+    }
+
     private(set) var nodes: [Node] = []
-    private let name: String
-    private let positions: String?
+    /// Appended to the stages of every source.
+    var lastStages: [Node] = []
+    /// Whether a rule or stage may remove a label that it does not name.
+    private(set) var mayRemoveLabels = false
+    private let positions: String
+    private var names: Set<String> = []
 
-    init(job: inout PromtailSection, positions: String?, missing: inout [String]) {
-        name = job.text("job_name") ?? "job"
-        self.positions = positions
-        var stages = PromtailStages(job.list("pipeline_stages"), job.join("pipeline_stages"), &missing)
-        let rules = job.list("relabel_configs")
-        let encoding = job.text("encoding")
-        _ = job.section("decompression")
+    /// Leaving these out only ships less.
+    private static let unsupported = [
+        "loki_push_api", "windows_events", "gcplog", "azure_event_hubs", "kafka", "gelf", "cloudflare", "heroku_drain",
+    ]
 
-        for node in job.list("static_configs") {
-            var config = PromtailSection(node, job.join("static_configs"))
-            _ = config.node("targets")
-            guard var labels = config.section("labels"), let path = labels.text("__path__") else {
-                missing.append("\(config.path): it has no `__path__`")
-                continue
-            }
-            var source = YAMLTree()
-            source.set("type", "file")
-            source.set("paths", [YAMLTree.text(path)])
-            source.set("exclude", labels.text("__path_exclude__"))
-            source.set("positions_from", positions)
-            source.set("encoding", Self.encoding(encoding, job, &missing))
-            var own = YAMLTree()
-            for key in labels.names where !key.hasPrefix("__") { own.set(key, labels.text(key)) }
-            source.set("labels", own)
-            finish(source, rules, &stages, job.join("relabel_configs"), &missing)
+    init(positions: String) { self.positions = positions }
+
+    mutating func add(_ job: PromtailSection, _ report: inout ConversionReport) {
+        var (job, own) = (job, ConversionReport())
+        let name = ShipName.sanitized(job.text("job_name") ?? "job")
+        var stages = PromtailStages.convert(job.list("pipeline_stages"), job.join("pipeline_stages"), &own)
+        // Before Promtail 1.6.
+        if let parser = job.text("entry_parser"), parser != "raw", stages.isEmpty {
+            stages = PromtailStages.convert([YAMLTree.stage(parser, YAMLTree().node)], job.join("entry_parser"), &own)
         }
-        if !job.list("kubernetes_sd_configs").isEmpty {
-            var source = YAMLTree()
-            source.set("type", "file")
-            source.set("paths", [YAMLTree.text("/var/log/pods/*/*/*.log")])
-            source.set("positions_from", positions)
-            if stages.format == nil { source.set("format", "cri") }
-            finish(source, rules, &stages, job.join("relabel_configs"), &missing)
-            missing.append(
-                "\(job.join("kubernetes_sd_configs")): nobody asks Kubernetes; namespace, pod and container come from the paths of /var/log/pods"
-            )
+        let rules = PromtailRelabel.rules(job.list("relabel_configs"), job.join("relabel_configs"), &own)
+        let sources = sources(of: &job, rules, &own)
+        for key in job.names where Self.unsupported.contains(key) || key.hasSuffix("_sd_configs") && job.node(key) != nil {
+            _ = job.node(key)
+            report.notes.append("\(job.join(key)): unsupported; these logs are not shipped")
         }
-        if !job.list("docker_sd_configs").isEmpty {
-            var source = YAMLTree()
-            source.set("type", "file")
-            source.set("paths", [YAMLTree.text("/var/lib/docker/containers/*/*-json.log")])
-            if stages.format == nil { source.set("format", "docker") }
-            finish(source, rules, &stages, job.join("relabel_configs"), &missing)
-            missing.append("\(job.join("docker_sd_configs")): nobody asks Docker; a container's name is not in its path")
+        own.block(rest: job)
+        report.notes += own.notes
+        // The rules and stages of a job that ships nothing need no decision.
+        if sources.isEmpty && job.names.isEmpty { report.notes += own.unresolved } else { report.unresolved += own.unresolved }
+        for source in sources {
+            let unique = (0...).lazy.map { $0 == 0 ? name : "\(name)-\($0)" }.first { [names] in !names.contains($0) } ?? name
+            names.insert(unique)
+            var tree = YAMLTree([("name", unique)])
+            tree.append(source.tree)
+            tree.set("relabel_configs", rules + source.rules)
+            tree.set("stages", stages + lastStages)
+            nodes.append(tree.node)
         }
-        if var syslog = job.section("syslog") {
-            finish(Self.syslog(&syslog, &missing), rules, &stages, job.join("relabel_configs"), &missing)
-        }
-        if var journal = job.section("journal") {
-            finish(Self.journal(&journal, &missing), rules, &stages, job.join("relabel_configs"), &missing)
-        }
-        for key in job.names { missing.append("\(job.join(key)): there is no such source") }
+        if !rules.isEmpty || stages.contains(where: Self.removesLabels) { mayRemoveLabels = true }
     }
 
-    private mutating func finish(
-        _ source: YAMLTree, _ rules: [Node], _ stages: inout PromtailStages, _ path: String, _ missing: inout [String]
-    ) {
-        var source = source
-        let names = nodes.isEmpty ? name : "\(name)-\(nodes.count)"
-        source.set("name", String(names.map { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) ? $0 : "-" }))
-        source.set("format", stages.format)
-        let relabel = PromtailRelabel(rules, path, &missing)
-        source.set("stages", relabel.stages + stages.nodes)
-        nodes.append(source.node)
+    private static func removesLabels(_ stage: Node) -> Bool {
+        ["labeldrop", "labelallow", "pack"].contains { stage[$0] != nil }
+            || stage["match"]?["stages"]?.sequence?.contains(where: removesLabels) == true
     }
 
-    private static func encoding(_ name: String?, _ job: PromtailSection, _ missing: inout [String]) -> String? {
-        guard let name, let encoding = TextEncoding(name) else {
-            if let name { missing.append("\(job.join("encoding")): \(name) is not known to this system's iconv") }
+    private func sources(of job: inout PromtailSection, _ rules: [Node], _ report: inout ConversionReport) -> [Source] {
+        var files = YAMLTree([("positions_from", positions)])
+        if let name = job.text("encoding"), TextEncoding(name) != .utf8 { files.set("encoding", name.lowercased()) }
+        if var decompression = job.section("decompression") {
+            // Compression is always detected.
+            _ = (decompression.node("enabled"), decompression.node("initial_delay"))
+            if decompression.text("format") == "z" { report.notes.append("\(decompression.join("format")): zlib files are not read") }
+            report.block(rest: decompression)
+        }
+        var sources = job.sections("static_configs").compactMap { staticFiles($0, rules, files, &report) }
+        for var config in job.sections("file_sd_configs") {
+            var tree = YAMLTree([("type", "file"), ("kubernetes_labels", "false")])
+            tree.set("target_files", config.node("files"))
+            tree.append(files)
+            _ = config.text("refresh_interval")
+            report.block(rest: config)
+            sources.append(Source(tree: tree, rules: [Self.hostRule]))
+        }
+        sources += job.sections("kubernetes_sd_configs").map { Source(tree: Self.kubernetes($0, rules, files, &report)) }
+        sources += job.sections("docker_sd_configs").map { Source(tree: docker($0, &report)) }
+        if let syslog = job.section("syslog") { sources.append(Source(tree: Self.syslog(syslog, &report))) }
+        if let journal = job.section("journal") { sources.append(Source(tree: self.journal(journal, &report))) }
+        return sources
+    }
+
+    /// Promtail skips a target whose `__host__` is another machine.
+    private static var hostRule: Node { YAMLTree([("source_labels", "__host__"), ("regex", "|${HOSTNAME}"), ("action", "keep")]).node }
+
+    private static func sets(_ label: String, _ rules: [Node]) -> Bool { rules.contains { $0["target_label"]?.scalar?.string == label } }
+
+    private func staticFiles(_ config: PromtailSection, _ rules: [Node], _ files: YAMLTree, _ report: inout ConversionReport) -> Source? {
+        var config = config
+        let address = config.list("targets").first?.scalar?.string ?? "localhost"
+        var labels = config.section("labels") ?? PromtailSection(YAMLTree().node, config.path)
+        report.block(rest: config)
+        guard let path = labels.text("__path__") ?? (Self.sets("__path__", rules) ? "/dev/null" : nil) else {
+            report.notes.append("\(config.path): no `__path__`, so Promtail ships nothing either")
             return nil
         }
-        return encoding == .utf8 ? nil : name.lowercased()
+        var tree = YAMLTree([("type", "file")])
+        tree.set("paths", [YAMLTree.text(path)])
+        tree.set("exclude", labels.node("__path_exclude__"))
+        tree.set("kubernetes_labels", "false")
+        tree.append(files)
+        let checksHost = labels.names.contains("__host__") || Self.sets("__host__", rules)
+        let hasRules = checksHost || !rules.isEmpty
+        var own = YAMLTree([("__address__", hasRules && !labels.names.contains("__address__") ? address : nil)])
+        for key in labels.names where hasRules || !key.hasPrefix("__") { own.set(key, labels.node(key)) }
+        tree.set("labels", own)
+        return Source(tree: tree, rules: checksHost ? [Self.hostRule] : [])
     }
 
-    private static func syslog(_ syslog: inout PromtailSection, _ missing: inout [String]) -> YAMLTree {
-        var source = YAMLTree()
-        source.set("type", "syslog")
-        source.set(syslog.text("listen_protocol") == "udp" ? "udp" : "tcp", syslog.text("listen_address"))
-        source.set("idle_timeout", syslog.text("idle_timeout"))
-        source.set("message_bytes_max", syslog.text("max_message_length"))
-        source.set("use_message_time", syslog.text("use_incoming_timestamp"))
-        source.set("labels", syslog.node("labels"))
-        // Structured data is metadata in any case.
-        _ = (syslog.text("label_structured_data"), syslog.text("use_rfc5424_message"))
-        for key in syslog.names { missing.append("\(syslog.join(key)): there is nothing like it") }
-        return source
+    private static func kubernetes(_ config: PromtailSection, _ rules: [Node], _ files: YAMLTree, _ report: inout ConversionReport)
+        -> YAMLTree
+    {
+        var config = config
+        var tree = YAMLTree([
+            ("type", "kubernetes"), ("pods_dir", KubernetesOptions().podsDirectory), ("format", "raw"), ("builtin_labels", "false"),
+        ])
+        tree.append(files)
+        if config.text("role") != "pod" { report.unresolved.append("\(config.join("role")): only `pod` is supported") }
+        if !sets("__path__", rules) { report.notes.append("\(config.path): no rule sets `__path__`, so the kubelet's path is used") }
+        config.move(["api_server": "api_server", "bearer_token_file": "bearer_token_file"], to: &tree)
+        tree.set("tls", config.tls(&report))
+        if var namespaces = config.section("namespaces") {
+            tree.set("namespaces", namespaces.list("names"))
+            if namespaces.flag("own_namespace") == true {
+                report.unresolved.append("\(namespaces.join("own_namespace")): add its name to `namespaces`")
+            }
+            report.block(rest: namespaces)
+        }
+        var selectors = config.sections("selectors")
+        for kind in ["label", "field"] {
+            let texts = selectors.indices.compactMap { selectors[$0].text(kind) }
+            if !texts.isEmpty { tree.set("\(kind)_selector", texts.joined(separator: ",")) }
+        }
+        for var selector in selectors {
+            _ = selector.text("role")
+            report.block(rest: selector)
+        }
+        report.block(rest: config)
+        return tree
     }
 
-    private static func journal(_ journal: inout PromtailSection, _ missing: inout [String]) -> YAMLTree {
-        var source = YAMLTree()
-        source.set("type", "journal")
-        source.set("path", journal.text("path"))
-        source.set("max_age", journal.text("max_age"))
-        source.set("json", journal.text("json"))
-        if let matches = journal.text("matches") { source.set("matches", matches.split(separator: " ").map { YAMLTree.text(String($0)) }) }
-        source.set("labels", journal.node("labels"))
-        for key in journal.names { missing.append("\(journal.join(key)): there is nothing like it") }
-        return source
+    private func docker(_ config: PromtailSection, _ report: inout ConversionReport) -> YAMLTree {
+        var (config, tree) = (config, YAMLTree([("type", "docker"), ("builtin_labels", "false"), ("positions_from", positions)]))
+        config.move(["host": "host", "refresh_interval": "refresh_interval"], to: &tree)
+        tree.set("filters", config.node("filters"))
+        tree.set("tls", config.tls(&report))
+        for key in ["port", "host_networking_host", "match_first_network", "follow_redirects", "enable_http2"] where config.node(key) != nil
+        {
+            report.notes.append("\(config.join(key)): no effect")
+        }
+        report.block(rest: config)
+        return tree
+    }
+
+    private static func syslog(_ config: PromtailSection, _ report: inout ConversionReport) -> YAMLTree {
+        var (config, tree) = (config, YAMLTree([("type", "syslog"), ("builtin_labels", "false")]))
+        tree.set(config.text("listen_protocol")?.lowercased() == "udp" ? "udp" : "tcp", config.text("listen_address"))
+        config.move(
+            [
+                "idle_timeout": "idle_timeout", "max_message_length": "message_bytes_max", "use_incoming_timestamp": "use_message_time",
+                "use_rfc5424_message": "whole_message",
+            ], to: &tree)
+        tree.set("label_structured_data", config.text("label_structured_data") ?? "false")
+        tree.set("labels", config.node("labels"))
+        // Both formats are always accepted.
+        _ = config.text("syslog_format")
+        if config.node("tls_config") != nil {
+            report.unresolved.append("\(config.join("tls_config")): the listener has no TLS; put a TLS proxy in front of it")
+        }
+        report.block(rest: config)
+        return tree
+    }
+
+    private func journal(_ config: PromtailSection, _ report: inout ConversionReport) -> YAMLTree {
+        var (config, tree) = (config, YAMLTree([("type", "journal"), ("builtin_labels", "false"), ("positions_from", positions)]))
+        config.move(["path": "path", "max_age": "max_age", "json": "json"], to: &tree)
+        tree.set("matches", (config.text("matches") ?? "").split(whereSeparator: \.isWhitespace).map { YAMLTree.text(String($0)) })
+        tree.set("labels", config.node("labels"))
+        report.block(rest: config)
+        return tree
     }
 }

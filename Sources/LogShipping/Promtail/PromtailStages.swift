@@ -1,60 +1,73 @@
+import LogModel
+import YAMLInput
 import Yams
 
-/// Stages of Promtail as ours: most are the same.
-struct PromtailStages {
-    private(set) var nodes: [Node] = []
-    /// `cri` or `docker` where that was the first stage: a source's format here.
-    private(set) var format: String?
+/// Converts `pipeline_stages`. Most stages are the same in logship.
+enum PromtailStages {
+    /// Leaving one of these out changes no line or label. Any other may mask or drop, or feed a stage that does.
+    private static let harmless = ["timestamp", "metrics"]
 
-    init(_ stages: [Node], _ path: String, _ missing: inout [String], isInner: Bool = false) {
-        for (index, stage) in stages.enumerated() {
+    static func convert(_ stages: [Node], _ path: String, _ report: inout ConversionReport) -> [Node] {
+        stages.enumerated().flatMap { index, stage -> [Node] in
             let place = "\(path)[\(index)]"
-            guard let (key, value) = stage.mapping?.first, let name = key.scalar?.string else { continue }
-            if index == 0, !isInner, name == "cri" || name == "docker" {
-                format = name
-                continue
+            guard let mapping = stage.mapping, mapping.count == 1, let (key, value) = mapping.first, let theirs = key.scalar?.string else {
+                report.unresolved.append("\(place): a stage must have exactly one key; check the indentation")
+                return []
             }
-            guard let node = Self.converted(name, value, place, &missing) else { continue }
-            if let fault = Self.fault(node, place) { missing.append("\(place): \(fault)") } else { nodes.append(node) }
+            let name = theirs == "non_indexed_labels" ? "structured_metadata" : theirs
+            guard let type = StageTypes.all.first(where: { $0.name == name }) else {
+                report.unresolved.append("\(place): the stage `\(name)` is not supported")
+                return []
+            }
+            let node = YAMLTree.stage(name, settings(value, of: type, "\(place).\(name)", &report))
+            var list = YAMLTree()
+            list.set("stages", [node])
+            if let problem = PromtailSection.problem(
+                list.node, "", read: { (section) throws(ConfigError) in _ = try StageTypes.read(section, "stages") })
+            {
+                let text = problem.replacing("stages[0]", with: place, maxReplacements: 1)
+                if harmless.contains(name) { report.notes.append(text) } else { report.unresolved.append(text) }
+                return []
+            }
+            if name == "replace", let pattern = node[name]?["expression"]?.scalar?.string, (try? Regex2(pattern))?.groupCount == 0 {
+                report.notes.append("\(place).replace: without a group Promtail replaces nothing; logship replaces the whole match")
+            }
+            return [node] + following(name, value.mapping ?? Node.Mapping([]))
         }
     }
 
-    private static func converted(_ name: String, _ value: Node, _ place: String, _ missing: inout [String]) -> Node? {
-        // An older name.
-        let ours = name == "non_indexed_labels" ? "structured_metadata" : name
-        var settings = PromtailSection(value, "\(place).\(name)")
-        var tree = YAMLTree()
-        switch name {
-        case "match":
-            _ = settings.text("pipeline_name")
-            let inner = PromtailStages(settings.list("stages"), "\(place).match.stages", &missing, isInner: true).nodes
-            for key in settings.names { tree.set(key, settings.node(key)) }
-            tree.set("stages", inner)
-        case "pack":
-            for key in settings.names { tree.set(key, settings.node(key)) }
-            if value.mapping?["ingest_timestamp"] == nil { tree.set("ingest_timestamp", Node.scalar(Node.Scalar("true"))) }
-        case "limit":
-            _ = settings.text("max_distinct_labels")
-            for key in settings.names { tree.set(key, settings.node(key)) }
-        default:
-            var stage = YAMLTree()
-            stage.set(ours, value.mapping != nil || value.sequence != nil ? value : YAMLTree().node)
-            return stage.node
+    /// Further stages for what Promtail's stage also does.
+    private static func following(_ name: String, _ pairs: Node.Mapping) -> [Node] {
+        func drop(_ labels: [Node]) -> Node { YAMLTree.stage("labeldrop", YAMLTree.list(labels)) }
+        if name == "structured_metadata" && !pairs.isEmpty {
+            return [drop(pairs.map { $0.value.isNull || $0.value.scalar?.string == "" ? $0.key : $0.value })]
         }
-        var stage = YAMLTree()
-        stage.set(ours, tree.node)
-        return stage.node
+        guard ["labels", "static_labels"].contains(name), pairs["__tenant_id__"] != nil else { return [] }
+        return [YAMLTree.stage("tenant", YAMLTree([("label", "__tenant_id__")]).node), drop([YAMLTree.text("__tenant_id__")])]
     }
 
-    /// What our reader says of a stage; nil: nothing.
-    static func fault(_ stage: Node, _ path: String) -> String? {
-        var list = YAMLTree()
-        list.set("stages", [stage])
-        do throws(ConfigError) {
-            // Variables stand for themselves.
-            let section = try Section(list.node, path: path, ConfigSurroundings(variable: { _ in "1" }, file: { _ in nil }))
-            _ = try StageTypes.read(section, "stages")
-            return nil
-        } catch { return error.description }
+    private static func settings(_ value: Node, of type: StageType, _ path: String, _ report: inout ConversionReport) -> Node {
+        if value.isNull { return ["labeldrop", "labelallow"].contains(type.name) ? YAMLTree.list([]) : YAMLTree().node }
+        // These hold the user's own names.
+        if type.rows.isEmpty && !["docker", "decolorize"].contains(type.name) || value.mapping == nil { return value }
+        var (section, tree) = (PromtailSection(value, path, ignoresCase: true), YAMLTree())
+        for key in type.rows.map(\.name) {
+            switch (type.name, key) {
+            case ("match", "stages"):
+                tree.set(key, convert(section.list(key), section.join(key), &report))
+                tree.set(key, section.node(key))
+            case ("pack", "ingest_timestamp"): tree.set(key, section.text(key) ?? "true")
+            case ("replace", "replace"):
+                // `$1` is plain text to Promtail, and to logship in a template. As a group it would reveal what is masked.
+                let text = section.node(key)?.scalar?.string
+                let hasGroup = text?.split(separator: "$", omittingEmptySubsequences: false).dropFirst().contains {
+                    $0.drop { $0 == "{" }.first?.isNumber == true
+                }
+                tree.set(key, text.map { hasGroup == true && !$0.contains("{{") ? $0 + "{{\"\"}}" : $0 })
+            default: tree.set(key, section.node(key))
+            }
+        }
+        report.note(rest: section, "no effect")
+        return tree.node
     }
 }

@@ -4,6 +4,16 @@ import Yams
 struct YAMLTree {
     private(set) var pairs: [(Node, Node)] = []
 
+    init() {}
+
+    /// Leaves out keys whose value is nil.
+    init(_ values: [(String, String?)]) { for (key, value) in values { set(key, value) } }
+
+    /// `name: settings`
+    static func stage(_ name: String, _ settings: Node) -> Node { .mapping(Node.Mapping([(text(name), settings)])) }
+
+    mutating func append(_ other: YAMLTree) { pairs += other.pairs }
+
     var isEmpty: Bool { pairs.isEmpty }
 
     mutating func set(_ key: String, _ value: Node?) {
@@ -27,7 +37,7 @@ struct YAMLTree {
             !text.isEmpty && text.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F && !"\"'`#{}[],&*!|>%@:?\\".utf8.contains($0) }
             && text.utf8.first != UInt8(ascii: "-")
             && !["null", "~", "true", "false", "yes", "no", "on", "off"].contains(text.lowercased())
-        return .scalar(Node.Scalar(text, Tag(.str), isPlain ? .plain : text.contains("\n") ? .literal : .singleQuoted))
+        return .scalar(Node.Scalar(text, Tag(.str), isPlain ? .plain : text.contains("\n") ? .doubleQuoted : .singleQuoted))
     }
 
     func yaml() throws(ConfigError) -> String {

@@ -1,52 +1,67 @@
 import LogModel
 import LogParsing
 
-/// `cri` and `docker`: what `format` of a source does, for pipelines that come from Promtail. Parts of lines are joined per file.
+/// `cri` and `docker`: a source's `format` as a stage, with Promtail's extracted values. A line in another format is left unchanged.
 struct ContainerStage: Stage {
+    /// A file with partial lines.
+    private struct Partial {
+        var lines: ContainerLines
+        var touchedAt: Timestamp
+        /// Has the labels for a line whose end never arrives.
+        var record: Record
+    }
+
     let format: LineFormat
-    private var parsers: [Int: LineParser] = [:]
-    private var touchedAt: [Int: Timestamp] = [:]
-    /// The record that a part came with, for what is given out without an end.
-    private var last: [Int: Record] = [:]
+    private var partials: [Int: Partial] = [:]
+    private var scratch: [UInt8] = []
+    private(set) var joinedCount = 0
     private static let waitNanoseconds = 5 * Timestamp.nanosecondsPerSecond
 
     init(_ format: LineFormat) { self.format = format }
 
     static let cri = StageType(
-        "cri", "Reads lines of CRI, as `format: cri` of a source does.", ContainerStage(.cri), ContainerStage.settings)
-    static let docker = StageType("docker", "Reads lines of Docker, as `format: docker` of a source does.", ContainerStage(.docker), [])
-
-    /// Promtail's; parts are bounded by `line_bytes_max` here.
-    private static let settings: [Setting<ContainerStage>] = [
-        "max_partial_lines", "max_partial_line_size", "max_partial_line_size_truncate",
-    ].map { name in
-        Setting(name, as: "", "Accepted; `line_bytes_max` bounds parts.") { (section, _) throws(ConfigError) in _ = try section.string(name)
-        }
-    }
+        "cri", "Parses CRI lines like `format: cri`, and extracts `content`, `stream`, `flags` and `time`.", ContainerStage(.cri),
+        ["max_partial_lines", "max_partial_line_size", "max_partial_line_size_truncate"].map { name in
+            Setting(name, as: "", "Ignored: `line_bytes_max` limits joined lines.") { (section, _) throws(ConfigError) in
+                _ = try section.string(name)
+            }
+        })
+    static let docker = StageType(
+        "docker", "Parses Docker's JSON lines like `format: docker`, and extracts `output`, `stream` and `timestamp`.",
+        ContainerStage(.docker), [])
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
-        let slot = record.slot
-        let line = record.line
-        var parser = parsers[slot] ?? LineParser(format)
+        let before = partials.isEmpty ? nil : partials.removeValue(forKey: record.slot)
+        var lines = before?.lines ?? ContainerLines(lineBytesMax: context.lineBytesMax, isStage: true)
+        let joined = lines.joinedCount
+        swap(&scratch, &record.line)
         record.line.removeAll(keepingCapacity: true)
-        let outcome = line.withUnsafeBytes { parser.parse($0, into: &record) }
-        parsers[slot] = parser.heldStart == nil ? nil : parser
-        guard outcome == .held else { return .keep }
-        touchedAt[slot] = context.now
-        last[slot] = record
-        return .held
-    }
-
-    mutating func due(_ context: StageContext, all: Bool) -> Record? {
-        let ready = parsers.keys.sorted().first { slot in
-            all || parsers[slot]?.hasMore == true || context.now - (touchedAt[slot] ?? 0) >= Self.waitNanoseconds
+        let outcome = scratch.withUnsafeBytes { format == .cri ? lines.cri($0, into: &record) : lines.docker($0, into: &record) }
+        joinedCount += lines.joinedCount - joined
+        if outcome == .held {
+            partials[record.slot] = Partial(lines: lines, touchedAt: context.now, record: record)
+            return .held
         }
-        guard let slot = ready, var parser = parsers[slot], var record = last[slot] else { return nil }
-        let isThere = parser.takeHeld(into: &record, all: true)
-        parsers[slot] = parser.heldStart == nil ? nil : parser
-        if parsers[slot] == nil { (touchedAt[slot], last[slot]) = (nil, nil) }
-        return isThere ? record : nil
+        if let before, lines.heldStart != nil {
+            partials[record.slot] = Partial(lines: lines, touchedAt: before.touchedAt, record: before.record)
+        }
+        if outcome == .record { extractLine(&record) }
+        return .keep
     }
 
-    func heldStart(_ slot: Int) -> Int64? { parsers[slot]?.heldStart }
+    private func extractLine(_ record: inout Record) { record.extracted.set(format == .cri ? "content" : "output", record.line) }
+
+    mutating func due(_ context: StageContext, all: Bool) -> (Record, Verdict)? {
+        let ready = partials.filter { all || $0.value.lines.hasMore || context.now - $0.value.touchedAt >= Self.waitNanoseconds }
+        guard let slot = ready.keys.min(), var partial = partials.removeValue(forKey: slot) else { return nil }
+        var record = partial.record
+        guard partial.lines.takeHeld(into: &record, all: true) else { return nil }
+        if partial.lines.heldStart != nil { partials[slot] = partial }
+        extractLine(&record)
+        return (record, .keep)
+    }
+
+    func heldStart(_ slot: Int) -> Int64? { partials.isEmpty ? nil : partials[slot]?.lines.heldStart }
+
+    var heldCount: Int { partials.values.reduce(0) { $0 + $1.lines.heldCount } }
 }

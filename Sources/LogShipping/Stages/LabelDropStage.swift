@@ -12,7 +12,13 @@ struct LabelDropStage: Stage {
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
         let all = (0..<record.labels.count).map { record.labels.name($0) }
-        for name in all where names.contains(name) != keepsThem { record.labels.remove(name) }
+        for name in all where names.contains(name) != keepsThem {
+            // Later stages can still name it.
+            if record.extracted.index(of: name) == nil, let value = record.labels.valueBytes(of: name) {
+                record.extracted.append(name, value)
+            }
+            record.labels.remove(name)
+        }
         return .keep
     }
 }

@@ -44,12 +44,9 @@ struct MatchStage: Stage {
         return action == .drop ? .drop(reason: reason) : stages.run(&record, context)
     }
 
-    mutating func due(_ context: StageContext, all: Bool) -> Record? {
-        var first: Record?
-        // One at a time: who asks comes again until there is none.
-        stages.flushOne(context, all: all) { first = $0 }
-        return first
-    }
+    mutating func due(_ context: StageContext, all: Bool) -> (Record, Verdict)? { stages.due(context, all: all) }
 
     func heldStart(_ slot: Int) -> Int64? { stages.heldStart(slot) }
+    var heldCount: Int { stages.heldCount }
+    var joinedCount: Int { stages.joinedCount }
 }

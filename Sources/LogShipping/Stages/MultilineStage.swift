@@ -5,7 +5,7 @@ import LogParsing
 ///
 ///     - multiline: {firstline: '^\d{4}-', max_wait_time: 3s, max_lines: 128}
 ///
-/// A block per file or connection, and per set of labels: lines of stdout and stderr do not mix.
+/// Each file, sender and label set has its own block: lines of stdout and stderr do not mix.
 struct MultilineStage: Stage {
     private struct Block {
         var record: Record
@@ -15,6 +15,7 @@ struct MultilineStage: Stage {
 
     private struct Key: Hashable {
         var slot: Int
+        var sender: Int
         var labels: Labels
     }
 
@@ -22,6 +23,8 @@ struct MultilineStage: Stage {
     var waitNanoseconds: Int64 = 3_000_000_000
     var linesMax = 128
     private var blocks: [Key: Block] = [:]
+    private(set) var joinedCount = 0
+    var heldCount: Int { blocks.count }
 
     static let type = StageType(
         "multiline", "Joins lines up to the next that begins a block.", MultilineStage(),
@@ -37,7 +40,7 @@ struct MultilineStage: Stage {
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
         guard let firstLine else { return .keep }
-        let key = Key(slot: record.slot, labels: record.labels.labels)
+        let key = Key(slot: record.slot, sender: record.sender, labels: record.labels.labels)
         let begins = record.line.withUnsafeBytes { firstLine.matches($0) }
         guard !begins, blocks[key] != nil, blocks[key]!.lines < linesMax else {
             let before = blocks.removeValue(forKey: key)
@@ -52,14 +55,15 @@ struct MultilineStage: Stage {
         blocks[key]!.record.line.append(contentsOf: record.line)
         blocks[key]!.record.end = record.end
         blocks[key]!.lines += 1
+        joinedCount += 1
         blocks[key]!.touchedAt = context.now
         return .held
     }
 
-    mutating func due(_ context: StageContext, all: Bool) -> Record? {
+    mutating func due(_ context: StageContext, all: Bool) -> (Record, Verdict)? {
         let ready = blocks.filter { all || context.now - $0.value.touchedAt >= waitNanoseconds }
         guard let first = ready.min(by: { ($0.key.slot, $0.value.record.start) < ($1.key.slot, $1.value.record.start) }) else { return nil }
-        return blocks.removeValue(forKey: first.key)?.record
+        return blocks.removeValue(forKey: first.key).map { ($0.record, .keep) }
     }
 
     func heldStart(_ slot: Int) -> Int64? {

@@ -9,22 +9,32 @@ struct RelabelStage: Stage {
     // Released configurations rely on `$1_total` being the first group and `_total`.
     var rule = Relabeling(unknownNames: .literal)
 
-    static let type = StageType(
-        "relabel", "A rule of Prometheus' `relabel_configs`.", RelabelStage(),
-        [
-            Setting("source_labels", .texts, \.rule.sourceLabels, "Labels, metadata or extracted values."),
-            Setting("separator", .text, \.rule.separator, "Between them."),
-            Setting("regex", as: "RE2 pattern", "What all of them must match, as a whole.", standard: "(.*)") {
-                (section, stage) throws(ConfigError) in
-                guard let pattern = try section.string("regex") else { return }
-                do throws(RegexError) { try stage.rule.match(pattern) } catch { throw section.error("regex", "cannot be read: \(error)") }
-            },
-            Setting("target_label", .text, \.rule.targetLabel, "The label that is set, or that `keepequal` and `dropequal` compare with."),
-            Setting("replacement", .text, \.rule.replacement, "The new value; `$1` is the first group, `$name` a named group."),
-            Setting("modulus", .count, \.rule.modulus, "The number of shards for `hashmod`."),
-            Setting("action", .choice, \.rule.action, "What is done."),
-        ]
-    ) { (stage, section) throws(ConfigError) in
+    static let type = StageType("relabel", "A rule of Prometheus' `relabel_configs`.", RelabelStage(), settings, check: check)
+
+    /// Reads an element of `relabel_configs`.
+    static func rule(_ section: Section) throws(ConfigError) -> Relabeling {
+        var stage = RelabelStage(rule: Relabeling())
+        try settings.read(section, into: &stage)
+        try check(&stage, section)
+        try section.finish()
+        return stage.rule
+    }
+
+    private static let settings: [Setting<RelabelStage>] = [
+        Setting("source_labels", .texts, \.rule.sourceLabels, "Labels, metadata or extracted values."),
+        Setting("separator", .text, \.rule.separator, "Between them."),
+        Setting("regex", as: "RE2 pattern", "What all of them must match, as a whole.", standard: "(.*)") {
+            (section, stage) throws(ConfigError) in
+            guard let pattern = try section.string("regex") else { return }
+            do throws(RegexError) { try stage.rule.match(pattern) } catch { throw section.error("regex", "cannot be read: \(error)") }
+        },
+        Setting("target_label", .text, \.rule.targetLabel, "The label that is set, or that `keepequal` and `dropequal` compare with."),
+        Setting("replacement", .text, \.rule.replacement, "The new value; `$1` is the first group, `$name` a named group."),
+        Setting("modulus", .count, \.rule.modulus, "The number of shards for `hashmod`."),
+        Setting("action", .choice, \.rule.action, "What is done."),
+    ]
+
+    @Sendable private static func check(_ stage: inout RelabelStage, _ section: Section) throws(ConfigError) {
         if stage.rule.action.needsTargetLabel && stage.rule.targetLabel.isEmpty { throw section.error("target_label", "is missing") }
         if stage.rule.action == .hashmod && stage.rule.modulus < 1 { throw section.error("modulus", "must be at least 1 for hashmod") }
     }

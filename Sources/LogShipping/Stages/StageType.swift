@@ -74,7 +74,7 @@ enum StageTypes {
         LabelDropStage.dropping, LabelDropStage.allowing, StructuredMetadataStage.type, DropStage.type, MatchStage.type,
         MultilineStage.type,
         ReplaceStage.type, TemplateStage.type, LimitStage.type, SamplingStage.type, OutputStage.type, PackStage.type, DecolorizeStage.type,
-        ContainerStage.cri, ContainerStage.docker, RelabelStage.type, TenantStage.type, MetricsStage.type,
+        ContainerStage.cri, ContainerStage.docker, RelabelStage.type, TenantStage.type, MetricsStage.type, GeoIPStage.type,
     ]
 
     private static let byName = Dictionary(uniqueKeysWithValues: all.map { ($0.name, $0) })

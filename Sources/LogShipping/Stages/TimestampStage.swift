@@ -24,6 +24,7 @@ struct TimestampStage: Stage {
     var formats: [Format] = []
     var failure = Failure.fudge
     private var last: [Int: Timestamp] = [:]
+    private static let slotsMax = 50_000
 
     static let type = StageType(
         "timestamp", "Takes the line's time from an extracted value.", TimestampStage(),
@@ -52,6 +53,8 @@ struct TimestampStage: Stage {
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
         let text = StageText.value(source, record)
+        // Slots only grow, so the lowest are those of files and objects that have ended.
+        if last.count > Self.slotsMax { for slot in last.keys.sorted().prefix(Self.slotsMax / 2) { last[slot] = nil } }
         for format in formats {
             guard let text, let time = Self.read(text, format, now: context.now) else { continue }
             record.time = time

@@ -3,7 +3,7 @@ import LogModel
 /// The text form of a stream's labels in protobuf pushes, `{app="shop", env="prod"}`, read with the sentences of Prometheus' parser.
 ///
 ///     {app="shop", bad-name="x"}   →   1:17: parse error: unexpected character inside braces: '-'
-struct LabelText {
+public struct LabelText {
     private enum Token {
         case identifier(String)
         case string(String)
@@ -28,7 +28,7 @@ struct LabelText {
     /// The pairs in the order written, names possibly repeated, empty values included. No text at all is the empty set.
     ///
     /// - Throws: 400 `couldn't parse labels: 1:3: parse error: …`; the column counts bytes from 1.
-    static func parse(_ bytes: UnsafeRawBufferPointer) throws(APIError) -> [Label] {
+    public static func parse(_ bytes: UnsafeRawBufferPointer) throws(APIError) -> [Label] {
         if bytes.isEmpty { return [] }
         var parser = LabelText(bytes)
         return try parser.parse()

@@ -72,27 +72,15 @@ public struct RuleGroupReader: Sendable {
         do {
             // A second document is not looked at.
             root = try YAMLInput.root(text, isSingle: false)
-        } catch let error as YAMLInput.LimitError {
-            throw .undecodable(error.description, line: error.line)
         } catch let error as BudgetError {
             Budget.current?.stop(error)
             throw .undecodable(error.description, line: nil)
-        } catch let error as YamlError {
-            throw problem(error)
-        } catch { throw .undecodable("this is not YAML: \(error)", line: nil) }
+        } catch {
+            let error = YAMLInput.SyntaxError(error, in: text)
+            throw .undecodable(error.problem, line: error.line)
+        }
         if case .scalar(let scalar)? = root, scalar.string.isEmpty, scalar.style == .plain { return nil }
         return root
-    }
-
-    private static func problem(_ error: YamlError) -> RuleMistake {
-        switch error {
-        case .scanner(_, let problem, let mark, _), .parser(_, let problem, let mark, _), .composer(_, let problem, let mark, _):
-            .undecodable("this is not YAML: \(problem)", line: mark.line)
-        case .duplicatedKeysInMapping(let duplicates, let context):
-            .undecodable(
-                "the key `\(duplicates.map { "\($0)" }.joined(separator: ", "))` stands there twice", line: context.mark.line)
-        default: .undecodable("this is not YAML: \(error)", line: nil)
-        }
     }
 
     private static func nameless(_ number: Int, line: Int?) -> RuleMistake {

@@ -16,27 +16,13 @@ struct YAMLFields {
             throw .undecodable("\(what) must be keys and values, such as `name: orders`", line: node.mark?.line)
         }
         line = node.mark?.line
-        var left = Self.keysMax
-        try take(mapping, isMerged: false, left: &left)
-    }
-
-    private mutating func take(_ mapping: Node.Mapping, isMerged: Bool, left: inout Int) throws(RuleMistake) {
-        var merged: [Node] = []
+        guard mapping.count < Self.keysMax else { throw .undecodable("there are more than \(Self.keysMax) keys in one place", line: line) }
         for (key, value) in mapping {
-            left -= 1
-            guard left > 0 else { throw .undecodable("there are more than \(Self.keysMax) keys in one place", line: line) }
             guard case .scalar(let name) = key else { throw .undecodable("a key must be a word", line: key.mark?.line) }
-            if name.string == "<<", name.style == .plain {
-                merged += value.sequence.map(Array.init) ?? [value]
-            } else if fields[name.string] == nil {
-                fields[name.string] = (value, key.mark?.line)
-            } else if !isMerged {
-                throw .undecodable("the key `\(name.string)` stands there twice", line: key.mark?.line)
+            if name.string == "<<", name.style == .plain { throw .undecodable("`<<` wants keys and values", line: value.mark?.line) }
+            guard fields.updateValue((value, key.mark?.line), forKey: name.string) == nil else {
+                throw .undecodable("duplicate key `\(name.string)`", line: key.mark?.line)
             }
-        }
-        for node in merged {
-            guard case .mapping(let inner) = node else { throw .undecodable("`<<` wants keys and values", line: node.mark?.line) }
-            try take(inner, isMerged: true, left: &left)
         }
     }
 

@@ -22,7 +22,7 @@ struct CredentialsFile {
     init(yaml: String, name: String, tenantsNeeded: Bool) throws(ConfigError) {
         self.name = name
         let root: Node?
-        do { root = try YAMLInput.root(yaml) } catch { throw ConfigError(name, "this is not YAML") }
+        do { root = try YAMLInput.settings(yaml) } catch { throw ConfigError(name, error.description) }
         guard let list = root?.mapping?["credentials"]?.sequence, root?.mapping?.count == 1 else {
             throw ConfigError(name, "the file must hold the key `credentials` with a list, and no other")
         }

@@ -22,10 +22,11 @@ struct ConfigFile {
     /// The keys and values of a YAML text; nil when there are none.
     static func mapping(_ yaml: String, _ name: String, example: String) throws(ConfigError) -> Node.Mapping? {
         let root: Node?
-        do { root = try YAMLInput.root(yaml) } catch { throw problem(error, name) }
+        do throws(YAMLInput.SyntaxError) { root = try YAMLInput.settings(yaml) } catch {
+            throw ConfigError(
+                ([name] + [error.line, error.column].compactMap { $0.map(String.init) }).joined(separator: ":"), error.problem)
+        }
         guard let root else { return nil }
-        // A file of comments alone composes to an empty scalar.
-        if case .scalar(let scalar) = root, scalar.string.isEmpty { return nil }
         guard case .mapping(let mapping) = root else {
             throw ConfigError(place(root, in: name), "the file must hold keys and values, such as `\(example)`")
         }
@@ -39,7 +40,7 @@ struct ConfigFile {
             let isSection = SettingsTable.all.contains { $0.key.hasPrefix(key + ".") }
             let isSetting = SettingsTable.byKey[key] != nil
             // Without a value, or a section whose keys are all commented out: the default.
-            if (isSetting || isSection) && Self.isEmpty(node) { continue }
+            if (isSetting || isSection) && node.isNull { continue }
             if let setting = SettingsTable.byKey[key] {
                 entries.append(Entry(setting: key, value: try Self.value(node, of: setting, in: name), place: place(node)))
             } else if isSection {
@@ -52,12 +53,6 @@ struct ConfigFile {
                 throw ConfigError(place(keyNode), "unknown key `\(key)`" + Self.suggestion(key))
             }
         }
-    }
-
-    /// Whether a key stands there without a value; `""` is one.
-    static func isEmpty(_ node: Node) -> Bool {
-        guard case .scalar(let scalar) = node else { return false }
-        return scalar.style != .singleQuoted && scalar.style != .doubleQuoted && ["", "~", "null", "Null", "NULL"].contains(scalar.string)
     }
 
     /// The text of a setting's value, as ``Setting/set(_:in:)`` reads it.
@@ -87,46 +82,14 @@ struct ConfigFile {
         return "\(name):\(mark.line):\(mark.column)"
     }
 
-    private static func problem(_ error: any Error, _ name: String) -> ConfigError {
-        if let error = error as? YAMLInput.LimitError { return ConfigError("\(name):\(error.line)", error.description) }
-        switch error as? YamlError {
-        case .scanner(_, let problem, let mark, _), .parser(_, let problem, let mark, _), .composer(_, let problem, let mark, _):
-            return ConfigError("\(name):\(mark.line):\(mark.column)", "this is not YAML: \(problem)")
-        case .duplicatedKeysInMapping(let duplicates, let context):
-            return ConfigError(
-                "\(name):\(context.mark.line):\(context.mark.column)",
-                "the key `\(duplicates.map { "\($0)" }.joined(separator: ", "))` stands there twice")
-        default:
-            return ConfigError(name, "this is not YAML: \(error)")
-        }
-    }
-
     /// `, did you mean …?` when a known key is near.
     static func suggestion(_ key: String) -> String {
-        let near = SettingsTable.all.map { (distance($0.key, key), $0.key) }.min { $0 < $1 }
-        if let near, near.0 <= 3 { return ", did you mean `\(near.1)`?" }
+        if let near = SettingText.nearest(to: key, in: SettingsTable.all.map(\.key)) { return ", did you mean `\(near)`?" }
         // The right word in the wrong section.
         let word = key.split(separator: ".").last.map(String.init) ?? key
         if let known = SettingsTable.all.first(where: { $0.key.split(separator: ".").last.map(String.init) == word }) {
             return ", did you mean `\(known.key)`?"
         }
         return "; `sigyn check` lists the keys there are"
-    }
-
-    /// Levenshtein's distance.
-    private static func distance(_ a: String, _ b: String) -> Int {
-        let a = Array(a.utf8.prefix(100))
-        let b = Array(b.utf8.prefix(100))
-        var row = Array(0...b.count)
-        for i in a.indices {
-            var diagonal = row[0]
-            row[0] = i + 1
-            for j in b.indices {
-                let cost = min(row[j] + 1, row[j + 1] + 1, diagonal + (a[i] == b[j] ? 0 : 1))
-                diagonal = row[j + 1]
-                row[j + 1] = cost
-            }
-        }
-        return row[b.count]
     }
 }

@@ -1,18 +1,7 @@
 import LogModel
 import LogQL
 import LokiAPI
-
-/// Words that stand for values.
-enum SettingWords {
-    /// `true`, `True`, `TRUE`; nil for what is neither true nor false.
-    static func flag(_ text: String) -> Bool? {
-        switch text.lowercased() {
-        case "true": true
-        case "false": false
-        default: nil
-        }
-    }
-}
+import YAMLInput
 
 /// Text in and out of one setting.
 extension Setting {
@@ -20,7 +9,7 @@ extension Setting {
     func set(_ text: String, in config: inout Config) -> String? {
         switch kind {
         case .flag(let path):
-            guard let flag = SettingWords.flag(text) else { return wants("true or false", text) }
+            guard let flag = SettingText.flag(text) else { return wants("true or false", text) }
             config[keyPath: path] = flag
         case .text(let path):
             if text.isEmpty { return wants("text", text) }
@@ -65,7 +54,7 @@ extension Setting {
             }
             config[keyPath: path] = urls.map { Secret(url: $0) }
         case .memoryMax:
-            guard let value = text.lowercased() == "auto" ? 0 : SizeText.parse(text), value >= 0 else {
+            guard let value = text.lowercased() == "auto" ? 0 : SettingText.size(text), value >= 0 else {
                 return wants("a size such as 256MiB or 4GB, or auto", text)
             }
             (config.memory.max, config.memory.isAuto) = (value, text.lowercased() == "auto")
@@ -81,13 +70,15 @@ extension Setting {
             }
             config[keyPath: path] = value
         case .size(let path, let range):
-            guard let value = SizeText.parse(text) else { return wants("a size such as 256KiB or 4MB", text) }
+            guard let value = SettingText.size(text) else { return wants("a size such as 256KiB or 4MB", text) }
             guard range.contains(value) else {
-                return outside(text, SizeText.print(range.lowerBound), SizeText.print(range.upperBound), isOpen: range.upperBound == .max)
+                return outside(
+                    text, SettingText.text(size: range.lowerBound), SettingText.text(size: range.upperBound),
+                    isOpen: range.upperBound == .max)
             }
             config[keyPath: path] = value
         case .duration(let path, let range):
-            guard let value = DurationText.parse(text), value >= 0 else { return wants("a duration such as 500ms, 1h or 30d", text) }
+            guard let value = SettingText.duration(text) else { return wants("a duration such as 500ms, 1h or 30d", text) }
             guard range.contains(value) else {
                 return outside(
                     text, DurationText.prometheus(range.lowerBound), DurationText.prometheus(range.upperBound),
@@ -110,11 +101,11 @@ extension Setting {
         case .list(let path, _): config[keyPath: path].joined(separator: ",")
         case .url(let path, _): config[keyPath: path].description
         case .urls(let path): config[keyPath: path].map(\.description).joined(separator: ",")
-        case .memoryMax: config.memory.isAuto ? "auto" : SizeText.print(config.memory.max)
+        case .memoryMax: config.memory.isAuto ? "auto" : SettingText.text(size: config.memory.max)
         case .count(let path, _): "\(config[keyPath: path])"
         case .mebibytes(let path):
             config[keyPath: path].rounded() == config[keyPath: path] ? "\(Int(config[keyPath: path]))" : "\(config[keyPath: path])"
-        case .size(let path, _): SizeText.print(config[keyPath: path])
+        case .size(let path, _): SettingText.text(size: config[keyPath: path])
         case .duration(let path, _): DurationText.prometheus(config[keyPath: path])
         }
     }

@@ -1,4 +1,5 @@
 import LokiAPI
+import YAMLInput
 import Yams
 
 /// `otlp_config` of a tenant, from YAML and back.
@@ -15,7 +16,7 @@ struct OTLPConfigNode {
                 for (inner, value) in try mapping(value, "resource_attributes holds ignore_defaults and attributes_config") {
                     switch inner.string {
                     case "ignore_defaults":
-                        guard let flag = SettingWords.flag(value.string ?? "") else {
+                        guard let flag = SettingText.flag(value.string ?? "") else {
                             throw error(value, "ignore_defaults wants true or false")
                         }
                         config.ignoresDefaults = flag

@@ -1,6 +1,7 @@
 import LogModel
 import LogQL
 import LokiAPI
+import YAMLInput
 import Yams
 
 /// The file of `limits.per_tenant_override_config`, in the shape of Loki's runtime configuration:
@@ -33,7 +34,7 @@ struct OverridesFile {
 
     /// Returns whether the file has no values: only comments, or top-level keys with nothing below them.
     static func isBlank(_ yaml: String, name: String) throws(ConfigError) -> Bool {
-        try ConfigFile.mapping(yaml, name, example: "overrides: {}")?.values.allSatisfy(ConfigFile.isEmpty) ?? true
+        try ConfigFile.mapping(yaml, name, example: "overrides: {}")?.values.allSatisfy(\.isNull) ?? true
     }
 
     private func read(_ yaml: String, over config: Config) throws(ConfigError) -> Overrides {
@@ -47,7 +48,7 @@ struct OverridesFile {
             }
         }
         var overrides = Overrides(others: try finished(others, nil))
-        if let tenantsNode, !ConfigFile.isEmpty(tenantsNode) {
+        if let tenantsNode, !tenantsNode.isNull {
             for (keyNode, node) in try mapping(tenantsNode, "`overrides` holds tenants, with their settings below each") {
                 guard case .scalar(let tenant) = keyNode else { throw error(keyNode, "a tenant's name must be a word") }
                 var draft = others
@@ -67,7 +68,7 @@ struct OverridesFile {
     }
 
     private func apply(_ node: Node, to draft: inout Draft) throws(ConfigError) {
-        if ConfigFile.isEmpty(node) { return }
+        if node.isNull { return }
         for (keyNode, value) in try mapping(node, "the settings of a tenant are keys and values") {
             let key = keyNode.string ?? ""
             switch key {
@@ -87,7 +88,7 @@ struct OverridesFile {
 
     private func set(_ key: String, _ node: Node, _ config: inout Config) throws(ConfigError) {
         guard let setting = SettingsTable.byKey[key] else { throw error(node, "unknown key `\(key)`") }
-        if ConfigFile.isEmpty(node) { return }
+        if node.isNull { return }
         if let problem = setting.set(try ConfigFile.value(node, of: setting, in: name), in: &config) { throw error(node, problem) }
     }
 
@@ -120,7 +121,7 @@ struct OverridesFile {
     }
 
     private func list(_ node: Node, _ key: String) throws(ConfigError) -> [Node] {
-        if ConfigFile.isEmpty(node) { return [] }
+        if node.isNull { return [] }
         guard case .sequence(let sequence) = node else { throw error(node, "\(key) wants a list") }
         return Array(sequence)
     }

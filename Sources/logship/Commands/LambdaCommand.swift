@@ -19,20 +19,25 @@ struct LambdaCommand: ParsableCommand {
     }
 
     private static func work(_ api: String) throws {
-        let reader = ConfigReader(variable: variable, file: ConfigFile.bytes)
-        let path = variable("LOGSHIP_CONFIG") ?? "\(variable("LAMBDA_TASK_ROOT") ?? ".")/logship.yaml"
+        let reader = ConfigReader(variable: ConfigFile.variable, file: ConfigFile.bytes)
+        let named = variable("LOGSHIP_CONFIG")
         let config: ShipConfig
-        if let bytes = ConfigFile.bytes(path) {
+        if let bytes = ConfigFile.bytes(named ?? "\(variable("LAMBDA_TASK_ROOT") ?? ".")/logship.yaml") {
             config = try reader.read(bytes)
+            for name in ["RELABEL_CONFIGS", "LOKI_STAGE_CONFIGS", "DROP_LABELS"] where variable(name) != nil {
+                StandardError.say("\(name) has no effect, because the function has a configuration file")
+            }
+        } else if let named {
+            throw CommandFailure("cannot read LOGSHIP_CONFIG \(named): \(String(cString: strerror(errno)))")
         } else {
-            config = try reader.read(LambdaEnvironment.yaml(variable))
+            let environment = try LambdaEnvironment(variable)
+            for note in environment.notes { StandardError.say(note) }
+            config = try reader.read(environment.yaml)
         }
-        let delivery = try Delivery(config.targets, world: .system, metrics: Metrics())
-        delivery.start()
         var place = AWSPlace()
         place.s3Endpoint = variable("LOGSHIP_S3_ENDPOINT")
-        try LambdaWorker(config, delivery: delivery, place: place).run(api: api)
+        try LambdaWorker(config, place: place).run(api: api)
     }
 
-    private static func variable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
+    private static func variable(_ name: String) -> String? { getenv(name).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 } }
 }

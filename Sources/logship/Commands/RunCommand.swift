@@ -14,92 +14,58 @@ struct RunCommand: ParsableCommand {
     @OptionGroup var file: ConfigFile
     @Flag(help: "Prints records as JSON instead of sending them; positions stay as they are.") var dryRun = false
 
-    /// The agent that runs now, and whether another shall follow.
+    /// The running agent, and the signals that it has not acted on.
     private final class Running: Sendable {
-        private struct State {
-            var agent: Agent?
-            var isReloading = false
-            var isStopping = false
-        }
-
-        private let state = Mutex(State())
-        var agent: Agent? { state.withLock { $0.agent } }
-
-        /// False when a signal to stop has come meanwhile.
-        func begin(_ agent: Agent) -> Bool {
-            state.withLock { state in
-                state.agent = agent
-                state.isReloading = false
-                return !state.isStopping
-            }
-        }
-
-        func stop(reloads: Bool) {
-            let agent = state.withLock { state in
-                if reloads { state.isReloading = true } else { state.isStopping = true }
-                return state.agent
-            }
-            agent?.requestStop()
-        }
-
-        var isReloading: Bool { state.withLock { $0.isReloading && !$0.isStopping } }
+        let agent = Mutex<Agent?>(nil)
+        let isReloading = Atomic(false)
+        let isStopping = Atomic(false)
     }
 
     func run() throws {
         Signals.block(hangup: true)
         Resources.raiseOpenFileLimit()
-        var config = try read()
-        defer { if dryRun { rmdir(config.stateFolder) } }
-        let (metrics, running, handover) = (Metrics(), Running(), Handover())
+        let config = try read()
+        let (metrics, running) = (Metrics(), Running())
+        let show: Agent.Show? = dryRun ? { @Sendable (record: Record) in StandardOutput.write(RecordText.json(record) + "\n") } : nil
+        var agent = try Agent(config, metrics: metrics, show: show)
         try serve(config.listen, metrics, running)
         OwnThread.start {
-            while Signals.wait(hangup: true) == SIGHUP { running.stop(reloads: true) }
-            OwnThread.start {
-                Signals.waitForSecond()
-                _exit(130)
-            }
-            running.stop(reloads: false)
+            while Signals.wait(hangup: true) == SIGHUP { running.isReloading.store(true, ordering: .relaxed) }
+            running.isStopping.store(true, ordering: .relaxed)
+            Signals.waitForSecond()
+            _exit(130)
         }
-        var agent = try start(config, metrics, handover)
-        while true {
-            if running.begin(agent) { agent.waitForEnd() }
-            guard running.isReloading else { break }
-            let next: ShipConfig
-            do { next = try read() } catch {
-                // What ran goes on; the operator reads why.
-                StandardError.say("SIGHUP: \(error); the configuration stays as it was")
-                agent.withdrawStop()
-                continue
-            }
-            StandardError.say("SIGHUP: reading \(file.config) again")
-            agent.stop(handsOver: true)
-            do { agent = try start(next, metrics, handover) } catch {
-                StandardError.say("\(error); going on with the configuration before")
-                agent = try start(config, metrics, handover)
-                continue
-            }
-            config = next
+        agent.start()
+        running.agent.withLock { [agent] in $0 = agent }
+        while !running.isStopping.load(ordering: .relaxed), !agent.waitForSources(nanoseconds: 100_000_000) {
+            guard running.isReloading.exchange(false, ordering: .relaxed) else { continue }
+            agent = try reload(agent)
+            running.agent.withLock { [agent] in $0 = agent }
         }
         let left = agent.stop()
         if left > 0 { throw CommandFailure("\(left) batches were not delivered within the shutdown_timeout") }
+    }
+
+    private func reload(_ agent: Agent) throws -> Agent {
+        let next = Result { try read() }
+        let (running, failure) =
+            switch next {
+            case .success(let config): try agent.reload(config)
+            case .failure(let error): (agent, error)
+            }
+        agent.delivery.metrics.set("logship_config_last_reload_successful", [], failure == nil ? 1 : 0)
+        StandardError.say(failure.map { "SIGHUP: \($0); the configuration stays as it was" } ?? "SIGHUP: reloaded \(file.config)")
+        return running
     }
 
     private func read() throws -> ShipConfig {
         var config = try file.read()
         if dryRun {
             config.targets = []
-            // Positions of its own, gone with it.
+            // Never created: a dry run begins without positions and saves none.
             config.stateFolder = "/tmp/logship-dry-run-\(getpid())"
         }
         return config
-    }
-
-    private func start(_ config: ShipConfig, _ metrics: Metrics, _ handover: Handover) throws -> Agent {
-        let show: (@Sendable (Record) -> Void)? =
-            dryRun ? { @Sendable (record: Record) in StandardOutput.write(RecordText.json(record) + "\n") } : nil
-        let agent = try Agent(config, metrics: metrics, show: show, handover: handover)
-        try agent.start()
-        return agent
     }
 
     private func serve(_ address: String?, _ metrics: Metrics, _ running: Running) throws {
@@ -107,7 +73,7 @@ struct RunCommand: ParsableCommand {
         let server = try StatusServer(address) { path in
             switch path {
             case "/metrics": (200, metrics.text)
-            case "/ready": running.agent?.isReady == true ? (200, "ready\n") : (503, "a target does not take lines\n")
+            case "/ready": running.agent.withLock { $0 }?.isReady == true ? (200, "ready\n") : (503, "a target does not take lines\n")
             default: (404, "see /metrics and /ready\n")
             }
         }

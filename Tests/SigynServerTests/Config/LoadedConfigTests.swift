@@ -78,14 +78,14 @@ import Testing
         ("storage: {head_max: lots}", "s.yaml:1:21: storage.head_max wants a size such as 256KiB or 4MB, not `lots`"),
         ("storage: {head_max: 1KB}", "s.yaml:1:21: storage.head_max must be between 64KiB and 4GiB, not `1KB`"),
         ("storage: {heads_waiting_max: 0}", "s.yaml:1:30: storage.heads_waiting_max must be between 1 and 64, not `0`"),
-        ("auth_enabled: yes\n", "s.yaml:1:15: auth_enabled wants true or false, not `yes`"),
+        ("auth_enabled: sure\n", "s.yaml:1:15: auth_enabled wants true or false, not `sure`"),
         ("auth_enabled: [true]\n", "s.yaml:1:15: auth_enabled wants true or false, not a list"),
         ("wal: {sync: {a: b}}\n", "s.yaml:1:13: wal.sync wants always, interval, off, not keys of its own"),
         ("wal: always\n", "s.yaml:1:6: wal is a section, its keys go below it"),
         ("limits: {max_global_streams_per_user: -1}\n", "s.yaml:1:39: limits.max_global_streams_per_user must be at least 0, not `-1`"),
         ("server: {listen: nowhere}\n", "s.yaml:1:18: server.listen wants an address such as 127.0.0.1:3100, not `nowhere`"),
         ("- a\n- b\n", "s.yaml:1:1: the file must hold keys and values, such as `auth_enabled: true`"),
-        ("auth_enabled: true\nauth_enabled: false\n", "s.yaml:1:1: the key `auth_enabled` stands there twice"),
+        ("auth_enabled: true\nauth_enabled: false\n", "s.yaml:1:1: duplicate key `auth_enabled`"),
     ])
     func `what is wrong is named with its place`(yaml: String, message: String) {
         #expect {
@@ -101,7 +101,7 @@ import Testing
             try load(yaml)
         } throws: { error in
             let text = "\(error)"
-            return text.hasPrefix("s.yaml:") && text.contains("this is not YAML") && !text.contains("\n")
+            return text.hasPrefix("s.yaml:") && text.contains("invalid YAML") && !text.contains("\n")
         }
     }
 

@@ -1,6 +1,7 @@
 import LogModel
 import LogStorage
 import Testing
+import YAMLInput
 
 @testable import SigynServer
 
@@ -74,12 +75,12 @@ import Testing
         ("12", 12),
     ])
     func `sizes`(text: String, bytes: Int) {
-        #expect(SizeText.parse(text) == bytes)
-        #expect(SizeText.parse(SizeText.print(bytes)) == bytes)
+        #expect(SettingText.size(text) == bytes)
+        #expect(SettingText.size(SettingText.text(size: bytes)) == bytes)
     }
 
     @Test(arguments: ["", "B", "-1", "1XB", "1 KB ", "9e99", "99999999TB", "1..5KB", "٣KB"])
-    func `what is no size`(text: String) { #expect(SizeText.parse(text) == nil) }
+    func `what is no size`(text: String) { #expect(SettingText.size(text) == nil) }
 
     @Test(arguments: [
         (":3100", "0.0.0.0", 3100), ("127.0.0.1:0", "127.0.0.1", 0), ("[::1]:80", "::1", 80), ("localhost:65535", "localhost", 65535),

@@ -68,7 +68,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("overrides: [", "o.yaml:2:1", "not YAML"), ("overrides: 5", "o.yaml:1:12", "tenants"),
+        ("overrides: [", "o.yaml:2:1", "invalid YAML"), ("overrides: 5", "o.yaml:1:12", "tenants"),
         ("override: {}", "o.yaml:1:1", "unknown key `override`"),
         ("overrides:\n  a:\n    max_line_sise: 1KB", "o.yaml:3:5", "did you mean `limits.max_line_size`"),
         ("overrides:\n  a:\n    max_line_size: big", "o.yaml:3:20", "a size such as"),

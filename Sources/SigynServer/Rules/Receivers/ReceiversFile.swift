@@ -3,6 +3,7 @@ import HTTPTransport
 import LogModel
 import LogQL
 import Rules
+import YAMLInput
 import Yams
 
 /// The file of `ruler.receivers_file`:
@@ -112,7 +113,7 @@ struct ReceiversFile {
     private func signature(_ node: Node, _ known: Receiver.Authorization?) throws(ConfigError) -> Receiver.Authorization {
         var (service, region, profile) = ("aps", "", String?.none)
         if case .signatureV4(let topicService, let topicRegion, _) = known { (service, region) = (topicService, topicRegion) }
-        for (key, value) in ConfigFile.isEmpty(node) ? Node.Mapping([]) : try mapping(node, "sigv4 has region, profile and service") {
+        for (key, value) in node.isNull ? Node.Mapping([]) : try mapping(node, "sigv4 has region, profile and service") {
             switch key.string {
             case "region": region = try text(value)
             case "profile": profile = try text(value)
@@ -187,7 +188,7 @@ struct ReceiversFile {
     }
 
     private func flag(_ node: Node) throws(ConfigError) -> Bool {
-        guard let flag = SettingWords.flag(try text(node)) else { throw error(node, "this is true or false") }
+        guard let flag = SettingText.flag(try text(node)) else { throw error(node, "this is true or false") }
         return flag
     }
 
@@ -197,7 +198,7 @@ struct ReceiversFile {
     }
 
     private func list(_ node: Node) throws(ConfigError) -> [Node] {
-        if ConfigFile.isEmpty(node) { return [] }
+        if node.isNull { return [] }
         guard case .sequence(let sequence) = node else { throw error(node, "this wants a list") }
         return Array(sequence)
     }

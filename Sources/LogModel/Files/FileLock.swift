@@ -1,0 +1,25 @@
+import Glibc
+
+/// An exclusive `flock` on a file, which the kernel releases when the process ends.
+public final class FileLock: Sendable {
+    private let descriptor: Int32
+
+    /// Creates the file if necessary. Returns nil if it is locked already.
+    public init?(_ path: String) throws(DiskError) {
+        let descriptor = Glibc.open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o644)
+        guard descriptor >= 0 else { throw DiskError("open", path, errno) }
+        guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
+            let code = errno
+            close(descriptor)
+            if code == EWOULDBLOCK { return nil }
+            throw DiskError("flock", path, code)
+        }
+        self.descriptor = descriptor
+    }
+
+    /// Closing is not enough: a child process that is being started may hold a copy of the descriptor.
+    public func unlock() {
+        flock(descriptor, LOCK_UN)
+        close(descriptor)
+    }
+}

@@ -1,0 +1,36 @@
+import Glibc
+import LogModel
+import LogParsing
+
+/// Files to follow, and the labels of their lines.
+struct FileTarget: Equatable {
+    /// Identifies a target whose labels are not known yet.
+    var identifier = ""
+    var paths: [String]
+    var exclude: [String] = []
+    /// Nil while they are not known: the files are kept open, but not read.
+    var labels: Fields?
+
+    /// Applies the rules to labels that include `__path__`. Returns nil if they drop the target.
+    static func relabeled(_ labels: Fields, by configs: RelabelConfigs, identifier: String = "") -> FileTarget? {
+        guard let result = configs.apply(to: labels), let path = result["__path__"] else { return nil }
+        return FileTarget(
+            identifier: identifier, paths: [path], exclude: result["__path_exclude__"].map { [$0] } ?? [], labels: result.withoutInternal)
+    }
+
+    func matches(_ path: String) -> Bool {
+        paths.flatMap(Glob.alternatives).contains { pattern in
+            let words = (pattern.hasPrefix("/") ? "/" : "") + pattern.split(separator: "/").joined(separator: "/")
+            return fnmatch(words.replacing("**/", with: "*"), path, words.contains("**") ? 0 : FNM_PATHNAME) == 0
+        }
+            && !exclude.contains { Glob.matches(path, $0) }
+    }
+}
+
+/// Tells a ``FileSource`` what to follow. Only the source's thread calls it.
+protocol FileDiscovery: AnyObject {
+    /// Called several times a second. Returns all targets, or nil if they have not changed.
+    func poll(now: Timestamp) -> [FileTarget]?
+    /// Whether the targets that existed at the start are known.
+    var isSettled: Bool { get }
+}

@@ -1,0 +1,29 @@
+import Glibc
+import LogModel
+import LogParsing
+
+/// A syslog socket with its connections and their incomplete messages.
+final class SyslogListener: SharedResource, @unchecked Sendable {
+    // Sendable: one source's thread uses it at a time; the next starts after that has ended.
+    struct Connection {
+        var descriptor: Int32
+        /// The peer's IP address.
+        var sender: String
+        var framer: SyslogFramer
+        var touchedAt: Timestamp
+    }
+
+    let descriptor: Int32
+    let port: UInt16
+    var connections: [Connection] = []
+
+    init(_ address: String, isTCP: Bool) throws(ConfigError) {
+        (descriptor, port) = try Sockets.listen(address, type: Int32((isTCP ? SOCK_STREAM : SOCK_DGRAM).rawValue))
+        if isTCP { return }
+        // Bursts wait in the kernel while a batch is sent.
+        var bytes: Int32 = 4 << 20
+        setsockopt(descriptor, SOL_SOCKET, SO_RCVBUF, &bytes, socklen_t(MemoryLayout<Int32>.size))
+    }
+
+    func close() { for descriptor in [descriptor] + connections.map(\.descriptor) { Glibc.close(descriptor) } }
+}

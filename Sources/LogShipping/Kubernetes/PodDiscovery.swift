@@ -1,0 +1,177 @@
+import LogModel
+import LogParsing
+
+/// Makes file targets of pods. The log directory says which logs exist, and the API says what they are.
+///
+/// A pod is remembered, also across restarts, as long as it has logs. The files of an unknown pod are kept open until the API describes it
+/// or `metadata_wait` has passed.
+final class PodDiscovery: FileDiscovery {
+    private struct Known {
+        var pod: Pod
+        var targets: [FileTarget]
+        var seenAt: Timestamp
+    }
+
+    private struct Unknown {
+        var containers: Set<String> = []
+        var foundAt: Timestamp
+        var seenAt: Timestamp
+        var isReported = false
+    }
+
+    private let options: KubernetesOptions
+    private let (name, statePath): (String, String)
+    private let labels: Fields
+    private let delivery: Delivery
+    private let saves: Bool
+    private let watch: PodWatch?
+    /// Whether a pod that only its path describes can be treated as the configuration intends.
+    private let canShipUnknown: Bool
+    private var known: [String: Known] = [:]
+    private var unknown: [String: Unknown] = [:]
+    private var targets: [FileTarget]?
+    private var (startedAt, polledAt): (Timestamp?, Timestamp) = (nil, 0)
+    private var isSaved = true
+    private(set) var isSettled = false
+
+    /// The source still reads a removed file that it has open, and needs its target.
+    private static let graceNanoseconds = 60 * Timestamp.nanosecondsPerSecond
+    /// With a working watch, the API is at most this far behind the kubelet.
+    private static let watchDelaySeconds = 5.0
+
+    init(_ options: KubernetesOptions, _ place: SourcePlace) throws {
+        let flow = place.flow
+        (self.options, name, labels, delivery, saves) = (options, flow.name, flow.baseLabels, flow.delivery, flow.show == nil)
+        statePath = "\(place.stateFolder)/\(flow.name).pods.json"
+        watch = options.apiServer.map { PodWatch(options, server: $0, flow: flow) }
+        canShipUnknown = options.shipsUnknownPods || !Self.needsAPI(options, hasConditionalStages: flow.hasConditionalStages)
+        guard let bytes = try flow.world.disk.readWhole(statePath) else { return }
+        let saved = try StateFile.read(bytes, path: statePath, version: 1, remedy: "forget the labels of deleted pods")
+        // Pods that were selected by other selectors must be listed again.
+        guard saved["selectors"] == selectors else { return }
+        for pod in (saved["pods"]?.array ?? []).compactMap({ Pod(saved: $0) }) { remember(pod, now: flow.world.clock.now()) }
+    }
+
+    private var selectors: JSONValue { .array([options.labelSelector, options.fieldSelector].map { .text($0 ?? "") }) }
+
+    /// Whether labels that only the API has decide which lines are shipped, or how they are masked.
+    private static func needsAPI(_ options: KubernetesOptions, hasConditionalStages: Bool) -> Bool {
+        if options.labelSelector != nil || options.fieldSelector != nil { return true }
+        var (derived, isMapped) = (Set<String>(), false)
+        for rule in options.files.relabeling.rules {
+            let isDerived = rule.sourceLabels.contains { name in
+                if name.hasPrefix("__meta_") { return ![Pod.namespace, Pod.name, Pod.uid, Pod.node, Pod.container].contains(name) }
+                return isMapped || derived.contains(name)
+            }
+            if [.keep, .drop, .keepequal, .dropequal].contains(rule.action) && isDerived { return true }
+            if rule.action == .labelmap { isMapped = true } else if isDerived { derived.insert(rule.targetLabel) }
+        }
+        return derived.contains("__path_exclude__") || hasConditionalStages && (isMapped || derived.contains { !$0.hasPrefix("__") })
+    }
+
+    func poll(now: Timestamp) -> [FileTarget]? {
+        if startedAt == nil {
+            startedAt = now
+            watch?.start()
+            if watch == nil { say("no Kubernetes API server is configured or found; pods have only the labels in their paths") }
+        }
+        guard now - polledAt >= Int64(min(0.5, options.files.rescanSeconds) * 1e9) else { return nil }
+        polledAt = now
+        let changes = watch?.takeChanges() ?? PodWatch.Changes()
+        for pod in changes.seen.values where known[pod.directory]?.pod != pod {
+            remember(pod, now: now)
+            isSaved = false
+        }
+        findDirectories(existing: Set(changes.existing.values.joined()), now: now)
+        if !isSaved && saves {
+            let pods = JSONValue.array(known.values.map(\.pod.saved))
+            isSaved = StateFile.write(
+                StateFile.bytes(version: 1, [("selectors", selectors), ("pods", pods)]), to: statePath, source: name, delivery)
+        }
+        let isWatching = changes.existing.count == watch?.namespaces.count && changes.failing.isEmpty
+        let wait = watch == nil ? 0 : isWatching ? min(options.metadataWaitSeconds, Self.watchDelaySeconds) : options.metadataWaitSeconds
+        var all = known.sorted { $0.key < $1.key }.flatMap(\.value.targets)
+        for directory in unknown.keys.sorted() { all += targets(ofUnknown: directory, waitSeconds: wait, isWatching: isWatching, now: now) }
+        let isWaiting = all.contains { $0.labels == nil }
+        if !isWaiting || isWatching && !canShipUnknown { isSettled = true }
+        delivery.metrics.set("logship_discovered_targets", [("source", name)], Double(all.count { $0.labels != nil }))
+        delivery.metrics.set("logship_waiting_targets", [("source", name)], Double(all.count { $0.labels == nil }))
+        return exchange(&targets, with: all) == all ? nil : all
+    }
+
+    private func say(_ message: String) { delivery.world.say("source \(name): \(message)") }
+
+    private func remember(_ pod: Pod, now: Timestamp) {
+        known[pod.directory] = Known(pod: pod, targets: targets(of: pod), seenAt: now)
+        unknown[pod.directory] = nil
+    }
+
+    /// Updates when each pod was last seen, in the API or on disk, and forgets those that have been gone for a while.
+    private func findDirectories(existing: Set<String>, now: Timestamp) {
+        for directory in existing { known[directory]?.seenAt = now }
+        for directory in names(in: options.podsDirectory) {
+            known[directory]?.seenAt = now
+            guard known[directory] == nil else { continue }
+            unknown[directory, default: Unknown(foundAt: now, seenAt: now)].containers.formUnion(
+                names(in: "\(options.podsDirectory)/\(directory)"))
+            unknown[directory]?.seenAt = now
+        }
+        let count = known.count
+        known = known.filter { now - $0.value.seenAt < Self.graceNanoseconds }
+        if known.count != count { isSaved = false }
+        unknown = unknown.filter { now - $0.value.seenAt < Self.graceNanoseconds + Int64(options.metadataWaitSeconds * 1e9) }
+    }
+
+    private func names(in directory: String) -> [String] {
+        do throws(FileFailure) { return try FolderNames.list(directory) } catch {
+            if directory == options.podsDirectory && targets == nil { say("cannot read \(directory): \(error.text); is it mounted?") }
+            return []
+        }
+    }
+
+    private func targets(ofUnknown directory: String, waitSeconds: Double, isWatching: Bool, now: Timestamp) -> [FileTarget] {
+        guard let state = unknown[directory],
+            let pod = Pod(directory: directory, containers: state.containers.sorted(), node: options.node),
+            isInNamespaces(pod)
+        else { return [] }
+        let hasWaited = Double(now - state.foundAt) >= waitSeconds * 1e9
+        let isExcluded = isWatching && (options.labelSelector != nil || options.fieldSelector != nil)
+        if hasWaited && isExcluded { return [] }
+        if hasWaited && !state.isReported && (watch != nil || !canShipUnknown) {
+            unknown[directory]?.isReported = true
+            say(
+                "the API has not described the pod \(directory) on node \(options.node ?? ""); "
+                    + (canShipUnknown
+                        ? "shipping it with the labels in its path"
+                        : "not shipping it, because rules may exclude it (see ship_unknown_pods)"))
+        }
+        if hasWaited && canShipUnknown { return targets(of: pod) }
+        return state.containers.sorted().map { FileTarget(identifier: "\(directory)/\($0)", paths: [path(directory, $0)], labels: nil) }
+    }
+
+    private func isInNamespaces(_ pod: Pod) -> Bool {
+        options.namespaces.isEmpty || options.namespaces.contains(pod.labels[Pod.namespace] ?? "")
+    }
+
+    private func path(_ directory: String, _ container: String) -> String {
+        Glob.escaped("\(options.podsDirectory)/\(directory)/\(container)") + "/*.log"
+    }
+
+    /// One for each container: the first of its ports that the rules keep.
+    private func targets(of pod: Pod) -> [FileTarget] {
+        var targets: [FileTarget] = []
+        for container in pod.containers where isInNamespaces(pod) {
+            let (name, relabeling) = (container[Pod.container] ?? "", options.files.relabeling)
+            let identifier = "\(pod.directory)/\(name)"
+            if targets.last?.identifier == identifier { continue }
+            var all = Fields([("__path__", path(pod.directory, name))])
+            if relabeling.hasBuiltinLabels {
+                all.merge(
+                    Fields([("namespace", pod.labels[Pod.namespace] ?? ""), ("pod", pod.labels[Pod.name] ?? ""), ("container", name)]))
+            }
+            for more in [labels, pod.labels, container] { all.merge(more) }
+            if let target = FileTarget.relabeled(all, by: relabeling, identifier: identifier) { targets.append(target) }
+        }
+        return targets
+    }
+}

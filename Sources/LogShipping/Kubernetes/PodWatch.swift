@@ -1,0 +1,130 @@
+import AWS
+import Delivery
+import HTTPTransport
+import LogModel
+import LogParsing
+
+/// Lists and watches the pods of a node, on a thread per namespace (kubernetes.io/docs/reference/using-api/api-concepts).
+final class PodWatch: Sendable {
+    struct Changes {
+        /// The latest version of each pod that was seen, even briefly, by directory.
+        var seen: [String: Pod] = [:]
+        /// The pods that exist, by the namespace that is watched. One that was not listed yet is missing.
+        var existing: [String: Set<String>] = [:]
+        var failing: Set<String> = []
+    }
+
+    private let options: KubernetesOptions
+    private let (server, name): (String, String)
+    private let delivery: Delivery
+    private let isStopping: @Sendable () -> Bool
+    private let changes = Monitor(Changes())
+    /// The empty namespace stands for all.
+    let namespaces: Set<String>
+
+    init(_ options: KubernetesOptions, server: String, flow: SourceFlow) {
+        (self.options, self.server, name, delivery, isStopping) = (options, server, flow.name, flow.delivery, flow.isStopping)
+        namespaces = options.namespaces.isEmpty ? [""] : Set(options.namespaces)
+    }
+
+    func start() { for namespace in namespaces { OwnThread.start { self.run(namespace) } } }
+
+    func takeChanges() -> Changes {
+        changes.withLock { changes in
+            defer { changes.seen = [:] }
+            return changes
+        }
+    }
+
+    private func run(_ namespace: String) {
+        let (http, world) = (HTTPClient(connectionsMax: 1, tls: options.tls), delivery.world)
+        var (version, failures) = (String?.none, 0)
+        while !isStopping() {
+            do {
+                if version == nil { version = try list(namespace, http) }
+                if failures > 0 { world.say("source \(name): the Kubernetes API is available again") }
+                failures = 0
+                changes.withLock { _ = $0.failing.remove(namespace) }
+                try watch(namespace, from: &version, http)
+            } catch {
+                if isStopping() { return }
+                if failures == 0 { world.say("source \(name): cannot watch pods, retrying: \(error)") }
+                (version, failures) = (nil, failures + 1)
+                delivery.metrics.add("logship_discovery_failures_total", [("source", name)])
+                changes.withLock { _ = $0.failing.insert(namespace) }
+            }
+            let retry = RetryPolicy.unlimited(baseSeconds: 0.5, capSeconds: 10)
+            OwnThread.sleep(seconds: retry.pauseSeconds(afterFailures: max(1, failures), random: world.random()))
+        }
+    }
+
+    /// Returns the resource version.
+    private func list(_ namespace: String, _ http: HTTPClient) throws -> String {
+        let response = try http.send(try request(namespace, [], timeoutSeconds: 60))
+        guard response.isSuccess else { throw Self.failure(response.status, response.body) }
+        let list = try JSONValue(parsing: response.body)
+        guard let version = list["metadata"]?["resourceVersion"]?.string else {
+            throw ConfigError("\(server) is not a Kubernetes API server")
+        }
+        let pods = (list["items"]?.array ?? []).compactMap { Pod($0) }
+        changes.withLock { changes in
+            for pod in pods { changes.seen[pod.directory] = pod }
+            changes.existing[namespace] = Set(pods.map(\.directory))
+        }
+        return version
+    }
+
+    /// Returns when the server ends the watch. If the version has expired, it becomes nil.
+    private func watch(_ namespace: String, from version: inout String?, _ http: HTTPClient) throws {
+        let query = [("watch", "true"), ("allowWatchBookmarks", "true"), ("timeoutSeconds", "300"), ("resourceVersion", version ?? "")]
+        var (status, body, events) = (0, [UInt8](), JSONDocuments())
+        try http.receive(try request(namespace, query, timeoutSeconds: 330)) {
+            status = $0.status
+            return true
+        } onBody: { part in
+            guard status == 200 else {
+                body += part.prefix(max(0, 4096 - body.count))
+                return true
+            }
+            return events.take(part) { text in
+                if version != nil { version = take(event: Array(text), namespace) }
+                return true
+            }
+        }
+        if status == 410 { version = nil } else if status != 200 { throw Self.failure(status, body) }
+    }
+
+    /// Returns the event's resource version; nil after an error, which a new list repairs.
+    private func take(event text: [UInt8], _ namespace: String) -> String? {
+        guard let event = try? JSONValue(parsing: text), let type = event["type"]?.string, type != "ERROR", let object = event["object"]
+        else { return nil }
+        if let pod = Pod(object) {
+            changes.withLock { changes in
+                changes.seen[pod.directory] = pod
+                if type == "DELETED" {
+                    changes.existing[namespace]?.remove(pod.directory)
+                } else {
+                    changes.existing[namespace]?.insert(pod.directory)
+                }
+            }
+        }
+        return object["metadata"]?["resourceVersion"]?.string
+    }
+
+    private func request(_ namespace: String, _ query: [(String, String)], timeoutSeconds: Double) throws -> HTTPRequest {
+        let fields = (["spec.nodeName=\(options.node ?? "")"] + (options.fieldSelector.map { [$0] } ?? [])).joined(separator: ",")
+        let pairs = [("fieldSelector", fields)] + (options.labelSelector.map { [("labelSelector", $0)] } ?? []) + query
+        let path = namespace.isEmpty ? "pods" : "namespaces/\(PercentEncoding.encode(namespace))/pods"
+        var request = HTTPRequest(
+            .get, "\(server)/api/v1/\(path)?" + pairs.map { "\($0)=\(PercentEncoding.encode($1))" }.joined(separator: "&"),
+            headers: [HTTPHeader("Accept", "application/json"), HTTPHeader("User-Agent", "logship")], timeoutSeconds: timeoutSeconds)
+        if let file = options.tokenFile { request.headers.append(try CredentialFile(path: file).header(on: delivery.world.disk)) }
+        (request.isDirect, request.isCancelled) = (true, isStopping)
+        return request
+    }
+
+    private static func failure(_ status: Int, _ body: [UInt8]) -> ConfigError {
+        let message = (try? JSONValue(parsing: body))?["message"]?.string ?? String(decoding: body.prefix(200), as: UTF8.self)
+        return ConfigError("\(status) \(message)" + (status == 403 ? "; the service account needs `list` and `watch` on pods" : ""))
+    }
+}

@@ -1,0 +1,135 @@
+import AWS
+import LogModel
+import LogParsing
+import Synchronization
+
+/// Reads Lambda events, one at a time, until their lines are stored: CloudWatch Logs subscriptions, Kinesis records, and notifications of
+/// S3 objects from S3, SNS, SQS or EventBridge.
+final class LambdaSession: @unchecked Sendable {
+    // Sendable: one thread at a time runs `handle`; the other methods use only `delivery` and `isAbandoned`.
+    enum Outcome: Sendable {
+        /// - Parameter failed: the items of a batch that Lambda must retry; nil for other events.
+        case done(_ failed: [String]?)
+        case failed(String)
+    }
+
+    private final class Flag: Sendable {
+        let value = Atomic(false)
+    }
+
+    private let delivery: Delivery
+    private let name: String
+    private let fetcher: ObjectFetcher
+    private let isAbandoned = Flag()
+    /// Why the first item of the current event failed.
+    private var firstFailure: String?
+
+    init(_ config: ShipConfig, world: World, place: AWSPlace) throws {
+        var source = SourceOptions(name: "lambda", kind: LambdaOptions())
+        source.labels = config.labels
+        source = config.sources.first { $0.kind is LambdaOptions } ?? source
+        name = source.name
+        delivery = try Delivery(config.targets, world: world, metrics: Metrics())
+        let flow = SourceFlow(
+            source, delivery: delivery, limits: config.batch, lineBytesMax: config.lineBytesMax,
+            isStopping: { [isAbandoned] in isAbandoned.value.load(ordering: .relaxed) })
+        fetcher = ObjectFetcher(
+            try AWSClients(place).s3, reader: ObjectReader(source.kind.format, flow: flow, lineBytesMax: config.lineBytesMax))
+        delivery.start()
+    }
+
+    /// The counts since the last call, for the first target; with several targets also for each.
+    func takeCounts() -> JSONValue {
+        let counts = delivery.metrics.takeRecords(source: name)
+        let targets = delivery.targets.map { (name: $0.options.name, value: (counts[$0.options.name] ?? RecordCounts()).json) }
+        return .members((targets.first?.value.object ?? []) + (targets.count > 1 ? [("targets", .members(targets))] : []))
+    }
+
+    /// Makes ``handle(_:)`` and the targets' threads end, without waiting for them.
+    func abandon() {
+        isAbandoned.value.store(true, ordering: .relaxed)
+        for target in delivery.targets { target.stop(by: delivery.world.clock.now()) }
+    }
+
+    func handle(_ body: [UInt8]) -> Outcome {
+        guard let event = try? JSONValue(parsing: body) else { return .failed("the event is not JSON") }
+        firstFailure = nil
+        fetcher.reader.lines.envelope = Fields()
+        let records = event["Records"]?.array ?? []
+        var objects: [S3ObjectReference] = []
+        var failed: [String]?
+        if let data = event["awslogs"]?["data"] {
+            _ = read(data, "awslogs.data", time: delivery.world.clock.now(), identifier: "")
+        } else if records.first?["eventSource"]?.string == "aws:sqs" {
+            failed = queue(records, &objects)
+        } else if records.first?["eventSource"]?.string == "aws:kinesis" {
+            failed = kinesis(records)
+        } else {
+            _ = read(&objects) { () throws(S3Announcement.Problem) in try S3Announcement(event) }
+        }
+        fetcher.reader.lines.flow.finish()
+        let flow = fetcher.reader.lines.flow
+        guard flow.batcher.ledger.settle(unless: flow.isStopping), !flow.isOver else { return .failed("lines were not stored in time") }
+        fetcher.stored(objects)
+        // If nothing could be read the whole event fails: a mapping without ReportBatchItemFailures takes any response for success.
+        if let firstFailure, failed == nil || failed?.count == records.count { return .failed(firstFailure) }
+        return .done(failed)
+    }
+
+    private func fail(_ reason: String) -> Bool {
+        delivery.world.say(reason)
+        firstFailure = firstFailure ?? reason
+        return false
+    }
+
+    /// Returns the messages that failed; of a FIFO queue also all after the first.
+    private func queue(_ records: [JSONValue], _ objects: inout [S3ObjectReference]) -> [String] {
+        let isOrdered = records.first?["eventSourceARN"]?.string?.hasSuffix(".fifo") ?? false
+        var failed: [String] = []
+        for record in records {
+            let isRead =
+                (!isOrdered || failed.isEmpty)
+                && read(&objects) { () throws(S3Announcement.Problem) in try S3Announcement(parsing: record["body"]?.string ?? "") }
+            if !isRead { failed.append(record["messageId"]?.string ?? "") }
+        }
+        return failed
+    }
+
+    private func kinesis(_ records: [JSONValue]) -> [String] {
+        records.compactMap { record in
+            let number = record["kinesis"]?["sequenceNumber"]?.string ?? ""
+            fetcher.reader.lines.envelope = AWSLabels.kinesis(stream: record["eventSourceARN"]?.string ?? "")
+            let arrival = record["kinesis"]?["approximateArrivalTimestamp"].flatMap(Self.time) ?? delivery.world.clock.now()
+            // Sequence numbers are unique only within a shard, which the event ID includes.
+            return read(record["kinesis"]?["data"], "record \(number)", time: arrival, identifier: record["eventID"]?.string ?? number)
+                ? nil : number
+        }
+    }
+
+    private static func time(_ seconds: JSONValue) -> Timestamp? {
+        Double(seconds.text).flatMap { Int64(exactly: ($0 * 1000).rounded(.towardZero)) }.flatMap { Timestamp(unixMilliseconds: $0) }
+    }
+
+    private func read(_ base64: JSONValue?, _ what: String, time: Timestamp, identifier: String) -> Bool {
+        guard let data = base64?.string.flatMap({ Base64.decoded($0.utf8) }) else {
+            fetcher.reader.lines.flow.reject()
+            return fail("\(what): invalid base64")
+        }
+        do { return try fetcher.reader.record(data, time: time, identifier: identifier) } catch { return fail("\(what): \(error)") }
+    }
+
+    /// Appends the objects that were read completely, and returns whether those are all.
+    private func read(_ objects: inout [S3ObjectReference], _ announcement: () throws(S3Announcement.Problem) -> S3Announcement) -> Bool {
+        let announced: [S3ObjectReference]
+        do { announced = try announcement().objects } catch { return fail("invalid notification: \(error)") }
+        var isWhole = true
+        for object in announced {
+            guard case .failed(let reason) = fetcher.fetch(object) else {
+                objects.append(object)
+                continue
+            }
+            (isWhole, firstFailure) = (false, firstFailure ?? "s3://\(object.bucket)/\(object.key): \(reason)")
+        }
+        return isWhole
+    }
+}

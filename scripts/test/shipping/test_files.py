@@ -1,0 +1,151 @@
+"""Every line that is on disk arrives exactly once, whatever happens to the files, the server and the agent."""
+import gzip
+import os
+import shutil
+import signal
+import time
+from random import Random
+
+from shipping.harness import ShippingTest
+
+STYLES = ["rename", "compress", "dated", "copytruncate", "copytruncate-compress", "kubelet", "olddir", "infix"]
+
+
+class Writer:
+    """A log file and its rotation."""
+
+    def __init__(self, directory, style, chance):
+        self.path, self.style, self.chance = directory / style / "app.log", style, chance
+        (directory / style / "old").mkdir(parents=True)
+        self.lines, self.rotations = [], 0
+        self.path.touch()
+
+    def write(self):
+        count = self.chance.choice([1, 3, 20, 300])
+        new = [f"{self.style} {self.chance.randbytes(self.chance.randrange(60)).hex()} {len(self.lines) + index}" for index in range(count)]
+        self.lines += new
+        with self.path.open("a") as file:
+            file.write("".join(line + "\n" for line in new))
+
+    @staticmethod
+    def compress(path, keeps_time=True):
+        packed = path.with_name(path.name + ".gz")
+        packed.write_bytes(gzip.compress(path.read_bytes()))
+        if keeps_time:
+            shutil.copystat(path, packed)
+        path.unlink()
+
+    def rotate(self):
+        self.rotations += 1
+        if self.style in ("dated", "kubelet", "infix"):
+            names = {"dated": "app.log-202601{:02}", "kubelet": "app.log.20260101-1000{:02}", "infix": "app-2026-01-{:02}.log"}
+            previous = self.path.with_name(names[self.style].format(self.rotations - 1))
+            if self.style == "kubelet" and previous.exists():
+                self.compress(previous, keeps_time=False)
+            self.path.rename(self.path.with_name(names[self.style].format(self.rotations)))
+        else:
+            directory = self.path.parent / "old" if self.style == "olddir" else self.path.parent
+            suffix = ".gz" if self.style.endswith("compress") else ""
+            for number in range(self.rotations - 1, 0, -1):
+                (directory / f"app.log.{number}{suffix}").rename(directory / f"app.log.{number + 1}{suffix}")
+            if self.style.startswith("copytruncate"):
+                shutil.copyfile(self.path, directory / "app.log.1")
+                os.truncate(self.path, 0)
+            else:
+                self.path.rename(directory / "app.log.1")
+            if suffix:
+                self.compress(directory / "app.log.1")
+        self.path.touch()
+
+
+class FileTests(ShippingTest):
+    def follow(self, glob, **settings):
+        source = {"type": "file", "paths": [str(self.directory / glob)], "poll": "20ms", "rescan": "50ms", "rotate_wait": "300ms"}
+        self.configure([source | settings], {"memory": "4KiB"}, batch={"age": "30ms", "bytes": "4KiB"}, shutdown_timeout="300ms")
+
+    def run_seed(self, seed):
+        chance = Random(seed)
+        writers = [Writer(self.directory / "logs", style, chance) for style in STYLES]
+        # With a wide glob the rotated files are found directly, except in `old` and with a date in the middle.
+        self.follow(chance.choice(["logs/*/app.log", "logs/*/app.log", "logs/*/app.log*"]))
+        self.start_agent()
+        for writer in writers:
+            writer.write()
+        self.expect_lines([line for writer in writers for line in writer.lines])
+        for _ in range(250):
+            action = chance.choices(["write", "rotate", "pause", "outage", "reload", "stop"], [50, 20, 20, 5, 2, 4])[0]
+            if action == "write":
+                chance.choice(writers).write()
+            elif action == "rotate":
+                chance.choice(writers).rotate()
+            elif action == "pause":
+                time.sleep(chance.choice([0.01, 0.05, 0.2]))
+            elif action == "outage":
+                self.outage = chance.choice([None, None, "down", "lossy"])
+            elif not self.agent:
+                self.start_agent()
+            elif action == "reload":
+                self.reload()
+            else:
+                self.stop_agent(chance.choice([signal.SIGKILL, signal.SIGKILL, signal.SIGTERM]))
+            if self.agent:
+                self.records()
+        self.outage = None
+        if not self.agent:
+            self.start_agent()
+        lines = [line for writer in writers for line in writer.lines]
+        self.expect_lines(lines)
+        # Compressed files are examined after a second, and a restart examines all files again.
+        time.sleep(1.5)
+        self.stop_agent()
+        self.start_agent()
+        writers[0].write()
+        time.sleep(1.5)
+        self.expect_lines([line for writer in writers for line in writer.lines])
+
+    def test_files_rotated_before_the_first_start_are_not_shipped_when_compressed_later(self):
+        writer = Writer(self.directory, "kubelet", Random(1))
+        writer.write()
+        writer.rotate()
+        writer.lines = []
+        time.sleep(0.05)
+        self.follow("kubelet/*.log")
+        self.start_agent()
+        writer.write()
+        self.expect_lines(writer.lines)
+        writer.rotate()
+        time.sleep(1.5)
+        writer.write()
+        self.expect_lines(writer.lines)
+
+    def test_a_copy_that_is_shorter_than_what_was_read_is_not_sent_again(self):
+        for glob in ["a.log", "b.log*"]:
+            path = self.directory / glob.rstrip("*")
+            path.write_text(f"{glob} copied\n")
+        self.follow("{a.log,b.log*}")
+        self.start_agent()
+        lines = ["a.log copied", "b.log* copied"]
+        self.expect_lines(lines)
+        for name in ["a.log", "b.log"]:
+            shutil.copyfile(self.directory / name, self.directory / f"{name}.1")
+            with (self.directory / name).open("a") as file:
+                file.write(f"{name} after the copy\n")
+            lines.append(f"{name} after the copy")
+        time.sleep(1.5)
+        for name in ["a.log", "b.log"]:
+            (self.directory / name).write_text(f"{name} new\n")
+            lines.append(f"{name} new")
+        time.sleep(1.5)
+        self.expect_lines(lines)
+
+    def test_binary_files_are_named_and_carriage_returns_end_lines(self):
+        (self.directory / "flows.txt").write_bytes(b"PAR1" + Random(1).randbytes(5000))
+        (self.directory / "old.txt").write_bytes(b"one\rtwo\rthree\r")
+        self.follow("*.txt", partial_line_wait="100ms")
+        self.start_agent()
+        self.expect_lines(["one", "two", "three"])
+        self.assertIn("flows.txt: cannot read Parquet", self.said())
+
+
+for _seed in range(int(os.environ.get("SEED", "1")), int(os.environ.get("SEED", "1")) + int(os.environ.get("ROUNDS", "3"))):
+    setattr(FileTests, f"test_seed_{_seed}", lambda self, seed=_seed: self.run_seed(seed))

@@ -16,7 +16,7 @@ extension YAMLInput {
             case let error as LimitError: (line, problem) = (error.line, error.description)
             case YamlError.scanner(_, let reason, let mark, _), YamlError.parser(_, let reason, let mark, _),
                 YamlError.composer(_, let reason, let mark, _):
-                (line, column, problem) = (mark.line, mark.column, "invalid YAML: \(reason)")
+                (line, column, problem) = (mark.line, mark.column, "invalid YAML: \(Self.explanations[reason] ?? reason)")
                 let lines = text.split(omittingEmptySubsequences: false) { $0 == "\n" || $0 == "\r\n" || $0 == "\r" }
                 // A line that is indented wrongly may be noticed only at a later one.
                 for number in (max(0, mark.line - 20)..<max(0, min(mark.line, lines.count))).reversed() {
@@ -26,11 +26,16 @@ extension YAMLInput {
                 }
             case YamlError.duplicatedKeysInMapping(let keys, let context):
                 (line, column) = (context.mark.line, context.mark.column)
-                problem = "duplicate key `\(keys.map { "\($0)" }.joined(separator: ", "))`"
+                problem = "duplicate key `\(keys.map { "\($0)" }.joined(separator: ", "))` in the mapping that begins here"
             case YamlError.reader(let reason, _, _, _): problem = "invalid YAML: \(reason)"
             default: problem = "invalid YAML: \(error)"
             }
         }
+
+        private static let explanations = [
+            "did not find expected alphabetic or numeric character": "a value that begins with * or & needs quotes",
+            "but found another document": "a second document begins with ---; the file must have one",
+        ]
 
         fileprivate init(_ problem: String, at mark: Mark?) { (line, column, self.problem) = (mark?.line, mark?.column, problem) }
     }
@@ -40,7 +45,7 @@ extension YAMLInput {
         let node: Node?
         do { node = try root(text) } catch { throw SyntaxError(error, in: text) }
         guard let node, !node.isNull else { return nil }
-        if text.unicodeScalars.contains("\u{A0}") { try rejectNoBreakSpaces(node) }
+        if text.unicodeScalars.contains(where: "\u{A0}“‘".unicodeScalars.contains) { try rejectPastedCharacters(node) }
         return node
     }
 
@@ -54,21 +59,24 @@ extension YAMLInput {
         return (index + 1, "a tab is used for indentation; replace it with spaces")
     }
 
-    /// YAML treats a no-break space as a letter, so one that was pasted from a web page changes the structure silently.
-    private static func rejectNoBreakSpaces(_ node: Node) throws(SyntaxError) {
+    /// YAML treats no-break spaces and typographic quotes as letters, so text pasted from a web page changes its meaning silently.
+    private static func rejectPastedCharacters(_ node: Node) throws(SyntaxError) {
         switch node {
         case .scalar(let scalar):
             let text = scalar.string
+            if scalar.style == .plain, text.hasPrefix("“") && text.hasSuffix("”") || text.hasPrefix("‘") && text.hasSuffix("’") {
+                throw SyntaxError("typographic quotes are part of the value; replace them with straight ones", at: scalar.mark)
+            }
             guard scalar.style == .plain,
                 text.hasPrefix("\u{A0}") || text.hasSuffix("\u{A0}") || text.hasPrefix("-\u{A0}") || text.contains(":\u{A0}")
             else { return }
             throw SyntaxError(noBreakSpace, at: scalar.mark)
         case .mapping(let mapping):
             for (key, value) in mapping {
-                try rejectNoBreakSpaces(key)
-                try rejectNoBreakSpaces(value)
+                try rejectPastedCharacters(key)
+                try rejectPastedCharacters(value)
             }
-        case .sequence(let list): for item in list { try rejectNoBreakSpaces(item) }
+        case .sequence(let list): for item in list { try rejectPastedCharacters(item) }
         default: break
         }
     }

@@ -19,6 +19,7 @@ import Testing
             #"2026-07-01T10:00:00Z web 192.0.2.7:1 10.0.0.1:80 0.1 0.2 0.3 503 503 0 29 "GET http://a:80/ HTTP/1.1""#, "detected_level",
             "error"
         ),
+        (#"{"detail-type":"AWS API Call via CloudTrail","detail":\#(trail)}"#, "event_id", ""),
         (#"{"timestamp":1782900000000,"terminatingRuleId":"r","httpRequest":{"uri":"/x"}}"#, "path", "/x"),
         (#"{"date":"2026-07-01","time":"10:00:00","x-edge-location":"FRA2","sc-status":"200"}"#, "detected_level", "info"),
         ("2026-07-01\t10:00:00\tFRA2-C1\t1\t192.0.2.7\tGET\th\t/\t502\t-\t-\t-", "detected_level", "error"),
@@ -103,6 +104,17 @@ import Testing
     func `a line that does not fit its format is shipped whole`(format: String) throws {
         let all = [#"{"cut": "off"#, "#1 {main}", "2026-07-01T10:00:00Z stdout old runtimes write no tag", "}] the end"]
         #expect(lines(try read(Array(all.joined(separator: "\n").utf8), source: "format: \(format), records: {line: json}")) == all)
+    }
+
+    @Test(arguments: SeededRandom.seeds(3)) func `flow columns equal a plain split`(seed: UInt64) throws {
+        var random = SeededRandom(seed: seed)
+        let names = ["srcaddr", "dstport", "action", "vpc_id", "region"]
+        let rows = (0..<300).map { _ in
+            names.map { _ in String((0...Int.random(in: 0..<20, using: &random)).map { _ in "0!-é".randomElement(using: &random)! }) }
+        }
+        let lines = rows.map { $0.joined(separator: Bool.random(using: &random) ? " " : "  ") }
+        let records = try read(Array((["srcaddr dstport action vpc-id region"] + lines).joined(separator: "\n").utf8))
+        #expect(records.map { record in names.map { record.metadata[$0] ?? "-" } } == rows)
     }
 
     @Test func `equal flow records without identifying columns stay distinct`() throws {

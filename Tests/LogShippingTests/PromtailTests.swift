@@ -118,6 +118,30 @@ import Testing
         #expect(second.stored.map { $0.text + $0.labels }.sorted() == [#"a{host="web-1", site="two"}"#, #"b{host="db-1", site="two"}"#])
     }
 
+    @Test func `masks see what Promtail's see: long lines and Docker's line feed, but no attributes`() throws {
+        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let message = #"token=hunter2\n"#
+        let long = #"key=\""# + String(repeating: "x", count: 300_000) + #"\"\n"#
+        let lines = [message, long].map { #"{"log":"\#($0)","stream":"stdout","attrs":{"PASSWORD":"hunter2"}}"# + "\n" }
+        folder.write(".hidden.log", lines.joined())
+        let converter = try PromtailConverter(
+            #"""
+            clients: [{url: "\#(server.url)", batchwait: 10ms}]
+            positions: {filename: \#(folder.path)/none}
+            scrape_configs:
+              - job_name: a
+                static_configs: [{labels: {__path__: '\#(folder.path)/*.log'}}]
+                pipeline_stages:
+                  - docker: {}
+                  - replace: {expression: 'token=(\S+)\s', replace: X}
+                  - replace: {expression: 'key="([^"]*)"', replace: X}
+            """#)
+        let run = try RunningAgent(converter.yaml.replacing("/var/lib/logship", with: folder.path))
+        #expect(server.wait { $0.count == 2 })
+        run.stop()
+        #expect(server.stored.map(\.text) == ["token=X", #"key="X""#] && server.stored.allSatisfy(\.metadata.isEmpty))
+    }
+
     @Test func `syslog has Promtail's internal labels, and no others`() throws {
         let (folder, server) = (TemporaryFolder(), PushReceiver())
         let converter = try PromtailConverter(

@@ -190,7 +190,8 @@ import Testing
 
     @Test(arguments: [
         ("app.log.2.gz", ["app.log.2", "app.log"]), ("app-20260701.log.1", ["app-20260701.log", "app.log"]), ("syslog.1", ["syslog"]),
-        ("app.1.log", []), ("app.log", []), ("web-1.log", []),
+        ("web-1-2026-07-01T10-00-05.123.log.gz", ["web-1-2026-07-01T10-00-05.123.log", "web-1.log"]),
+        ("app.2026-07-01.1.log", ["app.log"]), ("app.log.bak", []), ("app.1.log", []), ("app.log", []), ("web-1.log", []),
     ])
     func `only rotation makes these names of others`(name: String, earlier: [String]) {
         #expect(Rotation.earlierNames(of: name).filter(\.isCertain).map(\.name) == earlier)

@@ -6,6 +6,20 @@ import Testing
 @testable import LogShipping
 
 @Suite struct StageTests {
+    @Test(arguments: Relabeling.Action.allCases) func `a relabel stage's cache changes no result`(action: Relabeling.Action) throws {
+        var (random, stage) = (SeededRandom(seed: 1), RelabelStage())
+        (stage.rule.action, stage.rule.sourceLabels, stage.rule.targetLabel, stage.rule.modulus) = (action, ["a", "b"], "c", 3)
+        try stage.rule.match("(a|x;.*)")
+        for _ in 0..<500 {
+            var record = Record()
+            func value() -> String { ["x", "x", "x", "y", "x;x"].randomElement(using: &random)! }
+            (record.labels, record.metadata) = (Fields([("a", value())]), Fields([("b", value()), ("c", value())]))
+            var plain = record
+            let isKept = stage.run(&record, StageContext(now: 0, random: { 0 }, pause: { _ in })) == .keep
+            #expect(isKept == stage.rule.apply(to: &plain) && (!isKept || record.labels == plain.labels))
+        }
+    }
+
     /// Runs stages over lines of one file, a millisecond apart, and answers what comes out.
     static func run(_ stages: String, _ lines: [String], labels: [(String, String)] = [("app", "shop")]) throws -> [String] {
         let config = try Configuration.read(

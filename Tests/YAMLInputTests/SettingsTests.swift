@@ -9,7 +9,8 @@ import Yams
     }
 
     @Test(arguments: [
-        ("a:\n\tb: 1", 2, "a tab"), ("a:\n  b: 1\n\tc: 2", 3, "a tab"), ("a:\n\u{A0}\u{A0}b: 1", 2, "no-break space"),
+        ("a: [“b”]", 1, "typographic"), ("a: [*.gz]", 1, "needs quotes"), ("a:\n\tb: 1", 2, "a tab"), ("a:\n  b: 1\n\tc: 2", 3, "a tab"),
+        ("a:\n\u{A0}\u{A0}b: 1", 2, "no-break space"),
         ("a:\u{A0}1\nb: 2", 1, "no-break space"), ("a:\n  - b\n  -\u{A0}c", 3, "no-break space"), ("a: 1\nb: c\u{A0}", 2, "no-break space"),
     ])
     func `whitespace that looks like a space is named`(text: String, line: Int, cause: String) {

@@ -44,6 +44,9 @@ public struct S3Announcement: Equatable, Sendable {
             for record in records { try read(record: record, depth: depth) }
         } else if event["Type"]?.string == "Notification", let message = event["Message"]?.string {
             try read(message, depth: depth + 1)
+        } else if let bucket = event["s3Bucket"]?.string, let keys = event["s3ObjectKey"]?.array {
+            // CloudTrail's own notification.
+            for key in keys.compactMap(\.string) { add(S3ObjectReference(bucket: bucket, key: key)) }
         } else if event["detail-type"] != nil {
             try read(eventBridge: event)
         } else {

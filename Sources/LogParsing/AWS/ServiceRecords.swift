@@ -14,7 +14,7 @@ struct ServiceRecords: Sendable {
         switch format {
         case .s3Access: fault = access(line, &record)
         case .waf: fault = json(line, &record, job: "aws_waf", time: "timestamp", Self.wafNames)
-        default: fault = json(line, &record, job: "aws_cloudtrail", time: "eventTime", Self.trailNames)
+        default: fault = json(Self.detail(of: line), &record, job: "aws_cloudtrail", time: "eventTime", Self.trailNames)
         }
         guard let fault else {
             if options.clientIP != .keep { record.line = options.clientIP.masked(record.line) }
@@ -97,6 +97,16 @@ struct ServiceRecords: Sendable {
     }
 
     // MARK: WAF and CloudTrail
+
+    private static let envelopeKey = Array(#""detail-type""#.utf8)
+
+    /// The event inside EventBridge's envelope, or else the line itself.
+    private static func detail(of line: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer {
+        guard line.contains(bytes: envelopeKey) else { return line }
+        var members = JSONFields(line)
+        while let member = members.next() { if member.key == "detail" { return UnsafeRawBufferPointer(rebasing: line[member.range]) } }
+        return line
+    }
 
     private static let wafNames = [
         "action": "action", "terminatingRuleId": "rule", "httpRequest.clientIp": "client_ip", "httpRequest.country": "country",

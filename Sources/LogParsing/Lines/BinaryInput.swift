@@ -35,7 +35,11 @@ public struct BinaryInput: Error, Equatable, CustomStringConvertible {
         let known = Self.signatures.first { head.dropFirst($0.offset).starts(with: $0.bytes) }
         if let known, known.bytes.count > 4 && known.offset == 0 || controls > 0 || !UTF8Repair.isValid(Array(head.prefix(4))) {
             description = "cannot read \(known.name): \(known.remedy)"
-        } else if controls >= 8 && (kinds.nonzeroBitCount >= 4 && controls * 20 >= count || holes * 5 >= count) {
+        } else if head.first == 0x78, head.count > 2, [0x9C, 0xDA].contains(head[1]), !UTF8Repair.isValid(Array(head.prefix(3))) {
+            description = "cannot read zlib: compress with gzip or zstd"
+        } else if kinds.nonzeroBitCount >= (head.count < 200 ? 2 : 4) && controls * 20 >= count && (controls >= 8 || holes == 0)
+            || holes >= 8 && holes * 5 >= count
+        {
             description = "cannot read binary data: exclude it, or set `encoding` if it is text, such as utf-16le without a byte order mark"
         } else {
             return nil

@@ -42,11 +42,19 @@ enum FormatEvidence {
         "\"eventVersion\"",
     ].map { Array($0.utf8) }
 
-    private static func format(ofObject line: UnsafeRawBufferPointer) -> LineFormat? {
+    private static func format(ofObject line: UnsafeRawBufferPointer, isInner: Bool = false) -> LineFormat? {
         if FlowLogParser.isDefaultRecord(FlowLogParser.unwrapped(line)) { return .vpcFlow }
         guard hints.contains(where: { line.contains(bytes: $0) }) else { return nil }
         var (members, names) = (JSONFields(line), Set<String>())
-        while let member = members.next() { names.insert(member.key) }
+        var detail: Range<Int>?
+        while let member = members.next() {
+            names.insert(member.key)
+            if member.key == "detail" && member.text == nil { detail = member.range }
+        }
+        // EventBridge's envelope.
+        if let detail, names.contains("detail-type"), !isInner {
+            return format(ofObject: UnsafeRawBufferPointer(rebasing: line[detail]), isInner: true) == .cloudTrail ? .cloudTrail : nil
+        }
         if names.isSuperset(of: ["terminatingRuleId", "httpRequest", "timestamp"]) { return .waf }
         if names.isSuperset(of: ["eventVersion", "eventTime", "awsRegion"]), !names.contains("s3") { return .cloudTrail }
         if isCloudFront(names) && !names.isDisjoint(with: ["date", "timestamp", "timestamp(ms)"]) { return .cloudfront }

@@ -87,7 +87,9 @@ public struct LineParser: Sendable {
     public mutating func prepare(head: [UInt8], isResumed: Bool = false) {
         head.withUnsafeBytes { head in
             var record = Record()
-            for var line in head.split(separator: 0x0A, maxSplits: 3, omittingEmptySubsequences: false).dropLast() {
+            for var line in head.split(separator: head.contains(0x0A) ? 0x0A : 0x0D, maxSplits: 3, omittingEmptySubsequences: false)
+                .dropLast()
+            {
                 if line.last == 0x0D { line = line.dropLast() }
                 if line.starts(with: [0xEF, 0xBB, 0xBF]) { line = line.dropFirst(3) }
                 let line = UnsafeRawBufferPointer(rebasing: line)
@@ -99,8 +101,13 @@ public struct LineParser: Sendable {
 
     /// Parses a message that may have any format, whatever the one before had, and is never a header.
     public mutating func parse(event: UnsafeRawBufferPointer, into record: inout Record) -> LineOutcome {
-        if format == .auto { found = FormatEvidence.format(ofRecord: event, fields: options.fields) ?? .raw }
+        detect(record: event)
         return parse(event, into: &record)
+    }
+
+    /// With `auto`, takes the format from a whole record, which may have several lines.
+    public mutating func detect(record: UnsafeRawBufferPointer) {
+        if format == .auto { found = FormatEvidence.format(ofRecord: record, fields: options.fields) ?? .raw }
     }
 
     /// The first line with content decides, where the key did not.

@@ -13,6 +13,8 @@ public struct Record: Sendable {
     /// The time that the source gave it, which no other line of the source has; ``time`` may become another.
     public var givenTime: Timestamp = 0
     public var line: [UInt8] = []
+    /// Whether stages see a line feed at its end, which is not sent.
+    public var hasLineFeed = false
     public var labels = Fields()
     public var metadata = Fields()
     /// For whom it is sent; empty: for the target's own.
@@ -27,7 +29,7 @@ public struct Record: Sendable {
     /// Empties it for the next line.
     public mutating func reset(labels: Fields, time: Timestamp, origin: Fields = Fields()) {
         self.origin = origin
-        sender = 0
+        (sender, hasLineFeed) = (0, false)
         if !tenant.isEmpty { tenant = "" }
         self.time = time
         givenTime = time

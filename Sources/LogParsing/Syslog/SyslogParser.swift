@@ -38,7 +38,7 @@ public struct SyslogParser: Sendable {
     }
 
     private static let promtailSeverities = ["emergency", "alert", "critical", "error", "warning", "notice", "informational", "debug"]
-    private static let promtailFacilities = facilities[..<13] + ["security", "console", "solaris-cron"] + facilities[16...]
+    private static let promtailFacilities = facilities[..<13] + ["security", "console", "cron2"] + facilities[16...]
 
     private func read(_ message: UnsafeRawBufferPointer, into record: inout Record, now: Timestamp) -> LineOutcome {
         var text = message

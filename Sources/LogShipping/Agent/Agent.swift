@@ -51,7 +51,7 @@ public final class Agent: Sendable {
                     isStopping: { control.isStopping.load(ordering: .acquiring) })
                 flow.show = show
                 let place = SourcePlace(
-                    flow: flow, stateFolder: config.stateFolder, lineBytesMax: config.lineBytesMax,
+                    flow: flow, stateFolder: config.stateFolder, lineBytesMax: flow.readBytesMax,
                     isDelivered: { control.isDelivered.load(ordering: .acquiring) },
                     isReloading: { control.isReloading.load(ordering: .acquiring) }, resources: resources)
                 return OpenSource(source: try source.kind.open(place), ledger: flow.batcher.ledger)
@@ -66,6 +66,7 @@ public final class Agent: Sendable {
     public var isReady: Bool { delivery.isUp }
 
     public func start() {
+        reportUnusedBuffers()
         delivery.start()
         control.threads.change { $0 = (sources.count, sources.count) }
         for open in sources {
@@ -77,6 +78,19 @@ public final class Agent: Sendable {
                 control.threads.change { $0.running -= 1 }
             }
         }
+    }
+
+    private func reportUnusedBuffers() {
+        guard show == nil else { return }
+        do throws(DiskError) {
+            let used = config.targets.compactMap(\.bufferFolder).map(Nearby.realpath)
+            for name in try world.disk.list(config.stateFolder) where name.hasPrefix("buffer-") {
+                let folder = "\(config.stateFolder)/\(name)"
+                guard !used.contains(Nearby.realpath(folder)), try world.disk.list(folder).contains(where: { $0.hasSuffix(".batch") })
+                else { continue }
+                world.say("\(folder) has undelivered batches, but no target uses it: make it a target's `buffer.dir`, or delete it")
+            }
+        } catch { world.say("\(error)") }
     }
 
     /// Returns whether every source has reached its end within the time.
@@ -102,7 +116,10 @@ public final class Agent: Sendable {
         }
         // A trial opens everything while this agent runs. Its sources have read positions that are about to change, so it is never started.
         let trial: Agent
-        do { trial = try open(next) } catch { return (self, error) }
+        do {
+            try delivery.requireBuffers(in: next.targets)
+            trial = try open(next)
+        } catch { return (self, error) }
         defer { for claims in [trial.resources, resources] { claims.release() } }
         control.isReloading.store(true, ordering: .releasing)
         halt(within: min(config.shutdownSeconds, Self.reloadSeconds))

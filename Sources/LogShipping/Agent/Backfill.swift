@@ -32,7 +32,7 @@ public final class Backfill {
         ledger = flow.batcher.ledger
         isOver = isStopping
         flow.baseLabels = source.kind.sampleLabels(flow.baseLabels)
-        reader = ObjectReader(source.kind.format, flow: flow, lineBytesMax: config.lineBytesMax)
+        reader = ObjectReader(source.kind.format, flow: flow, lineBytesMax: flow.readBytesMax)
     }
 
     /// Reads a file; `progress` gets the bytes read so far and the file's size.

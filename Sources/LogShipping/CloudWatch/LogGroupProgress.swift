@@ -76,6 +76,11 @@ struct LogGroupProgress: Equatable {
         CryptoHash.sha256.digest(Array(identifier.utf8)).prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
     }
 
-    /// The other passes begin again at ``final`` after a restart.
-    var json: JSONValue { .array([.number("\(arrivedFrom)"), .number("\(final)")]) }
+    /// Continues the other passes, which otherwise begin again at ``final``.
+    mutating func resume(second: Int64, first: Int64) {
+        self.second = max(final, second)
+        self.first = max(self.second, first)
+    }
+
+    var json: JSONValue { .array([arrivedFrom, final, second, first].map { .number("\($0)") }) }
 }

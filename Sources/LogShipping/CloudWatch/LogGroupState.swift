@@ -55,6 +55,9 @@ struct LogGroupState {
         let final = (value[1] ?? value["way"]?[0])?.integer ?? arrivedFrom - lookBack
         guard Timestamp(unixMilliseconds: final) != nil else { return false }
         groups[name] = LogGroupProgress(arrivedFrom: arrivedFrom, final: final)
+        if let second = value[2]?.integer, let first = value[3]?.integer, Timestamp(unixMilliseconds: max(first, second)) != nil {
+            groups[name]?.resume(second: second, first: first)
+        }
         // An event's timestamp may be two hours after its arrival.
         for (identifier, arrival) in value["seen"]?.object ?? [] {
             let (hash, newest) = (LogGroupProgress.hash(identifier), (arrival.integer ?? 0).saturatingAdd(7_200_000))

@@ -47,7 +47,9 @@ public struct ShipConfig: Sendable {
 
     static let general: [Setting<ShipConfig>] = [
         Setting("state_dir", .text, \.stateFolder, "Folder with positions, and with batches that wait."),
-        Setting("line_bytes_max", .size, \.lineBytesMax, "Longer lines are cut, with the metadata `truncated=\"true\"`."),
+        Setting(
+            "line_bytes_max", .size, \.lineBytesMax,
+            "Longer lines are cut, with the metadata `truncated=\"true\"`. Stages see the first 16 MiB."),
         Setting("shutdown_timeout", .seconds, \.shutdownSeconds, "What is waited for delivery after SIGTERM."),
         Setting(
             "server", [Setting("listen", .text, \.listen, "`host:port` of `/metrics` and `/ready`; without it there are none.")], \.self),

@@ -47,7 +47,9 @@ extension TargetOptions {
             if target.headers.contains(where: { $0.name == "Authorization" }) {
                 throw section.error("bearer_token", "and basic_auth exclude each other")
             }
-            target.headers.append(CredentialFile.header(user: nil, secret: token.text))
+            let header = CredentialFile.header(user: nil, secret: CredentialFile.secret(in: Array(token.text.utf8)))
+            guard header.isSendable else { throw section.error("bearer_token", "has characters that are invalid in a header") }
+            target.headers.append(header)
             target.credentialFile = token.path.map { CredentialFile(path: $0) }
         },
         Setting("headers", as: "names and texts", "Further headers.") { (section, target) throws(ConfigError) in

@@ -68,11 +68,24 @@ public final class Delivery: Sendable {
     /// After ``stop(by:)``: the batches that are neither delivered nor on disk.
     var unsentCount: Int { targets.reduce(0) { $0 + $1.unsent.count } }
 
+    /// - Throws: if a buffer with undelivered batches would be left behind.
+    func requireBuffers(in next: [TargetOptions]) throws(ConfigError) {
+        let kept = next.compactMap(\.bufferFolder).map(Nearby.realpath)
+        for target in targets where !target.isEmpty {
+            guard let folder = target.options.bufferFolder, !kept.contains(Nearby.realpath(folder)) else { continue }
+            throw ConfigError(
+                "the buffer of target \(target.options.name) has undelivered batches: keep `buffer: {dir: \(folder)}` until it is empty")
+        }
+    }
+
     /// Takes the batches that the delivery before a reload did not send, and that no source reads again.
     func adopt(from old: Delivery) {
         for target in targets { target.resume() }
         for previous in old.targets {
             let name = previous.options.name
+            if let folder = previous.options.bufferFolder, let renamed = targets.first(where: { $0.options.bufferFolder == folder }) {
+                metrics.movePending(from: name, to: renamed.options.name)
+            }
             let heir = targets.first { $0.options.name == name } ?? targets.first
             for batch in previous.unsent {
                 func drop(_ reason: DropReason) {

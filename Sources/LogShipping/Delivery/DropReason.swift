@@ -20,6 +20,8 @@ public enum DropReason: String, CaseIterable, Sendable {
     case directive
     /// CloudWatch Logs tests whether a destination is reachable.
     case controlMessage = "control_message"
+    /// A notification that announces no new object with content.
+    case otherEvent = "other_event"
     /// Not delivered before a reload; the source reads it again.
     case reread
     /// A reload removed the target; the first target gets it instead.

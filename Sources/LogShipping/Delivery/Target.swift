@@ -26,6 +26,8 @@ final class Target: Sendable {
     /// Whether the last attempt was answered.
     var isUp: Bool { wasUp.load(ordering: .relaxed) }
 
+    var isEmpty: Bool { queue.bytes == 0 }
+
     /// Takes a batch; waits while the target holds as much as it may. `stored` is called once it is safe: on the server, or on our disk.
     ///
     /// - Returns: false when the target stops before there was room; the batch is ``unsent`` then.

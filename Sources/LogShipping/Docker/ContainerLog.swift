@@ -31,6 +31,7 @@ final class ContainerLog {
     private var lines: ContainerLines
     private var record = Record()
     private var scratch: [UInt8] = []
+    /// A stage may give equal lines of two containers the same time.
     private let origin: Fields
     private static let streamNames = [Array("stdout".utf8), Array("stderr".utf8)]
 
@@ -93,7 +94,7 @@ final class ContainerLog {
     }
 
     private func begin(_ flow: SourceFlow) {
-        flow.begin(&record, labels: Fields(), time: read.time, origin: origin)
+        flow.begin(&record, labels: Fields(), time: read.time, origin: flow.hasStages ? origin : Fields())
         (record.slot, record.start, record.end) = (slot, read.position, read.position)
     }
 

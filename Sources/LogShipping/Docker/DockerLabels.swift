@@ -5,9 +5,8 @@ import LogParsing
 enum DockerLabels {
     /// Whether a rule names a network's label that the list of containers lacks.
     static func needsNetworks(_ configs: RelabelConfigs) -> Bool {
-        configs.rules.flatMap(\.sourceLabels).contains { name in
-            ["scope", "internal", "ingress", "label_"].contains { name.hasPrefix("__meta_docker_network_" + $0) }
-        }
+        let labels = configs.rules.flatMap(\.sourceLabels).filter { $0.hasPrefix("__meta_docker_network_label_") }
+        return (labels + ["scope", "internal", "ingress", "label_x"].map { "__meta_docker_network_" + $0 }).contains(where: configs.uses)
     }
 
     static func name(of container: JSONValue) -> String { container["Names"]?[0]?.string ?? "" }
@@ -33,6 +32,7 @@ enum DockerLabels {
             let network = networks.first { $0["Id"] == settings["NetworkID"] }
             for port in ports.isEmpty ? [.members([])] : ports {
                 var labels = common
+                labels.set("__address__", "\(settings["IPAddress"]?.string ?? ""):\(port["PrivatePort"]?.text ?? "80")")
                 add(
                     [
                         ("network_name", .text(name)), ("network_id", settings["NetworkID"]), ("network_ip", settings["IPAddress"]),

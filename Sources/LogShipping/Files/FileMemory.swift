@@ -15,6 +15,8 @@ struct FileMemory {
     let isNew: Bool
     /// Seconds since 1970: every file that was read and modified after this has an entry.
     private(set) var horizon: Int64
+    /// The files that globs match. Their entries never expire.
+    var matched: Set<FileNode> = []
     /// Files that are not open.
     private(set) var known: [Positions.Entry] = [] { didSet { knownBytes = nil } }
     private struct Closing {
@@ -55,22 +57,21 @@ struct FileMemory {
         for (slot, closed) in closing where entries.contains(closed.entry) { supersede(slot: slot) }
     }
 
-    /// Records a file that was rotated before the first start, so that a later compressed copy is not taken for new.
+    /// Records a file that is not shipped, such as one rotated before the first start, so that it is not taken for new later.
     mutating func skip(_ view: FileView, path: String, name: String, now: Timestamp) {
         let size = Int64(view.info.st_size)
-        if view.isPacked && view.info.st_mtim.tv_sec < horizon - 1 || known.contains(where: { $0.identity.isSameInode(view.info) }) {
+        if view.isPacked && view.info.st_mtim.tv_sec < horizon - 1
+            || known.contains(where: {
+                $0.identity.isSameInode(view.info) && $0.identity.headCount > 0 && $0.identity.matches(head: view.head)
+            })
+        {
             return
         }
         var entry = Positions.Entry(
             path: path, name: name, identity: FileIdentity(view.info, head: view.head), offset: view.isPacked ? 0 : size,
             marks: TimeMarks(),
             seenAt: now / Timestamp.nanosecondsPerSecond)
-        let count = min(size, Int64(FileTail.bytesMax))
-        if view.isPacked {
-            entry.packedBytes = size
-        } else {
-            entry.tail = FileTail(FileView.read(view.descriptor, Int(count), at: size - count), end: size)
-        }
+        if view.isPacked { entry.packedBytes = size } else { entry.tail = view.end }
         known.append(entry)
     }
 
@@ -88,7 +89,8 @@ struct FileMemory {
         var kept: [Positions.Entry] = []
         for entry in known.reversed() {
             spared[entry.name]? -= 1
-            if kept.count < Positions.keptMax && (seconds - entry.seenAt <= Positions.keptSeconds || spared[entry.name] ?? -1 >= 0) {
+            let isNeeded = spared[entry.name] ?? -1 >= 0 || matched.contains(entry.identity.node)
+            if kept.count < Positions.keptMax && (seconds - entry.seenAt <= Positions.keptSeconds || isNeeded) {
                 kept.append(entry)
             } else {
                 horizon = max(horizon, entry.seenAt.saturatingAdd(2))

@@ -18,6 +18,10 @@ struct FileOptions: SourceType {
     var start = Start.beginning
     var pollSeconds = 0.25
     var rescanSeconds = 1.0
+    /// Whether files may exist so briefly that a new name cannot wait for `rescan`.
+    var hasShortLivedFiles = false
+    var eventScanSeconds: Double { hasShortLivedFiles ? min(0.05, rescanSeconds) : rescanSeconds }
+    var includesHidden = false
     /// A file that was renamed is read for so long after its last byte.
     var rotateWaitSeconds = 5.0
     /// A last line without line feed is sent after so long without a byte.
@@ -44,6 +48,7 @@ struct FileOptions: SourceType {
     static let following: [Setting<FileOptions>] =
         [
             Setting("exclude", .texts, \.exclude, "Globs of files that are left out."),
+            Setting("hidden_files", .flag, \.includesHidden, "Wildcards also match names that begin with a dot."),
             Setting("start_at", .choice, \.start, "Where files that are there at the first start are read from."),
             Setting("poll", .seconds, \.pollSeconds, "How often a file is looked at."),
             Setting("rescan", .seconds, \.rescanSeconds, "How often new files are looked for."),

@@ -21,8 +21,9 @@ extension FileSource {
         for file in files where !file.isClosed { open[file.identity.node] = file }
         var (matched, lookouts, folders) = (Set<FileNode>(), Set<Lookout>(), Set<String>())
         var new: [(path: String, info: stat, labels: Fields)] = []
+        if let folder = discovery.folder { _ = watch.watch(folder: folder) }
         for target in targets {
-            let found = Glob.expand(target.paths, except: target.exclude + options.exclude)
+            let found = Glob.expand(target.paths, except: target.exclude + options.exclude, includesHidden: options.includesHidden)
             for (folder, reason) in found.failures { report(folder, "cannot be read: \(reason)") }
             for folder in found.folders where folders.insert(folder).inserted && !watch.watch(folder: folder) { isBlind = true }
             guard let labels = target.labels else {
@@ -47,21 +48,19 @@ extension FileSource {
                 file.rotatedAt = nil
             } else if file.rotatedAt == nil {
                 (file.rotatedAt, isIdle) = (now, false)
+                rotationSeenAt[file.name] = now
                 // It is where it was, so its target is gone.
-                if file.path == file.name && leads(file.path, to: file) && target(of: file.name) == nil { close(file) }
+                if file.path == file.name && leads(file.path, to: file) && target(of: file.name)?.labels == nil { close(file) }
             }
         }
         // Behind a link the next file comes in a folder that nobody watches.
         if files.contains(where: { !$0.isClosed && $0.rotatedAt != nil }) { isBlind = true }
         suspects = suspects.filter { suspect in new.contains { FileNode($0.info) == suspect.key } }
-        var closed = new.isEmpty ? nil : memory.closed
+        finished = finished.filter { matched.contains($0.key) }
+        memory.matched = matched
+        var closed: KnownFiles?
         for (path, info, labels) in new where !flow.isOver && !isTooOld(info) {
-            // A packed file that was read to its end.
-            if closed?.candidates(FileNode(info), path).same.contains(where: { $0.packedBytes == Int64(info.st_size) && info.st_size > 0 })
-                == true
-            {
-                continue
-            }
+            if finished[FileNode(info)] == info.changed { continue }
             do throws(FileFailure) { self.open(try FileView(path), path, labels, &closed) } catch {
                 if error.code != ENOENT { report(path, "cannot be opened: \(error.text)") }
             }
@@ -81,8 +80,10 @@ extension FileSource {
 
     /// The target that a path belongs to.
     func target(of path: String) -> FileTarget? {
-        options.exclude.flatMap(Glob.alternatives).contains { Glob.matches(path, $0) } ? nil : targets.first { $0.matches(path) }
+        isExcluded(path) ? nil : targets.first { $0.matches(path) }
     }
+
+    func isExcluded(_ path: String) -> Bool { options.exclude.flatMap(Glob.alternatives).contains { Glob.matches(path, $0) } }
 
     private func pin(_ path: String, _ target: FileTarget) {
         do throws(FileFailure) {
@@ -108,12 +109,15 @@ extension FileSource {
     /// Reports a file that is not text.
     func isBinary(_ view: FileView, _ path: String) -> Bool {
         guard options.format.encoding == nil, let binary = BinaryInput(head: view.head) else { return false }
-        report(path, "\(binary)")
+        reject(path, binary)
         return true
     }
 
     private func open(_ view: FileView, _ path: String, _ labels: Fields, _ closed: inout KnownFiles?) {
-        if isBinary(view, path) { return }
+        if isBinary(view, path) {
+            finished[FileNode(view.info)] = view.info.changed
+            return
+        }
         failures.remove(path)
         let name = Rotation.name(path)
         // Nobody but rotation writes `app.log.1`.
@@ -123,6 +127,10 @@ extension FileSource {
         if files.contains(where: { !$0.isClosed && $0.identity.isSameInode(view.info) }) { return }
         if closed == nil { closed = memory.closed }
         let past = closed.map { self.past(of: view, at: path, $0) } ?? []
+        if view.isPacked && memory.isRead(view, past) {
+            finished[FileNode(view.info)] = view.info.changed
+            return
+        }
         if past.isEmpty && isSuspect(view, path) { return }
         suspects[FileNode(view.info)] = nil
         closed?.use(past)
@@ -141,16 +149,22 @@ extension FileSource {
     /// - Parameter name: the followed path that it was rotated from, if that is known.
     func past(of view: FileView, at path: String, _ closed: KnownFiles, name: String? = nil) -> [Positions.Entry] {
         let (same, related) = closed.candidates(FileNode(view.info), path, name: name)
+        // Whatever its name, a compressed file may be the copy of a neighbour.
+        let others =
+            related + (view.isPacked ? closed.neighbours(of: name ?? path, FileNode(view.info)).filter { !related.contains($0) } : [])
         let whole =
-            same.filter { $0.identity.headCount == 0 || view.holds($0.identity, $0.tail) }
-            + related.filter { isCopy(view, of: $0) && view.holds($0.identity, $0.tail) }
-        return whole.isEmpty ? related.filter { path != $0.name && isShortCopy(view, of: $0) } : whole
+            same.filter { $0.identity.headCount > 0 && view.holds($0.identity, $0.tail) }
+            + others.filter { $0.identity.matches(head: view.head) && isCopy(view, at: path, of: $0) && view.holds($0.identity, $0.tail) }
+        if !whole.isEmpty { return whole }
+        let short = related.filter { path != $0.name && isShortCopy(view, at: path, of: $0) }
+        // An empty file is known only by its inode, which may have been reused, so its entry comes last.
+        return short.isEmpty ? same.filter { $0.identity.headCount == 0 && Rotation.areRelated($0.name, name ?? path) } : short
     }
 
     /// With `copytruncate`, lines that are written between the copy and the truncation may be read, but are not in the copy.
-    private func isShortCopy(_ view: FileView, of entry: Positions.Entry) -> Bool {
+    private func isShortCopy(_ view: FileView, at path: String, of entry: Positions.Entry) -> Bool {
         guard entry.identity.mayContinue(head: view.head), let lastRead = entry.marks.marks.last?.time,
-            view.info.modified <= lastRead.saturatingAdd(.nanosecondsPerSecond), isCopy(view, of: entry),
+            view.info.modified <= lastRead.saturatingAdd(.nanosecondsPerSecond), isCopy(view, at: path, of: entry),
             view.isShorter(than: max(entry.tail?.end ?? 0, Int64(entry.identity.headCount)))
         else { return false }
         return copy(of: entry) == nil
@@ -158,12 +172,14 @@ extension FileSource {
 
     /// Whether a file may be what rotation has made of another: a copy of one that was emptied, or one that was packed and removed. Files
     /// with one text are different files otherwise.
-    private func isCopy(_ view: FileView, of entry: Positions.Entry) -> Bool {
+    private func isCopy(_ view: FileView, at path: String, of entry: Positions.Entry) -> Bool {
         guard entry.identity.headCount > 0, entry.offset > 0 || !entry.marks.marks.isEmpty else { return false }
         let original = try? FileView(entry.path)
         let isThere = original.map { entry.identity.isSameInode($0.info) } ?? false
         if isThere, let original { return !original.holds(entry.identity, entry.tail) }
-        return view.isPacked && entry.packedBytes == nil
+        if view.isPacked { return entry.packedBytes == nil }
+        // Copied and removed, as by a move to another file system.
+        return path != entry.name && Rotation.earlierNames(of: Rotation.name(path)).contains { $0 == (Rotation.name(entry.name), true) }
     }
 
     /// Whether to wait, since this may become the copy of a file that is open.
@@ -260,6 +276,7 @@ extension FileSource {
             close(file)
         }
         // There may be further copies.
+        rotationSeenAt[file.name] = now
         hasNewNames = true
         guard let view = try? FileView(descriptor: dup(file.descriptor)) else { return }
         append(view, file.path, file.name, file.targetLabels, Reached(position: 0), TimeMarks()).rotatedAt = file.rotatedAt
@@ -280,7 +297,7 @@ extension FileSource {
         unresumed.subtract(labels.keys)
         var closed = memory.closed
         var nodes: [String: [FileNode: String]] = [:]
-        for entry in memory.known where !closed.isUsed(entry) {
+        for entry in memory.known where !closed.isUsed(entry) && !entry.wasSkipped {
             guard let labels = labels[entry.name] else { continue }
             let inPlace = (try? FileView(entry.path)).flatMap {
                 entry.identity.isSameInode($0.info) && $0.holds(entry.identity, entry.tail) ? (entry.path, $0) : nil
@@ -291,7 +308,7 @@ extension FileSource {
                 !files.contains(where: { $0.identity.isSameInode(view.info) })
             else { continue }
             noteRotation(to: path, of: entry.name)
-            let past = past(of: view, at: path, closed)
+            let past = past(of: view, at: path, closed, name: entry.name)
             closed.use(past)
             // It is read to its end and closed, unless a glob leads there.
             if !past.isEmpty && !memory.isRead(view, past) {
@@ -313,12 +330,20 @@ extension FileSource {
 
     /// The copy that rotation has made of a file that was emptied or packed.
     private func copy(of entry: Positions.Entry) -> (String, FileView)? {
-        for folder in Nearby.folders(of: entry.path, besides: false) {
-            for name in (try? FolderNames.list(folder)) ?? [] where Rotation.areRelated(name, entry.path) {
+        nearbyFile(namedAfter: entry.name, near: entry.path) { path, view in
+            !entry.identity.isSameInode(view.info) && entry.identity.matches(head: view.head) && isCopy(view, at: path, of: entry)
+                && view.holds(entry.identity, entry.tail)
+        }
+    }
+
+    func nearbyFile(namedAfter origin: String, near place: String, where isWanted: (String, FileView) -> Bool) -> (String, FileView)? {
+        for folder in Nearby.folders(of: place, besides: false) {
+            for name in (try? FolderNames.list(folder)) ?? []
+            where Rotation.areRelated(name, place) || Rotation.shape(name, from: Rotation.name(origin)) != nil {
                 let path = "\(folder)/\(name)"
-                guard path != entry.path, let view = try? FileView(path), view.info.st_mode & S_IFMT == S_IFREG,
-                    !entry.identity.isSameInode(view.info), isCopy(view, of: entry), view.holds(entry.identity, entry.tail)
-                else { continue }
+                guard path != place, let view = try? FileView(path), view.info.st_mode & S_IFMT == S_IFREG, isWanted(path, view) else {
+                    continue
+                }
                 return (path, view)
             }
         }

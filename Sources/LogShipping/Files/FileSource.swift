@@ -39,6 +39,14 @@ final class FileSource: Source {
     /// Folders without unread rotated files, and their state then.
     var examined: [String: (modified: Timestamp, lookouts: Set<Lookout>)] = [:]
     var hasUndecidedFile = false
+    /// When the agent last resumed watching, and when each path was last seen to be rotated.
+    private(set) var gapEndedAt: Timestamp = 0
+    private var lookedAt: Timestamp = 0
+    var rotationSeenAt: [String: Timestamp] = [:]
+    /// The last bytes of files that begin like an open one, and their change time then.
+    var copyEnds: [FileNode: (changed: Timestamp, end: FileTail)] = [:]
+    /// Matched files with nothing to read, compressed or binary, and their change time when that was found.
+    var finished: [FileNode: Timestamp] = [:]
     /// Where another agent was in files at its end.
     let inherited: [String: Int64]
     private var scannedAt: Timestamp = .min
@@ -86,7 +94,7 @@ final class FileSource: Source {
             memory.take(ledger.takeProgress(), files)
             if !isFirstScan { memory.save(files, now: now) }
             if !hasRead {
-                watch.wait(seconds: min(options.pollSeconds, 0.25))
+                watch.wait(seconds: min(options.pollSeconds, hasNewNames ? max(0.01, options.eventScanSeconds) : 0.25, 0.25))
             } else if !files.contains(where: \.isReady) {
                 // A program that writes line by line must not wake us for each.
                 OwnThread.sleep(seconds: min(options.pollSeconds, 0.02))
@@ -104,15 +112,17 @@ final class FileSource: Source {
 
     /// Looks for files where that is due, and reads those that have changed.
     private func look() -> Bool {
+        if now - lookedAt > 2 * Timestamp.nanosecondsPerSecond { gapEndedAt = now }
+        lookedAt = now
         let changes = watch.takeChanges()
         let isSweep = changes.missed || sweptAt == .min || now - sweptAt >= Self.sweepNanoseconds
         if isSweep { sweptAt = now }
         if changes.names { hasNewNames = true }
-        if let discovered = discovery.poll(now: now) {
+        if let discovered = discovery.poll(now: now, hasNewNames: hasNewNames) {
             (targets, hasNewNames, scannedAt) = (discovered, true, .min)
             openRemains()
         }
-        let isDue = scannedAt == .min || now - scannedAt >= Int64(options.rescanSeconds * 1e9)
+        let isDue = scannedAt == .min || Double(now - scannedAt) >= (hasNewNames ? options.eventScanSeconds : options.rescanSeconds) * 1e9
         if isDue && (isSweep || isBlind || hasNewNames || hasUndecidedFile || !suspects.isEmpty || isFirstScan) {
             hasNewNames = false
             scannedAt = now
@@ -149,18 +159,26 @@ final class FileSource: Source {
         world.say("source \(name): \(path): \(reason)")
     }
 
+    /// Reports a file that is not text, and counts it as one rejected record.
+    func reject(_ path: String, _ binary: BinaryInput) {
+        if !failures.contains(path) { flow.reject() }
+        report(path, "\(binary)")
+    }
+
     // MARK: Reading
 
     /// Reads a few parts of a file; false when there was nothing.
     private func read(_ file: TailedFile) -> Bool {
         var parts = 0
         while parts < 4, !flow.isOver, !file.isClosed {
+            let before = (position: file.text.position, pendingBytes: file.text.pendingBytes)
             let count = file.unpacker == nil ? readPart(file) : readPackedPart(file)
             if count == 0 {
                 file.isReady = false
                 break
             }
             file.lastByteAt = now
+            if file.text.position != before.position || before.pendingBytes == 0 { file.lineBegunAt = now }
             parts += 1
         }
         return parts > 0
@@ -190,10 +208,11 @@ final class FileSource: Source {
         if file.readOffset == 0 {
             let head = Array(buffer[..<min(got, FileIdentity.headBytesMax)])
             if options.format.encoding == nil, let binary = BinaryInput(head: head) {
-                report(file.path, "\(binary)")
+                reject(file.path, binary)
                 close(file)
                 return 0
             }
+            rotationSeenAt[file.name] = now
             // It may have been truncated and written again since it was opened.
             file.identity = FileIdentity(device: file.identity.device, inode: file.identity.inode, head: head)
             file.parser.prepare(head: head)
@@ -296,7 +315,8 @@ final class FileSource: Source {
         let idle = Double(now - file.lastByteAt) / 1e9
         let isOver =
             file.rotatedAt.map { Double(now - $0) / 1e9 >= options.rotateWaitSeconds && idle >= options.rotateWaitSeconds } ?? false
-        if file.holdsText && (idle >= options.partialLineSeconds || isOver) { cut(file) }
+        let hasCarriageReturns = file.last.last == 0x0D && Double(now - file.lineBegunAt) / 1e9 >= options.partialLineSeconds
+        if file.holdsText && (idle >= options.partialLineSeconds || isOver || hasCarriageReturns) { cut(file) }
         if isOver { close(file) }
     }
 

@@ -30,7 +30,11 @@ struct FileTarget: Equatable {
 /// Tells a ``FileSource`` what to follow. Only the source's thread calls it.
 protocol FileDiscovery: AnyObject {
     /// Called several times a second. Returns all targets, or nil if they have not changed.
-    func poll(now: Timestamp) -> [FileTarget]?
+    ///
+    /// - Parameter hasNewNames: a watched folder has changed.
+    func poll(now: Timestamp, hasNewNames: Bool) -> [FileTarget]?
+    /// A folder in which new targets appear.
+    var folder: String? { get }
     /// Whether the targets that existed at the start are known.
     var isSettled: Bool { get }
 }

@@ -56,6 +56,16 @@ final class FileView {
         (packing.map { Self.unpacked(descriptor, $0, to: end, keeping: 1).count } ?? Int64(info.st_size)) < end
     }
 
+    /// Its last bytes, after decompression.
+    var end: FileTail {
+        if let packing {
+            let text = Self.unpacked(descriptor, packing, to: .max, keeping: FileTail.bytesMax)
+            return FileTail(text.tail, end: text.count)
+        }
+        let (size, count) = (Int64(info.st_size), min(Int(info.st_size), FileTail.bytesMax))
+        return FileTail(Self.read(descriptor, count, at: size - Int64(count)), end: size)
+    }
+
     /// The length that a gzip file's trailer gives for its last member, modulo 2^32.
     var gzipLength: UInt32? {
         guard packing == .gzip, info.st_size > 18 else { return nil }

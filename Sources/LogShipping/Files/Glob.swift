@@ -4,6 +4,8 @@ import Glibc
 enum Glob {
     /// What was found, and where it was looked for.
     struct Found {
+        /// For `fnmatch`.
+        var flags: Int32
         var paths: [String] = []
         /// Folders in which a further file would be one of these.
         var folders: Set<String> = []
@@ -13,8 +15,8 @@ enum Glob {
         var failures: [String: String] = [:]
     }
 
-    static func expand(_ patterns: [String], except excluded: [String]) -> Found {
-        var found = Found()
+    static func expand(_ patterns: [String], except excluded: [String], includesHidden: Bool = false) -> Found {
+        var found = Found(flags: includesHidden ? 0 : FNM_PERIOD)
         var seen: Set<String> = []
         let excluded = excluded.flatMap(alternatives)
         for pattern in patterns.flatMap(alternatives) {
@@ -88,7 +90,7 @@ enum Glob {
             }
             return
         }
-        for name in names(folder, &found) where fnmatch(word, name, FNM_PERIOD) == 0 {
+        for name in names(folder, &found) where fnmatch(word, name, found.flags) == 0 {
             let path = join(folder, name)
             if rest.isEmpty {
                 if kind(path, follows: true) == S_IFREG { paths.append(path) }

@@ -30,6 +30,15 @@ struct KnownFiles {
         (byNode[entry.identity.node] ?? []).contains { used.contains($0) && entries[$0] == entry }
     }
 
+    /// Entries of other files in a folder.
+    func neighbours(of path: String, _ node: FileNode) -> [Positions.Entry] {
+        let folder = Rotation.folder(path)
+        return entries.indices.filter {
+            !used.contains($0) && entries[$0].identity.node != node && Rotation.folder(entries[$0].name) == folder
+        }
+        .map { entries[$0] }
+    }
+
     mutating func use(_ entries: [Positions.Entry]) {
         for entry in entries { for index in byNode[entry.identity.node] ?? [] where self.entries[index] == entry { used.insert(index) } }
     }

@@ -17,6 +17,9 @@ struct Positions: Equatable, Sendable {
         var place: LinePlaces.Place?
         /// Of a packed file: its size when it was read to its end; 0: it was not.
         var packedBytes: Int64?
+
+        /// Whether it is of a rotated file that was left out on purpose.
+        var wasSkipped: Bool { path != name && offset > 0 && marks.marks.isEmpty }
     }
 
     var entries: [Entry] = []

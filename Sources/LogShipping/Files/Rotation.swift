@@ -1,8 +1,6 @@
-/// What rotation makes of names: numbers, dates and endings of packed files.
+/// What rotation makes of names: numbers, dates and the extensions of compressed files.
 enum Rotation {
     /// Whether one name may be what rotation made of the other.
-    ///
-    ///     app.log, app.log.1, app.log.2.gz, app.log-20260701, app-20260701.log, app.log.old
     static func areRelated(_ a: String, _ b: String) -> Bool { root(name(a)) == root(name(b)) }
 
     static func name(_ path: String) -> String { path.lastIndex(of: "/").map { String(path[path.index(after: $0)...]) } ?? path }
@@ -13,55 +11,56 @@ enum Rotation {
     }
 
     /// The name before it was rotated.
-    static func root(_ name: String) -> String {
-        var words = name.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
-        while words.count > 1, let last = words.last, isAdded(last) { words.removeLast() }
-        // A number or a date before the ending: `app.1.log`, `app-20260701.log`.
-        if words.count > 2, isAdded(words[words.count - 2]) { words.remove(at: words.count - 2) }
-        for index in words.indices.suffix(2) { words[index] = withoutDate(words[index]) }
-        return words.joined(separator: ".")
-    }
+    static func root(_ name: String) -> String { earlierNames(of: name).last?.name ?? name }
 
-    /// The names that a file may have had before rotation. One with a number in the middle is not certain.
+    /// The names that a file may have had before, the latest first. A number in the middle, or `.bak`, may not be rotation's work.
     ///
-    ///     app.log.2.gz → app.log.2, app.log        app-20260701.log → app.log        app.1.log → app.log, not certain
+    ///     app.log.2.gz → app.log.2, app.log        app-2026-07-01T10-00.5.log → app.log        app.1.log → app.log, not certain
     static func earlierNames(of name: String) -> [(name: String, isCertain: Bool)] {
-        var (names, rest) = ([(name: String, isCertain: Bool)](), name)
+        var (names, rest, isCertain) = ([(name: String, isCertain: Bool)](), name[...], true)
         while true {
-            if let dot = rest.lastIndex(of: "."), dot != rest.startIndex, isAdded(String(rest[dot...].dropFirst())) {
-                rest = String(rest[..<dot])
-            } else if case let shorter = withoutDate(rest), shorter != rest {
+            let (stem, ending) = split(rest)
+            if !ending.isEmpty && (compressed.contains(ending) || [".old", ".bak", ".prev"].contains(ending) || isNumber(ending)) {
+                rest = stem
+                if ending == ".bak" || ending == ".prev" { isCertain = false }
+            } else if let shorter = withoutDate(rest) {
                 rest = shorter
             } else {
-                break
+                if let shorter = withoutDate(stem) { return names + [(String(shorter + ending), isCertain)] }
+                let (base, number) = split(stem)
+                return isNumber(number) ? names + [(String(base + ending), false)] : names
             }
-            names.append((rest, true))
+            names.append((String(rest), isCertain))
         }
-        let root = root(name)
-        guard root != rest else { return names }
-        return names + [(root, rest.count(where: \.isNumber) - root.count(where: \.isNumber) >= 6)]
     }
 
-    /// A name without its numbers and compression: the same for all files that one scheme rotates.
-    static func shape(_ name: String) -> String {
-        name.split(separator: ".").filter { !compressed.contains(String($0)) }.joined(separator: ".").filter { !$0.isNumber }
+    /// What rotation has added to the stem of `origin`, without digits and compression: the same for all files of one scheme.
+    /// Nil if `name` has another stem.
+    static func shape(_ name: String, from origin: String) -> String? {
+        let (stem, (plain, ending)) = (split(origin[...]).stem, split(name[...]))
+        guard name.hasPrefix(stem), name != origin else { return nil }
+        let added = (compressed.contains(ending) ? plain : name[...]).dropFirst(stem.count)
+        return added.first.map("-_.".contains) == true ? added.filter { !$0.isNumber } : nil
     }
 
-    private static let compressed = ["gz", "bz2", "xz", "zst", "Z"]
+    private static let compressed: [Substring] = [".gz", ".bz2", ".xz", ".zst", ".Z", ".zip"]
 
-    private static func isAdded(_ word: String) -> Bool {
-        if compressed.contains(word) || ["old", "bak", "prev"].contains(word) { return true }
-        return !word.isEmpty && word.utf8.allSatisfy { $0 >= 0x30 && $0 <= 0x39 || $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "_") }
+    private static func split(_ name: Substring) -> (stem: Substring, ending: Substring) {
+        guard let dot = name.lastIndex(of: "."), dot != name.startIndex else { return (name, "") }
+        return (name[..<dot], name[dot...])
     }
 
-    /// `log-20260701` → `log`, `app_2026-07-01_10` → `app`; `web-1` stays.
-    private static func withoutDate(_ word: String) -> String {
-        let bytes = Array(word.utf8)
-        let count = bytes.reversed().prefix { $0 >= 0x30 && $0 <= 0x39 || $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "_") }.count
-        let end = bytes.suffix(count)
-        guard count < bytes.count, let first = end.first, first == UInt8(ascii: "-") || first == UInt8(ascii: "_"),
-            end.count(where: { $0 >= 0x30 && $0 <= 0x39 }) >= 6
-        else { return word }
-        return String(decoding: bytes.dropLast(count), as: UTF8.self)
+    private static func isNumber(_ ending: Substring) -> Bool {
+        ending.count > 1 && ending.dropFirst().allSatisfy { $0.isASCII && $0.isNumber || $0 == "-" || $0 == "_" }
+    }
+
+    /// `log-20260701` → `log`, `app.2026-07-01T10.1` → `app`, `web-1-2026-07-01` → `web-1`; nil for `web-1`.
+    private static func withoutDate(_ word: Substring) -> Substring? {
+        let tail = word.suffix(word.reversed().prefix { $0.isASCII && $0.isNumber || "-_.:TZ".contains($0) }.count)
+        let starts = tail.indices.filter { index in
+            index != word.startIndex && "-_.".contains(tail[index]) && tail[index...].count(where: \.isNumber) >= 6
+        }
+        // A date's first number has at least two digits.
+        return starts.first { tail[$0...].dropFirst().prefix(while: \.isNumber).count >= 2 }.map { word[..<$0] }
     }
 }

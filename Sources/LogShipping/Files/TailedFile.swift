@@ -36,11 +36,15 @@ final class TailedFile {
     /// No path that is looked for leads here, since then.
     var rotatedAt: Timestamp?
     var lastByteAt: Timestamp
+    /// When the first byte of the incomplete line was read.
+    var lineBegunAt: Timestamp = 0
     /// Whether the kernel tells when it changes.
     var isWatched = false
     /// Whether there may be bytes to read.
     var isReady = true
     var isClosed = false
+    /// Whether it was removed, and its copy was looked for.
+    var isTraced = false
     /// Whether an entry that was written of it is out of date.
     var isChanged = true
 

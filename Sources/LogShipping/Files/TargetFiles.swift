@@ -12,6 +12,7 @@ final class TargetFiles: FileDiscovery {
     private var listed: [String: (text: String, targets: [FileTarget])] = [:]
     private var polledAt: Timestamp?
     let isSettled = true
+    let folder: String? = nil
 
     init(_ options: FileOptions, labels: Fields, say: @escaping (String) -> Void) {
         (self.options, self.labels, self.say) = (options, labels, say)
@@ -22,7 +23,7 @@ final class TargetFiles: FileDiscovery {
         return options.paths.compactMap { target([("__path__", $0)]) }
     }
 
-    func poll(now: Timestamp) -> [FileTarget]? {
+    func poll(now: Timestamp, hasNewNames: Bool) -> [FileTarget]? {
         if let polledAt, options.targetFiles.isEmpty || Double(now - polledAt) < options.rescanSeconds * 1e9 { return nil }
         let paths = Glob.expand(options.targetFiles, except: []).paths
         var isChanged = exchange(&polledAt, with: now) == nil || !Set(listed.keys).isSubset(of: paths)

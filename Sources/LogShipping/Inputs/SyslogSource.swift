@@ -32,7 +32,7 @@ final class SyslogSource: Source {
         isReloading = place.isReloading
         let extracts = flow.hasStages || !options.relabeling.rules.isEmpty
         parser = SyslogParser(zoneSeconds: options.zoneSeconds, usesMessageTime: options.usesMessageTime, extracts: extracts)
-        if options.relabeling.rules.contains(where: { $0.sourceLabels.contains(Self.hostNameLabel) }) {
+        if options.relabeling.uses(Self.hostNameLabel) {
             hostNames = RecentlyUsed(bytesMax: 1 << 20)
         }
         func listen(_ kind: String, _ address: String?) throws -> SyslogListener? {

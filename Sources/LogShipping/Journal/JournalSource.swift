@@ -148,6 +148,7 @@ final class JournalSource: Source {
         if !options.relabeling.hasBuiltinLabels {
             record.labels = flow.baseLabels
             record.metadata.removeAll()
+            fields.sort { $0.name < $1.name }
         }
         if options.isJSON { record.line = Array(JSONValue.members(fields).text.utf8) }
         if record.labels.isEmpty && options.relabeling.rules.isEmpty { record.labels.set("job", "journal") }

@@ -15,7 +15,7 @@ struct KubernetesOptions: SourceType {
     var metadataWaitSeconds = 30.0
     var shipsUnknownPods = false
 
-    init() { (files.format.format, files.labelsPods) = (.cri, false) }
+    init() { (files.format.format, files.labelsPods, files.hasShortLivedFiles) = (.cri, false, true) }
 
     static let serviceAccount = "/var/run/secrets/kubernetes.io/serviceaccount"
     static let type = "kubernetes"

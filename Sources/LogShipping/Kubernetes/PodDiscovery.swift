@@ -10,6 +10,7 @@ final class PodDiscovery: FileDiscovery {
         var pod: Pod
         var targets: [FileTarget]
         var seenAt: Timestamp
+        var isDeleted = false
     }
 
     private struct Unknown {
@@ -52,6 +53,7 @@ final class PodDiscovery: FileDiscovery {
         for pod in (saved["pods"]?.array ?? []).compactMap({ Pod(saved: $0) }) { remember(pod, now: flow.world.clock.now()) }
     }
 
+    private var hasSelectors: Bool { options.labelSelector != nil || options.fieldSelector != nil }
     private var selectors: JSONValue { .array([options.labelSelector, options.fieldSelector].map { .text($0 ?? "") }) }
 
     /// Whether labels that only the API has decide which lines are shipped, or how they are masked.
@@ -60,7 +62,9 @@ final class PodDiscovery: FileDiscovery {
         var (derived, isMapped) = (Set<String>(), false)
         for rule in options.files.relabeling.rules {
             let isDerived = rule.sourceLabels.contains { name in
-                if name.hasPrefix("__meta_") { return ![Pod.namespace, Pod.name, Pod.uid, Pod.node, Pod.container].contains(name) }
+                if name.hasPrefix("__meta_") || name == "__address__" {
+                    return ![Pod.namespace, Pod.name, Pod.uid, Pod.node, Pod.container].contains(name)
+                }
                 return isMapped || derived.contains(name)
             }
             if [.keep, .drop, .keepequal, .dropequal].contains(rule.action) && isDerived { return true }
@@ -69,26 +73,36 @@ final class PodDiscovery: FileDiscovery {
         return derived.contains("__path_exclude__") || hasConditionalStages && (isMapped || derived.contains { !$0.hasPrefix("__") })
     }
 
-    func poll(now: Timestamp) -> [FileTarget]? {
+    var folder: String? { options.podsDirectory }
+
+    func poll(now: Timestamp, hasNewNames: Bool) -> [FileTarget]? {
         if startedAt == nil {
             startedAt = now
             watch?.start()
             if watch == nil { say("no Kubernetes API server is configured or found; pods have only the labels in their paths") }
         }
-        guard now - polledAt >= Int64(min(0.5, options.files.rescanSeconds) * 1e9) else { return nil }
+        let interval = hasNewNames || watch?.hasChanges == true ? options.files.eventScanSeconds : options.files.rescanSeconds
+        guard Double(now - polledAt) >= interval * 1e9 else { return nil }
         polledAt = now
         let changes = watch?.takeChanges() ?? PodWatch.Changes()
         for pod in changes.seen.values where known[pod.directory]?.pod != pod {
             remember(pod, now: now)
             isSaved = false
         }
-        findDirectories(existing: Set(changes.existing.values.joined()), now: now)
+        let isWatching = changes.existing.count == watch?.namespaces.count && changes.failing.isEmpty
+        let existing = Set(changes.existing.values.joined())
+        for directory in changes.deleted { known[directory]?.isDeleted = true }
+        if isWatching && hasSelectors {
+            for (directory, pod) in known where !pod.isDeleted && !existing.contains(directory) {
+                (known[directory], isSaved) = (nil, false)
+            }
+        }
+        findDirectories(existing: existing, now: now)
         if !isSaved && saves {
             let pods = JSONValue.array(known.values.map(\.pod.saved))
             isSaved = StateFile.write(
                 StateFile.bytes(version: 1, [("selectors", selectors), ("pods", pods)]), to: statePath, source: name, delivery)
         }
-        let isWatching = changes.existing.count == watch?.namespaces.count && changes.failing.isEmpty
         let wait = watch == nil ? 0 : isWatching ? min(options.metadataWaitSeconds, Self.watchDelaySeconds) : options.metadataWaitSeconds
         var all = known.sorted { $0.key < $1.key }.flatMap(\.value.targets)
         for directory in unknown.keys.sorted() { all += targets(ofUnknown: directory, waitSeconds: wait, isWatching: isWatching, now: now) }
@@ -135,7 +149,7 @@ final class PodDiscovery: FileDiscovery {
             isInNamespaces(pod)
         else { return [] }
         let hasWaited = Double(now - state.foundAt) >= waitSeconds * 1e9
-        let isExcluded = isWatching && (options.labelSelector != nil || options.fieldSelector != nil)
+        let isExcluded = isWatching && hasSelectors
         if hasWaited && isExcluded { return [] }
         if hasWaited && !state.isReported && (watch != nil || !canShipUnknown) {
             unknown[directory]?.isReported = true
@@ -169,6 +183,8 @@ final class PodDiscovery: FileDiscovery {
                 all.merge(
                     Fields([("namespace", pod.labels[Pod.namespace] ?? ""), ("pod", pod.labels[Pod.name] ?? ""), ("container", name)]))
             }
+            let port = container["__meta_kubernetes_pod_container_port_number"].map { ":" + $0 } ?? ""
+            all.set("__address__", pod.labels["__meta_kubernetes_pod_ip"].map { $0 + port } ?? "")
             for more in [labels, pod.labels, container] { all.merge(more) }
             if let target = FileTarget.relabeled(all, by: relabeling, identifier: identifier) { targets.append(target) }
         }

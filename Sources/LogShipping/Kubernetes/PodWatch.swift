@@ -12,6 +12,8 @@ final class PodWatch: Sendable {
         /// The pods that exist, by the namespace that is watched. One that was not listed yet is missing.
         var existing: [String: Set<String>] = [:]
         var failing: Set<String> = []
+        /// Pods that are being deleted. A pod that only leaves a selector vanishes from the watch, too.
+        var deleted: Set<String> = []
     }
 
     private let options: KubernetesOptions
@@ -29,9 +31,11 @@ final class PodWatch: Sendable {
 
     func start() { for namespace in namespaces { OwnThread.start { self.run(namespace) } } }
 
+    var hasChanges: Bool { changes.withLock { !$0.seen.isEmpty } }
+
     func takeChanges() -> Changes {
         changes.withLock { changes in
-            defer { changes.seen = [:] }
+            defer { (changes.seen, changes.deleted) = ([:], []) }
             return changes
         }
     }
@@ -101,6 +105,7 @@ final class PodWatch: Sendable {
         if let pod = Pod(object) {
             changes.withLock { changes in
                 changes.seen[pod.directory] = pod
+                if object["metadata"]?["deletionTimestamp"]?.string != nil { changes.deleted.insert(pod.directory) }
                 if type == "DELETED" {
                     changes.existing[namespace]?.remove(pod.directory)
                 } else {

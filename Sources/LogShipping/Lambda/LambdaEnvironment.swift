@@ -16,6 +16,7 @@ public struct LambdaEnvironment {
     /// - Throws: if a variable is invalid or cannot be carried out.
     public init(_ lookup: @escaping (String) -> String?, secret: (String) throws -> String = { try SecretReader.value(of: $0) }) throws {
         self.lookup = lookup
+        try validate()
         var tree = YAMLTree()
         tree.set("targets", [try target(secret).node])
         tree.set("batch", YAMLTree([("bytes", variable("BATCH_SIZE"))]))
@@ -30,12 +31,48 @@ public struct LambdaEnvironment {
     /// Escaped, because the value is not a template for further variables.
     private func variable(_ name: String) -> String? { lookup(name).flatMap { $0.isEmpty ? nil : $0.replacing("${", with: "$${") } }
 
-    private func flag(_ name: String) throws(ConfigError) -> Bool {
-        guard let text = variable(name) else { return false }
-        guard let flag = SettingText.flag(text) ?? ["1": true, "0": false][text] else {
-            throw ConfigError("invalid \(name) `\(text)`: expected true or false")
+    /// Returns a note for each variable that a configuration file makes ineffective.
+    ///
+    /// - Throws: if one of them could drop or mask data.
+    public static func unused(_ lookup: (String) -> String?, by file: [UInt8]) throws(ConfigError) -> [String] {
+        let text = String(decoding: file, as: UTF8.self)
+        func isUnused(_ name: String) -> Bool { lookup(name)?.isEmpty == false && !text.contains("${" + name) }
+        if let name = ["RELABEL_CONFIGS", "LOKI_STAGE_CONFIGS", "DROP_LABELS"].first(where: isUnused) {
+            throw ConfigError("\(name) has no effect with a configuration file: move it into the file's stages, and remove the variable")
         }
-        return flag
+        return ["WRITE_ADDRESS", "TENANT_ID", "USERNAME", "PASSWORD", "BEARER_TOKEN", "EXTRA_LABELS", "KEEP_STREAM", "LOGSHIP_FORMAT"]
+            .filter(isUnused).map { "\($0) has no effect, because the function has a configuration file" }
+    }
+
+    private static let flags = ["SKIP_TLS_VERIFY", "KEEP_STREAM", "OMIT_EXTRA_LABELS_PREFIX", "LOGSHIP_AWS_LABELS"]
+
+    private func flag(_ name: String) -> Bool { variable(name)?.lowercased() == "true" }
+
+    private mutating func validate() throws(ConfigError) {
+        for name in Self.flags where !["true", "false"].contains(variable(name)?.lowercased() ?? "false") {
+            notes.append("\(name) is off, because its value is not `true`")
+        }
+        if let format = variable("LOGSHIP_FORMAT"), LineFormat(rawValue: format) == nil {
+            throw ConfigError("invalid LOGSHIP_FORMAT `\(format)`: expected \(LineFormat.allCases.map(\.rawValue).joined(separator: ", "))")
+        }
+        if let size = variable("BATCH_SIZE"), SettingText.size(size) ?? 0 == 0 {
+            throw ConfigError("invalid BATCH_SIZE `\(size)`: expected a positive number of bytes")
+        }
+        if variable("PASSWORD") != nil && variable("USERNAME") == nil && variable("BEARER_TOKEN") == nil {
+            throw ConfigError("PASSWORD needs USERNAME")
+        }
+        if variable("USERNAME") != nil && variable("BEARER_TOKEN") != nil { notes.append("USERNAME has no effect with BEARER_TOKEN") }
+    }
+
+    /// In these rules an empty value is the default, and `keep` and `drop` by default match any text but the empty one.
+    private static func withDefaults(_ rule: Node) -> Node {
+        guard var pairs = rule.mapping?.filter({ $0.value.scalar?.string != "" }).map({ ($0.key, $0.value) }) else { return rule }
+        if ["keep", "drop"].contains(rule["action"]?.scalar?.string.lowercased()),
+            !pairs.contains(where: { $0.0.scalar?.string == "regex" })
+        {
+            pairs.append((YAMLTree.text("regex"), YAMLTree.text("(.+)")))
+        }
+        return .mapping(Node.Mapping(pairs))
     }
 
     private func list(_ name: String) -> [String] {
@@ -46,7 +83,7 @@ public struct LambdaEnvironment {
         guard let url = variable("WRITE_ADDRESS") else { throw ConfigError("no target: set WRITE_ADDRESS, or package a logship.yaml") }
         func credential(_ name: String) throws -> String? {
             guard let text = variable(name), text.hasPrefix("arn:") else { return variable(name) }
-            do { return try secret(text).replacing("${", with: "$${") } catch {
+            do { return CredentialFile.secret(in: Array(try secret(text).utf8)).replacing("${", with: "$${") } catch {
                 throw ConfigError("cannot read the secret in \(name): \(error)")
             }
         }
@@ -54,12 +91,12 @@ public struct LambdaEnvironment {
         if variable("BEARER_TOKEN") == nil, let user = try credential("USERNAME") {
             target.set("basic_auth", YAMLTree([("username", user), ("password", try credential("PASSWORD") ?? "")]))
         }
-        if try flag("SKIP_TLS_VERIFY") { target.set("tls", YAMLTree([("insecure_skip_verify", "true")])) }
+        if flag("SKIP_TLS_VERIFY") { target.set("tls", YAMLTree([("insecure_skip_verify", "true")])) }
         return target
     }
 
     private func extraLabels() throws(ConfigError) -> YAMLTree {
-        let (words, prefix) = (list("EXTRA_LABELS"), try flag("OMIT_EXTRA_LABELS_PREFIX") ? "" : "__extra_")
+        let (words, prefix) = (list("EXTRA_LABELS"), flag("OMIT_EXTRA_LABELS_PREFIX") ? "" : "__extra_")
         guard words.count % 2 == 0 else {
             throw ConfigError("invalid EXTRA_LABELS `\(words.joined(separator: ","))`: expected name,value,name,value")
         }
@@ -83,13 +120,15 @@ public struct LambdaEnvironment {
         if dropped.contains("__aws_cloudwatch_log_stream") { dropped.append("log_stream") }
         if dropped.contains("__aws_cloudwatch_log_group") { dropped.append("log_group") }
         if !dropped.isEmpty { stages.append(YAMLTree.stage("labeldrop", YAMLTree.list(dropped.map(YAMLTree.text)))) }
-        stages += PromtailRelabel.rules(try json("RELABEL_CONFIGS"), "RELABEL_CONFIGS", &report).map { YAMLTree.stage("relabel", $0) }
+        stages += PromtailRelabel.rules(try json("RELABEL_CONFIGS").map(Self.withDefaults), "RELABEL_CONFIGS", &report).map {
+            YAMLTree.stage("relabel", $0)
+        }
         stages += PromtailStages.convert(try json("LOKI_STAGE_CONFIGS"), "LOKI_STAGE_CONFIGS", &report)
         guard report.unresolved.isEmpty else { throw ConfigError(report.unresolved.joined(separator: "; ")) }
         notes += report.notes
-        let sendsLabels = try flag("LOGSHIP_AWS_LABELS")
+        let sendsLabels = flag("LOGSHIP_AWS_LABELS")
         var source = YAMLTree([("type", "lambda"), ("format", variable("LOGSHIP_FORMAT"))])
-        if try flag("KEEP_STREAM") { source.set("log_stream_label", "true") }
+        if flag("KEEP_STREAM") { source.set("log_stream_label", "true") }
         if sendsLabels || !stages.isEmpty { source.set("aws_labels", "true") }
         if !sendsLabels && !stages.isEmpty {
             stages.append(YAMLTree.stage("relabel", YAMLTree([("action", "labeldrop"), ("regex", "__aws_.*")]).node))

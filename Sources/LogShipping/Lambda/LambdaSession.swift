@@ -34,7 +34,7 @@ final class LambdaSession: @unchecked Sendable {
             source, delivery: delivery, limits: config.batch, lineBytesMax: config.lineBytesMax,
             isStopping: { [isAbandoned] in isAbandoned.value.load(ordering: .relaxed) })
         fetcher = ObjectFetcher(
-            try AWSClients(place).s3, reader: ObjectReader(source.kind.format, flow: flow, lineBytesMax: config.lineBytesMax))
+            try AWSClients(place).s3, reader: ObjectReader(source.kind.format, flow: flow, lineBytesMax: flow.readBytesMax))
         delivery.start()
     }
 
@@ -64,6 +64,8 @@ final class LambdaSession: @unchecked Sendable {
             failed = queue(records, &objects)
         } else if records.first?["eventSource"]?.string == "aws:kinesis" {
             failed = kinesis(records)
+        } else if event["detail-type"]?.string?.hasSuffix("via CloudTrail") == true {
+            _ = read(.text(Base64.encoded(Array(event.text.utf8))), "the event", time: delivery.world.clock.now(), identifier: "")
         } else {
             _ = read(&objects) { () throws(S3Announcement.Problem) in try S3Announcement(event) }
         }
@@ -120,10 +122,11 @@ final class LambdaSession: @unchecked Sendable {
 
     /// Appends the objects that were read completely, and returns whether those are all.
     private func read(_ objects: inout [S3ObjectReference], _ announcement: () throws(S3Announcement.Problem) -> S3Announcement) -> Bool {
-        let announced: [S3ObjectReference]
-        do { announced = try announcement().objects } catch { return fail("invalid notification: \(error)") }
+        let announced: S3Announcement
+        do { announced = try announcement() } catch { return fail("invalid notification: \(error)") }
+        fetcher.reader.lines.flow.ignore(events: announced.ignored)
         var isWhole = true
-        for object in announced {
+        for object in announced.objects {
             guard case .failed(let reason) = fetcher.fetch(object) else {
                 objects.append(object)
                 continue

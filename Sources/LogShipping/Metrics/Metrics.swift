@@ -52,6 +52,15 @@ public final class Metrics: Sendable {
 
     public func records(source: String, target: String) -> RecordCounts { state.withLock { $0.records[source]?[target] ?? RecordCounts() } }
 
+    /// A buffer belongs to a target with another name from now on.
+    func movePending(from old: String, to new: String) {
+        for (source, targets) in state.withLock({ $0.records }) {
+            guard old != new, let count = targets[old]?.pending, count > 0 else { continue }
+            account(RecordCounts(dropped: [DropReason.targetRemoved.rawValue: count], pending: -count), source: source, target: old)
+            account(RecordCounts(read: count, pending: count), source: source, target: new)
+        }
+    }
+
     /// Returns a source's counts by target, and resets them.
     func takeRecords(source: String) -> [String: RecordCounts] { state.withLock { $0.records.removeValue(forKey: source) ?? [:] } }
 

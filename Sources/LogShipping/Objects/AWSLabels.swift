@@ -15,7 +15,7 @@ enum AWSLabels {
         let words = (path.last ?? "").split(separator: "_").map(String.init)
         var owner = labels["account_id"] ?? path.first { $0.count == 12 && $0.allSatisfy(\.isNumber) }
         let (type, source): (String, String?)
-        switch format {
+        switch ObjectKey(key).format ?? format {
         case .elb: (type, source) = ("s3_lb", labels["lb"])
         case .vpcFlow: (type, source) = ("s3_vpc_flow", words.first { $0.hasPrefix("fl-") })
         case .waf: (type, source) = ("s3_waf", labels["web_acl"])

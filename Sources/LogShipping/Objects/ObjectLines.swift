@@ -111,7 +111,7 @@ struct ObjectLines {
     mutating func give(document: UnsafeRawBufferPointer) -> Bool {
         guard let delivery = LogEvents(document) else {
             if parser.current == .auto {
-                parser.prepare(head: document + [0x0A])
+                parser.detect(record: document)
                 labelObject()
             }
             let number = Int64(counts.lines)
@@ -166,7 +166,7 @@ struct ObjectLines {
     private mutating func begin(at start: Int64) {
         // Lines without a time of their own keep their order, and equal ones stay two.
         flow.begin(&record, labels: labels, time: fallback.saturatingAdd(Int64(counts.lines)), origin: origin)
-        if !internals.isEmpty { record.extracted.merge(internals) }
+        if !internals.isEmpty && !options.hasAWSLabels { record.extracted = internals }
         record.slot = slot
         record.start = start
         record.end = start
@@ -182,7 +182,9 @@ struct ObjectLines {
 
     private mutating func hand(_ outcome: LineOutcome) {
         counts.add(outcome)
-        if options.origin == .auto && parser.isIdentified { record.origin = Fields() }
+        // A stream may carry equal records that no ID of their own makes the same.
+        let needsOrigin = key.isEmpty && ["request_id", "trace_id", "event_id"].allSatisfy { record.metadata.index(of: $0) == nil }
+        if options.origin == .auto && parser.isIdentified && !needsOrigin { record.origin = Fields() }
         flow.take(outcome, &record, as: parser.format)
     }
 }

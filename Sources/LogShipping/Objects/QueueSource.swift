@@ -90,6 +90,7 @@ final class QueueSource: Source {
             world.say("source \(name): message \(message.identifier) is left to the queue: \(error)")
             return nil
         }
+        fetcher.reader.lines.flow.ignore(events: announcement.ignored)
         var isWhole = true
         for object in announcement.objects {
             if case .failed = fetcher.fetch(object) { isWhole = false }

@@ -58,6 +58,9 @@ struct SourceFlow {
     var hasStages: Bool { !pipeline.isEmpty }
     var hasConditionalStages: Bool { pipeline.isConditional }
 
+    /// The longest line that is read whole. Stages must see more than is sent: a mask does not match a line that was cut.
+    var readBytesMax: Int { hasStages ? max(lineBytesMax, 16 << 20) : lineBytesMax }
+
     /// Begins with a file or an object, or goes on behind what is stored of it.
     mutating func begin(slot: Int, at place: LinePlaces.Place? = nil) { places.begin(slot, at: place) }
 
@@ -107,6 +110,13 @@ struct SourceFlow {
         take(configs.apply(to: &record) ? outcome : .dropped(reason: DropReason.relabel.rawValue), &record, as: format)
     }
 
+    /// Counts notifications that announce no object.
+    mutating func ignore(events count: Int) {
+        if count == 0 { return }
+        counts.read += count
+        counts.dropped[DropReason.otherEvent.rawValue, default: 0] += count
+    }
+
     /// Counts a record that cannot be decoded.
     mutating func reject() {
         counts.read += 1
@@ -154,7 +164,7 @@ struct SourceFlow {
     }
 
     private var context: StageContext {
-        StageContext(now: world.clock.now(), random: world.random, pause: pause, metrics: metrics, lineBytesMax: lineBytesMax)
+        StageContext(now: world.clock.now(), random: world.random, pause: pause, metrics: metrics, lineBytesMax: readBytesMax)
     }
 
     private mutating func flush(all: Bool) {
@@ -169,6 +179,7 @@ struct SourceFlow {
     }
 
     private mutating func send(_ record: inout Record, heldStart: Int64?) {
+        if record.hasLineFeed && record.line.last == 0x0A { record.line.removeLast() }
         if record.line.count > lineBytesMax {
             record.metadata.set("truncated", "true")
             var cut = lineBytesMax

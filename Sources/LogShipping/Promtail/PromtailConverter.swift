@@ -26,11 +26,13 @@ public struct PromtailConverter {
         }
         var (file, tree) = (PromtailSection(Self.withOurVariables(root), ""), YAMLTree([("state_dir", "/var/lib/logship")]))
         var positions = file.section("positions")
-        var sources = PromtailSources(positions: positions?.text("filename") ?? "/var/log/positions.yaml")
+        let jobs = file.sections("scrape_configs")
+        var sources = PromtailSources(positions: positions?.text("filename") ?? "/var/log/positions.yaml", hasOneJob: jobs.count == 1)
         if let positions { report.note(rest: positions, "no effect; positions are kept in `state_dir`") }
         server(&file, &tree)
         sources.lastStages = limits(&file, &tree)
-        for job in file.sections("scrape_configs") { sources.add(job, &report) }
+        for job in jobs { sources.add(job, &report) }
+        if sources.nodes.isEmpty { report.unresolved.append("scrape_configs: no job could be converted, so nothing would be shipped") }
         clients(&file, &tree, mayLoseLabels: sources.mayRemoveLabels)
         tree.set("sources", sources.nodes)
         for var section in ["target_config", "tracing", "options", "global"].compactMap({ file.section($0) }) {

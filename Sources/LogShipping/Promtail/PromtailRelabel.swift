@@ -29,7 +29,7 @@ enum PromtailRelabel {
     }
 
     /// `${name}` is a variable to logship, unless it is escaped.
-    private static func escapingGroups(_ text: String, of regex: String) -> String {
+    static func escapingGroups(_ text: String, of regex: String) -> String {
         regex.split(separator: "<").dropFirst().reduce(text) { text, part in
             let reference = "${\(part.prefix { $0 != ">" })}"
             return text.contains("$" + reference) ? text : text.replacing(reference, with: "$" + reference)

@@ -8,6 +8,9 @@ struct PromtailSources {
         var tree: YAMLTree
         /// Applied after the job's.
         var rules: [Node] = []
+        /// Applied before them.
+        var firstRules: [Node] = []
+        var firstStages: [Node] = []
     }
 
     private(set) var nodes: [Node] = []
@@ -23,7 +26,9 @@ struct PromtailSources {
         "loki_push_api", "windows_events", "gcplog", "azure_event_hubs", "kafka", "gelf", "cloudflare", "heroku_drain",
     ]
 
-    init(positions: String) { self.positions = positions }
+    private let hasOneJob: Bool
+
+    init(positions: String, hasOneJob: Bool) { (self.positions, self.hasOneJob) = (positions, hasOneJob) }
 
     mutating func add(_ job: PromtailSection, _ report: inout ConversionReport) {
         var (job, own) = (job, ConversionReport())
@@ -48,8 +53,8 @@ struct PromtailSources {
             names.insert(unique)
             var tree = YAMLTree([("name", unique)])
             tree.append(source.tree)
-            tree.set("relabel_configs", rules + source.rules)
-            tree.set("stages", stages + lastStages)
+            tree.set("relabel_configs", source.firstRules + rules + source.rules)
+            tree.set("stages", source.firstStages + stages + lastStages)
             nodes.append(tree.node)
         }
         if !rules.isEmpty || stages.contains(where: Self.removesLabels) { mayRemoveLabels = true }
@@ -61,8 +66,10 @@ struct PromtailSources {
     }
 
     private func sources(of job: inout PromtailSection, _ rules: [Node], _ report: inout ConversionReport) -> [Source] {
-        var files = YAMLTree([("positions_from", positions)])
-        if let name = job.text("encoding"), TextEncoding(name) != .utf8 { files.set("encoding", name.lowercased()) }
+        var files = YAMLTree([("positions_from", positions), ("hidden_files", "true")])
+        if let name = job.text("encoding"), TextEncoding(name) != .utf8, name.lowercased() != "utf-16" {
+            files.set("encoding", name.lowercased())
+        }
         if var decompression = job.section("decompression") {
             // Compression is always detected.
             _ = (decompression.node("enabled"), decompression.node("initial_delay"))
@@ -78,9 +85,24 @@ struct PromtailSources {
             report.block(rest: config)
             sources.append(Source(tree: tree, rules: [Self.hostRule]))
         }
-        sources += job.sections("kubernetes_sd_configs").map { Source(tree: Self.kubernetes($0, rules, files, &report)) }
+        for config in job.sections("kubernetes_sd_configs") {
+            let tree = Self.kubernetes(config, files, &report)
+            if Self.sets("__path__", rules) {
+                // A pod for which no rule sets a path is not shipped.
+                sources.append(Source(tree: tree, firstRules: [YAMLTree([("target_label", "__path__"), ("replacement", "")]).node]))
+            } else if hasOneJob {
+                report.notes.append(
+                    "\(config.path): no rule sets `__path__`, so Promtail ships nothing at all; logship uses the kubelet's path")
+                sources.append(Source(tree: tree))
+            } else {
+                report.notes.append("\(config.path): no rule sets `__path__`, so Promtail ships nothing either")
+            }
+        }
         sources += job.sections("docker_sd_configs").map { Source(tree: docker($0, &report)) }
-        if let syslog = job.section("syslog") { sources.append(Source(tree: Self.syslog(syslog, &report))) }
+        if let syslog = job.section("syslog") {
+            let dropEmpty = YAMLTree.stage("drop", YAMLTree([("expression", "^$"), ("drop_counter_reason", "empty")]).node)
+            sources.append(Source(tree: Self.syslog(syslog, &report), firstStages: [dropEmpty]))
+        }
         if let journal = job.section("journal") { sources.append(Source(tree: self.journal(journal, &report))) }
         return sources
     }
@@ -112,7 +134,7 @@ struct PromtailSources {
         return Source(tree: tree, rules: checksHost ? [Self.hostRule] : [])
     }
 
-    private static func kubernetes(_ config: PromtailSection, _ rules: [Node], _ files: YAMLTree, _ report: inout ConversionReport)
+    private static func kubernetes(_ config: PromtailSection, _ files: YAMLTree, _ report: inout ConversionReport)
         -> YAMLTree
     {
         var config = config
@@ -121,7 +143,6 @@ struct PromtailSources {
         ])
         tree.append(files)
         if config.text("role") != "pod" { report.unresolved.append("\(config.join("role")): only `pod` is supported") }
-        if !sets("__path__", rules) { report.notes.append("\(config.path): no rule sets `__path__`, so the kubelet's path is used") }
         config.move(["api_server": "api_server", "bearer_token_file": "bearer_token_file"], to: &tree)
         tree.set("tls", config.tls(&report))
         if var namespaces = config.section("namespaces") {

@@ -47,15 +47,19 @@ enum PromtailStages {
     }
 
     private static func settings(_ value: Node, of type: StageType, _ path: String, _ report: inout ConversionReport) -> Node {
-        if value.isNull { return ["labeldrop", "labelallow"].contains(type.name) ? YAMLTree.list([]) : YAMLTree().node }
+        if value.isNull && type.name != "docker" {
+            return ["labeldrop", "labelallow"].contains(type.name) ? YAMLTree.list([]) : YAMLTree().node
+        }
         // These hold the user's own names.
-        if type.rows.isEmpty && !["docker", "decolorize"].contains(type.name) || value.mapping == nil { return value }
+        if type.rows.isEmpty && type.name != "decolorize" || value.mapping == nil && !value.isNull { return value }
         var (section, tree) = (PromtailSection(value, path, ignoresCase: true), YAMLTree())
         for key in type.rows.map(\.name) {
             switch (type.name, key) {
             case ("match", "stages"):
                 tree.set(key, convert(section.list(key), section.join(key), &report))
                 tree.set(key, section.node(key))
+            case ("docker", _): tree.set(key, "\(key == "keep_line_feed")")
+            case ("template", "template"): tree.set(key, section.text(key).map { PromtailRelabel.escapingGroups($0, of: $0) })
             case ("pack", "ingest_timestamp"): tree.set(key, section.text(key) ?? "true")
             case ("replace", "replace"):
                 // `$1` is plain text to Promtail, and to logship in a template. As a group it would reveal what is masked.

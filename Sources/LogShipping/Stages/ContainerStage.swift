@@ -12,6 +12,8 @@ struct ContainerStage: Stage {
     }
 
     let format: LineFormat
+    var keepsAttributes = true
+    var keepsLineFeed = false
     private var partials: [Int: Partial] = [:]
     private var scratch: [UInt8] = []
     private(set) var joinedCount = 0
@@ -28,12 +30,17 @@ struct ContainerStage: Stage {
         })
     static let docker = StageType(
         "docker", "Parses Docker's JSON lines like `format: docker`, and extracts `output`, `stream` and `timestamp`.",
-        ContainerStage(.docker), [])
+        ContainerStage(.docker),
+        [
+            Setting("attrs", .flag, \.keepsAttributes, "The labels and variables of `--log-opt` become metadata."),
+            Setting(
+                "keep_line_feed", .flag, \.keepsLineFeed, "Later stages see the message's line feed, as in Promtail. It is never sent."),
+        ])
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
         let before = partials.isEmpty ? nil : partials.removeValue(forKey: record.slot)
         var lines = before?.lines ?? ContainerLines(lineBytesMax: context.lineBytesMax, isStage: true)
-        let joined = lines.joinedCount
+        let (joined, metadata) = (lines.joinedCount, keepsAttributes ? nil : record.metadata)
         swap(&scratch, &record.line)
         record.line.removeAll(keepingCapacity: true)
         let outcome = scratch.withUnsafeBytes { format == .cri ? lines.cri($0, into: &record) : lines.docker($0, into: &record) }
@@ -45,7 +52,13 @@ struct ContainerStage: Stage {
         if let before, lines.heldStart != nil {
             partials[record.slot] = Partial(lines: lines, touchedAt: before.touchedAt, record: before.record)
         }
-        if outcome == .record { extractLine(&record) }
+        guard outcome == .record else { return .keep }
+        if let metadata { record.metadata = metadata }
+        if keepsLineFeed {
+            record.line.append(0x0A)
+            record.hasLineFeed = true
+        }
+        extractLine(&record)
         return .keep
     }
 

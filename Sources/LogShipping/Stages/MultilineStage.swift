@@ -51,7 +51,7 @@ struct MultilineStage: Stage {
             record = before.record
             return .keep
         }
-        blocks[key]!.record.line.append(0x0A)
+        if !record.hasLineFeed || blocks[key]!.record.line.last != 0x0A { blocks[key]!.record.line.append(0x0A) }
         blocks[key]!.record.line.append(contentsOf: record.line)
         blocks[key]!.record.end = record.end
         blocks[key]!.lines += 1

@@ -18,6 +18,15 @@ struct RelabelConfigs: Sendable {
         return [rules] + (builtin.map { [Setting("builtin_labels", .flag, \.hasBuiltinLabels, "Adds \($0).")] } ?? [])
     }
 
+    /// Whether a rule reads or maps a label, which is then worth its cost.
+    func uses(_ name: String) -> Bool {
+        rules.contains { rule in
+            var probe = Record()
+            probe.labels.append(name, "1")
+            return rule.sourceLabels.contains(name) || rule.action == .labelmap && rule.apply(to: &probe) && probe.labels.count > 1
+        }
+    }
+
     /// Returns all resulting labels, or nil if a rule drops them.
     func apply(to labels: Fields) -> Fields? {
         var record = Record()

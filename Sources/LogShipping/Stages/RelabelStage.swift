@@ -9,6 +9,13 @@ struct RelabelStage: Stage {
     // Released configurations rely on `$1_total` being the first group and `_total`.
     var rule = Relabeling(unknownNames: .literal)
 
+    /// Consecutive lines mostly have the same labels and source values. `after` is nil if the rule dropped the line.
+    private var last: (before: Fields, source: [UInt8], after: Fields?)?
+    private var source: [UInt8] = []
+
+    init() {}
+    private init(rule: Relabeling) { self.rule = rule }
+
     static let type = StageType("relabel", "A rule of Prometheus' `relabel_configs`.", RelabelStage(), settings, check: check)
 
     /// Reads an element of `relabel_configs`.
@@ -40,7 +47,19 @@ struct RelabelStage: Stage {
     }
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
-        rule.apply(to: &record) ? .keep : .drop(reason: DropReason.relabel.rawValue)
+        source.removeAll(keepingCapacity: true)
+        for name in rule.sourceLabels {
+            record.appendSourceValue(of: name, to: &source)
+            source += rule.separator.utf8
+        }
+        let isComparison = rule.action == .keepequal || rule.action == .dropequal
+        if isComparison || last?.source != source || last?.before != record.labels {
+            let before = record.labels
+            last = (before, source, rule.apply(to: &record) ? record.labels : nil)
+        }
+        guard let labels = last?.after else { return .drop(reason: DropReason.relabel.rawValue) }
+        record.labels = labels
+        return .keep
     }
 }
 
@@ -49,7 +68,9 @@ extension Record: Relabelable {
 
     public func labelValue(of name: String) -> [UInt8] { labels.valueBytes(of: name).map(Array.init) ?? [] }
 
-    public func appendSourceValue(of name: String, to output: inout [UInt8]) { output += StageText.value(name, self) ?? [] }
+    public func appendSourceValue(of name: String, to output: inout [UInt8]) {
+        if let value = extracted.valueBytes(of: name) ?? labels.valueBytes(of: name) ?? metadata.valueBytes(of: name) { output += value }
+    }
 
     public mutating func setLabel(_ name: String, to value: [UInt8]) {
         if value.isEmpty { labels.remove(name) } else if LabelName.isValid(name) { labels.set(name, value) }

@@ -24,9 +24,7 @@ struct LambdaCommand: ParsableCommand {
         let config: ShipConfig
         if let bytes = ConfigFile.bytes(named ?? "\(variable("LAMBDA_TASK_ROOT") ?? ".")/logship.yaml") {
             config = try reader.read(bytes)
-            for name in ["RELABEL_CONFIGS", "LOKI_STAGE_CONFIGS", "DROP_LABELS"] where variable(name) != nil {
-                StandardError.say("\(name) has no effect, because the function has a configuration file")
-            }
+            for note in try LambdaEnvironment.unused(variable, by: bytes) { StandardError.say(note) }
         } else if let named {
             throw CommandFailure("cannot read LOGSHIP_CONFIG \(named): \(String(cString: strerror(errno)))")
         } else {

@@ -85,7 +85,7 @@ import Testing
         ("limits: {max_global_streams_per_user: -1}\n", "s.yaml:1:39: limits.max_global_streams_per_user must be at least 0, not `-1`"),
         ("server: {listen: nowhere}\n", "s.yaml:1:18: server.listen wants an address such as 127.0.0.1:3100, not `nowhere`"),
         ("- a\n- b\n", "s.yaml:1:1: the file must hold keys and values, such as `auth_enabled: true`"),
-        ("auth_enabled: true\nauth_enabled: false\n", "s.yaml:1:1: duplicate key `auth_enabled`"),
+        ("auth_enabled: true\nauth_enabled: false\n", "s.yaml:1:1: duplicate key `auth_enabled` in the mapping that begins here"),
     ])
     func `what is wrong is named with its place`(yaml: String, message: String) {
         #expect {

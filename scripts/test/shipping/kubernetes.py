@@ -105,10 +105,17 @@ class KubernetesTests(ShippingTest):
                          "relabel_configs": [{"action": "labelmap", "regex": "__meta_kubernetes_pod_label_(.+)"}]} | settings])
         self.start_agent()
 
-    def create(self, name, node=None, **metadata):
+    def convert_rules(self, rules):
+        discovery = {"role": "pod", "api_server": self.cluster.url, "bearer_token_file": str(self.token),
+                     "tls_config": {"ca_file": str(self.cluster.directory / "cert.pem")}}
+        job = {"job_name": "pods", "pipeline_stages": [{"cri": {}}], "kubernetes_sd_configs": [discovery], "relabel_configs": rules}
+        self.convert(f"  - {json.dumps(job)}", {"/var/log/pods": self.pods})
+        self.start_agent(HOSTNAME=self.node)
+
+    def create(self, name, **metadata):
         """Returns the pod's log directory."""
         ports = [{"containerPort": 80}, {"containerPort": 443}]
-        spec = {"nodeName": node or self.node, "containers": [{"name": "app", "image": "app", "ports": ports}],
+        spec = {"nodeName": self.node, "containers": [{"name": "app", "image": "app", "ports": ports}],
                 "initContainers": [{"name": "init", "image": "init"}]}
         pod = json.loads(self.cluster.call("POST", "/api/v1/namespaces/shop/pods", {"metadata": {"name": name} | metadata, "spec": spec}))
         return self.pods / f"shop_{name}_{metadata.get('annotations', {}).get('kubernetes.io/config.hash', pod['metadata']['uid'])}"
@@ -128,11 +135,7 @@ class KubernetesTests(ShippingTest):
         self.log(web, "initializing", "init")
         self.log(self.create("cart-5d4f8c7b9a-x", ownerReferences=[owner]), "owned")
         self.log(self.create("etcd-1", annotations={"kubernetes.io/config.hash": "0123abcd"}), "static")
-        discovery = {"role": "pod", "api_server": self.cluster.url, "bearer_token_file": str(self.token),
-                     "tls_config": {"ca_file": str(self.cluster.directory / "cert.pem")}}
-        job = {"job_name": "pods", "pipeline_stages": [{"cri": {}}], "kubernetes_sd_configs": [discovery], "relabel_configs": CHART_RULES}
-        self.convert(f"  - {json.dumps(job)}", {"/var/log/pods": self.pods})
-        self.start_agent(HOSTNAME=self.node)
+        self.convert_rules(CHART_RULES)
         labels = self.expect_lines(["labeled", "initializing", "owned", "static"])
         self.assertEqual(labels["labeled"], {
             "app": "web", "instance": "blue", "job": "shop/web", "namespace": "shop", "pod": "web-1", "container": "app",
@@ -153,6 +156,34 @@ class KubernetesTests(ShippingTest):
         self.log(steady, "after")
         labels = self.expect_lines(["before", "brief", "after"])
         self.assertEqual({line: each["track"] for line, each in labels.items()}, {"before": "canary", "brief": "batch", "after": "stable"})
+
+    def test_a_log_that_exists_only_briefly_is_shipped(self):
+        self.follow(rescan="1m")
+        for number in range(5):
+            directory = self.create(f"brief-{number}")
+            self.log(directory, f"line {number}")
+            time.sleep(0.5)
+            shutil.rmtree(directory)
+        self.expect_lines([f"line {number}" for number in range(5)])
+
+    def test_a_pod_that_leaves_the_selector_is_no_longer_shipped(self):
+        leaving, deleted = self.create("leaving", labels={"logs": "on"}), self.create("deleted", labels={"logs": "on"})
+        self.log(leaving, "selected")
+        self.follow(label_selector="logs=on")
+        self.expect_lines(["selected"])
+        self.cluster.call("PATCH", "/api/v1/namespaces/shop/pods/leaving", {"metadata": {"labels": {"logs": "off"}}})
+        self.delete("deleted")
+        self.until(lambda: '_discovered_targets{source="kubernetes"} 2' in self.metrics(), "the pod has left")
+        self.log(leaving, "no longer")
+        self.log(deleted, "last words")
+        self.expect_lines(["selected", "last words"])
+
+    def test_a_pod_for_which_no_rule_sets_a_path_is_not_shipped(self):
+        self.log(self.create("out"), "not opted in")
+        self.log(self.create("in", labels={"logs": "on"}), "opted in")
+        self.convert_rules([{"source_labels": ["__meta_kubernetes_pod_label_logs", "__meta_kubernetes_pod_uid"], "regex": "on;(.*)",
+                             "replacement": "/var/log/pods/*$1/*/*.log", "target_label": "__path__"}])
+        self.expect_lines(["opted in"])
 
     def test_an_outage_of_the_api_with_a_restart_a_new_token_and_an_expired_watch(self):
         known = self.create("known", labels={"team": "a"})

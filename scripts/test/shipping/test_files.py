@@ -8,7 +8,8 @@ from random import Random
 
 from shipping.harness import ShippingTest
 
-STYLES = ["rename", "compress", "dated", "copytruncate", "copytruncate-compress", "kubelet", "olddir", "infix"]
+STYLES = ["rename", "compress", "dated", "copytruncate", "copytruncate-compress", "kubelet", "olddir", "infix", "lumberjack",
+          "logback", "renamecopy"]
 
 
 class Writer:
@@ -37,20 +38,28 @@ class Writer:
 
     def rotate(self):
         self.rotations += 1
-        if self.style in ("dated", "kubelet", "infix"):
-            names = {"dated": "app.log-202601{:02}", "kubelet": "app.log.20260101-1000{:02}", "infix": "app-2026-01-{:02}.log"}
+        names = {"dated": "app.log-202601{:02}", "kubelet": "app.log.20260101-1000{:02}", "infix": "app-2026-01-{:02}.log",
+                 "lumberjack": "app-2026-01-01T10-00-{:02}.123.log", "logback": "app.2026-01-01.{}.log"}
+        if self.style in names:
             previous = self.path.with_name(names[self.style].format(self.rotations - 1))
             if self.style == "kubelet" and previous.exists():
                 self.compress(previous, keeps_time=False)
-            self.path.rename(self.path.with_name(names[self.style].format(self.rotations)))
+            rotated = self.path.rename(self.path.with_name(names[self.style].format(self.rotations)))
+            if self.style in ("lumberjack", "logback"):
+                self.path.touch()
+                self.compress(rotated, keeps_time=False)
         else:
-            directory = self.path.parent / "old" if self.style == "olddir" else self.path.parent
+            directory = self.path.parent / "old" if self.style in ("olddir", "renamecopy") else self.path.parent
             suffix = ".gz" if self.style.endswith("compress") else ""
             for number in range(self.rotations - 1, 0, -1):
                 (directory / f"app.log.{number}{suffix}").rename(directory / f"app.log.{number + 1}{suffix}")
             if self.style.startswith("copytruncate"):
                 shutil.copyfile(self.path, directory / "app.log.1")
                 os.truncate(self.path, 0)
+            elif self.style == "renamecopy":
+                temporary = self.path.rename(self.path.with_name("renamed.tmp"))
+                shutil.copyfile(temporary, directory / "app.log.1")
+                temporary.unlink()
             else:
                 self.path.rename(directory / "app.log.1")
             if suffix:
@@ -66,8 +75,8 @@ class FileTests(ShippingTest):
     def run_seed(self, seed):
         chance = Random(seed)
         writers = [Writer(self.directory / "logs", style, chance) for style in STYLES]
-        # With a wide glob the rotated files are found directly, except in `old` and with a date in the middle.
-        self.follow(chance.choice(["logs/*/app.log", "logs/*/app.log", "logs/*/app.log*"]))
+        # The wide globs match some of the rotated files.
+        self.follow(chance.choice(["logs/*/app.log", "logs/*/*.log", "logs/*/app.log*"]))
         self.start_agent()
         for writer in writers:
             writer.write()
@@ -138,6 +147,20 @@ class FileTests(ShippingTest):
         time.sleep(1.5)
         self.expect_lines(lines)
 
+    def test_excluded_files_and_copies_made_by_hand_are_not_shipped(self):
+        for name in ["app.log", "audit.log"]:
+            (self.directory / name).write_text(f"{name}\n")
+        self.follow("a*.log", exclude=["audit.log"])
+        self.start_agent()
+        self.expect_lines(["app.log"])
+        time.sleep(1.1)
+        (self.directory / "audit.1.log.gz").write_bytes(gzip.compress(b"rotated, but excluded\n"))
+        (self.directory / "app.log.gz").write_bytes(gzip.compress(b"app.log\n"))
+        for name in ["app.log.bak", "absent.log.1"]:
+            (self.directory / name).write_text("written by hand\n")
+        time.sleep(1.5)
+        self.expect_lines(["app.log"])
+
     def test_binary_files_are_named_and_carriage_returns_end_lines(self):
         (self.directory / "flows.txt").write_bytes(b"PAR1" + Random(1).randbytes(5000))
         (self.directory / "old.txt").write_bytes(b"one\rtwo\rthree\r")
@@ -145,6 +168,20 @@ class FileTests(ShippingTest):
         self.start_agent()
         self.expect_lines(["one", "two", "three"])
         self.assertIn("flows.txt: cannot read Parquet", self.said())
+        self.assertEqual(+self.records(), {"read": 4, "delivered": 3, "rejected": 1})
+
+    def test_carriage_returns_end_lines_while_the_file_is_written(self):
+        self.follow("*.txt", partial_line_wait="1s")
+        self.start_agent()
+        lines = []
+
+        def write():
+            lines.append(f"line {len(lines)}")
+            with (self.directory / "old.txt").open("a") as file:
+                file.write(lines[-1] + "\r")
+            return self.entries()
+        self.until(write, "lines arrive without a pause", 20)
+        self.expect_lines(lines)
 
 
 for _seed in range(int(os.environ.get("SEED", "1")), int(os.environ.get("SEED", "1")) + int(os.environ.get("ROUNDS", "3"))):

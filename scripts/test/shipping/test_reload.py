@@ -62,6 +62,21 @@ class ReloadTests(ShippingTest):
     def test_a_source_that_waits_for_its_buffer_loses_nothing(self):
         self.blocked_reload({"buffer": {"bytes": "1KiB"}})
 
+    def test_a_buffer_with_batches_is_not_left_behind(self):
+        self.outage, sources = "down", [{"type": "stdin", "labels": {"job": "in"}}]
+        self.configure(sources, {"buffer": {}}, shutdown_timeout="300ms")
+        self.start_agent()
+        self.agent.stdin.write(b"buffered\n")
+        self.agent.stdin.flush()
+        self.until(lambda: list(self.directory.glob("state/buffer-main/*.batch")), "the line is buffered")
+        self.configure(sources, {"name": "new", "buffer": {}})
+        self.reload()
+        self.assertIn("has undelivered batches", self.said())
+        self.configure(sources, {"name": "new", "buffer": {"dir": str(self.directory / "state/buffer-main")}})
+        self.reload()
+        self.outage = None
+        self.expect_lines(["buffered"])
+
     def test_a_second_agent_cannot_use_the_state_directory(self):
         self.configure([{"type": "stdin"}])
         self.start_agent()

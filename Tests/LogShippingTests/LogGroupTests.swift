@@ -66,7 +66,10 @@ extension ObjectTests {
     @Suite struct LogGroupTests {
         let folder = TemporaryFolder()
         let server = PushReceiver()
-        let now = WallClock.system.now() / 1_000_000
+        let now = Self.pastClock.now() / 1_000_000
+
+        /// Ten minutes ago: after a restart with the system's clock, the passes that find late events are due.
+        private static let pastClock = WallClock { WallClock.system.now() - 600_000_000_000 }
 
         /// A log group of its own with one stream.
         private func group(_ name: String) throws -> MotoServer {
@@ -95,7 +98,7 @@ extension ObjectTests {
             let moto = try group("/polled/a")
             // A page of moto has 10,000.
             for part in 0..<2 { try put(moto, "/polled/a", (0..<6000).map { (now - 60_000 + $0, "event \(part * 6000 + Int($0))") }) }
-            let first = try RunningAgent(config(moto.endpoint, "/polled/*"))
+            let first = try RunningAgent(config(moto.endpoint, "/polled/*"), clock: Self.pastClock)
             #expect(server.wait(seconds: 60) { $0.count == 12_000 })
             try put(moto, "/polled/a", [(now - 120_000, "late"), (now, "equal"), (now, "equal")])
             #expect(server.wait { $0.count >= 12_002 })
@@ -119,9 +122,9 @@ extension ObjectTests {
             mkdir("\(folder.path)/state", 0o700)
             let group = #"{"settled":\#(now - 60_000),"newest":\#(now),"seen":{"\#(stored.identifier)":\#(stored.ingested)}}"#
             folder.write("state/cloudwatch.groups.json", #"{"version":1,"groups":{"/released/a":\#(group)}}"#)
-            for line in ["second", "third"] {
+            for (line, clock) in [("second", Self.pastClock), ("third", .system)] {
                 try put(moto, "/released/a", [(now, line)])
-                let run = try RunningAgent(config(moto.endpoint, "/released/a"))
+                let run = try RunningAgent(config(moto.endpoint, "/released/a"), clock: clock)
                 #expect(server.wait { $0.last?.text == line })
                 run.stop()
             }
@@ -130,7 +133,7 @@ extension ObjectTests {
 
         @Test func `a group that meets a limit, or is not there, holds back no other`() throws {
             let moto = try group("/limited/a")
-            try put(moto, "/limited/a", [(now, "one")])
+            try put(moto, "/limited/a", [(WallClock.system.now() / 1_000_000, "one")])
             let proxy = FaultProxy(upstream: moto.port) { $0.number < 3 ? .refuse(status: 400, code: "ThrottlingException") : .none }
             let run = try RunningAgent(config(proxy.endpoint, "/no/such/group, /limited/a"))
             #expect(server.wait(seconds: 30) { $0.count == 1 })

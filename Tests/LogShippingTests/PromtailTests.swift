@@ -150,14 +150,14 @@ import Testing
             scrape_configs:
               - job_name: a
                 syslog: {listen_address: "127.0.0.1:0", label_structured_data: True}
-                relabel_configs: [{action: labelmap, regex: '__syslog_(?:message|connection)_(.+)'}]
+                relabel_configs: [{action: labelmap, regex: '__syslog_(?:message_|connection_ip_)(.+)'}]
             """)
         let run = try RunningAgent(converter.yaml.replacing("/var/lib/logship", with: folder.path))
         let port = try #require(run.listener.said.compactMap { UInt16($0.split(separator: " ").last ?? "") }.first)
         #expect(SyslogSender.send("<110>1 - router dhcp 7 M1 [net@1 if=\"a\"] hello\n", port: port) && server.wait { $0.count == 1 })
         run.stop()
         #expect(
-            server.stored[0].labels == #"{app_name="dhcp", facility="security", hostname="router", ip_address="127.0.0.1", msg_id="M1", "#
+            server.stored[0].labels == #"{address="127.0.0.1", app_name="dhcp", facility="security", hostname="router", msg_id="M1", "#
                 + #"proc_id="7", sd_net_1_if="a", severity="informational"}"#)
     }
 

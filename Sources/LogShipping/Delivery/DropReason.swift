@@ -22,6 +22,8 @@ public enum DropReason: String, CaseIterable, Sendable {
     case controlMessage = "control_message"
     /// A notification that announces no new object with content.
     case otherEvent = "other_event"
+    /// An object that is not read; `logship_skipped_objects_total` has the reason.
+    case skippedObject = "skipped_object"
     /// Not delivered before a reload; the source reads it again.
     case reread
     /// A reload removed the target; the first target gets it instead.

@@ -29,7 +29,9 @@ final class ObjectFetcher {
         case .read:
             metrics.add("logship_objects_total", labels)
             metrics.add("logship_object_bytes_total", labels, Int(reader.lines.counts.bytes))
-        case .skipped(let reason): metrics.add("logship_skipped_objects_total", [("reason", reason.rawValue)] + labels)
+        case .skipped(let reason):
+            metrics.add("logship_skipped_objects_total", [("reason", reason.rawValue)] + labels)
+            reader.lines.flow.ignore(events: 1, reason: .skippedObject)
         case .failed(let reason):
             metrics.add("logship_failed_objects_total", labels)
             world.say("source \(name): s3://\(reference.bucket)/\(reference.key): \(reason)")

@@ -110,11 +110,11 @@ struct SourceFlow {
         take(configs.apply(to: &record) ? outcome : .dropped(reason: DropReason.relabel.rawValue), &record, as: format)
     }
 
-    /// Counts notifications that announce no object.
-    mutating func ignore(events count: Int) {
+    /// Counts notifications that lead to no lines.
+    mutating func ignore(events count: Int, reason: DropReason = .otherEvent) {
         if count == 0 { return }
         counts.read += count
-        counts.dropped[DropReason.otherEvent.rawValue, default: 0] += count
+        counts.dropped[reason.rawValue, default: 0] += count
     }
 
     /// Counts a record that cannot be decoded.

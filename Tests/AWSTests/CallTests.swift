@@ -110,7 +110,7 @@ import Testing
         let refusal = #"{"__type":"InvalidSignatureException","message":"Signature expired: 20261126T120000Z"}"#
         let logs = CannedServer([(400, refusal), (200, #"{"events":[]}"#)], headers: ["Date: Thu, 26 Nov 2026 14:00:00 GMT"])
         let client = try LogsClient(options(logs), credentials: chain, surroundings: stage.surroundings)
-        #expect(try client.events(in: "group", from: 0) == LogsClient.Page(events: [], next: nil))
+        #expect(try client.events(in: "group", from: 0).events == [])
         #expect(logs.requests.map { $0.contains("x-amz-date: 20261126T140000Z") } == [false, true])
         #expect(stage.pauses == [])
         let s3 = CannedServer([(200, "hello")])

@@ -54,7 +54,7 @@ extension EndToEnd {
                 .replacingOccurrences(of: "type: sqs\n", with: "type: sqs\n    \(aws)\n")
             return try ChildProcess(
                 Programs.logship, ["run", "--config", folder.write("logship-here.yaml", configuration)],
-                environment: ["AWS_ACCESS_KEY_ID": call[0], "AWS_SECRET_ACCESS_KEY": call[1], "AWS_DEFAULT_REGION": call[2]],
+                environment: ["AWS_ACCESS_KEY_ID": call[0], "AWS_SECRET_ACCESS_KEY": call[1], "AWS_REGION": call[2]],
                 output: "\(folder.path)/logship.out", error: "\(folder.path)/logship.err")
         }
 

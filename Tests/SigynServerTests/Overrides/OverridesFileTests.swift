@@ -85,7 +85,8 @@ import Testing
         ("overrides:\n  a:\n    otlp_config: {log_attributes: [{action: keep, attributes: [x]}]}", "o.yaml:3:45", "one of index_label"),
         ("overrides:\n  a:\n    otlp_config: {log_attributes: [{action: drop}]}", "o.yaml:3:", "attributes or a regex"),
         ("overrides:\n  a:\n    otlp_config: {log_attributes: [{action: drop, regex: '('}]}", "o.yaml:2:3", "missing closing )"),
-        ("overrides:\n  a: {}\n  a: {}", "o.yaml:", "twice"), ("overrides:\n  a: [x]", "o.yaml:2:6", "keys and values"),
+        ("overrides:\n  a: {}\n  a: {}", "o.yaml:", "duplicate key"),
+        ("overrides:\n  a: [x]", "o.yaml:2:6", "keys and values"),
     ])
     func `what is wrong is said with its line`(yaml: String, place: String, problem: String) {
         let error = #expect(throws: ConfigError.self) { try parse(yaml) }

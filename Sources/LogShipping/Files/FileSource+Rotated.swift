@@ -41,7 +41,8 @@ extension FileSource {
             guard stat(folder, &info) == 0 else { continue }
             let state = (modified: info.modified, lookouts: Set(lookouts))
             if let before = examined[folder], before == state { continue }
-            let isDecided = open(candidates(in: folder, lookouts, matched))
+            guard let names = names(in: folder) else { continue }
+            let isDecided = open(candidates(names, in: folder, lookouts, matched))
             // A change within the same tick of the file system's clock would go unnoticed.
             examined[folder] = isDecided && now - info.modified > 2 * Timestamp.nanosecondsPerSecond ? state : nil
         }
@@ -73,9 +74,7 @@ extension FileSource {
     }
 
     /// The oldest come first, and a file before its compressed copy.
-    private func candidates(in folder: String, _ lookouts: [Lookout], _ matched: Set<FileNode>) -> [Candidate] {
-        let names: [String]
-        do { names = try FolderNames.list(folder) } catch { return [] }
+    private func candidates(_ names: [String], in folder: String, _ lookouts: [Lookout], _ matched: Set<FileNode>) -> [Candidate] {
         var found: [Candidate] = []
         for name in names {
             guard let origin = origin(of: name, lookouts) else { continue }
@@ -126,9 +125,7 @@ extension FileSource {
         for candidate in candidates {
             guard let labels = target(of: candidate.name)?.labels else { continue }
             if files.contains(where: { !$0.isClosed && $0.identity.isSameInode(candidate.info) }) { continue }
-            let view: FileView
-            do throws(FileFailure) { view = try FileView(candidate.path) } catch {
-                if error.code != ENOENT { report(candidate.path, "cannot be opened: \(error.text)") }
+            guard let view = view(at: candidate.path) else {
                 isDecided = false
                 continue
             }

@@ -61,9 +61,7 @@ extension FileSource {
         var closed: KnownFiles?
         for (path, info, labels) in new where !flow.isOver && !isTooOld(info) {
             if finished[FileNode(info)] == info.changed { continue }
-            do throws(FileFailure) { self.open(try FileView(path), path, labels, &closed) } catch {
-                if error.code != ENOENT { report(path, "cannot be opened: \(error.text)") }
-            }
+            if let view = view(at: path) { self.open(view, path, labels, &closed) }
         }
         releasePinned()
         openRotated(lookouts, matched: matched)
@@ -85,11 +83,31 @@ extension FileSource {
 
     func isExcluded(_ path: String) -> Bool { options.exclude.flatMap(Glob.alternatives).contains { Glob.matches(path, $0) } }
 
-    private func pin(_ path: String, _ target: FileTarget) {
+    /// Opens a file, or duplicates the descriptor of an open one. Reports why it cannot, unless the file is gone.
+    func view(at path: String, descriptor: Int32? = nil) -> FileView? {
         do throws(FileFailure) {
-            let view = try FileView(path)
-            pinned[FileNode(view.info)] = (view, path, target.identifier)
-        } catch { if error.code != ENOENT { report(path, "cannot be opened: \(error.text)") } }
+            return if let descriptor { try FileView(descriptor: dup(descriptor)) } else { try FileView(path) }
+        } catch {
+            if error.code != ENOENT { report(path, "cannot be opened: \(error.text)") }
+            return nil
+        }
+    }
+
+    /// Nil: the folder cannot be read, which is reported.
+    ///
+    /// - Parameter isGuess: the folder may be another program's, so that a missing permission is normal.
+    func names(in folder: String, isGuess: Bool = false) -> [String]? {
+        do throws(FileFailure) { return try FolderNames.list(folder) } catch {
+            if error.code == ENOENT || error.code == ENOTDIR || isGuess && error.code == EACCES { return [] }
+            report(folder, "cannot be read: \(error.text)")
+            return nil
+        }
+    }
+
+    private var nearby: Nearby { Nearby { [self] in names(in: $0, isGuess: true) ?? [] } }
+
+    private func pin(_ path: String, _ target: FileTarget) {
+        if let view = view(at: path) { pinned[FileNode(view.info)] = (view, path, target.identifier) }
     }
 
     /// Reads the pinned files that were removed while they waited. A scan finds the others.
@@ -97,9 +115,10 @@ extension FileSource {
         for (node, file) in pinned {
             let target = targets.first { $0.identifier == file.target }
             if target != nil && target?.labels == nil { continue }
+            // Its descriptor may be all that is left of it, so it stays pinned until the next scan.
+            guard let view = view(at: file.path, descriptor: file.view.descriptor) else { continue }
             pinned[node] = nil
-            guard let labels = target?.labels, let view = try? FileView(descriptor: dup(file.view.descriptor)), view.info.st_nlink == 0
-            else { continue }
+            guard let labels = target?.labels, view.info.st_nlink == 0 else { continue }
             var closed: KnownFiles?
             open(view, file.path, labels, &closed)
             hasNewNames = true
@@ -174,7 +193,7 @@ extension FileSource {
     /// with one text are different files otherwise.
     private func isCopy(_ view: FileView, at path: String, of entry: Positions.Entry) -> Bool {
         guard entry.identity.headCount > 0, entry.offset > 0 || !entry.marks.marks.isEmpty else { return false }
-        let original = try? FileView(entry.path)
+        let original = self.view(at: entry.path)
         let isThere = original.map { entry.identity.isSameInode($0.info) } ?? false
         if isThere, let original { return !original.holds(entry.identity, entry.tail) }
         if view.isPacked { return entry.packedBytes == nil }
@@ -278,7 +297,7 @@ extension FileSource {
         // There may be further copies.
         rotationSeenAt[file.name] = now
         hasNewNames = true
-        guard let view = try? FileView(descriptor: dup(file.descriptor)) else { return }
+        guard let view = view(at: file.path, descriptor: file.descriptor) else { return }
         append(view, file.path, file.name, file.targetLabels, Reached(position: 0), TimeMarks()).rotatedAt = file.rotatedAt
     }
 
@@ -299,7 +318,7 @@ extension FileSource {
         var nodes: [String: [FileNode: String]] = [:]
         for entry in memory.known where !closed.isUsed(entry) && !entry.wasSkipped {
             guard let labels = labels[entry.name] else { continue }
-            let inPlace = (try? FileView(entry.path)).flatMap {
+            let inPlace = view(at: entry.path).flatMap {
                 entry.identity.isSameInode($0.info) && $0.holds(entry.identity, entry.tail) ? (entry.path, $0) : nil
             }
             // The scan continues with it.
@@ -319,9 +338,9 @@ extension FileSource {
 
     /// Where a file is now that was renamed or moved nearby.
     private func moved(_ entry: Positions.Entry, _ nodes: inout [String: [FileNode: String]]) -> (String, FileView)? {
-        for folder in Nearby.folders(of: entry.path, besides: true) {
-            if nodes[folder] == nil { nodes[folder] = Nearby.nodes(in: folder) }
-            if let path = nodes[folder]?[entry.identity.node], let view = try? FileView(path), view.holds(entry.identity, entry.tail) {
+        for folder in nearby.folders(of: entry.path, besides: true) {
+            if nodes[folder] == nil { nodes[folder] = nearby.nodes(in: folder) }
+            if let path = nodes[folder]?[entry.identity.node], let view = view(at: path), view.holds(entry.identity, entry.tail) {
                 return (path, view)
             }
         }
@@ -337,11 +356,11 @@ extension FileSource {
     }
 
     func nearbyFile(namedAfter origin: String, near place: String, where isWanted: (String, FileView) -> Bool) -> (String, FileView)? {
-        for folder in Nearby.folders(of: place, besides: false) {
-            for name in (try? FolderNames.list(folder)) ?? []
+        for folder in nearby.folders(of: place, besides: false) {
+            for name in nearby.list(folder)
             where Rotation.areRelated(name, place) || Rotation.shape(name, from: Rotation.name(origin)) != nil {
                 let path = "\(folder)/\(name)"
-                guard path != place, let view = try? FileView(path), view.info.st_mode & S_IFMT == S_IFREG, isWanted(path, view) else {
+                guard path != place, let view = view(at: path), view.info.st_mode & S_IFMT == S_IFREG, isWanted(path, view) else {
                     continue
                 }
                 return (path, view)

@@ -1,23 +1,26 @@
 import Glibc
 
 /// Where rotation moves files: beside the old place, below it, or to a folder beside it.
-enum Nearby {
+struct Nearby {
     private static let foldersMax = 200
 
+    /// The names in a folder.
+    let list: (String) -> [String]
+
     /// - Parameter besides: also folders beside that of the file. Texts are only compared within its own: others may have the same names.
-    static func folders(of path: String, besides: Bool) -> [String] {
+    func folders(of path: String, besides: Bool) -> [String] {
         var folders: [String] = []
         // Kubernetes' paths are links: the file is renamed where it is.
-        for place in Set([path, realpath(path)]).sorted() {
+        for place in Set([path, Self.realpath(path)]).sorted() {
             let own = Rotation.folder(place)
             folders += [own] + below(own) + (besides ? below(Rotation.folder(own)) : [])
         }
         var seen: Set<String> = []
-        return Array(folders.filter { seen.insert($0).inserted }.prefix(foldersMax))
+        return Array(folders.filter { seen.insert($0).inserted }.prefix(Self.foldersMax))
     }
 
-    private static func below(_ folder: String) -> [String] {
-        ((try? FolderNames.list(folder)) ?? []).map { folder == "/" ? "/\($0)" : "\(folder)/\($0)" }.filter { path in
+    private func below(_ folder: String) -> [String] {
+        list(folder).map { folder == "/" ? "/\($0)" : "\(folder)/\($0)" }.filter { path in
             var info = stat()
             return lstat(path, &info) == 0 && info.st_mode & S_IFMT == S_IFDIR
         }
@@ -29,9 +32,9 @@ enum Nearby {
         return String(cString: real)
     }
 
-    static func nodes(in folder: String) -> [FileNode: String] {
+    func nodes(in folder: String) -> [FileNode: String] {
         var nodes: [FileNode: String] = [:]
-        for name in (try? FolderNames.list(folder)) ?? [] {
+        for name in list(folder) {
             var info = stat()
             if lstat("\(folder)/\(name)", &info) == 0, info.st_mode & S_IFMT == S_IFREG { nodes[FileNode(info)] = "\(folder)/\(name)" }
         }

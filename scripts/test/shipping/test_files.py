@@ -1,6 +1,7 @@
 """Every line that is on disk arrives exactly once, whatever happens to the files, the server and the agent."""
 import gzip
 import os
+import resource
 import shutil
 import signal
 import time
@@ -160,6 +161,25 @@ class FileTests(ShippingTest):
             (self.directory / name).write_text("written by hand\n")
         time.sleep(1.5)
         self.expect_lines(["app.log"])
+
+    def test_files_rotated_while_no_descriptor_is_free_are_reported_and_shipped_later(self):
+        writer = Writer(self.directory / "logs", "rename", Random(1))
+        self.follow("logs/rename/app.log")
+        self.start_agent()
+        writer.write()
+        self.expect_lines(writer.lines)
+        self.agent.send_signal(signal.SIGSTOP)
+        for _ in range(3):
+            writer.rotate()
+            writer.write()
+        # A directory that has not changed for two seconds is examined only once.
+        time.sleep(2.5)
+        limits = resource.prlimit(self.agent.pid, resource.RLIMIT_NOFILE)
+        resource.prlimit(self.agent.pid, resource.RLIMIT_NOFILE, (3, limits[1]))
+        self.agent.send_signal(signal.SIGCONT)
+        self.until(lambda: "rename: cannot be read" in self.said(), "the directory is reported")
+        resource.prlimit(self.agent.pid, resource.RLIMIT_NOFILE, limits)
+        self.expect_lines(writer.lines)
 
     def test_binary_files_are_named_and_carriage_returns_end_lines(self):
         (self.directory / "flows.txt").write_bytes(b"PAR1" + Random(1).randbytes(5000))

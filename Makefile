@@ -29,6 +29,7 @@ TO     := $(DESTDIR)$(PREFIX)
 MINUTES ?= 30
 SAMPLES ?= ../shared/samples
 FAULTS  ?= ../shared/faults
+INSIGHT ?= ../shared/bench/insight.py
 SHIPPING := env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m unittest
 SHIPPING_TESTS := shipping.test_files shipping.test_reload shipping.test_docker
 ACCIDENTS := scripts/setup/python -m accidents
@@ -152,7 +153,10 @@ else
 	  $(if $(LOKI),--loki-encoding $(LOKI_ENCODINGS)) $(if $(VLOGS),--vlogs-columns) $(if $(LOGHUB),--loghub $(LOGHUB)) $(ARGS)
 endif
 
-.PHONY: bench-shapes bench-remote
+.PHONY: bench-shapes bench-remote bench-insight
+bench-insight: server ## accuracy of patterns, and incidents that compare finds [INSIGHT=script SEED=1]
+	@$(TIMED) bench-insight scripts/setup/python $(INSIGHT) $(BINARIES) $(if $(SEED),--seed $(SEED))
+
 bench-shapes: server ## 13 shapes of logs with Grafana's queries, compared with peers [ONLY=wide,otlp MB=30 SEED=1 LOKI=program VLOGS=program]
 	@scripts/setup/system-packages bench
 	@$(TIMED) bench-shapes scripts/setup/python -m shapes $(BINARIES) --json $(or $(JSON),.work/bench-shapes.json) $(PEER_PROGRAMS) \

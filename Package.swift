@@ -165,7 +165,8 @@ let package = Package(
             name: "RulesTests", dependencies: ["LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "Rules", "TestSupport"],
             swiftSettings: house),
         .testTarget(
-            name: "LokiAPITests", dependencies: ["CShims", "Delivery", "LogModel", "LokiAPI", "TestSupport"], swiftSettings: house),
+            name: "LokiAPITests", dependencies: ["CShims", "Delivery", "LogModel", "LokiAPI", "TestSupport"], exclude: ["Fixtures"],
+            swiftSettings: house),
         .testTarget(name: "LogParsingTests", dependencies: ["CShims", "LogModel", "LogParsing", "TestSupport"], swiftSettings: house),
         .testTarget(
             name: "LogShippingTests",

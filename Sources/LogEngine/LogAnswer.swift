@@ -12,6 +12,8 @@ struct LogFindings {
         (self.entries, self.labelSets, self.reserved) = (entries, labelSets, reserved)
     }
 
+    init(_ sink: LogSink) { self.init(entries: sink.entries, labelSets: sink.labelSets, reserved: sink.reserved) }
+
     mutating func append(_ other: LogFindings) {
         let shift = labelSets.count
         for var entry in other.entries {
@@ -41,7 +43,14 @@ struct LogFindings {
         return exchange(&reserved, with: min(reserved, needed)) - reserved
     }
 
-    fileprivate func labels(_ index: Int) -> LogSink.LabelSet { labelSets[entries[index].labels] }
+    private func labels(_ index: Int) -> LogSink.LabelSet { labelSets[entries[index].labels] }
+
+    func line(_ index: Int) -> TailLine {
+        let (entry, labels) = (entries[index], labels(index))
+        var result = ResultEntry(time: entry.time, line: entry.line, structuredMetadata: labels.metadata, parsed: labels.parsed)
+        result.id = entry.id == 0 ? nil : entry.id
+        return TailLine(labels: labels.stream, entry: result)
+    }
 
     /// What an entry takes in an answer.
     func byteCount(_ index: Int) -> Int { LogSink.entryBytes + entries[index].line.count + labels(index).byteCount }
@@ -52,9 +61,8 @@ struct LogAnswer {
     private var entries: [Labels: [ResultEntry]] = [:]
 
     mutating func add(_ index: Int, of found: LogFindings) {
-        let (entry, labels) = (found.entries[index], found.labels(index))
-        entries[labels.stream, default: []].append(
-            ResultEntry(time: entry.time, line: entry.line, structuredMetadata: labels.metadata, parsed: labels.parsed))
+        let line = found.line(index)
+        entries[line.labels, default: []].append(line.entry)
     }
 
     /// In the order of their label text.

@@ -40,7 +40,7 @@ struct LogEvaluator {
     private var isForward: Bool { request.direction == .forward }
 
     /// The first `limit` entries of a time, in the order of the answer.
-    private func entries(in time: TimeRange, limit: Int) async throws(QueryError) -> LogFindings {
+    func entries(in time: TimeRange, limit: Int) async throws(QueryError) -> LogFindings {
         if context.distributor == nil { return try await entries(of: context.snapshot, in: time, limit: limit) }
         var all = LogFindings()
         for round in context.rounds(of: time, order: request.order, mayStopEarly: true) where all.entries.count < limit {
@@ -50,7 +50,8 @@ struct LogEvaluator {
                 found.append(part)
                 context.release(found.keepFirst(left, isForward: isForward))
             }
-            let kind = ShareTask.Kind.log(limit: left, isForward: isForward, categorizesLabels: request.categorizeLabels)
+            let kind = ShareTask.Kind.log(
+                limit: left, isForward: isForward, categorizesLabels: request.categorizeLabels, identifies: request.identifiesEntries)
             try await context.evaluate(
                 round, of: plan, isLight: plan.keepsAllRows, task: { context.task(kind, in: round) },
                 local: { snapshot async throws(QueryError) in take(try await entries(of: snapshot, in: round, limit: left)) },
@@ -77,33 +78,28 @@ struct LogEvaluator {
             // Which rows it will be is told by times alone: lines of no other are put together.
             do throws(StorageError) { try scan.time(ofRow: limit).map(bound.tighten) } catch { throw context.failure(error) }
         }
-        let (plan, context, categorizes) = (plan, context, request.categorizeLabels)
+        let (plan, context, categorizes, identifies) = (plan, context, request.categorizeLabels, request.identifiesEntries)
         let workers = try await context.forEachUnit(
             scan,
             make: { (isFirst) throws(QueryError) in
-                Worker(
-                    pipeline: RowPipeline(isFirst ? plan : try plan.recompiled()),
-                    sink: LogSink(limit: limit, bound: bound, categorizes: categorizes, context: context))
+                PipelineWorker(
+                    isFirst ? plan : try plan.recompiled(),
+                    state: LogSink(limit: limit, bound: bound, categorizes: categorizes, context: context))
             },
             body: { (worker, unit, batch) throws(QueryError) in
-                worker.sink.arrival = scan.units[unit].arrival
-                try worker.pipeline.run(batch, streams: scan.streams, into: &worker.sink)
+                worker.state.arrival = scan.units[unit].arrival
+                try worker.pipeline.run(batch, streams: scan.streams, into: &worker.state)
+                if identifies { worker.state.identifyEntries(of: batch, streams: scan.streams) }
             },
             isNeeded: { unit in bound.time.overlaps(first: scan.units[unit].first, last: scan.units[unit].last) },
             within: { pushesLimit ? bound.time : .all })
         var found = LogFindings()
         for worker in workers {
-            context.add(worker.pipeline, passed: worker.sink.passed)
-            found.append(LogFindings(entries: worker.sink.entries, labelSets: worker.sink.labelSets, reserved: worker.sink.reserved))
+            context.add(worker.pipeline, passed: worker.state.passed)
+            found.append(LogFindings(worker.state))
         }
         context.release(found.keepFirst(limit, isForward: isForward))
         return found
-    }
-
-    private struct Worker: @unchecked Sendable {
-        // Sendable: one task uses it, and hands it over when it is done.
-        var pipeline: RowPipeline
-        var sink: LogSink
     }
 }
 

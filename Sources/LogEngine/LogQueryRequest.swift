@@ -24,6 +24,8 @@ public struct LogQueryRequest: Sendable {
     public var categorizeLabels: Bool
     /// Evaluates row by row without prefilters and caches: slow, and the measure of what is right.
     public var plain: Bool
+    /// Sets ``ResultEntry/id``.
+    public var identifiesEntries = false
 
     /// Whether no more than `limit` entries are looked at: otherwise reading goes on behind them.
     public var endsAtLimit: Bool { interval <= 0 || LogThinning.isOneHour(time) }

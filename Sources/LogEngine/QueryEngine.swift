@@ -84,6 +84,17 @@ public struct QueryEngine: Sendable {
         try await run(try QueryPlan(request), over: snapshot)
     }
 
+    /// Returns the next entries of a log query.
+    public func runPage(
+        _ request: PageRequest, over snapshot: any LogSnapshot, distributor: (any QueryDistributor)? = nil
+    ) async throws(QueryError) -> (EntryPage, QueryStatistics) {
+        let passes = PlanPass.passes(plain: request.log.plain)
+        let (plan, distributing) = (try PipelinePlan(request.log, passes: passes), distributor.map { (Query.log(request.log.query), $0) })
+        return try await run(snapshot, passes: passes, distributing: distributing) { (context) async throws(QueryError) in
+            try await PageEvaluator(request: request, plan: plan, context: context).run()
+        }
+    }
+
     /// Plans and runs a range query.
     public func runRange(
         _ request: MetricQueryRequest, over snapshot: any LogSnapshot
@@ -115,13 +126,13 @@ public struct QueryEngine: Sendable {
     /// Patterns of the lines, the most frequent first.
     public func minePatterns(
         _ request: PatternRequest, over snapshot: any LogSnapshot
-    ) async throws(QueryError) -> ([LinePatternSeries], QueryStatistics) {
+    ) async throws(QueryError) -> (LinePatterns, QueryStatistics) {
         try await run(snapshot, passes: PlanPass.passes(plain: request.plain)) { (context) async throws(QueryError) in
             try await PatternEvaluator(request: request, context: context).run()
         }
     }
 
-    /// What more of some lines have than of others.
+    /// What distinguishes some lines from a baseline.
     public func findChanges(
         _ request: ChangeRequest, over snapshot: any LogSnapshot
     ) async throws(QueryError) -> (LineChanges, QueryStatistics) {

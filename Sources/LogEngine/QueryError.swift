@@ -6,6 +6,8 @@ public struct QueryError: Error, Equatable, Sendable, CustomStringConvertible {
     public enum Kind: Equatable, Sendable {
         /// The query itself, or what it meets in the data (`pipeline error: …`), makes no sense: change the query (400).
         case badRequest
+        /// A cursor is no longer valid.
+        case conflict
         /// A limit that the query cannot keep, however often it is asked; the message names it (400).
         case limit
         /// All queries together hold as much memory as they may: later, when others are done (429).

@@ -20,6 +20,9 @@ struct SliceScans {
         pending = context.limits.slicing(mayStopEarly: mayStopEarly).slices(of: time, snapshot.extents(in: time), order: order).reversed()
     }
 
+    /// The slices that are left.
+    var count: Int { pending.count }
+
     mutating func next(_ plan: PipelinePlan, _ leeway: ScanLeeway) throws(QueryError) -> (time: TimeRange, scan: any LogScan)? {
         var directoryBytesMax = 2 * TimeSlicing.memoryBytesDefault
         while let slice = pending.last {

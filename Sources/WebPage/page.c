@@ -33,8 +33,17 @@ static const unsigned char chart_js[] = {
 static const unsigned char complete_js[] = {
 #embed "page/complete.js"
 };
+static const unsigned char counts_js[] = {
+#embed "page/counts.js"
+};
+static const unsigned char dashboard_js[] = {
+#embed "page/dashboard.js"
+};
 static const unsigned char dom_js[] = {
 #embed "page/dom.js"
+};
+static const unsigned char drill_js[] = {
+#embed "page/drill.js"
 };
 static const unsigned char editor_js[] = {
 #embed "page/editor.js"
@@ -72,11 +81,32 @@ static const unsigned char manage_js[] = {
 static const unsigned char menu_js[] = {
 #embed "page/menu.js"
 };
+static const unsigned char message_js[] = {
+#embed "page/message.js"
+};
+static const unsigned char newalert_js[] = {
+#embed "page/newalert.js"
+};
+static const unsigned char pager_js[] = {
+#embed "page/pager.js"
+};
+static const unsigned char panels_js[] = {
+#embed "page/panels.js"
+};
+static const unsigned char patterns_js[] = {
+#embed "page/patterns.js"
+};
+static const unsigned char plot_js[] = {
+#embed "page/plot.js"
+};
 static const unsigned char query_js[] = {
 #embed "page/query.js"
 };
 static const unsigned char results_js[] = {
 #embed "page/results.js"
+};
+static const unsigned char saved_js[] = {
+#embed "page/saved.js"
 };
 static const unsigned char search_js[] = {
 #embed "page/search.js"
@@ -84,11 +114,17 @@ static const unsigned char search_js[] = {
 static const unsigned char server_js[] = {
 #embed "page/server.js"
 };
+static const unsigned char split_js[] = {
+#embed "page/split.js"
+};
 static const unsigned char state_js[] = {
 #embed "page/state.js"
 };
 static const unsigned char states_js[] = {
 #embed "page/states.js"
+};
+static const unsigned char tenants_js[] = {
+#embed "page/tenants.js"
 };
 static const unsigned char text_js[] = {
 #embed "page/text.js"
@@ -98,6 +134,24 @@ static const unsigned char time_js[] = {
 };
 static const unsigned char timebox_js[] = {
 #embed "page/timebox.js"
+};
+static const unsigned char timeinput_js[] = {
+#embed "page/timeinput.js"
+};
+static const unsigned char translate_js[] = {
+#embed "page/translate.js"
+};
+static const unsigned char alb_json[] = {
+#embed "../../dashboards/alb.json"
+};
+static const unsigned char cloudfront_json[] = {
+#embed "../../dashboards/cloudfront.json"
+};
+static const unsigned char errors_json[] = {
+#embed "../../dashboards/errors.json"
+};
+static const unsigned char logs_json[] = {
+#embed "../../dashboards/logs.json"
 };
 
 static const web_page_file files[] = {
@@ -111,7 +165,10 @@ static const web_page_file files[] = {
     {"changes.js", changes_js, sizeof changes_js},
     {"chart.js", chart_js, sizeof chart_js},
     {"complete.js", complete_js, sizeof complete_js},
+    {"counts.js", counts_js, sizeof counts_js},
+    {"dashboard.js", dashboard_js, sizeof dashboard_js},
     {"dom.js", dom_js, sizeof dom_js},
+    {"drill.js", drill_js, sizeof drill_js},
     {"editor.js", editor_js, sizeof editor_js},
     {"export.js", export_js, sizeof export_js},
     {"fields.js", fields_js, sizeof fields_js},
@@ -124,15 +181,30 @@ static const web_page_file files[] = {
     {"live.js", live_js, sizeof live_js},
     {"manage.js", manage_js, sizeof manage_js},
     {"menu.js", menu_js, sizeof menu_js},
+    {"message.js", message_js, sizeof message_js},
+    {"newalert.js", newalert_js, sizeof newalert_js},
+    {"pager.js", pager_js, sizeof pager_js},
+    {"panels.js", panels_js, sizeof panels_js},
+    {"patterns.js", patterns_js, sizeof patterns_js},
+    {"plot.js", plot_js, sizeof plot_js},
     {"query.js", query_js, sizeof query_js},
     {"results.js", results_js, sizeof results_js},
+    {"saved.js", saved_js, sizeof saved_js},
     {"search.js", search_js, sizeof search_js},
     {"server.js", server_js, sizeof server_js},
+    {"split.js", split_js, sizeof split_js},
     {"state.js", state_js, sizeof state_js},
     {"states.js", states_js, sizeof states_js},
+    {"tenants.js", tenants_js, sizeof tenants_js},
     {"text.js", text_js, sizeof text_js},
     {"time.js", time_js, sizeof time_js},
     {"timebox.js", timebox_js, sizeof timebox_js},
+    {"timeinput.js", timeinput_js, sizeof timeinput_js},
+    {"translate.js", translate_js, sizeof translate_js},
+    {"alb.json", alb_json, sizeof alb_json},
+    {"cloudfront.json", cloudfront_json, sizeof cloudfront_json},
+    {"errors.json", errors_json, sizeof errors_json},
+    {"logs.json", logs_json, sizeof logs_json},
 };
 
 web_page_file web_page_file_at(size_t index) {

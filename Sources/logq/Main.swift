@@ -32,7 +32,7 @@ struct Logq: ParsableCommand {
 enum Main {
     static func main() {
         do {
-            var command = try Logq.parseAsRoot()
+            var command = try Logq.parseAsRoot(commandFirst(Array(CommandLine.arguments.dropFirst())))
             try command.run()
         } catch let nothing as NothingFound {
             exit(nothing.status)
@@ -45,9 +45,23 @@ enum Main {
                 print(Logq.fullMessage(for: error))
                 exit(0)
             }
-            StandardError.print("logq: \(oneLine(Logq.message(for: error))) (`\(Logq.helpCall)` lists what there is)")
+            StandardError.print("logq: \(oneLine(Logq.message(for: error))) (see `\(Logq.helpCall)`)")
             exit(2)
         }
+    }
+
+    /// Moves options from before the command, where logcli accepts them too, behind its arguments.
+    private static func commandFirst(_ arguments: [String]) -> [String] {
+        let switches: Set = ["-q", "--quiet", "--stats", "--tls-skip-verify", "--nocache"]
+        var at = 0
+        while at < arguments.count, arguments[at].hasPrefix("-") {
+            at += switches.contains(arguments[at]) || arguments[at].contains("=") ? 1 : 2
+        }
+        guard at < arguments.count, Logq.configuration.subcommands.contains(where: { $0.configuration.commandName == arguments[at] }) else {
+            return arguments
+        }
+        let end = arguments[at...].firstIndex(of: "--") ?? arguments.count
+        return Array(arguments[at..<end] + arguments[..<at] + arguments[end...])
     }
 
     /// The values a flag may have come as a list of lines, `  - raw`: here one after the other.

@@ -5,29 +5,45 @@ struct OutputOptions: ParsableArguments {
     @Option(
         name: .shortAndLong,
         help: """
-            raw: lines only; labels: time, labels, line; table: time, level, line; jsonl: one JSON object each; csv. \
-            Numbers: a table, jsonl, csv, or, of a range, a chart [raw; of numbers over a range on a terminal a chart].
+            raw: lines only; labels: time, labels, line; default: the same without common labels, as logcli; table: time, level, line; \
+            jsonl: one JSON object each; csv. Numbers: a table, jsonl, csv, or, of a range, a chart [raw; of numbers over a range on a \
+            terminal a chart].
             """)
     var output: OutputFormat?
 
     @Option(help: "Colours by level: auto (on a terminal, unless NO_COLOR is set), always or never.")
     var color = Terminal.ColourChoice.auto
 
-    @OptionGroup var zone: TimezoneOptions
+    @Flag(help: "The same as --color always.")
+    var coloredOutput = false
 
-    func printer(forward: Bool) throws(CommandFailure) -> ResultPrinter {
-        var printer = ResultPrinter(format: output ?? .raw, time: try zone.output(), forward: forward, terminal: Terminal(color))
+    @Flag(help: "Print no labels.")
+    var noLabels = false
+
+    @Option(help: ArgumentHelp("Print only these labels; repeatable.", valueName: "name"))
+    var includeLabel: [String] = []
+
+    @Option(help: ArgumentHelp("Omit this label; repeatable.", valueName: "name"))
+    var excludeLabel: [String] = []
+
+    @Flag(help: "With --output default, keep the labels that all lines have.")
+    var includeCommonLabels = false
+
+    @Option(help: ArgumentHelp("Pad the labels to this width.", valueName: "count"))
+    var labelsLength = 0
+
+    func printer(forward: Bool, zone: TimezoneOptions) throws(CommandFailure) -> ResultPrinter {
+        guard (0...1000).contains(labelsLength) else {
+            throw CommandFailure(sentence: "--labels-length expects 0 to 1000, not \(labelsLength)")
+        }
+        let choosesLabels = noLabels || includeCommonLabels || !includeLabel.isEmpty || !excludeLabel.isEmpty
+        var printer = ResultPrinter(
+            format: output ?? (choosesLabels ? .default : .raw), time: try zone.output(), forward: forward,
+            terminal: Terminal(coloredOutput ? .always : color))
         if output == nil { printer.drawsRanges = printer.terminal.isTerminal }
+        printer.labels = LabelChoice(
+            included: noLabels ? [] : includeLabel.isEmpty ? nil : Set(includeLabel), excluded: Set(excludeLabel),
+            omitsCommon: printer.format == .default && !includeCommonLabels && includeLabel.isEmpty, width: labelsLength)
         return printer
     }
-}
-
-/// The zone that times are shown in.
-struct TimezoneOptions: ParsableArguments {
-    @Option(
-        name: [.customShort("z"), .long],
-        help: ArgumentHelp("Zone that times are shown in: UTC, Local, or a name such as Europe/Berlin.", valueName: "zone"))
-    var timezone = "UTC"
-
-    func output() throws(CommandFailure) -> TimeOutput { TimeOutput(zone: try TimeOutput.Zone(named: timezone)) }
 }

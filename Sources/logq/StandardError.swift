@@ -1,8 +1,10 @@
 import Glibc
 
 enum StandardError {
-    /// Writes one line; results go to stdout, all else goes here.
-    static func print(_ line: String) { write(line + "\n") }
+    /// Writes one line; results go to stdout, all else goes here. A server's message may quote a log.
+    static func print(_ line: String) {
+        write(String(decoding: Terminal.escaped(ArraySlice(line.utf8), keepsNewlines: true), as: UTF8.self) + "\n")
+    }
 
     static func write(_ text: String) {
         var text = text

@@ -3,16 +3,28 @@ import LogModel
 
 /// The range of time a command looks at.
 struct TimeOptions: ParsableArguments {
-    @Option(help: ArgumentHelp("How far back from --to, e.g. 90s, 1h, 2d.", valueName: "duration"))
+    @Option(
+        help: ArgumentHelp("How far back from --to, such as 90s or 2d, or a range such as 'yesterday 09:00-09:30'.", valueName: "duration"))
     var since = "1h"
 
-    @Option(help: ArgumentHelp("Start, instead of --since: RFC 3339 (2026-08-20T10:00:00Z) or seconds since 1970.", valueName: "time"))
+    @Option(help: ArgumentHelp("Start, instead of --since: 14:20, 'tue 9am', now-1h, RFC 3339 or Unix time.", valueName: "time"))
     var from: String?
 
     @Option(help: ArgumentHelp("End, as --from [now].", valueName: "time"))
     var to: String?
 
+    @OptionGroup var zone: TimezoneOptions
+
     func range() throws(CommandFailure) -> TimeRange {
-        try TimeArguments.range(from: from, to: to, since: since, now: WallClock.system.now())
+        try TimeArguments.range(from: from, to: to, since: since, now: WallClock.system.now(), zone: try zone.output())
     }
+}
+
+struct TimezoneOptions: ParsableArguments {
+    @Option(
+        name: [.customShort("z"), .long],
+        help: ArgumentHelp("Zone in which times are read and shown: UTC, Local, or a name such as Europe/Berlin.", valueName: "zone"))
+    var timezone = "UTC"
+
+    func output() throws(CommandFailure) -> TimeOutput { TimeOutput(zone: try TimeOutput.Zone(named: timezone)) }
 }

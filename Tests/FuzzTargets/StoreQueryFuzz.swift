@@ -128,7 +128,7 @@ private struct StoreQueryRun: Sendable {
     /// Runs the routes whose results are sampled, and so may depend on the blocks.
     private func explore(_ engine: QueryEngine, _ snapshot: any LogSnapshot) async {
         guard case .log(let log) = query, let compared = try? CompareParameters(form, now: FuzzEntries.now) else { return }
-        _ = try? await engine.minePatterns(PatternRequest(matchers: log.matchers, time: range.range, step: range.step), over: snapshot)
+        _ = try? await engine.minePatterns(PatternRequest(query: log, time: range.range, step: range.step), over: snapshot)
         guard form["base_start"] != nil else { return }
         let request = ChangeRequest(lines: .init(query: log, time: compared.range), base: .init(query: log, time: compared.baseRange))
         _ = try? await engine.findChanges(request, over: snapshot)

@@ -89,7 +89,7 @@ import Testing
         let duration = #expect(throws: RuleMistake.self) { try read("name: g\ninterval: 1.5m\n") }
         #expect(
             duration?.description
-                == "unable to decoded rule group: interval wants a duration such as 1m30s, in whole numbers, not `1.5m` (line 2)")
+                == "unable to decoded rule group: interval expects a duration such as 1m30s, in whole numbers, not `1.5m` (line 2)")
     }
 
     @Test func `what is taken and has no effect is a warning`() throws {
@@ -97,7 +97,9 @@ import Testing
         let (group, warnings) = try RuleGroupReader().group(Array(yaml.utf8))
         #expect(group.rules.count == 2)
         #expect(warnings.map(\.sentence).filter { $0.contains("not known") }.count == 2)
-        #expect(warnings.contains { $0.sentence.contains("answers lines") } && warnings.contains { $0.sentence.contains("is a number") })
+        #expect(
+            warnings.contains { $0.sentence.contains("must be a metric query") }
+                && warnings.contains { $0.sentence.contains("is a number") })
     }
 
     @Test func `a file has many groups, each name once`() throws {

@@ -53,13 +53,22 @@ public final class CannedServer: Sendable {
             close(listener)
             defer { close(connection) }
             for answer in answers {
-                guard let request = read(connection) else { return }
+                guard var request = read(connection) else { return }
+                // As Loki does, so that logq falls back to query_range.
+                if request.split(separator: " ").dropFirst().first?.hasSuffix("/sigyn/api/v1/export") == true {
+                    write("HTTP/1.1 404 X\r\nContent-Length: 0\r\n\r\n", to: connection)
+                    guard let next = read(connection) else { return }
+                    request = next
+                }
                 server.seen.withLock { $0.append(request) }
                 // An answer without a body has no length either (RFC 9110, 8.6).
                 let length = answer.status == 204 ? "" : "Content-Length: \(answer.body.utf8.count)\r\n"
-                let text = "HTTP/1.1 \(answer.status) X\r\n\(headers)\(length)\r\n\(answer.body)"
-                _ = Array(text.utf8).withUnsafeBytes { send(connection, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)) }
+                write("HTTP/1.1 \(answer.status) X\r\n\(headers)\(length)\r\n\(answer.body)", to: connection)
             }
+        }
+
+        private func write(_ text: String, to connection: Int32) {
+            _ = Array(text.utf8).withUnsafeBytes { send(connection, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)) }
         }
 
         private func read(_ connection: Int32) -> String? {

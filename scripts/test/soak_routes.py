@@ -97,6 +97,9 @@ def requests() -> list[Request]:
         Request(api + "patterns", {"query": ONE_APP, **step}),
         Request(api + "patterns", {"query": ALL, **step}, must_fit=False),
         Request(api + "compare", {"query": ALL}),
+        Request("/sigyn/api/v1/export", {"query": ALL, "limit": "20000"}),
+        Request("/sigyn/api/v1/patterns", {"query": ONE_APP + ' != "absent"', **step}),
+        Request("/sigyn/api/v1/backtest", {"group": RULES}),
         Request(api + "tail", {"query": ALL}, headers=WEBSOCKET, statuses=(101,)),
         Request("/api/prom/tail", {"query": ONE_APP}, headers=WEBSOCKET, statuses=(101,)),
         Request(api + "delete"),
@@ -119,7 +122,7 @@ def requests() -> list[Request]:
         "/ /ready /metrics /config /services /log_level /memberlist /ring /distributor/ring /ingester/ring /compactor/ring /ruler/ring "
         "/scheduler/ring /indexgateway/ring /config/tenant/v1/limits /prometheus/api/v1/rules /prometheus/api/v1/alerts "
         "/loki/api/v1/status/buildinfo /loki/api/v1/drilldown-limits /loki/api/v1/cache/generation_numbers "
-        "/sigyn/api/v1/silences /sigyn/api/v1/receivers"
+        "/sigyn/api/v1/silences /sigyn/api/v1/receivers /sigyn/api/v1/session"
     )
     return found + [Request(route) for route in plain.split()]
 

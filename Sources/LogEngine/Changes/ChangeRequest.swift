@@ -1,7 +1,7 @@
 import LogModel
 import LogQL
 
-/// What distinguishes some lines from others: those of an hour from the day before, failed ones from all.
+/// What distinguishes some lines from a baseline: those of an hour from the day before, failed ones from the others.
 public struct ChangeRequest: Sendable {
     /// Lines of a query in a time.
     public struct Side: Sendable {
@@ -14,63 +14,22 @@ public struct ChangeRequest: Sendable {
         }
     }
 
-    /// Lines of a side that are looked at.
-    public static let linesMax = ChangeEvaluator.slices * ChangeEvaluator.linesOfSlice
-
     public var lines: Side
-    /// What they are held against.
+    /// The baseline; lines of the other side are not part of it.
     public var base: Side
-    /// Changes in the answer, the most telling.
+    /// Changes in the response, the most telling.
     public var limit: Int
     public var plain: Bool
+    /// No lines are expected after it.
+    public var now = Timestamp.max
+    /// Of more blocks or lines on a side, a uniform sample is taken.
+    public var blocksMax = 1024
+    public var rowsMax = 50_000
 
     public init(lines: Side, base: Side, limit: Int = 20, plain: Bool = false) {
         self.lines = lines
         self.base = base
         self.limit = limit
         self.plain = plain
-    }
-}
-
-/// What more of the lines have than of those they are held against.
-public struct LineChange: Sendable, Equatable {
-    public enum Kind: String, Sendable {
-        /// A label of the stream, structured metadata, what a parser finds in the line.
-        case label, metadata, field
-        /// What the line looks like, for `|>`.
-        case pattern
-    }
-
-    public var kind: Kind
-    /// Of the label or field; of a pattern the level of its lines.
-    public var name: String
-    public var value: String
-    /// The parser that finds the field: `json`, `logfmt`, or empty: one of the query.
-    public var parser: String
-    /// Of the lines that have it.
-    public var share: Double
-    public var baseShare: Double
-
-    public init(kind: Kind, name: String, value: String, parser: String = "", share: Double, baseShare: Double) {
-        self.kind = kind
-        self.name = name
-        self.value = value
-        self.parser = parser
-        self.share = share
-        self.baseShare = baseShare
-    }
-}
-
-public struct LineChanges: Sendable, Equatable {
-    /// Lines that were looked at, spread over their times.
-    public var lines: Int
-    public var baseLines: Int
-    /// The most telling first; patterns, which say what happened, behind what says where.
-    public var changes: [LineChange]
-
-    public init(lines: Int, baseLines: Int, changes: [LineChange]) {
-        self.lines = lines
-        self.baseLines = baseLines
-        self.changes = changes
     }
 }

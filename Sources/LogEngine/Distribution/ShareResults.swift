@@ -42,6 +42,7 @@ extension LogFindings {
             out.append(int64: entry.time)
             for number in [entry.arrival, entry.row, entry.labels] { out.append(varint: number) }
             out.append(counted: entry.line)
+            out.append(uint64: entry.id)
         }
     }
 
@@ -60,7 +61,8 @@ extension LogFindings {
             let (row, labels, line) = (try reader.wholeNumber(), try reader.wholeNumber(), try reader.bytes(count: reader.varintCount()))
             guard labels < labelSets.count else { throw FormatError(.invalid("label set \(labels)"), at: reader.offset) }
             try reserve(line.count + LogSink.entryBytes)
-            entries.append(LogSink.Entry(time: time, arrival: arrival, row: row, line: Array(line), labels: labels))
+            entries.append(
+                LogSink.Entry(time: time, arrival: arrival, row: row, line: Array(line), labels: labels, id: try reader.uint64()))
         }
         self.init(entries: entries, labelSets: labelSets, reserved: reserved)
     }

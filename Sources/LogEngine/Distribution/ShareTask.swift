@@ -6,7 +6,7 @@ import LogStorage
 struct ShareTask: Equatable, Sendable {
     enum Kind: Equatable, Sendable {
         /// Finds the first entries.
-        case log(limit: Int, isForward: Bool, categorizesLabels: Bool)
+        case log(limit: Int, isForward: Bool, categorizesLabels: Bool, identifies: Bool = false)
         /// Gathers the partial result of the range aggregation with this number.
         case range(number: Int, range: Int64, grid: StepGrid, isInPieces: Bool, exactSamplesMax: Int)
     }
@@ -25,8 +25,8 @@ struct ShareTask: Equatable, Sendable {
             out.append(counted: PlanPass.allCases.map { passes.contains($0) ? 1 : 0 })
             out.append(range: time)
             switch kind {
-            case .log(let limit, let isForward, let categorizesLabels):
-                out += [0, isForward ? 1 : 0, categorizesLabels ? 1 : 0]
+            case .log(let limit, let isForward, let categorizesLabels, let identifies):
+                out += [0, isForward ? 1 : 0, categorizesLabels ? 1 : 0, identifies ? 1 : 0]
                 out.append(varint: limit)
             case .range(let number, let range, let grid, let isInPieces, let exactSamplesMax):
                 out += [1, grid.isInstant ? 1 : 0, isInPieces ? 1 : 0]
@@ -46,7 +46,8 @@ extension ShareTask {
                 try reader.range(), try reader.uint8() == 0, try reader.uint8() == 1, try reader.uint8() == 1
             )
             if isLog {
-                let kind = Kind.log(limit: Int(clamping: try reader.varint()), isForward: first, categorizesLabels: second)
+                let (identifies, limit) = (try reader.uint8() == 1, Int(clamping: try reader.varint()))
+                let kind = Kind.log(limit: limit, isForward: first, categorizesLabels: second, identifies: identifies)
                 return ShareTask(query: query, passes: passes, time: time, kind: kind)
             }
             let (number, exact, count) = (try reader.wholeNumber(), try reader.wholeNumber(), try reader.wholeNumber())
@@ -64,9 +65,10 @@ extension ShareTask {
         do throws(SyntaxError) { parsed = try Query(parsing: query) } catch { throw QueryError(.badRequest, error.description) }
         context.beginPipeline()
         switch (kind, parsed) {
-        case (.log(let limit, let isForward, let categorizes), .log(let log)) where limit > 0:
-            let request = LogQueryRequest(
+        case (.log(let limit, let isForward, let categorizes, let identifies), .log(let log)) where limit > 0:
+            var request = LogQueryRequest(
                 query: log, time: time, limit: limit, direction: isForward ? .forward : .backward, categorizeLabels: categorizes)
+            request.identifiesEntries = identifies
             let found = try await LogEvaluator(request, context: context).entries(of: context.snapshot, in: time, limit: limit)
             return try result(context, bytes: found.reserved, found.encode)
         case (.range(let number, let range, let grid, let isInPieces, let exactSamplesMax), .metric(let metric)):

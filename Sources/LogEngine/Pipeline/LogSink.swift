@@ -1,4 +1,5 @@
 import LogModel
+import LogStorage
 import Synchronization
 
 /// The best entries a log query has found so far, over all workers: units and rows that cannot matter any more are passed over.
@@ -40,6 +41,8 @@ struct LogSink: RowSink, Sendable {
         var line: [UInt8]
         /// Index into `labelSets`.
         var labels: Int
+        /// An ``EntryID``; 0 until it is asked for.
+        var id: UInt64 = 0
     }
 
     /// Labels of an entry, apart by where they come from; all in `stream` where nobody wants to know.
@@ -151,6 +154,13 @@ struct LogSink: RowSink, Sendable {
         entries.append(Entry(time: time, arrival: arrival, row: row, line: line, labels: set))
         // The first time as soon as there are enough: until then nobody can pass over anything.
         if entries.count >= limit + (hasCut ? max(16, limit / 4) : 0) { cut() }
+    }
+
+    /// Sets the IDs of the entries that the current block has added.
+    mutating func identifyEntries(of batch: LogBatch, streams: StreamList) {
+        for index in entries.indices where entries[index].id == 0 {
+            entries[index].id = EntryID.of(row: entries[index].row, in: batch, streams: streams)
+        }
     }
 
     private mutating func reserve(_ bytes: Int) throws(QueryError) {

@@ -12,6 +12,8 @@ public struct LiveTail {
     public let rowDemand: RowDemand
     private var pipeline: RowPipeline
     private let categorizeLabels: Bool
+    /// Sets ``ResultEntry/id``.
+    public var identifiesEntries = false
 
     /// - Throws: ``QueryError`` `.badRequest` for a query that cannot run.
     public init(_ query: LogQuery, categorizeLabels: Bool) throws(QueryError) {
@@ -37,6 +39,10 @@ public struct LiveTail {
         var sink = TailSink(categorizeLabels: categorizeLabels)
         try pipeline.run(batch, streams: StreamList(streams), into: &sink)
         try Budget.current?.checkQuery()
+        if identifiesEntries {
+            let streams = StreamList(streams)
+            for (index, row) in sink.rows.enumerated() { sink.lines[index].entry.id = EntryID.of(row: row, in: batch, streams: streams) }
+        }
         return TailLine.ascending(sink.lines)
     }
 

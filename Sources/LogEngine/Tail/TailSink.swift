@@ -4,6 +4,8 @@ import LogModel
 struct TailSink: RowSink {
     let categorizeLabels: Bool
     var lines: [TailLine] = []
+    /// Of each line.
+    private(set) var rows: [Int] = []
     private var meter = Meter(Budget.reservation())
 
     init(categorizeLabels: Bool) { self.categorizeLabels = categorizeLabels }
@@ -20,7 +22,7 @@ struct TailSink: RowSink {
             guard var line = known[kind]! else { return }
             line.entry.time = batch.timestamps[row]
             line.entry.line = Array(batch.lines[batch.lineRange(row)])
-            try append(line)
+            try append(line, row)
         }
     }
 
@@ -28,12 +30,13 @@ struct TailSink: RowSink {
         var made = self.line(labels, names)
         made.entry.time = time
         made.entry.line = line.withBytes { [UInt8]($0) }
-        try append(made)
+        try append(made, row)
     }
 
-    private mutating func append(_ line: TailLine) throws(QueryError) {
+    private mutating func append(_ line: TailLine, _ row: Int) throws(QueryError) {
         try QueryError.underBudget { () throws(BudgetError) in try meter.reserve(line.byteCount + 128) }
         lines.append(line)
+        rows.append(row)
     }
 
     /// A line of these labels, its time and text to be filled in.

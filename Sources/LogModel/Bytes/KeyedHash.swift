@@ -3,8 +3,16 @@
 public enum KeyedHash {
     private static let keys = (key(1), key(2), key(3))
 
-    public static func of(_ bytes: UnsafeRawBufferPointer) -> Int {
-        let (keys, count) = (keys, bytes.count)
+    public static func of(_ bytes: UnsafeRawBufferPointer) -> Int { Int(truncatingIfNeeded: of(bytes, keys: keys)) }
+
+    /// The same in every process, for IDs and samples; not for the place in a table.
+    public static func stable(_ bytes: UnsafeRawBufferPointer, seed: UInt64 = 0) -> UInt64 {
+        of(bytes, keys: (mix(seed ^ 0x9E37_79B9_7F4A_7C15, 0xD6E8_FEB8_6659_FD93), 0xA076_1D64_78BD_642F, 0xE703_7ED1_A0B4_28DB))
+    }
+
+    @inline(__always)
+    private static func of(_ bytes: UnsafeRawBufferPointer, keys: (UInt64, UInt64, UInt64)) -> UInt64 {
+        let count = bytes.count
         func word(_ at: Int) -> UInt64 { bytes.loadUnaligned(fromByteOffset: min(at, count &- 8), as: UInt64.self) }
         var hash = keys.0
         if count < 8 {
@@ -12,7 +20,7 @@ public enum KeyedHash {
         } else {
             for at in stride(from: 0, to: count, by: 16) { hash = mix(word(at) ^ keys.1, word(at &+ 8) ^ hash) }
         }
-        return Int(truncatingIfNeeded: mix(hash ^ keys.1, keys.2 ^ UInt64(count)))
+        return mix(hash ^ keys.1, keys.2 ^ UInt64(count))
     }
 
     private static func key(_ number: Int) -> UInt64 { UInt64(truncatingIfNeeded: number.hashValue) }

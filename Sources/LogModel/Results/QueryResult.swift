@@ -13,6 +13,8 @@ public struct ResultEntry: Sendable, Equatable {
     /// Structured metadata and labels that the pipeline made, for answers with categorised labels.
     public var structuredMetadata: Labels
     public var parsed: Labels
+    /// Identifies the stored entry among those of its timestamp; set only on request.
+    public var id: UInt64?
 
     public init(time: Timestamp, line: [UInt8], structuredMetadata: Labels = Labels(), parsed: Labels = Labels()) {
         self.time = time

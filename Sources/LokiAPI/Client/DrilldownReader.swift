@@ -12,8 +12,8 @@ enum DrilldownReader {
         try list(body, "values") { (reader) throws(FormatError) in try reader.string() }
     }
 
-    static func comparison(_ body: [UInt8]) throws(FormatError) -> DrilldownResponses.Comparison {
-        var out = DrilldownResponses.Comparison(lines: 0, baseLines: 0, changes: [])
+    static func comparison(_ body: [UInt8]) throws(FormatError) -> LineChanges {
+        var out = LineChanges(lines: 0, baseLines: 0, isSampled: false, changes: [])
         var reader = JSONReader(body)
         try reader.openObject()
         while let key = try reader.nextKey() {
@@ -26,6 +26,7 @@ enum DrilldownReader {
                 switch key {
                 case "lines": out.lines = try reader.int()
                 case "baseLines": out.baseLines = try reader.int()
+                case "sampled": out.isSampled = try reader.bool()
                 case "changes":
                     try reader.openArray()
                     while try reader.nextElement() { out.changes.append(try change(&reader)) }
@@ -38,15 +39,21 @@ enum DrilldownReader {
     }
 
     /// `{"kind":"field","name":"customer","value":"acme","parser":"json","share":0.42,"baseShare":0.01}`
-    private static func change(_ reader: inout JSONReader) throws(FormatError) -> DrilldownResponses.Change {
-        var out = DrilldownResponses.Change(kind: "", name: "", value: "", parser: "", share: 0, baseShare: 0)
+    private static func change(_ reader: inout JSONReader) throws(FormatError) -> LineChange {
+        var out = LineChange(kind: .field, change: .increase, name: "", value: "")
         try reader.openObject()
         while let key = try reader.nextKey() {
             switch key {
-            case "kind": out.kind = try reader.string()
+            case "kind": out.kind = LineChange.Kind(rawValue: try reader.string()) ?? .field
+            case "change": out.change = LineChange.Direction(rawValue: try reader.string()) ?? .increase
+            case "count": out.count = try reader.int()
+            case "expected": out.expected = try reader.int()
+            case "p50", "p99": out.quantiles.append(try reader.double())
+            case "baseP50", "baseP99": out.baseQuantiles.append(try reader.double())
+            case "parsers": out.parsers = try QueryAnswer.strings(&reader)
             case "name": out.name = try reader.string()
             case "value": out.value = try reader.string()
-            case "parser": out.parser = try reader.string()
+            case "parser": out.parsers = [try reader.string()]
             case "share": out.share = try reader.double()
             case "baseShare": out.baseShare = try reader.double()
             default: try reader.skip()

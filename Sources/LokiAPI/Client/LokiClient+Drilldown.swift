@@ -21,13 +21,14 @@ extension LokiClient {
         do { return try QueryAnswer.decode(body) } catch { throw badAnswer(error) }
     }
 
-    /// Patterns of the lines that match, as the server orders them.
+    /// Patterns of the lines that match, as the server orders them. Only Sigyn accepts more than a selector.
     public func patterns(
         _ selector: String, start: Timestamp, end: Timestamp, step: Int64? = nil
     ) throws(LokiClientError) -> [DrilldownResponses.Pattern] {
         var form = Self.form(selector, start, end)
         if let step { form.append("step", "\(step / 1_000_000)ms") }
-        let body = try get("/loki/api/v1/patterns", form)
+        let isSelector = selector.last { !$0.isWhitespace } == "}"
+        let body = try get(isSelector ? "/loki/api/v1/patterns" : "/sigyn/api/v1/patterns", form)
         do { return try DrilldownReader.patterns(body) } catch { throw badAnswer(error) }
     }
 
@@ -60,7 +61,7 @@ extension LokiClient {
     public func compare(
         _ query: String, start: Timestamp, end: Timestamp, base: String? = nil, baseStart: Timestamp? = nil, baseEnd: Timestamp? = nil,
         limit: Int
-    ) throws(LokiClientError) -> DrilldownResponses.Comparison {
+    ) throws(LokiClientError) -> LineChanges {
         var form = Self.form(query, start, end, nil, limit)
         if let base { form.append("base_query", base) }
         if let baseStart { form.append("base_start", "\(baseStart)") }

@@ -15,6 +15,8 @@ public final class LokiClient {
     let headers: [String]
     let timeoutMilliseconds: Int
     let transport: Transport
+    /// False once the server has turned out to lack Sigyn's export.
+    var hasExport = true
     private let retries: RetryPolicy
     private let pause: (Double) -> Void
     private let client: HTTPClient

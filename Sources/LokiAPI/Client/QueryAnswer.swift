@@ -133,6 +133,7 @@ enum StreamsReader {
                 switch key {
                 case "structuredMetadata": entry.structuredMetadata = try labels(&reader)
                 case "parsed": entry.parsed = try labels(&reader)
+                case "id": entry.id = UInt64(try reader.string(), radix: 16)
                 default: try reader.skip()
                 }
             }

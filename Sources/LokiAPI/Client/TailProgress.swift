@@ -2,41 +2,53 @@ import LogModel
 
 /// Tells new rows of a tail from those seen before, when it had to connect again: a pure value.
 ///
-/// It goes on at the time of the newest row, so that rows of this one time come again; each is passed over as often as it was seen.
-///
-///     var progress = TailProgress()
-///     progress.received(7 "a", 8 "b")  →  7 "a", 8 "b"
-///     progress.connectsAgain()         →  8
-///     progress.received(8 "b", 8 "c")  →  8 "c"
+/// It continues some minutes before the newest row, to get what has arrived late in between. So rows come again; each is skipped as often as
+/// it was seen.
 public struct TailProgress: Sendable {
+    static let overlap = 300 * Timestamp.nanosecondsPerSecond
+    static let rememberedMax = 50_000
+
+    private struct Key: Hashable {
+        let time: Timestamp
+        let hash: Int
+    }
+
     /// Time of the newest row; nil before the first.
     public private(set) var newest: Timestamp?
-    private var seen: [LogRow: Int] = [:]
-    private var again: [LogRow: Int] = [:]
-    private var boundary: Timestamp?
+    /// All rows from this time on were received or are yet to come, and `seen` has the former.
+    private var floor: Timestamp?
+    private var seen: [Key: Int] = [:]
+    private var again: [Key: Int] = [:]
 
     public init() {}
 
     /// Where to go on; nil: nothing was seen yet.
-    public mutating func connectsAgain() -> Timestamp? {
+    ///
+    /// - Parameter now: a row from the future must not move it beyond what is being written.
+    public mutating func connectsAgain(now: Timestamp) -> Timestamp? {
         again = seen
-        boundary = newest
-        return newest
+        guard let newest, let floor else { return nil }
+        return max(floor, min(newest, now).saturatingSubtract(Self.overlap))
     }
 
     /// The new rows of a message, ascending by time.
     public mutating func received(_ streams: [ResultStream]) -> [LogRow] {
         let fresh = LogRow.sorted(streams, .forward).filter { row in
-            guard row.entry.time == boundary, let times = again[row], times > 0 else { return true }
-            again[row] = times - 1
-            return false
+            let key = Key(time: row.entry.time, hash: row.entry.id.map { Int(truncatingIfNeeded: $0) } ?? row.hashValue)
+            if let times = again[key], times > 0 {
+                again[key] = times - 1
+                return false
+            }
+            (floor, newest) = (floor ?? key.time, max(newest ?? .min, key.time))
+            seen[key, default: 0] += 1
+            return true
         }
-        for row in fresh {
-            let time = row.entry.time
-            if let newest, time < newest { continue }
-            if time != newest { seen = [:] }
-            newest = time
-            seen[row, default: 0] += 1
+        if seen.count > Self.rememberedMax {
+            // Of one timestamp all are kept, or none.
+            let oldest = seen.keys.map(\.time).sorted()[seen.count / 2]
+            let next = seen.keys.count { $0.time >= oldest } > Self.rememberedMax * 3 / 4 ? oldest.saturatingAdd(1) : oldest
+            floor = max(floor ?? next, next)
+            seen = seen.filter { $0.key.time >= next }
         }
         return fresh
     }

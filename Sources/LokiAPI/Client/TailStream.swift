@@ -49,17 +49,21 @@ extension LokiClient {
     /// Follows a log query: the newest `limit` lines since `start`, then new ones as they come.
     ///
     /// - Parameter delaySeconds: how long a line waits for older ones that come late; 0 to 5.
-    public func tail(_ query: String, start: Timestamp, limit: Int, delaySeconds: Int = 0) throws(LokiClientError) -> TailStream {
+    public func tail(_ query: String, start: Timestamp, limit: Int, delaySeconds: Int = 0, history: TailParameters.History = .recent)
+        throws(LokiClientError) -> TailStream
+    {
         var form = FormValues()
         form.append("query", query)
         form.append("start", "\(start)")
         form.append("limit", "\(limit)")
+        form.append("history", history.rawValue)
         if delaySeconds > 0 { form.append("delay_for", "\(delaySeconds)") }
         let url = address.revealed
         let place = url.firstRange(of: "://").flatMap { scheme in url[scheme.upperBound...].firstIndex(of: "/") } ?? url.endIndex
         do throws(WebSocketStream.Failure) {
             let socket = try WebSocketStream(
-                address: String(url[..<place]), target: url[place...] + "/loki/api/v1/tail?" + form.encoded, headers: headers,
+                address: String(url[..<place]), target: url[place...] + "/loki/api/v1/tail?" + form.encoded,
+                headers: headers + [EncodingFlags.header + ": categorize-labels"],
                 transport: transport, timeoutMilliseconds: timeoutMilliseconds, messageMax: TailStream.messageMax)
             return TailStream(socket)
         } catch {

@@ -36,41 +36,6 @@ public enum DrilldownResponses {
         }
     }
 
-    /// One line of `/compare`.
-    public struct Change: Sendable, Equatable {
-        /// `label`, `metadata`, `field` or `pattern`.
-        public var kind: String
-        /// Of a pattern its level.
-        public var name: String
-        public var value: String
-        /// That finds the field; empty: left out of the answer.
-        public var parser: String
-        public var share: Double
-        public var baseShare: Double
-
-        public init(kind: String, name: String, value: String, parser: String, share: Double, baseShare: Double) {
-            self.kind = kind
-            self.name = name
-            self.value = value
-            self.parser = parser
-            self.share = share
-            self.baseShare = baseShare
-        }
-    }
-
-    /// What `/compare` answers.
-    public struct Comparison: Sendable, Equatable {
-        public var lines: Int
-        public var baseLines: Int
-        public var changes: [Change]
-
-        public init(lines: Int, baseLines: Int, changes: [Change]) {
-            self.lines = lines
-            self.baseLines = baseLines
-            self.changes = changes
-        }
-    }
-
     /// `/detected_labels`: `{"detectedLabels":[{"label":"app","cardinality":3}]}`, or `{}`.
     public static func labels(_ labels: [(name: String, cardinality: Int)]) -> [UInt8] {
         var object = JSONObject()
@@ -118,10 +83,14 @@ public enum DrilldownResponses {
     }
 
     /// `/patterns`: `{"status":"success","data":[{"pattern":"<_> paid","level":"info","samples":[[1787000000,12]]}]}`
-    public static func patterns(_ patterns: [Pattern]) -> [UInt8] {
+    ///
+    /// - Parameter extent: how many patterns there are in all, and of how many lines they were mined if that is a sample.
+    public static func patterns(_ patterns: [Pattern], extent: (total: Int, sampledLines: Int?)? = nil) -> [UInt8] {
         var object = JSONObject()
         object.string("status", "success")
         object.raw("data", array(patterns, json))
+        if let extent { object.int("total", extent.total) }
+        if let lines = extent?.sampledLines { object.int("sampledLines", lines) }
         return object.closed + newline
     }
 
@@ -143,20 +112,30 @@ public enum DrilldownResponses {
     }
 
     /// `/compare`: `{"status":"success","data":{"lines":3200,"baseLines":3200,"changes":[{"kind":"label","name":"host","value":"web-3","share":0.6,"baseShare":0.1}]}}`
-    public static func comparison(_ comparison: Comparison) -> [UInt8] {
+    public static func comparison(_ comparison: LineChanges) -> [UInt8] {
         var data = JSONObject()
         data.int("lines", comparison.lines)
         data.int("baseLines", comparison.baseLines)
+        data.bool("sampled", comparison.isSampled)
         data.raw(
             "changes",
             array(comparison.changes) { change in
                 var object = JSONObject()
-                object.string("kind", change.kind)
+                object.string("kind", change.kind.rawValue)
                 object.string("name", change.name)
                 object.string("value", change.value)
-                if !change.parser.isEmpty { object.string("parser", change.parser) }
+                if let parser = change.parsers.first {
+                    object.string("parser", parser)
+                    object.strings("parsers", change.parsers)
+                }
                 object.raw("share", share(change.share))
                 object.raw("baseShare", share(change.baseShare))
+                object.string("change", change.change.rawValue)
+                object.int("count", change.count)
+                object.int("expected", change.expected)
+                for (name, value) in Array(zip(["p50", "p99"], change.quantiles)) + zip(["baseP50", "baseP99"], change.baseQuantiles) {
+                    object.double(name, value)
+                }
                 return object.closed
             })
         var object = JSONObject()
@@ -165,8 +144,11 @@ public enum DrilldownResponses {
         return object.closed + newline
     }
 
-    /// Four digits: it was made of some thousand lines.
-    private static func share(_ share: Double) -> [UInt8] { Array("\((share * 1e4).rounded() / 1e4)".utf8) }
+    /// Four digits, and more for a share that would be rounded to 0.
+    private static func share(_ share: Double) -> [UInt8] {
+        let scale = share < 1e-3 ? 1e9 : 1e4
+        return Array("\((share * scale).rounded() / scale)".utf8)
+    }
 
     private static let newline = [UInt8(ascii: "\n")]
 

@@ -18,6 +18,10 @@ enum EntryJSON {
                 JSONText.append("\"parsed\":", to: &out)
                 JSONText.append(labels: entry.parsed, to: &out)
             }
+            if let id = entry.id {
+                if out.last != UInt8(ascii: "{") { out.append(UInt8(ascii: ",")) }
+                out += "\"id\":\"\(EntryCursor.text(ofID: id))\"".utf8
+            }
             out.append(UInt8(ascii: "}"))
         }
         out.append(UInt8(ascii: "]"))

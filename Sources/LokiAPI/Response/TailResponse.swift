@@ -19,6 +19,10 @@ public struct TailResponse: Sendable {
     /// In the order of the message; a client that merges streams sorts by time itself.
     public var streams: [ResultStream]
     public var dropped: [DroppedEntry]
+    /// Dropped entries beyond those that are named.
+    public var droppedUnnamed = 0
+    /// The history is complete; sent on request only.
+    public var endsHistory = false
 
     public init(streams: [ResultStream] = [], dropped: [DroppedEntry] = []) {
         self.streams = streams
@@ -42,6 +46,8 @@ public struct TailResponse: Sendable {
         }
         out.append(UInt8(ascii: "]"))
         if !dropped.isEmpty { appendDropped(&out) }
+        if droppedUnnamed > 0 { out += ",\"dropped_unnamed\":\(droppedUnnamed)".utf8 }
+        if endsHistory { JSONText.append(",\"history_end\":true", to: &out) }
         if !flags.names.isEmpty {
             JSONText.append(",\"encodingFlags\":", to: &out)
             JSONText.append(strings: flags.names, to: &out)
@@ -72,6 +78,8 @@ public struct TailResponse: Sendable {
             switch key {
             case "streams": if !reader.null() { response.streams = try StreamsReader.streams(&reader) }
             case "dropped_entries": if !reader.null() { response.dropped = try dropped(&reader) }
+            case "dropped_unnamed": response.droppedUnnamed = try reader.int()
+            case "history_end": response.endsHistory = try reader.bool()
             default: try reader.skip()
             }
         }

@@ -32,7 +32,7 @@ extension Rule {
             }
         }
         guard case .metric(let metric) = query else {
-            return "the query answers lines, not numbers: put it into count_over_time({…} [5m]) or the like"
+            return "expr must be a metric query, such as count_over_time({…} [5m])"
         }
         if case .literal = metric { return "the query is a number: it never changes" }
         return nil

@@ -33,7 +33,7 @@ public struct RuleGroupReader: Sendable {
         var fields = try YAMLFields(root, "a file of rules")
         guard let (value, line) = fields.take("groups") else { throw .undecodable("the file has no `groups:`", line: nil) }
         let namespace = try fields.text("namespace")
-        guard case .sequence(let sequence) = value else { throw .undecodable("`groups` wants a list", line: line) }
+        guard case .sequence(let sequence) = value else { throw .undecodable("`groups` expects a list", line: line) }
         var warnings = fields.unread.map { RuleMistake("the key `\($0.key)` is not known and has no effect", line: $0.line) }
         var groups: [RuleGroup] = []
         for (number, node) in sequence.enumerated() {
@@ -102,7 +102,7 @@ public struct RuleGroupReader: Sendable {
             warnings.append(RuleMistake("the key `\(key)` is not known and has no effect", group: group.name, line: line))
         }
         if let (value, line) = rules {
-            guard case .sequence(let sequence) = value else { throw .undecodable("`rules` wants a list", line: line) }
+            guard case .sequence(let sequence) = value else { throw .undecodable("`rules` expects a list", line: line) }
             for (index, node) in sequence.enumerated() {
                 var fields = try YAMLFields(node, "a rule")
                 let rule: Rule

@@ -19,7 +19,7 @@ struct YAMLFields {
         guard mapping.count < Self.keysMax else { throw .undecodable("there are more than \(Self.keysMax) keys in one place", line: line) }
         for (key, value) in mapping {
             guard case .scalar(let name) = key else { throw .undecodable("a key must be a word", line: key.mark?.line) }
-            if name.string == "<<", name.style == .plain { throw .undecodable("`<<` wants keys and values", line: value.mark?.line) }
+            if name.string == "<<", name.style == .plain { throw .undecodable("`<<` expects keys and values", line: value.mark?.line) }
             guard fields.updateValue((value, key.mark?.line), forKey: name.string) == nil else {
                 throw .undecodable("duplicate key `\(name.string)`", line: key.mark?.line)
             }
@@ -40,7 +40,7 @@ struct YAMLFields {
 
     mutating func text(_ key: String) throws(RuleMistake) -> String? {
         guard let (value, line) = take(key) else { return nil }
-        guard case .scalar(let scalar) = value else { throw .undecodable("\(key) wants a text", line: line) }
+        guard case .scalar(let scalar) = value else { throw .undecodable("\(key) expects a string", line: line) }
         return scalar.string
     }
 
@@ -48,7 +48,7 @@ struct YAMLFields {
         let line = fields[key]?.line
         guard let text = try text(key) else { return 0 }
         guard let value = try? DurationText.parsePrometheus(text) else {
-            throw .undecodable("\(key) wants a duration such as 1m30s, in whole numbers, not `\(text)`", line: line)
+            throw .undecodable("\(key) expects a duration such as 1m30s, in whole numbers, not `\(text)`", line: line)
         }
         return value
     }
@@ -56,7 +56,7 @@ struct YAMLFields {
     mutating func number(_ key: String) throws(RuleMistake) -> Int {
         let line = fields[key]?.line
         guard let text = try text(key) else { return 0 }
-        guard let value = Int(text) else { throw .undecodable("\(key) wants a whole number, not `\(text)`", line: line) }
+        guard let value = Int(text) else { throw .undecodable("\(key) expects a whole number, not `\(text)`", line: line) }
         return value
     }
 
@@ -71,7 +71,7 @@ struct YAMLFields {
                 pairs.append(Label(name, ""))
                 continue
             }
-            guard case .scalar(let scalar) = value else { throw .undecodable("\(key): \(name) wants a text", line: place) }
+            guard case .scalar(let scalar) = value else { throw .undecodable("\(key): \(name) expects a string", line: place) }
             pairs.append(Label(name, scalar.string))
         }
         return pairs.sorted()

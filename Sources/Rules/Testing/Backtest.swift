@@ -1,16 +1,35 @@
 import LogModel
 import LogQL
-import Synchronization
 
 /// Evaluates a group over the past as the ruler would have: the same code, at the same times.
 public struct Backtest: Sendable {
     /// Runs a metric query at `count` times, `step` apart, and returns the samples of each. `start` is a multiple of `step`, unless `count` is 1.
-    public typealias RangeQuery = @Sendable (MetricQuery, _ start: Timestamp, _ step: Int64, _ count: Int) throws -> RangeResult
+    public typealias RangeQuery = @Sendable (MetricQuery, _ start: Timestamp, _ step: Int64, _ count: Int) async throws -> RangeResult
 
     public enum RangeResult: Sendable {
         case samples([[RuleSample]])
         /// The query has failed; a failure of the server or the connection is thrown instead.
         case failed(String)
+
+        /// Distributes the result of a query over its steps.
+        public init(_ result: QueryResult, start: Timestamp, step: Int64, count: Int) {
+            var steps = [[RuleSample]](repeating: [], count: count)
+            switch result {
+            case .vector(let samples): steps = steps.map { _ in samples.map { RuleSample($0.labels, $0.value) } }
+            case .scalar(_, let value): steps = steps.map { _ in [RuleSample(Labels(), value)] }
+            case .streams:
+                self = .failed("rule result is not a vector or scalar")
+                return
+            case .matrix(let all):
+                for series in all {
+                    for (time, value) in zip(series.times, series.values) {
+                        let place = Int((time.saturatingSubtract(start).saturatingAdd(step / 2)) / step)
+                        if steps.indices.contains(place) { steps[place].append(RuleSample(series.labels, value)) }
+                    }
+                }
+            }
+            self = .samples(steps)
+        }
     }
 
     /// A time in which an alert fired or a rule failed.
@@ -49,12 +68,12 @@ public struct Backtest: Sendable {
             throw RuleMistake("the backtest needs more than \(Self.evaluationsMax) evaluations: shorten its time range", group: group.name)
         }
         let results = StepResults(step: slots.interval, end: range.end.saturatingSubtract(group.queryOffset), query: query)
-        let evaluation = RuleEvaluation(clock: WallClock { range.end }) { results.result($0, at: $1) }
+        let evaluation = RuleEvaluation(clock: WallClock { range.end }) { await results.result($0, at: $1) }
         var (run, episodes, open) = (try GroupRun(group), [Episode](), [[Labels?: Int]](repeating: [:], count: group.rules.count))
         for time in stride(from: slots.next(after: range.start), through: range.end, by: Int(slots.interval)) {
             _ = await run.evaluate(at: time, evaluation)
             run.abandoned = []
-            if let failure = results.failure { throw failure }
+            if let failure = await results.failure { throw failure }
             for (number, rule) in run.rules.enumerated() {
                 var continued: [Labels?: Int] = [:]
                 func place(_ labels: Labels?) -> Int {
@@ -80,7 +99,7 @@ public struct Backtest: Sendable {
 }
 
 /// Answers the instant queries of consecutive evaluations from range queries.
-private final class StepResults: Sendable {
+private actor StepResults {
     private struct Fetched {
         var start: Timestamp = 0
         var results: [RuleAnswer] = []
@@ -93,31 +112,28 @@ private final class StepResults: Sendable {
     private let step: Int64
     private let end: Timestamp
     private let query: Backtest.RangeQuery
-    private let state = Mutex<(fetched: [String: Fetched], failure: (any Error)?)>(([:], nil))
+    private var known: [String: Fetched] = [:]
+    private(set) var failure: (any Error)?
 
     init(step: Int64, end: Timestamp, query: @escaping Backtest.RangeQuery) { (self.step, self.end, self.query) = (step, end, query) }
 
-    var failure: (any Error)? { state.withLock { $0.failure } }
-
-    func result(_ metric: MetricQuery, at time: Timestamp) -> RuleAnswer {
-        state.withLock { state in
-            if state.fetched.count > 1000 { state.fetched = [:] }
-            var fetched = state.fetched[metric.description] ?? Fetched()
-            let (place, rest) = time.saturatingSubtract(fetched.start).quotientAndRemainder(dividingBy: step)
-            if rest == 0 && fetched.results.indices.contains(Int(place)) { return fetched.results[Int(place)] }
-            do { try fetch(metric, from: time, into: &fetched) } catch { state.failure = state.failure ?? error }
-            state.fetched[metric.description] = fetched
-            return fetched.results.first ?? .failed("")
-        }
+    func result(_ metric: MetricQuery, at time: Timestamp) async -> RuleAnswer {
+        if known.count > 1000 { known = [:] }
+        var fetched = known[metric.description] ?? Fetched()
+        let (place, rest) = time.saturatingSubtract(fetched.start).quotientAndRemainder(dividingBy: step)
+        if rest == 0 && fetched.results.indices.contains(Int(place)) { return fetched.results[Int(place)] }
+        do { try await fetch(metric, from: time, into: &fetched) } catch { failure = failure ?? error }
+        known[metric.description] = fetched
+        return fetched.results.first ?? .failed("")
     }
 
-    private func fetch(_ metric: MetricQuery, from time: Timestamp, into fetched: inout Fetched) throws {
+    private func fetch(_ metric: MetricQuery, from time: Timestamp, into fetched: inout Fetched) async throws {
         (fetched.start, fetched.results) = (time, [])
         while fetched.results.isEmpty {
             let count = max(1, min(fetched.count, Int(end.saturatingSubtract(time) / step) + 1))
             // Servers align a range query to its step, so the query is moved instead.
             let shift = count == 1 ? 0 : (step - time % step) % step
-            switch try query(metric.looking(back: shift), time.saturatingAdd(shift), step, count) {
+            switch try await query(metric.looking(back: shift), time.saturatingAdd(shift), step, count) {
             case .samples(let samples): (fetched.results, fetched.count) = (samples.map(RuleAnswer.samples), min(Self.stepsMax, 2 * count))
             case .failed(let reason): (fetched.results, fetched.count) = (count == 1 ? [.failed(reason)] : [], max(1, count / 4))
             }

@@ -88,7 +88,7 @@ public struct RuleTestFile: Sendable {
 
     private static func nodes(_ fields: inout YAMLFields, _ key: String) throws(RuleMistake) -> [Node] {
         guard let (value, line) = fields.take(key) else { return [] }
-        guard case .sequence(let sequence) = value else { throw RuleMistake("`\(key)` wants a list", line: line) }
+        guard case .sequence(let sequence) = value else { throw RuleMistake("`\(key)` expects a list", line: line) }
         return Array(sequence)
     }
 
@@ -99,7 +99,7 @@ public struct RuleTestFile: Sendable {
             expectations: [])
         if let text = try fields.text("start") {
             guard let time = TestTime.moment(text) else {
-                throw RuleMistake("start wants a time such as 2026-01-01T00:00:00Z", line: fields.line)
+                throw RuleMistake("start expects a time such as 2026-01-01T00:00:00Z", line: fields.line)
             }
             test.start = time
         }
@@ -116,7 +116,7 @@ public struct RuleTestFile: Sendable {
         let selector = try fields.text("stream") ?? ""
         let matchers: [Matcher]
         do throws(SyntaxError) { matchers = try Query.parseMatchers(selector) } catch {
-            throw RuleMistake("stream wants labels such as {app=\"orders\"}: \(error)", line: fields.line)
+            throw RuleMistake("stream expects labels such as {app=\"orders\"}: \(error)", line: fields.line)
         }
         if matchers.contains(where: { $0.operation != .equal }) {
             throw RuleMistake("a stream has labels with `=` only", line: fields.line)
@@ -130,7 +130,7 @@ public struct RuleTestFile: Sendable {
         // A mapping, or a list of them where one time has several lines.
         for node in value.sequence.map(Array.init) ?? [value] {
             guard case .mapping(let mapping) = node else {
-                throw RuleMistake("`values` wants times with lines, such as `30s: text`", line: line)
+                throw RuleMistake("`values` expects times with lines, such as `30s: text`", line: line)
             }
             for (key, text) in mapping {
                 guard let times = TestTime.times(key.string ?? "", most: room - lines.count) else {
@@ -184,7 +184,7 @@ public struct RuleTestFile: Sendable {
             let annotations = fields.fields["annotations"] == nil ? nil : try fields.pairs("annotations")
             var element = Element(labels: Labels(try fields.pairs("labels")), annotations: annotations)
             if let text = try fields.text("value") {
-                guard let value = Double(text) else { throw RuleMistake("value wants a number, not `\(text)`", line: fields.line) }
+                guard let value = Double(text) else { throw RuleMistake("value expects a number, not `\(text)`", line: fields.line) }
                 element.value = value
             }
             try finish(fields)

@@ -20,11 +20,11 @@ struct AccessRefusal: Error, Equatable {
     static let busy = AccessRefusal(reason: .busy, error: APIError(429, "too many passwords are being checked, try again later\n"))
 
     static func right(_ name: String, needs right: String) -> AccessRefusal {
-        AccessRefusal(reason: .right, error: APIError(403, "the credential `\(name)` lacks the right `\(right)` that this route needs\n"))
+        AccessRefusal(reason: .right, error: APIError(403, "the credential `\(name)` needs the `\(right)` permission\n"))
     }
 
     static func tenant(_ name: String, _ tenant: String) -> AccessRefusal {
-        AccessRefusal(reason: .tenant, error: APIError(403, "the credential `\(name)` is not for the tenant `\(tenant)`\n"))
+        AccessRefusal(reason: .tenant, error: APIError(403, "the credential `\(name)` has no access to tenant `\(tenant)`\n"))
     }
 
     static func serverWide(_ name: String) -> AccessRefusal {

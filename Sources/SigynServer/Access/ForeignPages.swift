@@ -27,6 +27,8 @@ struct ForeignPages: Sendable {
         // The browser knows under which address it reached a page; a proxy may have changed `Host` since.
         let sites = request.headers[values: Self.fetchSite].filter { !$0.isEmpty }
         if !sites.isEmpty { return sites.allSatisfy { ["same-origin", "none"].contains($0.lowercased()) } }
+        // Another site cannot set this header without a CORS preflight, which is never granted. WebSockets have no preflight.
+        if request.header("X-Sigyn-Page") == "1" && !WebSocketHandshake.asksForUpgrade(request) { return true }
         guard let origin = request.headers[.origin], !origin.isEmpty else { return true }
         guard let page = WebOrigin(origin), let host = request.host else { return false }
         // Whether the browser spoke TLS is not known here, as a proxy may do that: `Host` is read as the page's scheme has it.

@@ -26,26 +26,25 @@ struct PageFiles: Sendable {
 
         private static let types = [
             "html": "text/html; charset=utf-8", "css": "text/css; charset=utf-8", "js": "text/javascript; charset=utf-8",
-            "svg": "image/svg+xml",
+            "svg": "image/svg+xml", "json": "application/json",
         ]
     }
 
-    private let built: [String: File]
     private let folder: String?
 
     /// - Parameter folder: files are read from there, anew for each request.
     init(folder: String? = nil) {
         self.folder = folder
-        built = folder == nil ? Self.carried : [:]
     }
 
     /// Nil where there is none of this name.
     func file(_ name: String) async -> File? {
-        guard let folder else { return built[name] }
+        guard let folder else { return Self.carried[name] }
         // A name comes from outside: it must not lead out of the folder.
         guard name.first != ".", !name.contains("/"), !name.contains("\0") else { return nil }
         let read = await Blocking.run { () throws(ConfigError) in try WatchedFiles.read(folder + "/" + name) }
-        guard case .success(let bytes) = read else { return nil }
+        // The dashboards are not in that folder.
+        guard case .success(let bytes) = read else { return name.hasSuffix(".json") ? Self.carried[name] : nil }
         return File(name: name, bytes: bytes)
     }
 

@@ -106,6 +106,16 @@ struct QueryService: Sendable {
         return try await run(try Self.plan(InstantQueryRequest(query: metric, time: time)), Mode(), source, work)
     }
 
+    /// The query of a rule at evenly spaced times, for a backtest.
+    func evaluate(_ request: MetricQueryRequest, over source: Source, in work: Work) async throws(APIError) -> QueryResult {
+        try checks.check(.metric(request.query), limit: nil)
+        _ = try checks.start(TimeRange(start: request.start, end: request.end), now: clock.now())
+        if request.start == request.end { return try await evaluate(request.query, at: request.start, over: source, in: work).0 }
+        let plan: QueryPlan
+        do throws(QueryError) { plan = try QueryPlan(request) } catch { throw APIError(error) }
+        return try await run(plan, Mode(), source, work).0
+    }
+
     /// The newest lines of a query.
     func newestLines(_ log: LogQuery, in time: TimeRange, limit: Int, over source: Source, in work: Work) async throws(APIError)
         -> [ResultStream]
@@ -156,16 +166,48 @@ struct QueryService: Sendable {
         }
     }
 
-    /// What a tail begins with.
-    func history(
-        _ query: LogQuery, _ parameters: TailParameters, flags: EncodingFlags, over source: Source, in work: Work
-    ) async throws(APIError) -> [TailLine] {
-        let now = clock.now()
-        let start = checks.oldest(now: now).map { max($0, parameters.start) } ?? parameters.start
-        let request = LogQueryRequest(
+    /// The query for what a tail begins with.
+    func history(_ query: LogQuery, _ parameters: TailParameters, flags: EncodingFlags) -> LogQueryRequest {
+        let start = checks.oldest(now: clock.now()).map { max($0, parameters.start) } ?? parameters.start
+        var request = LogQueryRequest(
             query: query, time: TimeRange(start: start, end: .max), limit: parameters.limit, categorizeLabels: flags.categorizeLabels)
+        request.identifiesEntries = parameters.history != nil
+        if parameters.history == .all { (request.limit, request.direction) = (.max, .forward) }
+        return request
+    }
+
+    /// The same, ascending by time.
+    func newestLines(_ request: LogQueryRequest, over source: Source, in work: Work) async throws(APIError) -> [TailLine] {
         guard case .streams(let streams) = try await run(try Self.plan(request), Mode(), source, work).0 else { return [] }
         return TailLine.ascending(streams)
+    }
+
+    /// `/export`: checks the query, and returns what pages through it.
+    func export(_ parameters: ExportParameters, plain: Bool) throws(APIError) -> EntryExport {
+        let log = try logQuery(parameters.query)
+        let time = TimeRange(start: try checks.start(parameters.range, now: clock.now()), end: parameters.range.end)
+        let request = LogQueryRequest(
+            query: log, time: time, limit: parameters.limit ?? .max, direction: parameters.direction == .forward ? .forward : .backward,
+            categorizeLabels: true, plain: plain)
+        return export(request, after: parameters.cursor)
+    }
+
+    func export(_ request: LogQueryRequest, after cursor: EntryCursor?) -> EntryExport {
+        EntryExport(request, after: cursor, batchMax: checks.limits.maxEntriesLimitPerQuery)
+    }
+
+    /// One batch of an export.
+    func page(_ request: PageRequest, over source: Source, in work: Work) async throws(APIError) -> (EntryPage, QueryStatistics) {
+        let plan: QueryPlan
+        do throws(QueryError) { plan = try request.plan } catch { throw APIError(error) }
+        return try await measured([plan], plan.rowDemand, source, work) { (engine, input) async throws(QueryError) in
+            try await engine.runPage(request, over: input.snapshot, distributor: input.data.flatMap(distributor))
+        }
+    }
+
+    func logQuery(_ text: String) throws(APIError) -> LogQuery {
+        guard case .log(let log) = try parse(text, limit: nil) else { throw APIError(400, "expected a log query: remove the aggregation") }
+        return log
     }
 
     private func parse(_ text: String, limit: Int?) throws(APIError) -> Query {
@@ -213,36 +255,35 @@ struct QueryService: Sendable {
 
     /// `/patterns`: patterns of lines, counted by step.
     func patterns(
-        _ parameters: PatternParameters, matchers: [Matcher], plain: Bool, over source: Source, in work: Work
-    ) async throws(APIError) -> [LinePatternSeries] {
+        _ parameters: PatternParameters, query: LogQuery, plain: Bool, over source: Source, in work: Work
+    ) async throws(APIError) -> LinePatterns {
         let time = TimeRange(start: try checks.start(parameters.range, now: clock.now()), end: parameters.range.end)
-        try checks.check(.log(LogQuery(matchers: matchers)), limit: nil)
-        let request = PatternRequest(matchers: matchers, time: time, step: parameters.step, plain: plain)
-        let all = try Self.plan(LogQueryRequest(query: LogQuery(matchers: matchers), time: time, limit: .max, plain: plain))
-        return try await measured([all], RowDemand(matchers, in: time, .lines), source, work) { (engine, input) async throws(QueryError) in
+        try checks.check(.log(query), limit: nil)
+        let request = PatternRequest(query: query, time: time, step: parameters.step, plain: plain)
+        let all = try Self.plan(LogQueryRequest(query: query, time: time, limit: .max, plain: plain))
+        return try await measured([all], all.rowDemand, source, work) { (engine, input) async throws(QueryError) in
             try await engine.minePatterns(request, over: input.snapshot)
         }.0
     }
 
-    /// `/compare`: what more of some lines have than of others.
+    /// `/compare`: what distinguishes some lines from a baseline.
     func changes(
         _ parameters: CompareParameters, plain: Bool, over source: Source, in work: Work
     ) async throws(APIError) -> LineChanges {
         func side(_ text: String, _ range: TimeRange) throws(APIError) -> ChangeRequest.Side {
-            guard case .log(let log) = try parse(text, limit: nil) else {
-                throw APIError(400, "only lines can be compared: leave out the aggregation")
-            }
-            return ChangeRequest.Side(query: log, time: TimeRange(start: try checks.start(range, now: clock.now()), end: range.end))
+            ChangeRequest.Side(query: try logQuery(text), time: TimeRange(start: try checks.start(range, now: clock.now()), end: range.end))
         }
         var base = parameters.baseRange
         // The time before is as long as a query may be.
         let (earliest, overflow) = base.end.subtractingReportingOverflow(checks.limits.maxQueryLength)
         if checks.limits.maxQueryLength > 0 && base.end == parameters.range.start && !overflow { base.start = max(base.start, earliest) }
-        let request = ChangeRequest(
+        var changes = ChangeRequest(
             lines: try side(parameters.query, parameters.range), base: try side(parameters.baseQuery, base),
             limit: parameters.limit, plain: plain)
+        changes.now = clock.now()
+        let request = changes
         let samples = try [request.lines, request.base].map { (side) throws(APIError) in
-            try Self.plan(LogQueryRequest(query: side.query, time: side.time, limit: ChangeRequest.linesMax, plain: plain))
+            try Self.plan(LogQueryRequest(query: side.query, time: side.time, limit: .max, plain: plain))
         }
         let sides = [request.lines, request.base]
         let time = TimeRange(start: min(sides[0].time.start, sides[1].time.start), end: max(sides[0].time.end, sides[1].time.end))

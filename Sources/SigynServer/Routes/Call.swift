@@ -16,6 +16,8 @@ struct Call: Sendable {
     let work: Work
     /// Empty where the route's class takes none.
     let body: ByteBuffer
+    /// Nil where none is needed.
+    var credential: Credential?
     let warnings = ResponseWarnings()
 
     /// The last of the names; "" where the route has none.

@@ -54,15 +54,18 @@ enum DrilldownRoutes {
         return (try await call.queries().fields(parameters, plain: call.isPlain, over: source, in: call.work), parameters.limit)
     }
 
-    private static func patterns(_ call: Call) async throws -> Reply {
+    /// - Parameter acceptsStages: Loki's route takes only a selector.
+    static func patterns(_ call: Call, acceptsStages: Bool = false) async throws -> Reply {
         let services = try call.ready()
         let parameters = try PatternParameters(try call.form(), now: services.clock.now())
-        let matchers = try Selector.matchers(parameters.query)
+        let query =
+            acceptsStages ? try call.queries().logQuery(parameters.query) : LogQuery(matchers: try Selector.matchers(parameters.query))
         let source = call.source(in: parameters.range, isLabelled: false)
-        let found = try await call.queries().patterns(parameters, matchers: matchers, plain: call.isPlain, over: source, in: call.work)
-        return .json(
-            DrilldownResponses.patterns(
-                found.map { DrilldownResponses.Pattern(text: $0.pattern, level: $0.level, times: $0.times, counts: $0.counts) }))
+        let found = try await call.queries().patterns(parameters, query: query, plain: call.isPlain, over: source, in: call.work)
+        let patterns = found.series.map {
+            DrilldownResponses.Pattern(text: $0.pattern, level: $0.level, times: $0.times, counts: $0.counts)
+        }
+        return .json(DrilldownResponses.patterns(patterns, extent: acceptsStages ? (found.total, found.sampledLines) : nil))
     }
 
     private static func compare(_ call: Call) async throws -> Reply {
@@ -71,12 +74,7 @@ enum DrilldownRoutes {
         let (range, base) = (parameters.range, parameters.baseRange)
         let source = call.source(in: TimeRange(start: min(range.start, base.start), end: max(range.end, base.end)), isLabelled: false)
         let found = try await call.queries().changes(parameters, plain: call.isPlain, over: source, in: call.work)
-        let changes = found.changes.map { change in
-            DrilldownResponses.Change(
-                kind: change.kind.rawValue, name: change.name, value: change.value, parser: change.parser, share: change.share,
-                baseShare: change.baseShare)
-        }
-        return .json(DrilldownResponses.comparison(.init(lines: found.lines, baseLines: found.baseLines, changes: changes)))
+        return .json(DrilldownResponses.comparison(found))
     }
 
     private static func limits(_ call: Call) -> Reply {

@@ -15,7 +15,7 @@ struct RouteTable: Sendable {
     static let all =
         (StatusRoutes.all + RingRoutes.all).needing(.admin) + PushRoutes.all.needing(.push)
         + (QueryRoutes.all + TailRoutes.all + LabelRoutes.all + VolumeRoutes.all + DrilldownRoutes.all + RuleRoutes.all + AlertingRoutes.all
-        + LegacyRoutes.all)
+        + LegacyRoutes.all + ExploreRoutes.all)
         .needing(.read) + DeleteRoutes.all.needing(.admin) + PageRoutes.all.needing(.nothing)
 
     init(_ server: ServerContext) {
@@ -74,7 +74,7 @@ struct RouteTable: Sendable {
                 let isServerWide = route.access != .tenant && route.requirement ?? .admin == .admin
                 try await server.access.check(credential, tenants: tenants, isServerWide: isServerWide)
             }
-            return await run(request, by: route, names: names, tenants: tenants)
+            return await run(request, by: route, names: names, tenants: tenants, credential: credential)
         } catch let refusal as AccessRefusal {
             return Reply(refusal, isForPage: request.header("X-Sigyn-Page") == "1")
         } catch {
@@ -83,14 +83,15 @@ struct RouteTable: Sendable {
     }
 
     /// Runs a route as ``Work`` of its class: no handler can be reached any other way.
-    private func run(_ request: RouteRequest, by route: Route, names: [String], tenants: [String]) async -> Reply {
+    private func run(_ request: RouteRequest, by route: Route, names: [String], tenants: [String], credential: Credential?) async -> Reply {
         let limits = route.work == .query && !tenants.isEmpty ? server.tenants.limits(of: tenants) : server.loaded.config.limits
         let work = server.scheduler.work(route.work, tenant: tenants.joined(separator: "|"), limits: limits)
         do {
             // Before admission, so that a slow upload holds no slot.
             let body = try await body(of: request, for: work)
             let call = Call(
-                request: request, names: names, tenants: tenants, server: server, services: server.services, work: work, body: body)
+                request: request, names: names, tenants: tenants, server: server, services: server.services, work: work, body: body,
+                credential: credential)
             let admitted: @Sendable () async throws -> Reply = {
                 try await work.run {
                     do { return call.warnings.added(to: try await route.answer(call)) } catch let error as StorageError {

@@ -13,7 +13,8 @@ enum TailRoutes {
         let services = try call.ready()
         if let fault = services.store.fault { throw Services.refusal(fault) }
         let tenant = try call.tenant()
-        let parameters = try TailParameters(try call.form(), now: services.clock.now())
+        let form = try call.request.headers[ProtocolHeaders.parameters].map { try FormValues(query: $0) } ?? call.form()
+        let parameters = try TailParameters(form, now: services.clock.now())
         let flags = EncodingFlags(call.request.header(EncodingFlags.header))
         // The query is judged before the handshake: an error in it is text that a plain GET shows as well.
         let tail = try services.tails.admit(parameters, tenant: tenant, flags: flags, queries: services.queries(of: call.tenants))

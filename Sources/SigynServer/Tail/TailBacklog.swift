@@ -28,6 +28,7 @@ struct TailBacklog {
     private var bytes = 0
     private var dropped: [TailResponse.DroppedEntry] = []
     private(set) var droppedCount = 0
+    private var droppedReported = 0
 
     /// - Parameter delay: nanoseconds for which an entry waits for older ones that come later.
     init(bytesMax: Int, delay: Int64, pool: MemoryPool = MemoryPool()) {
@@ -76,8 +77,9 @@ struct TailBacklog {
         bytes -= size
         memory.release(size)
         if delay > 0 { lines = TailLine.ascending(lines) }
-        defer { dropped = [] }
-        return TailResponse(lines, dropped: dropped)
+        var message = TailResponse(lines, dropped: exchange(&dropped, with: []))
+        message.droppedUnnamed = droppedCount - exchange(&droppedReported, with: droppedCount) - message.dropped.count
+        return message
     }
 
     /// An entry is sent when it is `delay` old. One that is older already goes at once, and none waits longer than `delay`, whatever its time.

@@ -105,7 +105,7 @@ final class TailService: Sendable {
     /// Without the others' last lines a tail is still worth more than none: those that cannot be fetched now come with the feed.
     private func subscribe(_ tail: Tail) async -> (HistorySnapshot, BatchFeed) {
         var history = tail.demands.history
-        if !source.deletes.tombstones(tail.tenant).isEmpty { history.limit = nil }
+        if tail.parameters.history == .all || !source.deletes.tombstones(tail.tenant).isEmpty { history.limit = nil }
         let peers = await Budget.$current.withValue(tail.queries.work(.query, tenant: tail.tenant).budget) { [history] in
             await source.fetch([tail.tenant], history, isTail: true)[0]
         }
@@ -121,6 +121,7 @@ final class TailService: Sendable {
         do {
             return try await work.run {
                 var live = try LiveTail(tail.query, categorizeLabels: tail.flags.categorizeLabels)
+                live.identifiesEntries = tail.parameters.history != nil
                 while let delivery = await feed.next() {
                     work.budget.setTimeout(Self.deliveryTimeout)
                     outbox.add(try live.lines(of: delivery), dropped: live.dropped(of: delivery))
@@ -142,20 +143,31 @@ final class TailService: Sendable {
 
     /// Returns why the history cannot be read, and throws when the client is gone.
     private func sendHistory(_ tail: Tail, from held: HistorySnapshot, to socket: WebSocketConnection) async throws -> End? {
-        let work = tail.queries.work(.query, tenant: tail.tenant)
-        defer { withExtendedLifetime(work) {} }
-        let history: [TailLine]
-        do {
-            history = try await work.run {
-                guard let snapshot = held.snapshot.withLock({ $0.take() }) else { return [] }
-                return try await tail.queries.history(
-                    tail.query, tail.parameters, flags: tail.flags, over: { _ in QueryService.Input(snapshot) }, in: work)
+        guard let snapshot = held.snapshot.withLock({ $0.take() }) else { return nil }
+        let (queries, source): (_, QueryService.Source) = (tail.queries, { _ in QueryService.Input(snapshot) })
+        let request = queries.history(tail.query, tail.parameters, flags: tail.flags)
+        var export = tail.parameters.history == .all ? queries.export(request, after: nil) : nil
+        repeat {
+            let work = queries.work(.query, tenant: tail.tenant)
+            defer { withExtendedLifetime(work) {} }
+            let history: [TailLine]
+            do {
+                if let next = export?.page {
+                    let (page, statistics) = try await work.run { try await queries.page(next, over: source, in: work) }
+                    export?.advance(by: page, statistics)
+                    history = page.lines
+                } else {
+                    history = try await work.run { try await queries.newestLines(request, over: source, in: work) }
+                }
+            } catch { return Self.failed(error) }
+            for start in stride(from: 0, to: history.count, by: TailBacklog.messageLinesMax) {
+                let lines = history[start..<min(start + TailBacklog.messageLinesMax, history.count)]
+                try await socket.send(TailResponse(lines).json(tail.flags))
             }
-        } catch { return Self.failed(error) }
-        for start in stride(from: 0, to: history.count, by: TailBacklog.messageLinesMax) {
-            let lines = history[start..<min(start + TailBacklog.messageLinesMax, history.count)]
-            try await socket.send(TailResponse(lines).json(tail.flags))
-        }
+        } while export?.status.isEnd == false
+        var end = TailResponse()
+        end.endsHistory = true
+        if tail.parameters.history != nil { try await socket.send(end.json(tail.flags)) }
         return nil
     }
 }

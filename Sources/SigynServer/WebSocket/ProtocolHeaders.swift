@@ -9,8 +9,10 @@ enum ProtocolHeaders {
     static let spoken = "sigyn.tail"
     private static let prefix = "sigyn.head."
     private static let names: [HTTPField.Name] = [
-        .authorization, HTTPField.Name("X-Scope-OrgID")!, HTTPField.Name("X-Loki-Response-Encoding-Flags")!,
+        .authorization, HTTPField.Name("X-Scope-OrgID")!, HTTPField.Name("X-Loki-Response-Encoding-Flags")!, parameters,
     ]
+    /// The parameters of a tail, so that its query is in no access log.
+    static let parameters = HTTPField.Name("X-Sigyn-Parameters")!
 
     /// Adds the headers that are named so. What the request itself says stays: a proxy in front may have said it.
     static func unpack(into headers: inout HTTPFields) {

@@ -84,6 +84,7 @@ extension APIError {
         let status =
             switch error.kind {
             case .badRequest, .limit: 400
+            case .conflict: 409
             case .overloaded: 429
             case .unavailable: 503
             case .timeout: 504

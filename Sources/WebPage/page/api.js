@@ -7,8 +7,9 @@ export class Refusal extends Error {
     }
 }
 
+export const authorizationKey = `sigyn-authorization${location.pathname.replace(/^\/$/, "")}`;
 /// What is sent with each request; passwords stay in memory unless the tab may keep them.
-export const credentials = {authorization: sessionStorage.getItem("sigyn-authorization") ?? "", tenant: ""};
+export const credentials = {authorization: sessionStorage.getItem(authorizationKey) ?? "", tenant: ""};
 
 const P = "loki/api/v1/";
 
@@ -19,7 +20,11 @@ export function headers() {
     return all;
 }
 
-/// - Throws: `Refusal` with the server's sentence, status 0 when it cannot be reached; AbortError when stopped.
+/**
+ * Rejects with a `Refusal` (status 0 if the server cannot be reached), or with an AbortError.
+ * @param {string} path
+ * @param {{method?: string, form?: object, body?: string, type?: string, signal?: AbortSignal, more?: Record<string, string>}} options
+ */
 export async function send(path, {method = "GET", form, body, type, signal, more} = {}) {
     const request = {method, signal, headers: {...headers(), ...more}, credentials: "same-origin", cache: "no-store"};
     if (form) {
@@ -34,38 +39,18 @@ export async function send(path, {method = "GET", form, body, type, signal, more
         answer = await fetch(path, request);
     } catch (error) {
         if (error.name === "AbortError") throw error;
-        throw new Refusal(0, "The server does not answer.");
+        throw new Refusal(0, "The server does not respond.");
     }
     if (answer.ok) return answer;
     const text = await answer.text();
-    throw new Refusal(answer.status, text || `The server answered ${answer.status}.`);
+    // Sigyn's errors are plain text; an HTML page comes from a proxy.
+    const isPage = /html/.test(answer.headers.get("Content-Type"));
+    throw new Refusal(answer.status, (!isPage && text) || `The ${isPage ? "proxy" : "server"} responded with ${`${answer.status} ${answer.statusText}`.trim()}.`);
 }
 
 export const getJSON = async (path, signal) => (await send(P + path, {signal})).json();
-export const postJSON = async (path, form, signal, more) => (await send(P + path, {form, signal, more})).json();
-
-/// Lines with labels, metadata and parsed fields apart.
-export const flags = {"X-Loki-Response-Encoding-Flags": "categorize-labels"};
-
-/// - Returns: `{lines, summary}`: lines as `{time, text, labels, metadata, parsed}`, time a string of nanoseconds, in the order of the direction.
-export async function lines({query, start, end, limit, direction = "backward"}, signal) {
-    const answer = await postJSON("query_range", {query, start, end, limit, direction}, signal, flags);
-    return {lines: inOrder(answer.data.result, direction), summary: answer.data.stats?.summary ?? {}};
-}
-
-/// The entries of all streams in one list.
-export function inOrder(streams, direction) {
-    const all = [];
-    for (const {stream, values} of streams) {
-        for (const [time, text, more] of values) {
-            all.push({time, text, labels: stream, metadata: more?.structuredMetadata ?? none, parsed: more?.parsed ?? none});
-        }
-    }
-    // Times of one length compare as text; shorter ones are older. Equal times keep their order.
-    const compare = (a, b) => a.time.length - b.time.length || (a.time < b.time ? -1 : a.time > b.time ? 1 : 0);
-    return all.sort(direction === "backward" ? (a, b) => compare(b, a) : compare);
-}
-const none = Object.freeze({});
+/** @type {(path: string, form: object, signal?: AbortSignal) => Promise<any>} */
+export const postJSON = async (path, form, signal) => (await send(P + path, {form, signal})).json();
 
 /// Series as `{labels, points: [[seconds, number]]}`; one point each for an instant query.
 export async function series(path, form, signal) {

@@ -1,57 +1,59 @@
-// What stood around a line, whatever the filter: in its place, between the others.
+// The context of a line: its neighbors in its stream, whatever the filter, shown in place.
 import {el, toast} from "./dom.js";
 import {makeRow} from "./line.js";
 import {quote} from "./query.js";
-import {both} from "./search.js";
+import {cursorOf, read} from "./search.js";
 
 const levelNames = ["level", "detected_level", "severity", "lvl"];
-const step = 10;
+const reach = 30n * 86_400_000_000_000n;
 
-/// Shows ten lines before and behind one, of the same streams; again: takes them away.
-///
-/// - Parameters: `view` as rows are made with; `stay(change)` changes the row and keeps the line where it is.
+/**
+ * Shows ten lines on each side of one, or closes them if they are shown.
+ * @param {import("./search.js").Entry} entry
+ * @param {HTMLElement} row
+ * @param {{isForward: boolean}} view as `makeRow` takes it
+ * @param {(change: () => void) => void} stay applies a change and keeps the line where it is
+ */
 export function around(entry, row, view, stay) {
     const close = () => stay(() => {
-        row.querySelectorAll(".around").forEach((part) => part.remove());
+        for (const part of Array.from(row.querySelectorAll(".around"))) part.remove();
         row.classList.remove("has-around");
     });
     if (row.classList.contains("has-around")) return close();
-    // Streams that are cut by level would show nothing but lines of this one.
-    const used = new Map(Object.entries(entry.labels).filter(([name]) => name !== "service_name" || !entry.labels.service).map(([name]) => [name, !levelNames.includes(name)]));
+    // With a level label, the context would have only lines of the same level.
+    const used = new Map(Object.keys(entry.labels).filter((name) => name !== "service_name" || !entry.labels.service).map((name) => [name, !levelNames.includes(name)]));
     if (![...used.values()].includes(true)) for (const name of used.keys()) used.set(name, true);
-    const newer = el("div", {role: "gridcell", class: "around newer"}), older = el("div", {role: "gridcell", class: "around older"});
+    const above = el("div", {role: "gridcell", class: "around above"}), below = el("div", {role: "gridcell", class: "around below"});
     stay(() => {
         row.classList.add("has-around");
-        row.prepend(newer);
-        row.append(older);
+        row.prepend(above);
+        row.append(below);
     });
-    let count = step;
+    let count = 10;
     const load = async () => {
-        const selector = `{${[...used].filter(([, isOn]) => isOn).map(([name]) => `${name}=${quote(entry.labels[name])}`).join(", ")}}`;
-        const names = el("div", {class: "by", role: "group", "aria-label": "Labels that the lines around have in common"}, "Around this line, by",
+        const query = `{${[...used].filter(([, isOn]) => isOn).map(([name]) => `${name}=${quote(entry.labels[name])}`).join(", ")}}`;
+        const labels = el("div", {class: "by", role: "group", "aria-label": "Context labels"}, "Context labels",
             [...used].map(([name, isOn]) => el("button", {type: "button", class: "small", "aria-pressed": isOn, onclick: () => {
                 used.set(name, !isOn);
-                if ([...used.values()].includes(true)) load(); else { used.set(name, true); toast("One label has to stay"); }
+                if ([...used.values()].includes(true)) load(); else { used.set(name, true); toast("Select at least one label"); }
             }}, `${name} = ${entry.labels[name]}`)),
-            el("button", {type: "button", class: "small", onclick: close}, "Only this line"));
-        stay(() => newer.replaceChildren(names));
+            el("button", {type: "button", class: "small", onclick: close}, "Close context"));
+        /** @param {boolean} forward */
+        const side = async (forward) => {
+            const time = BigInt(entry.time), direction = forward ? "newer" : "older";
+            const found = await read({query, from: time - reach, to: time + reach, forward, cursor: cursorOf(entry), limit: count + 1});
+            const rows = found.slice(0, count).map((other) => makeRow(other, view));
+            for (const made of rows) { made.setAttribute("role", "presentation"); for (const cell of made.children) cell.removeAttribute("role"); }
+            const more = () => { count += 50; load(); };
+            return [...rows, found.length > count ? el("button", {type: "button", class: "small", onclick: more}, `More ${direction} lines`) : el("span", {}, `No ${direction} lines within 30 days`)];
+        };
         try {
-            const found = await both({query: selector, time: BigInt(entry.time), count: count + 1}, AbortSignal.timeout(60_000));
-            const isSame = (other) => other.time === entry.time && other.text === entry.text;
-            const fill = (place, list, isOlder) => {
-                const rows = list.filter((other) => !isSame(other)).slice(0, count).map((other) => makeRow(other, view));
-                for (const made of rows) { made.setAttribute("role", "presentation"); for (const cell of made.children) cell.removeAttribute("role"); }
-                const more = list.length > count ? el("button", {type: "button", class: "small", onclick: () => { count += 50; load(); }}, isOlder ? "More older lines" : "More newer lines")
-                    : rows.length ? "" : el("span", {}, `No ${isOlder ? "older" : "newer"} lines within a month`);
-                place.append(...(isOlder ? [...rows, more] : [more, ...rows.reverse()]));
-            };
-            stay(() => {
-                older.replaceChildren();
-                fill(newer, found.newer, false);
-                fill(older, found.older, true);
-            });
-        } catch (error) { newer.append(el("span", {class: "wrong"}, error.message)); }
+            const [before, after] = await Promise.all([side(!view.isForward), side(view.isForward)]);
+            stay(() => { above.replaceChildren(labels, ...before.reverse()); below.replaceChildren(...after); });
+        } catch (error) {
+            const {status, message} = /** @type {import("./api.js").Refusal} */ (error);
+            stay(() => above.replaceChildren(labels, el("span", {class: "wrong"}, status === 409 ? "This line is no longer in a stream with these labels." : message)));
+        }
     };
     load();
 }
-

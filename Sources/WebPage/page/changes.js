@@ -1,43 +1,75 @@
-// What changed here? Asked of the server: what more of these lines have than of others, each a click to filter by.
+// "What changed?": how the shown lines differ from a baseline. Each finding is a filter.
 import {postJSON} from "./api.js";
 import {dialog, el} from "./dom.js";
-import {parse, quote, selectorOf, withField, withStage} from "./query.js";
-import {appendText, number} from "./text.js";
-import {rangeLabel} from "./time.js";
+import {parse, quote, selectorOf, withField, withParsers, withStage} from "./query.js";
+import {appendPattern, appendText, number, percent, plural} from "./text.js";
+import {lasting, rangeLabel} from "./time.js";
 
-const percent = (share) => `${share >= 0.0995 || !share ? Math.round(share * 100) : (share * 100).toFixed(1)} %`;
+/**
+ * @typedef {{kind: string, change: string, name: string, value: string, parsers?: string[], share: number, baseShare: number, count: number,
+ *     expected: number, p50?: number, p99?: number, baseP50?: number, baseP99?: number}} Change
+ */
 
-/// - Parameters: `query`, `from`, `to`: what is shown; `show(query)` runs another.
+const baseFactor = 8n;
+/** @type {Record<string, string>} */
+const titles = {new: "New", increase: "More", burst: "Burst", shift: "Shifted", decrease: "Fewer", silent: "Silent"};
+
+/**
+ * @param {string} query
+ * @param {Change} change
+ */
+function filtered(query, {kind, name, value, parsers = []}) {
+    if (kind === "volume") return query;
+    if (kind === "pattern") return withStage(query, `|> ${quote(value)}`);
+    if (kind === "number") return withStage(withParsers(query, parsers), `| ${name} ${value}`);
+    return withField(query, name, value, kind === "field" ? parsers : kind);
+}
+
+/** @param {import("./search.js").Question & {zone: string, show: (query: string, changes?: object) => void}} page */
 export function openChanges({query, from, to, zone, show}) {
-    const body = el("div", {class: "changes", "aria-live": "polite"});
-    const hasStages = parse(query).stages.length > 0;
-    const ways = [["before", "The time before"], ["beside", `Other lines of ${selectorOf(query)}`]];
-    const choice = el("div", {class: "ways", role: "group", "aria-label": "Compare with"}, "Compared with", ways.map(([way, label]) =>
-        el("button", {type: "button", class: "small", "aria-pressed": way === "before", disabled: way === "beside" && !hasStages,
-            title: way === "beside" && !hasStages ? "The query shows all lines of its selector: filter them first" : null, onclick: (event) => {
-                for (const button of choice.querySelectorAll("button")) button.setAttribute("aria-pressed", button === event.currentTarget);
-                load(way);
-            }}, label)));
-    const box = dialog("What changed here?", [el("p", {}, rangeLabel(from, to, zone)), choice, body]);
-    const row = ({kind, name, value, parser, share, baseShare}) => {
-        const what = el("code", {});
-        appendText(what, kind === "pattern" ? value : `${name} = ${value}`);
-        const filtered = kind === "pattern" ? withStage(query, `|> ${quote(value)}`) : withField(query, name, value, kind === "field" ? parser || "parsed" : kind);
-        return el("tr", {}, el("th", {scope: "row"}, el("button", {type: "button", class: "quiet", title: "Only these lines", onclick: () => { box.close(); show(filtered); }}, what)),
-            el("td", {}, el("b", {}, percent(share)), el("small", {}, `else ${percent(baseShare)}`)));
-    };
-    async function load(way) {
-        body.replaceChildren(el("p", {}, "Reading…"));
-        try {
-            const {data} = await postJSON("compare", {query, start: from, end: to, base_query: way === "beside" ? selectorOf(query) : null}, AbortSignal.timeout(120_000));
-            const none = !data.lines ? "There are no lines here." : !data.baseLines ? "There is nothing to compare with: no line before this time."
-                : `Nothing stands out: these lines are like the others, there may only be more or fewer of them. ${number(data.lines)} were held against ${number(data.baseLines)}.`;
-            const list = (title, found) => found.length > 0 && [el("h3", {}, title), el("table", {}, el("tbody", {}, found.map(row)))];
-            body.replaceChildren(...[
-                list("More frequent here", data.changes.filter(({kind}) => kind !== "pattern")), list("Lines that look so", data.changes.filter(({kind}) => kind === "pattern")),
-                el("p", {}, data.changes.length ? `Shares of ${number(data.lines)} lines here and ${number(data.baseLines)} others, spread over their time.` : none),
-            ].flat().filter(Boolean));
-        } catch (error) { body.replaceChildren(el("p", {class: "wrong"}, error.message)); }
+    const body = el("div", {class: "changes", "aria-live": "polite"}), hasFilters = parse(query).stages.length > 0;
+    const length = to - from, day = 86_400_000_000_000n;
+    /** @type {[string, object, string?][]} */
+    const baselines = [
+        [`Previous ${lasting(length * baseFactor)}`, {}],
+        ["A day earlier", {base_start: from - day, base_end: to - day}, length > day ? "The range is longer than a day" : ""],
+        ["Other lines", {base_query: selectorOf(query)}, hasFilters ? "" : "Add a filter first"],
+    ];
+    const buttons = baselines.map(([label, , obstacle], index) =>
+        el("button", {type: "button", class: "small", disabled: Boolean(obstacle), title: obstacle || null, onclick: () => load(index)}, label));
+    const box = dialog("What changed?", [el("p", {}, rangeLabel(from, to, zone)), el("div", {class: "ways", role: "group", "aria-label": "Baseline"}, "Baseline", buttons), body]);
+    let request = new AbortController();
+
+    /** @param {Change} found */
+    function row(found) {
+        const {kind, change, name, value, share, baseShare, count, expected} = found, what = el("code", {});
+        if (kind === "pattern") appendPattern(what, value);
+        else appendText(what, kind === "volume" ? "all lines" : kind === "number" ? `${name} ${value}` : `${name} = ${value}`);
+        // What has stopped is visible only before the range.
+        const onclick = () => { box.close(); show(filtered(query, found), count < expected ? {from: from - length * 2n, to} : {}); };
+        const detail = kind === "number"
+            ? `p50 ${number(found.baseP50)} → ${number(found.p50)}, p99 ${number(found.baseP99)} → ${number(found.p99)}` : `${plural(count, "line")}, expected ${number(expected)}`;
+        return el("tr", {}, el("td", {class: "kind"}, el("span", {class: `badge ${change}`}, titles[change])),
+            el("th", {scope: "row"}, el("button", {type: "button", class: "quiet", title: "Show these lines", onclick}, what), el("small", {}, detail)),
+            el("td", {}, kind !== "volume" && [el("b", {}, percent(share)), el("small", {}, `baseline ${percent(baseShare)}`)]));
     }
-    load("before");
+
+    /** @param {number} index */
+    async function load(index) {
+        buttons.forEach((button, at) => { button.setAttribute("aria-pressed", at === index); });
+        request.abort();
+        request = new AbortController();
+        const {signal} = request;
+        body.replaceChildren(el("p", {}, "Loading…"));
+        try {
+            const {data} = await postJSON("compare", {query, start: from, end: to, ...baselines[index][1]}, signal);
+            const about = data.sampled ? "about " : "";
+            const compared = `Compared ${about}${plural(data.lines, "line")} with ${about}${plural(data.baseLines, "baseline line")}${data.sampled ? ", based on a sample" : ""}.`;
+            const none = data.baseLines ? `No significant changes. ${compared}` : "The baseline has no lines. Drag over the histogram to select the incident, then compare again.";
+            body.replaceChildren(data.changes.length ? el("table", {}, el("tbody", {}, data.changes.map(row))) : "", el("p", {class: "summary"}, data.changes.length ? compared : none));
+        } catch (error) {
+            if (!signal.aborted) body.replaceChildren(el("p", {class: "wrong"}, /** @type {Error} */ (error).message));
+        }
+    }
+    load(0);
 }

@@ -1,19 +1,19 @@
 // What could stand at the caret: names and values that the server has, stages and functions of LogQL.
-import {getJSON, postJSON} from "./api.js";
-import {parse, quote, tokens, unquote} from "./query.js";
+import {postJSON} from "./api.js";
+import {isPlain, parse, quote, tokens, unquote} from "./query.js";
 
 const stages = [
     ["json", "fields of JSON"], ["logfmt", "fields of key=value"], ["pattern", "fields by a pattern", 'pattern "<_>"'], ["regexp", "fields by an expression", 'regexp ""'],
-    ["unpack", "lines packed by an agent"], ["line_format", "other lines", 'line_format "{{.}}"'], ["label_format", "other names"], ["decolorize", "without colours"],
+    ["unpack", "lines packed by an agent"], ["line_format", "rewrite the line", 'line_format "{{.}}"'], ["label_format", "rename labels"], ["decolorize", "without colours"],
     ["drop", "without labels"], ["keep", "only these labels"], ["unwrap", "a field as number"],
 ];
 const functions = [
     ["count_over_time", "lines"], ["rate", "lines a second"], ["bytes_over_time", "bytes"], ["bytes_rate", "bytes a second"], ["sum_over_time", "of unwrapped numbers"],
     ["avg_over_time", "of unwrapped numbers"], ["max_over_time", "of unwrapped numbers"], ["min_over_time", "of unwrapped numbers"], ["quantile_over_time", "of unwrapped numbers"],
-    ["absent_over_time", "1 where nothing is"], ["sum", "over series"], ["avg", "over series"], ["max", "over series"], ["min", "over series"], ["count", "series"],
+    ["absent_over_time", "1 if no logs"], ["sum", "over series"], ["avg", "over series"], ["max", "over series"], ["min", "over series"], ["count", "series"],
     ["topk", "the largest series"], ["bottomk", "the smallest series"],
 ];
-const ranges = ["1m", "5m", "10m", "1h", "1d"];
+const ranges = ["$__auto", "1m", "5m", "10m", "1h", "1d"];
 
 const cache = new Map();
 /// An answer is kept for half a minute: typing asks for the same again and again.
@@ -27,14 +27,14 @@ function cached(key, ask) {
     return answer;
 }
 
-const times = ({from, to}) => `start=${from}&end=${to}`;
+const form = (selector, {from, to}) => ({query: selector || null, start: from, end: to});
 /// Ranges that move with the clock share their answers for a minute.
 const timesKey = ({from, to}) => `${from / 60_000_000_000n}-${to / 60_000_000_000n}`;
 
 export const labelNames = (selector, range) => cached(`names ${selector} ${timesKey(range)}`, async () =>
-    (await getJSON(`labels?${times(range)}${selector ? `&query=${encodeURIComponent(selector)}` : ""}`)).data ?? []);
+    (await postJSON("labels", form(selector, range))).data ?? []);
 const labelValues = (name, selector, range) => cached(`values ${name} ${selector} ${timesKey(range)}`, async () =>
-    (await getJSON(`label/${encodeURIComponent(name)}/values?${times(range)}${selector ? `&query=${encodeURIComponent(selector)}` : ""}`)).data ?? []);
+    (await postJSON(`label/${encodeURIComponent(name)}/values`, form(selector, range))).data ?? []);
 const fieldNames = (selector, range) => cached(`fields ${selector} ${timesKey(range)}`, async () =>
     (await postJSON("detected_fields", {query: selector, start: range.from, end: range.to, line_limit: 500})).fields ?? []);
 
@@ -57,7 +57,7 @@ export async function candidates(text, caret, range) {
     const previous = signs.at(-1)?.text;
     const opened = signs.findLastIndex(({text}) => text === "{"), closed = signs.findLastIndex(({text}) => text === "}");
     if (opened > closed) return inSelector(text, caret, signs.slice(opened + 1), {typed, from, previous, range});
-    if (!text.trim()) return {from, list: [{text: "{", hint: "which streams"}]};
+    if (isPlain(text) && (signs.length || typed.length < 3)) return null;
     if (previous === "[" ) return {from, list: ranges.map((text) => ({text, insert: text + "]"}))};
     if (typed.startsWith('"') || typed.startsWith("`")) return null;
     if ((previous === "(" || previous === ",") && /\b(by|without)\s*\([^()]*$/.test(text.slice(0, caret))) {
@@ -66,8 +66,10 @@ export async function candidates(text, caret, range) {
     const selector = /\{[^{}]*\}/.exec(text)?.[0];
     if (previous === "|" && selector) {
         const fields = await fieldNames(selector, range).catch(() => []);
+        const used = signs.map(({text}) => text).join(" ");
+        const missing = (parsers) => (parsers ?? []).filter((name) => !used.includes(`| ${name} |`)).map((name) => `${name} | `).join("");
         const list = stages.map(([text, hint, insert]) => ({text, hint, insert, back: insert?.endsWith('"') ? 1 : 0}))
-            .concat(fields.map(({label, type}) => ({text: label, hint: type, insert: `${label}=""`, back: 1})));
+            .concat(fields.map(({label, type, parsers}) => ({text: label, hint: type, insert: `${missing(parsers)}${label}=""`, back: 1})));
         return {from, list: matching(list, typed)};
     }
     if (typed && (!previous || ["(", ",", "+", "-", "*", "/"].includes(previous))) {

@@ -23,13 +23,25 @@ const icons = {column: "M3 3.5h10v9H3zM8 3.5v9", copy: "M6 6h7v7H6zM3 10V3h7"};
 /// A small picture for a button that has its name elsewhere.
 export const icon = (name) => svg("svg", {viewBox: "0 0 16 16", width: 14, height: 14, class: "icon", "aria-hidden": "true"}, svg("path", {d: icons[name]}));
 
-export const byId = (id) => document.getElementById(id);
+export const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
+
+/**
+ * Shows a message above the result, or with no text removes it.
+ * @type {(text: string, action?: (() => void) | null, label?: string, isCalm?: boolean) => void} `isCalm`: progress, not an error
+ */
+export const notice = (text, action, label, isCalm = false) => {
+    const box = byId("notice");
+    box.classList.toggle("calm", isCalm);
+    box.hidden = !text;
+    box.replaceChildren(...(text ? [el("span", {}, text)] : []), ...(action ? [el("button", {type: "button", class: "small", onclick: action}, label)] : []));
+};
 
 /// Shows a card in place of the lines, or with nothing the lines again.
 export function card(title, ...children) {
     document.body.classList.remove("bare");
     const box = byId("state");
     box.hidden = !title;
+    document.body.classList.toggle("carded", Boolean(title));
     byId("scroller").hidden = Boolean(title);
     if (!title) return void box.replaceChildren();
     const made = el("div", {class: "card"}, el("h2", {}, title), children);
@@ -37,7 +49,12 @@ export function card(title, ...children) {
     return made;
 }
 
-/// Puts a panel below what opened it, inside the window, and takes it away with Escape or a click elsewhere.
+/**
+ * Puts a panel below what opened it, inside the window, and removes it on Escape or a click elsewhere.
+ * @param {HTMLElement} panel
+ * @param {HTMLElement} opener
+ * @param {{align?: string, onclose?: () => void}} options
+ */
 export function popUp(panel, opener, {align = "left", onclose} = {}) {
     panel.setAttribute("popover", "auto");
     // In front of everything wherever it stands; near what opened it, screen readers find it.
@@ -77,9 +94,9 @@ export function menuKeys(menu) {
 }
 
 /// A window over the page, closed with Escape, a click beside it, or its button.
-export function dialog(title, children, onclose) {
+export function dialog(title, children, onclose = () => {}) {
     const close = () => box.close();
-    const box = el("dialog", {"aria-label": title, onclose: () => { box.remove(); onclose?.(); }, onclick: (event) => { if (event.target === box) close(); }},
+    const box = el("dialog", {"aria-label": title, onclose: () => { box.remove(); onclose(); }, onclick: (event) => { if (event.target === box) close(); }},
         el("div", {class: "title"}, el("h2", {}, title), el("button", {type: "button", class: "quiet", "aria-label": "Close", title: "Close", onclick: close}, "×")), children);
     document.body.append(box);
     box.showModal();

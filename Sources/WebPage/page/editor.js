@@ -1,7 +1,7 @@
 // The query box: colours behind the text, the place of a mistake, former queries, completion.
 import {postJSON} from "./api.js";
-import {byId, el, menuKeys, popUp} from "./dom.js";
-import {tokens} from "./query.js";
+import {byId, el} from "./dom.js";
+import {isPlain, tokens, withIntervals} from "./query.js";
 import {kept} from "./state.js";
 
 const formerMax = 50;
@@ -21,8 +21,16 @@ export function mistakeAt(message, text) {
     return {start, end: token?.end ?? start};
 }
 
-/// The server's sentence without what the underline already says.
-export const mistakeText = (message) => message.replace(/^parse error(?: at line \d+, col \d+)?\s*:\s*/, "").replace("syntax error: ", "").replace("$end", "end of the query").replace("IDENTIFIER", "word");
+/// With durations for Grafana's variables, and every character in its place.
+const checkable = (text) => text.replace(/\[\$__\w+\]/g, (name) => withIntervals(name, "1m", "1m").padEnd(name.length));
+
+/// The server's message without what the underline already says, and with what to type instead.
+export function mistakeText(message) {
+    const text = message.replace(/^parse error(?: at line \d+, col \d+)?\s*:\s*/, "").replace("syntax error: ", "").replace("$end", "end of the query").replace("IDENTIFIER", "word");
+    const hint = /char literal|expecting STRING/.test(text) ? 'Put text in double quotes: {app="shop"} |= "error"'
+        : /^unexpected word/.test(text) ? 'To search for text, type |= "text" after the selector, or type only the words' : "";
+    return hint ? `${text}. ${hint}` : text;
+}
 
 export class Editor {
     #mistake = null;
@@ -31,7 +39,7 @@ export class Editor {
     #chosen = -1;
     #asked = 0;
 
-    /// - Parameter hooks: `{run(), changed(text), range(), left()}`; the last one is asked when Escape leaves the box, and says whether it went anywhere.
+    /// - Parameter hooks: `{run(), changed(text), range(), history(), left()}`; the last one is asked when Escape leaves the box, and says whether it went anywhere.
     constructor(hooks) {
         this.hooks = hooks;
         this.box = byId("query");
@@ -44,7 +52,7 @@ export class Editor {
         this.box.addEventListener("click", () => this.#close());
         // Its scroll bar must not take the focus away, which would close it.
         this.list.addEventListener("mousedown", (event) => event.preventDefault());
-        byId("history").addEventListener("click", () => this.#former());
+        byId("history").addEventListener("click", () => hooks.history());
         new ResizeObserver(() => this.#fit()).observe(byId("editor"));
     }
 
@@ -60,7 +68,7 @@ export class Editor {
         const text = this.box.value;
         const parts = [];
         let name = "";
-        for (const token of tokens(text)) {
+        for (const token of isPlain(text) ? [{kind: "", text}] : tokens(text)) {
             const kind = token.kind === "word" ? (/^\s*[=!<>]/.test(text.slice(token.end)) ? "name" : /^\s*\(/.test(text.slice(token.end)) ? "call" : name === "|" ? "call" : "") : token.kind;
             if (token.kind !== "space") name = token.text;
             const wrong = this.#mistake && token.start < this.#mistake.end && token.end > this.#mistake.start;
@@ -91,9 +99,9 @@ export class Editor {
     /// Asks the server whether it can read the text; an end that is still being typed is no mistake yet.
     async check() {
         const text = this.text;
-        if (!text.trim()) return;
+        if (isPlain(text)) return;
         try {
-            await postJSON("format_query", {query: text});
+            await postJSON("format_query", {query: checkable(text)});
         } catch (error) {
             if (error.status !== 400 || text !== this.text) return;
             let message = error.message;
@@ -122,24 +130,6 @@ export class Editor {
     remember() {
         const text = this.text.trim();
         if (text) kept.set("queries", [text, ...kept.get("queries", []).filter((other) => other !== text)].slice(0, formerMax));
-    }
-
-    #former() {
-        const opener = byId("history");
-        const queries = kept.get("queries", []);
-        const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "Former queries"}));
-        const panel = popUp(menu, byId("editor"), {});
-        opener.setAttribute("aria-expanded", "true");
-        menu.addEventListener("toggle", (event) => { if (event.newState === "closed") opener.setAttribute("aria-expanded", "false"); });
-        menu.append(...(queries.length ? queries.map((query) => el("button", {type: "button", class: "query", onclick: () => {
-            panel.close();
-            this.text = query;
-            this.hooks.changed(query);
-            this.hooks.run();
-        }}, query)) : [el("small", {}, "Queries that you run are kept here, in this browser.")]));
-        menu.style.width = `${byId("editor").offsetWidth}px`;
-        panel.place();
-        menu.querySelector("button")?.focus();
     }
 
     async #complete() {

@@ -1,88 +1,95 @@
-// Taking lines along: those that are loaded, or all that match; as text, JSON lines or CSV; or as a command.
-import {flags, inOrder, postJSON} from "./api.js";
+// Saves the loaded lines, or all that match, as a file; or copies the query as a command.
 import {copy, el, menuKeys, popUp, toast} from "./dom.js";
-import {valueOf} from "./line.js";
+import {valueOf as fieldValue} from "./line.js";
+import {levelOf} from "./message.js";
+import {stream} from "./search.js";
 import {iso, shownRange, view} from "./state.js";
-import {number} from "./text.js";
+import {number, plural} from "./text.js";
 
+/**
+ * @typedef {import("./search.js").Entry} Entry
+ * @typedef {{extension: string, type: string, head?: (columns: string[]) => string, line: (entry: Entry, columns: string[]) => string}} Format
+ */
+
+/** @param {string} text */
 const quoted = (text) => `'${text.replaceAll("'", "'\\''")}'`;
 
-/// The same question for a terminal.
 export function command() {
-    const {from, to} = shownRange();
-    const here = new URL(".", location.href).href.replace(/\/$/, "");
-    return `logq query ${quoted(view.query)} --from ${iso(from)} --to ${iso(to)}${view.tenant ? ` --org-id ${quoted(view.tenant)}` : ""} --addr ${quoted(here)}`;
+    const {from, to} = shownRange(), server = new URL(".", location.href).href.replace(/\/$/, "");
+    const tenant = view.tenant ? ` --org-id ${quoted(view.tenant)}` : "";
+    return `logq query ${quoted(view.query)} --from ${iso(from)} --to ${iso(to)} --limit 0${view.order === "oldest" ? " --forward" : ""}${tenant} --addr ${quoted(server)}`;
 }
 
-/// A cell that a spreadsheet would calculate begins with an apostrophe instead.
+/**
+ * A CSV cell. One that a spreadsheet would calculate gets a leading apostrophe.
+ * @param {string} text
+ */
 export function cell(text) {
-    const safe = /^[=+\-@\t\r]/.test(text) && !/^-?\d+(\.\d+)?$/.test(text) ? `'${text}` : text;
+    const safe = /^[=+\-@\t\r]/.test(text) && !/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(text) ? `'${text}` : text;
     return /[",\n\r]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
 
+/** @type {Record<string, Format>} */
 const formats = {
-    txt: {type: "text/plain", head: () => "", line: (entry) => entry.text},
-    jsonl: {type: "application/x-ndjson", head: () => "", line: ({time, text, labels, metadata, parsed}) =>
-        JSON.stringify({time: iso(BigInt(time)), labels: {...labels, ...metadata, ...parsed}, line: text})},
-    csv: {type: "text/csv", head: (columns) => ["time", ...columns, "line"].map(cell).join(","), line: (entry, columns) =>
-        [iso(BigInt(entry.time)), ...columns.map((name) => valueOf(entry, name)), entry.text].map(cell).join(",")},
+    Text: {extension: "txt", type: "text/plain", line: ({time, text}) => `${iso(BigInt(time))} ${text}`},
+    "Raw lines": {extension: "log", type: "text/plain", line: ({text}) => text},
+    "JSON lines": {
+        extension: "jsonl", type: "application/x-ndjson",
+        line: ({time, text, labels, metadata, parsed}) => JSON.stringify({time: iso(BigInt(time)), labels: {...labels, ...metadata, ...parsed}, line: text}),
+    },
+    CSV: {
+        extension: "csv", type: "text/csv", head: (columns) => `${["time", "level", ...columns, "line"].map(cell).join(",")}\n`,
+        line: (entry, columns) => [iso(BigInt(entry.time)), levelOf(entry), ...columns.map((name) => fieldValue(entry, name)), entry.text].map(cell).join(","),
+    },
 };
 
-function save(parts, ending, type) {
-    const link = el("a", {href: URL.createObjectURL(new Blob(parts, {type})), download: `logs-${new Date().toISOString().slice(0, 19).replaceAll(":", "")}.${ending}`});
-    link.click();
-    setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+/**
+ * @param {BlobPart[]} parts
+ * @param {{extension: string, type: string}} format
+ */
+export function save(parts, {extension, type}) {
+    const url = URL.createObjectURL(new Blob(parts, {type}));
+    el("a", {href: url, download: `logs-${new Date().toISOString().slice(0, 19).replaceAll(":", "")}.${extension}`}).click();
+    setTimeout(() => URL.revokeObjectURL(url), 60_000);
 }
 
-/// All that matches, the oldest first, page by page into pieces of a file, which the browser may keep on disk.
-async function everything(ending, columns, most, tell, signal) {
-    const {head, line, type} = formats[ending];
-    const {from, to} = shownRange();
-    const parts = [head(columns) ? `${head(columns)}\n` : ""];
-    let start = from, seen = new Set(), count = 0;
-    while (start < to) {
-        const limit = most;
-        const answer = await postJSON("query_range", {query: view.query, start, end: to, limit, direction: "forward"}, signal, flags);
-        const found = inOrder(answer.data.result, "forward");
-        const key = ({text, labels, metadata}) => `${text}\u0000${JSON.stringify(labels)}${JSON.stringify(metadata)}`;
-        const fresh = found.filter((entry) => !seen.has(key(entry)));
-        if (fresh.length) parts.push(new Blob([fresh.map((entry) => `${line(entry, columns)}\n`).join("")]));
-        count += fresh.length;
-        tell(count);
-        if (found.length < limit) break;
-        const last = found.at(-1).time;
-        if (BigInt(last) !== start) seen = new Set();
-        for (const entry of found) if (entry.time === last) seen.add(key(entry));
-        start = fresh.length ? BigInt(last) : BigInt(last) + 1n;
-    }
-    save(parts, ending, type);
-    return count;
-}
-
-/// - Parameters: `results` has the loaded lines, `total` how many match; `most` come in one answer.
-export function openExport(opener, {results, total, most, notice}) {
-    const {entries} = results.list, {columns} = results;
+/**
+ * @param {HTMLElement} opener
+ * @param {{results: import("./results.js").Results, total: number | null, notice: (text: string, action?: () => void, label?: string, isCalm?: boolean) => void}} page
+ */
+export function openExport(opener, {results, total, notice}) {
     const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "Export"}));
     const panel = popUp(menu, opener, {align: "right"});
-    const item = (text, action, note) => el("button", {type: "button", onclick: () => { panel.close(); action(); }}, text, note && el("small", {}, note));
-    const loaded = (ending) => () => {
-        const {head, line, type} = formats[ending];
-        save([[head(columns), ...entries.map((entry) => line(entry, columns))].filter((text, index) => index || text).join("\n"), "\n"], ending, type);
-    };
-    const all = (ending) => async () => {
-        const stop = new AbortController();
-        const tell = (count) => notice(`${number(count)} lines so far…`, () => stop.abort(), "Stop", true);
-        tell(0);
+    /** @type {(text: string, action: () => unknown) => HTMLElement} */
+    const item = (text, action) => el("button", {type: "button", onclick: () => { panel.close(); action(); }}, text);
+    const columns = [...results.columns];
+    /** @type {(format: Format, entries: Entry[]) => Blob} a browser may keep a Blob on disk */
+    const piece = ({line}, entries) => new Blob([entries.map((entry) => `${line(entry, columns)}\n`).join("")]);
+    /** @param {Format} format */
+    const saveAll = async (format) => {
+        const stop = new AbortController(), parts = /** @type {BlobPart[]} */ ([format.head?.(columns) ?? ""]);
+        let count = 0, warning = "";
+        const report = () => notice(`Exporting: ${plural(count, "line")}…`, () => stop.abort(), "Cancel", true);
+        report();
         try {
-            const count = await everything(ending, columns, most, tell, stop.signal);
-            notice("");
-            toast(`${number(count)} lines saved`);
-        } catch (error) { notice(error.name === "AbortError" ? "" : error.message); }
+            await stream({query: view.query, ...shownRange(), forward: true}, stop.signal, (entries, {warnings}) => {
+                parts.push(piece(format, entries));
+                count += entries.length;
+                warning = warnings.join("\n");
+                report();
+            });
+            save(parts, format);
+            notice(warning);
+            toast(`${plural(count, "line")} saved`);
+        } catch (error) {
+            notice(stop.signal.aborted ? "" : `The export failed after ${plural(count, "line")}, and no file was saved. ${/** @type {Error} */ (error).message}`);
+        }
     };
-    const names = {txt: "Text", jsonl: "JSON lines", csv: "CSV"};
-    menu.append(el("h2", {}, "All that match", el("small", {}, total === null ? "" : number(total))), ...Object.keys(names).map((ending) => item(names[ending], all(ending))),
-        el("hr", {}), el("h2", {}, "The loaded lines", el("small", {}, number(entries.length))), ...Object.keys(names).map((ending) => item(names[ending], loaded(ending))),
-        el("hr", {}), item("Copy as a logq command", () => copy(command(), "Command copied")));
+    const all = Object.entries(formats);
+    menu.append(el("h2", {}, "All matching lines", el("small", {}, total === null ? "" : number(total))), ...all.map(([name, format]) => item(name, () => saveAll(format))),
+        el("hr", {}), el("h2", {}, "Loaded lines", el("small", {}, number(results.list.count))),
+        ...all.map(([name, format]) => item(name, () => save([format.head?.(columns) ?? "", piece(format, results.list.entries)], format))),
+        el("hr", {}), item("Copy as a logq command", () => copy(command(), "Command copied")), item("Copy link", () => results.copyLink()));
     panel.place();
     menu.querySelector("button").focus();
 }

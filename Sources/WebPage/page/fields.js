@@ -1,53 +1,85 @@
-// Fields and patterns beside the lines: what there is, how often, and a click to keep or leave it.
-import {postJSON, series} from "./api.js";
-import {byId, el} from "./dom.js";
-import {fieldsOf} from "./line.js";
+// The fields beside the lines: which there are, their most frequent values, and a click to filter, split or chart.
+import {topValues} from "./counts.js";
+import {byId, el, notice} from "./dom.js";
 import {readLine} from "./json.js";
-import {counting, parse, quote, selectorOf, withField, withStage} from "./query.js";
-import {kept} from "./state.js";
-import {appendText, number, short} from "./text.js";
+import {fieldsOf} from "./line.js";
+import {isLevelKey, numericLevel} from "./message.js";
+import {parse, withField} from "./query.js";
+import {kept, view} from "./state.js";
+import {appendText, short} from "./text.js";
 
-const linesMax = 1000, parsedMax = 400, valuesMax = 20;
-/// These say what most people look for first.
+const linesMax = 1000, parsedMax = 500, valuesMax = 20, fieldsMax = 200;
+/// What most people look for first.
 const first = ["detected_level", "level", "service_name", "service", "app", "status"];
+const durationUnits = {ns: 1e-9, us: 1e-6, "µs": 1e-6, ms: 1e-3, s: 1, m: 60, h: 3600};
+const isNumber = (text) => /^-?\d+(\.\d+)?([eE][+-]?\d+)?$/.test(text);
 
-/// Fields of some lines with their values: `[{name, source, values: Map of value to count, lines}]`, the most telling first.
+/// A number, or a duration in seconds; NaN for other text.
+export function magnitude(text) {
+    if (!/^(\d+(\.\d+)?(ns|us|µs|ms|s|m|h))+$/.test(text)) return isNumber(text) ? Number(text) : NaN;
+    return [...text.matchAll(/([\d.]+)(\D+)/g)].reduce((sum, [, count, unit]) => sum + count * durationUnits[unit], 0);
+}
+
+/// Fields of some lines with their values: `[{name, sources, values: Map of value to count, lines}]`, the most telling first.
 export function summarise(entries) {
-    const fields = new Map();
+    const fields = new Map(), parsers = new Set(), services = new Set();
     const add = (name, value, source) => {
+        if (name.startsWith("__error")) return;
         let field = fields.get(name);
-        if (!field) fields.set(name, field = {name, source, values: new Map(), lines: 0});
+        if (!field) fields.set(name, field = {name, sources: [], values: new Map(), lines: 0});
+        if (!field.sources.includes(source)) field.sources.push(source);
         field.lines++;
         field.values.set(value, (field.values.get(value) ?? 0) + 1);
     };
     const some = entries.length > linesMax ? entries.filter((_, index) => index % Math.ceil(entries.length / linesMax) === 0) : entries;
     const every = Math.ceil(some.length / parsedMax);
+    let repeatedLevels = 0;
     some.forEach((entry, index) => {
+        const own = {...entry.labels, ...entry.metadata};
+        services.add(own.service_name);
         for (const [name, value] of Object.entries(entry.labels)) add(name, value, "label");
         for (const [name, value] of Object.entries(entry.metadata)) add(name, value, "metadata");
-        if (index % every) return;
-        const parser = readLine(entry.text)?.parser;
-        for (const [name, value] of parser ? fieldsOf(entry) : Object.entries(entry.parsed)) add(name, value, parser ?? "parsed");
+        const parser = index % every ? null : readLine(entry.text)?.parser;
+        if (parser) parsers.add(parser);
+        const inLine = new Map(parser ? fieldsOf(entry) : []);
+        for (const [name, value] of new Map([...inLine, ...Object.entries(entry.parsed)])) {
+            const isRepeated = name.endsWith("_extracted") && own[name.slice(0, -10)] === value;
+            if (!isRepeated && value) add(name, value, Object.hasOwn(entry.parsed, name) ? "parsed" : parser);
+        }
+        const level = own.level ?? entry.parsed.level ?? inLine.get("level");
+        if (level && level.toLowerCase() === own.detected_level) repeatedLevels++;
     });
+    if (fields.get("level")?.lines === repeatedLevels) fields.delete("level");
+    // Other services of the range may write the same field in the other format.
+    const isMixed = parsers.size > 1 || services.size > 1 || !parse(view.query).matchers.some(({op}) => op === "=");
+    for (const field of fields.values()) if (isMixed && field.sources.some((source) => parsers.has(source))) field.sources = ["json", "logfmt"];
     // What differs on every line, or never, tells little.
     const rank = ({name, values, lines}) => (first.includes(name) ? first.indexOf(name) : values.size === 1 ? 300 : values.size > lines * 0.8 && lines > 10 ? 200 : 100);
     return [...fields.values()].sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name));
 }
 
+/// "number" or "duration" if most values of a field are.
+function unitOf({name, values}) {
+    const numeric = [...values.keys()].filter((value) => !Number.isNaN(magnitude(value)));
+    if (isLevelKey(name) || numeric.length < values.size * 0.6) return null;
+    return numeric.filter(isNumber).length * 2 > numeric.length ? "number" : "duration";
+}
+
 export class Fields {
     #open = new Set(["detected_level"]);
     #find = "";
+    #fields = [];
+    #counts = new Map();
 
-    /// - Parameter hooks: `{query(text), question()}`: what is shown now, as `{query, from, to}`.
+    /// - Parameter hooks: `{query(text, changes), question(), later(module)}`; the question is what is shown, as `{query, from, to}`.
     constructor(hooks) {
         this.hooks = hooks;
         this.box = byId("fields");
         byId("fields-open").addEventListener("click", () => this.toggle());
         const finder = el("input", {type: "search", "aria-label": "Find a field", placeholder: "Find a field", oninput: () => { this.#find = finder.value.toLowerCase(); this.#draw(); }});
         this.list = el("div", {class: "fields"});
-        this.patterns = el("details", {class: "patterns", ontoggle: () => this.patterns.open && this.#loadPatterns()}, el("summary", {}, "Patterns"), el("div", {}));
-        this.box.append(finder, this.patterns, this.list);
-        // Where they would cover the lines, they open only when asked.
+        this.box.append(finder, this.list);
+        // Where they would cover the lines, they open only on request.
         this.narrow = matchMedia("(max-width: 640px)");
         this.toggle(!this.narrow.matches && kept.get("fields", innerWidth >= 1100));
     }
@@ -56,89 +88,72 @@ export class Fields {
         this.box.hidden = !isOpen;
         if (!this.narrow.matches) kept.set("fields", isOpen);
         byId("fields-open").setAttribute("aria-expanded", isOpen);
-        if (isOpen && this.entries) this.show(this.entries);
+        this.#draw();
     }
 
     /// After another query; what was open stays open.
-    show(entries) {
-        this.entries = entries;
-        if (this.box.hidden) return;
-        this.fields = summarise(entries);
-        this.whole = new Map();
+    show(fields) {
+        this.#fields = fields;
+        this.#counts = new Map();
+        const names = new Set([view.split, ...fields.slice(0, fieldsMax).map(({name}) => name)].filter((name) => name && name !== "detected_level"));
+        byId("split").replaceChildren(el("option", {value: ""}, "level"), ...[...names].sort().map((name) => el("option", {selected: name === view.split}, name)));
         this.#draw();
-        if (this.patterns.open) this.#loadPatterns();
     }
 
     #draw() {
-        const wanted = (this.fields ?? []).filter(({name}) => name.toLowerCase().includes(this.#find));
-        this.list.replaceChildren(...wanted.slice(0, 200).map((field) => this.#field(field)));
+        if (this.box.hidden) return;
+        const wanted = this.#fields.filter(({name}) => name.toLowerCase().includes(this.#find));
+        this.list.replaceChildren(...wanted.slice(0, fieldsMax).map((field) => this.#field(field)),
+            wanted.length > fieldsMax ? el("p", {}, `${wanted.length - fieldsMax} more fields: type to find them`) : "");
+    }
+
+    #run(text, changes) {
+        if (this.narrow.matches) this.toggle(false);
+        this.hooks.query(text, changes);
     }
 
     #field(field) {
         const {name, values} = field;
         const title = el("span", {class: "name"}), body = el("div", {});
-        appendText(title, name === "detected_level" && !this.fields.some(({name}) => name === "level") ? "level" : name);
+        appendText(title, name === "detected_level" && !this.#fields.some(({name}) => name === "level") ? "level" : name);
         const box = el("details", {open: this.#open.has(name)}, el("summary", {}, title, el("b", {}, short(values.size))), body);
-        const fill = (counts, isWhole) => {
+        const fill = (counts, note) => {
             const most = Math.max(...counts.map(([, count]) => count), 1);
-            body.replaceChildren(...counts.map(([value, count]) => this.#value(count, count / most, value || "(none)", `Only lines with ${name} ${value}; with Alt, all others`,
-                (isNot) => withField(this.hooks.question().query, name, value, field.source, isNot))), el("p", {}, isWhole ? "In the whole range" : "In the loaded lines"));
+            body.replaceChildren(this.#actions(field), ...counts.map(([value, count]) => this.#value(field, value, count, count / most)), el("p", {}, note));
         };
         const load = async () => {
-            fill([...values].sort((a, b) => b[1] - a[1]).slice(0, 8), false);
+            const loaded = [...values].sort((a, b) => b[1] - a[1]).slice(0, 8);
+            fill(loaded, "In the loaded lines");
             try {
-                if (!this.whole.has(name)) this.whole.set(name, this.#count(field));
-                const counts = await this.whole.get(name);
-                if (counts.length) fill(counts, true);
-            } catch { /* What was loaded stands there. */ }
+                if (!this.#counts.has(name)) this.#counts.set(name, topValues(this.hooks.question(), field, valuesMax));
+                const counts = await this.#counts.get(name);
+                if (counts.length) fill(counts, counts.length < valuesMax ? "In the whole range" : `Top ${valuesMax} in the whole range`);
+            } catch (error) { fill(loaded, `In the loaded lines only: ${error.message}`); }
         };
         box.addEventListener("toggle", () => { if (box.open) { this.#open.add(name); load(); } else this.#open.delete(name); });
         return box;
     }
 
-    /// The most frequent values of the whole range.
-    async #count({name, source}) {
-        const {query, from, to} = this.hooks.question();
-        const parsed = (source === "json" || source === "logfmt") && !parse(query).stages.some(({op}) => op === source) ? withStage(query, `| ${source}`) : query;
-        const seconds = Math.max(1, Math.ceil(Number(to - from) / 1e9));
-        const {series: found} = await series("query", {query: `topk(${valuesMax}, sum by (${name}) (${counting(parsed, `${seconds}s`)}))`, time: to - 1n});
-        return found.map(({labels, points}) => [labels[name] ?? "", points[0][1]]).filter(([value]) => value).sort((a, b) => b[1] - a[1]);
-    }
-
-    #value(count, share, text, title, filtered) {
-        const name = el("span", {class: "value"}), bar = el("i", {});
-        appendText(name, text);
-        bar.style.width = `${share * 100}%`;
-        const run = (isNot) => {
-            const query = filtered(isNot);
-            if (this.narrow.matches) this.toggle(false);
-            if (query !== this.hooks.question().query) this.hooks.query(query);
+    #actions(field) {
+        const {name} = field, unit = unitOf(field), question = this.hooks.question();
+        const button = (text, title, onclick) => el("button", {type: "button", class: "small", title, onclick}, text);
+        const drill = (action) => async () => {
+            try { await action(await this.hooks.later("drill")); } catch (error) { notice(error.message); }
         };
-        return el("div", {class: "pair"},
-            el("button", {type: "button", title, onclick: (event) => run(event.altKey)}, bar, name, el("b", {}, short(count))),
-            el("button", {type: "button", class: "not", title: "Without these", "aria-label": `Without ${text}`, onclick: () => run(true)}, "≠"));
+        return el("div", {class: "field-actions"},
+            name !== "detected_level" && button("Split", `Split the histogram by ${name}`, () => this.#run(question.query, {split: name})),
+            unit && button("p50, p99", `Chart the percentiles of ${name}`, drill(({percentiles}) => this.#run(percentiles(question.query, {...field, unit})))),
+            unit && button(unit === "duration" || /dur|time|laten|took|elapsed|_m?s$|Ms$/i.test(name) ? "Slowest" : "Largest", `List the lines with the largest ${name}`,
+                drill(async ({largest}) => this.#run(await largest(question, {...field, unit}), {order: `by:${name}`, columns: [name], tab: "lines"}))));
     }
 
-    async #loadPatterns() {
-        const {query, from, to} = this.hooks.question(), body = this.patterns.lastChild;
-        const selector = selectorOf(query);
-        if (!selector) return;
-        if (this.asked === `${selector}${from}${to}`) return;
-        this.asked = `${selector}${from}${to}`;
-        body.replaceChildren(el("p", {}, "Reading…"));
-        try {
-            const step = Math.max(1, Math.ceil(Number(to - from) / 1e9));
-            const {data} = await postJSON("patterns", {query: selector, start: from, end: to, step});
-            const found = new Map();
-            for (const {pattern, samples} of data ?? []) found.set(pattern, (found.get(pattern) ?? 0) + samples.reduce((sum, [, count]) => sum + count, 0));
-            const rows = [...found].sort((a, b) => b[1] - a[1]).slice(0, 40);
-            const most = rows[0]?.[1] ?? 1;
-            body.replaceChildren(...rows.map(([pattern, count]) => this.#value(count, count / most, pattern, "Only lines that look so; with Alt, all others",
-                (isNot) => withStage(this.hooks.question().query, `${isNot ? "!>" : "|>"} ${quote(pattern)}`))),
-                el("p", {}, rows.length ? `${number(found.size)} in ${selector}, before other filters` : "Too few lines for patterns"));
-        } catch (error) {
-            this.asked = null;
-            body.replaceChildren(el("p", {}, error.message));
-        }
+    #value({name, sources}, value, count, share) {
+        const text = el("span", {class: "value"}), bar = el("i", {}), level = isLevelKey(name) && numericLevel(value);
+        appendText(text, level ? `${level} (${value})` : value.slice(0, 200));
+        bar.style.width = `${share * 100}%`;
+        const run = (isNot) => this.#run(withField(this.hooks.question().query, name, value, sources, isNot));
+        return el("div", {class: "pair"},
+            el("button", {type: "button", title: `Include ${name} = ${value.slice(0, 200)}; with Alt, exclude it`, onclick: (event) => run(event.altKey)}, bar, text, el("b", {}, short(count))),
+            el("button", {type: "button", class: "not", title: "Exclude", "aria-label": `Exclude ${value.slice(0, 200)}`, onclick: () => run(true)}, "≠"));
     }
 }

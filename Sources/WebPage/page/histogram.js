@@ -1,8 +1,10 @@
-// Lines over time, by level: drag to zoom, click a level to keep it.
+// Lines over time, split by level or by a field: drag to zoom, click a part to filter.
 import {series} from "./api.js";
+import {aggregate} from "./counts.js";
 import {byId, el, svg} from "./dom.js";
-import {counting} from "./query.js";
-import {levelClass, levelOrder, number, plural, short} from "./text.js";
+import {counting, withStage} from "./query.js";
+import {chooseSplit} from "./split.js";
+import {appendText, number, plural, short} from "./text.js";
 import {clock, duration, lasting, offset, second, spoken} from "./time.js";
 
 const barsMax = 120;
@@ -12,7 +14,7 @@ const steps = [
 ];
 
 /// Seconds of a bar: a round number, so that there are about 120 at most; a range that begins within one has one more.
-export const stepFor = (from, to, most = barsMax) => steps.find((step) => Number(to - from) / 1e9 / step <= most + 1) ?? steps.at(-1);
+export const stepFor = (from, to, most = barsMax) => steps.find((step) => Number(to - from) / 1e9 / step <= most + 1) ?? steps[steps.length - 1];
 const nanoseconds = (step) => BigInt(Math.round(step * 1000)) * 1_000_000n;
 
 /// The start of the bar in which an instant lies. Long bars begin when a day of the zone does.
@@ -23,8 +25,8 @@ export function barStart(instant, step, zone) {
     return local - (((local % size) + size) % size) - shift;
 }
 
-/// The request for counts by level, and where its bars begin. A count of the server ends at its point, and has it; ours ends before.
-export function request({query, from, to, zone}) {
+/// The times of the request, and where its bars begin. A count of the server ends at its point, and has it; ours ends before.
+export function request({from, to, zone}) {
     const step = stepFor(from, to), size = nanoseconds(step);
     const first = barStart(from, step, zone), count = Number((to - first + size - 1n) / size);
     // Points lie on multiples of the step: the rest is an offset.
@@ -32,12 +34,15 @@ export function request({query, from, to, zone}) {
     const start = first + size + shift - 1n;
     return {
         step, first, size, count,
-        form: {
-            query: `sum by (detected_level) (${counting(query, duration(step), ` offset ${shift}ns`)})`,
-            start, end: start + BigInt(count - 1) * size, step: duration(step),
-        },
+        offset: ` offset ${shift}ns`, form: {start, end: start + BigInt(count - 1) * size, step: duration(step)},
         indexOf: (seconds) => Math.round((seconds - Number(start / 1_000_000n) / 1000) / step),
     };
+}
+
+function named(title) {
+    const span = el("span", {});
+    appendText(span, title.slice(0, 200));
+    return span;
 }
 
 export class Histogram {
@@ -45,7 +50,7 @@ export class Histogram {
     #selected = null;
     #cursor = -1;
 
-    /// - Parameter act: `{zoom(from, to), level(names)}`.
+    /// - Parameter act: `{zoom(from, to), query(text)}`.
     constructor(act) {
         this.act = act;
         this.plot = byId("plot");
@@ -56,33 +61,48 @@ export class Histogram {
         this.plot.addEventListener("keydown", (event) => this.#key(event));
     }
 
+    /// - Parameters: `name` of the field to split by, or ""; `fields` of the loaded lines.
     /// - Returns: how many lines the range has.
-    async load(question, signal) {
-        const asked = request(question);
-        const previous = this.asked;
+    async load(question, name, fields, signal) {
+        const asked = request(question), {first, size, count, step} = asked, previous = this.asked;
         this.asked = asked;
         this.zone = question.zone;
-        this.question = question;
-        if (!previous || previous.first !== asked.first || previous.step !== asked.step) this.#draw([], true);
-        const {series: found} = await series("query_range", asked.form, signal);
-        const byClass = new Map(), names = new Map();
+        if (previous?.step === step && previous.count - count <= 1 && first - previous.first >= 0n && first - previous.first <= 10n * size) this.plot.classList.add("loading"); else this.#draw([], true);
+        const split = await chooseSplit(question, name, fields, signal);
+        const counts = (range, offset) => `sum by (${split.by}) (${counting(split.query + split.stages, range, offset)})`;
+        // A bar that reaches beyond the range is counted on its own.
+        const edges = [...new Set([0, count - 1])].map((index) => ({index, from: first + BigInt(index) * size, to: first + BigInt(index + 1) * size}))
+            .filter(({from, to}) => from < question.from || to > question.to)
+            .map(({index, from, to}) => ({index, from: from < question.from ? question.from : from, to: to > question.to ? question.to : to}));
+        const [{series: found}, ...ofEdges] = await Promise.all([
+            series("query_range", {query: counts(duration(step), asked.offset), ...asked.form}, signal), ...edges.map((edge) => aggregate(edge, counts, signal)),
+        ]);
+        const parts = new Map();
+        const add = (labels, index, value) => {
+            const group = split.group(labels), part = parts.get(group.rank) ?? {...group, conditions: new Set(), counts: new Float64Array(count), total: 0};
+            parts.set(group.rank, part);
+            part.conditions.add(group.condition);
+            part.counts[index] += value;
+            part.total += value;
+        };
         for (const {labels, points} of found) {
-            const name = labels.detected_level ?? "", level = levelClass(name);
-            const counts = byClass.get(level) ?? new Float64Array(asked.count);
-            byClass.set(level, counts);
-            names.set(level, [...(names.get(level) ?? []), name]);
-            for (const [at, value] of points) { const index = asked.indexOf(at); if (index >= 0 && index < asked.count) counts[index] += value; }
+            for (const [at, value] of points) if (!edges.some(({index}) => index === asked.indexOf(at))) add(labels, asked.indexOf(at), value);
         }
-        const levels = levelOrder.filter((level) => byClass.has(level)).map((level) => {
-            const counts = byClass.get(level);
-            return {level, names: names.get(level), counts, total: counts.reduce((sum, count) => sum + count, 0)};
-        });
-        this.#draw(levels, false);
-        // Where the range begins or ends within a bar, the bar counts what is outside too.
-        const {query, from, to} = question;
-        if (asked.first === from && (to - from) % asked.size === 0n || question.isOpen && asked.first === from) return levels.reduce((sum, {total}) => sum + total, 0);
-        const {series: all} = await series("query", {query: `sum(${counting(query, `${(to - from) / 1_000_000n || 1n}ms`)})`, time: to - 1n}, signal);
-        return all[0]?.points[0][1] ?? 0;
+        edges.forEach(({index}, at) => { for (const {labels, value} of ofEdges[at]) add(labels, index, value); });
+        this.split = split;
+        if (!name && byId("split").firstChild) byId("split").firstChild.textContent = split.name;
+        this.#draw([...parts.values()].sort((a, b) => a.rank - b.rank), false);
+        return this.levels.reduce((sum, {total}) => sum + total, 0);
+    }
+
+    fail(error) {
+        this.#draw([], false);
+        byId("legend").replaceChildren(el("span", {class: "wrong"}, error.message.split("\n")[0]));
+    }
+
+    #filter(conditions) {
+        const all = [...conditions].map((text) => (conditions.size > 1 && text.includes(" and ") ? `(${text})` : text));
+        this.act.query(withStage(this.split.query, `| ${all.join(" or ")}`));
     }
 
     #draw(levels, isLoading) {
@@ -92,7 +112,7 @@ export class Histogram {
         const top = Math.max(1, ...this.#bars);
         const picture = svg("svg", {viewBox: `0 0 ${count} 100`, preserveAspectRatio: "none", "aria-hidden": "true"});
         const reached = new Float64Array(count).fill(100);
-        for (const {level, counts} of levels) {
+        for (const {color, counts} of levels) {
             let path = "";
             counts.forEach((value, index) => {
                 if (!value) return;
@@ -100,15 +120,15 @@ export class Histogram {
                 const height = Math.max((value / top) * 100, 1.6), y = reached[index] -= height;
                 path += `M${index + 0.08} ${y.toFixed(2)}h.84v${height.toFixed(2)}h-.84z`;
             });
-            picture.append(svg("path", {d: path, class: `bar ${level}`}));
+            picture.append(svg("path", {d: path, class: `bar ${color}`}));
         }
         this.plot.replaceChildren(picture, el("div", {id: "chosen", hidden: true}));
         this.plot.classList.toggle("loading", isLoading);
         this.#ticks();
         byId("most").textContent = isLoading || !levels.length ? "" : short(top);
-        const legend = levels.slice().reverse().map(({level, names, total}) => el("button", {
-            type: "button", class: `key ${level}`, title: `Only ${level} lines`, onclick: () => this.act.level(names),
-        }, el("i"), level === "unknown" ? "no level" : level, " ", el("b", {}, number(total))));
+        const legend = levels.slice().reverse().map(({title, color, conditions, total}) => el("button", {
+            type: "button", class: `key ${color}`, title: `Include only: ${title.slice(0, 200)}`, onclick: () => this.#filter(conditions),
+        }, el("i"), named(title), " ", el("b", {}, number(total))));
         byId("legend").replaceChildren(...legend);
         const all = this.#bars.reduce((sum, bar) => sum + bar, 0);
         const peak = this.#bars.indexOf(top);
@@ -218,11 +238,11 @@ export class Histogram {
         const at = first + BigInt(index) * size, seconds = size < 60n * second;
         const rows = this.levels.filter(({counts}) => counts[index]).reverse();
         const when = `${spoken(at, this.zone, {seconds})} – ${spoken(at + size, this.zone, {seconds, day: false})}`;
-        tip.replaceChildren(el("strong", {}, when), ...(rows.length ? rows.map(({level, counts}) =>
-            el("div", {class: `key ${level}`}, el("i"), level === "unknown" ? "no level" : level, el("b", {}, number(counts[index])))) : [el("div", {}, "no lines")]));
+        tip.replaceChildren(el("strong", {}, when), ...(rows.length ? rows.map(({title, color, counts}) =>
+            el("div", {class: `key ${color}`}, el("i"), named(title), el("b", {}, number(counts[index])))) : [el("div", {}, "no lines")]));
         const share = (index + 0.5) / count;
         tip.style.left = share > 0.7 ? "auto" : `calc(${share * 100}% + 12px)`;
         tip.style.right = share > 0.7 ? `calc(${(1 - share) * 100}% + 12px)` : "auto";
-        if (aloud) byId("status").textContent = `${when}: ${rows.map(({level, counts}) => `${number(counts[index])} ${level}`).join(", ") || "no lines"}`;
+        if (aloud) byId("status").textContent = `${when}: ${rows.map(({title, counts}) => `${number(counts[index])} ${title}`).join(", ") || "no lines"}`;
     }
 }

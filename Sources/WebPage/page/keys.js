@@ -3,17 +3,17 @@ import {byId, copy, dialog, el} from "./dom.js";
 import {moved} from "./state.js";
 
 const table = [
-    ["Anywhere", [["/", "query"], ["Enter", "run it"], ["Shift Enter", "new line in it"], ["Esc", "stop, close, or back to the lines"], ["?", "these keys"]]],
+    ["Anywhere", [["/", "query"], ["Enter", "run it"], ["Shift Enter", "new line in it"], ["Esc", "stop, close, or back to the lines"], ["?", "these shortcuts"]]],
     ["Lines", [["j k", "next and previous"], ["g G", "first and last"], ["→ ←", "open and close"], ["e E", "next and previous error"], ["w W", "next and previous warning"],
-        ["x", "what stood around"], ["c", "copy the line"], ["l", "copy a link to it"], ["z", "wrap"], ["f", "find in the loaded lines"], ["n N", "next and previous find"]]],
-    ["Time", [["[ ]", "earlier and later"], ["-", "wider"], ["t", "type a time"], ["v", "live"], ["p", "hold, go on"]]],
+        ["x", "show context"], ["c", "copy the line"], ["l", "copy a link to it"], ["z", "wrap"], ["f", "find in the loaded lines"], ["n N", "next and previous match"]]],
+    ["Time", [["[ ]", "earlier and later"], ["-", "zoom out"], ["t", "type a time"], ["v", "live"], ["p", "pause, resume"]]],
 ];
 
 export function openKeys() {
-    dialog("Keys", [
+    dialog("Keyboard shortcuts", [
         el("div", {class: "inside-keys"}, table.map(([title, keys]) => el("section", {}, el("h3", {}, title),
             el("dl", {}, keys.map(([key, meaning]) => el("div", {}, el("dt", {}, key.split(" ").map((one) => el("kbd", {}, one))), el("dd", {}, meaning))))))),
-        el("p", {}, "Letters count while the list of lines has the focus."),
+        el("p", {}, "Letter shortcuts work while the list of lines has focus."),
     ]);
 }
 

@@ -3,7 +3,6 @@ import {bare, lineMax} from "./text.js";
 
 /// Never more rows than this, whatever the layout says.
 const drawnMax = 200;
-const wide = /[^\u0020-\u007e]/;
 
 export class List {
     entries = [];
@@ -100,7 +99,7 @@ export class List {
         if (this.count) this.#keepingPlace(keep); else { this.#place(0); this.draw(); }
     }
 
-    /// Exact for plain letters: the lines break anywhere, and all letters are equally wide.
+    /// Exact for raw ASCII lines, which break anywhere; others are measured when they are drawn.
     #height(entry) {
         const measured = this.#measured.get(entry);
         if (measured) return measured;
@@ -186,7 +185,7 @@ export class List {
             this.hooks.details(entry, row);
             this.#open.set(entry, row);
             this.heights.observe(row);
-        } else if (this.isWrapped && wide.test(entry.text)) {
+        } else if (this.isWrapped) {
             this.heights.observe(row);
         }
         return row;

@@ -1,127 +1,183 @@
-// Lines as they come, the newest at the bottom. Who scrolls up, selects text or presses p is left in peace until he goes on.
-import {flags, headers, inOrder, send} from "./api.js";
+// Live tail, the newest line at the bottom. Scrolling up, selecting text or pressing p pauses it.
+import {headers, send} from "./api.js";
 import {byId, el, say} from "./dom.js";
+import {cursorOf} from "./search.js";
 import {number, plural} from "./text.js";
+import {nowNanoseconds, second} from "./time.js";
 
-const linesMax = 20_000, waitingMax = 20_000;
+/**
+ * @typedef {import("./search.js").Entry} Entry
+ * @typedef {import("./search.js").Labels} Labels
+ * @typedef {{streams?: {stream: Labels, values: [string, string, {id: string, structuredMetadata?: Labels, parsed?: Labels}][]}[],
+ *     dropped_entries?: unknown[], dropped_unnamed?: number, history_end?: boolean}} Message
+ * @typedef {{query: string, list: import("./list.js").List, first: (entries: Entry[]) => void, failed: (error: Error) => void}} Options
+ *     `first` shows the first lines, and `list` takes those that follow
+ */
 
-/// Browsers let a websocket carry no headers: they travel as the name of a protocol.
+const linesMax = 20_000, historyLines = 200, rememberedMax = 100_000;
+/** After a lost connection the tail resumes so long before its newest line, for lines that arrived late. */
+const overlap = 300n * second;
+const proxyHint = "Live tail cannot connect, although the server responds. A proxy must forward WebSockets, with the Upgrade, Connection and Host headers.";
+
+/**
+ * Browsers cannot set headers on a WebSocket, so they are sent as a subprotocol.
+ * @param {Labels} fields
+ */
 const packed = (fields) => btoa(String.fromCharCode(...new TextEncoder().encode(Object.entries(fields).map(([name, value]) => `${name}: ${value}`).join("\n"))))
     .replace(/\+/g, "-").replace(/\//g, "_").replace(/=+$/, "");
 
 export class Live {
-    isHeld = false;
+    isPaused = false;
+    /** @type {Entry[]} */
     #waiting = [];
-    #arrived = [];
+    /** @type {[number, number][]} when how many lines arrived */
+    #arrivals = [];
+    /** @type {Map<string, bigint>} the lines received from `#floor` on */
+    #seen = new Map();
+    #floor = nowNanoseconds() - 3600n * second;
+    #oldest = nowNanoseconds();
+    #newest = 0n;
+    #hasHistory = false;
+    /** @type {WebSocket | null} */
     #socket = null;
+    #listeners = new AbortController();
     #frame = 0;
-    #passed = 0;
+    #retry = 0;
+    #rejections = 0;
+    #removed = 0;
     #dropped = 0;
+    #problem = "";
+    #isPausedByUser = false;
+    #isScrolling = false;
 
-    /// - Parameters: `first` shows the first lines, `list` takes those that follow; `failed(error)` is told why there can be none.
-    constructor({query, list, start, first, failed}) {
-        Object.assign(this, {query, list, start, first, failed});
-        this.last = null;
-        this.seen = new Set();
-        this.scrolled = () => { if (this.list.isAtEnd) { if (this.isHeld && !this.#isAsked) this.resume(); } else if (!this.#isMoving) this.hold(); };
-        list.scroller.addEventListener("scroll", this.scrolled, {passive: true});
-        this.selecting = () => { const selection = getSelection(); if (!selection.isCollapsed && list.grid.contains(selection.anchorNode)) this.hold(true); };
-        document.addEventListener("selectionchange", this.selecting);
-        this.ticking = setInterval(() => this.#tell(), 1000);
+    /** @param {Options} options */
+    constructor(options) {
+        this.options = options;
+        const {list} = options, {signal} = this.#listeners;
+        list.scroller.addEventListener("scroll", () => {
+            if (!list.isAtEnd && !this.#isScrolling) this.pause();
+            if (list.isAtEnd && this.isPaused && !this.#isPausedByUser) this.resume();
+        }, {passive: true, signal});
+        document.addEventListener("selectionchange", () => {
+            const selection = getSelection();
+            if (selection && !selection.isCollapsed && list.grid.contains(selection.anchorNode)) this.pause(true);
+        }, {signal});
+        this.ticking = setInterval(() => this.#showStatus(), 1000);
         this.#connect();
     }
-    #isAsked = false;
-    #isMoving = false;
+
+    /** Covers every line that has been received. */
+    get range() {
+        const now = nowNanoseconds();
+        return {from: this.#oldest, to: (this.#newest > now ? this.#newest : now) + 1n};
+    }
 
     #connect() {
-        const address = new URL(`loki/api/v1/tail?query=${encodeURIComponent(this.query)}&limit=200&delay_for=1&start=${this.last ?? this.start}`, location.href);
+        const now = nowNanoseconds(), resumed = (this.#newest < now ? this.#newest : now) - overlap;
+        const parameters = new URLSearchParams({
+            query: this.options.query, limit: `${historyLines}`, delay_for: "1", history: this.#hasHistory ? "all" : "recent", start: `${resumed > this.#floor ? resumed : this.#floor}`,
+        });
+        const more = {"X-Sigyn-Parameters": `${parameters}`, "X-Loki-Response-Encoding-Flags": "categorize-labels"};
+        const address = new URL("loki/api/v1/tail", location.href);
         address.protocol = address.protocol.replace("http", "ws");
-        const socket = this.#socket = new WebSocket(address, ["sigyn.tail", `sigyn.head.${packed({...headers(), ...flags})}`]);
+        const socket = new WebSocket(address, ["sigyn.tail", `sigyn.head.${packed({...headers(), ...more})}`]);
         let wasOpen = false;
-        socket.onopen = () => { wasOpen = true; this.isLost = false; this.#tell(); };
-        socket.onmessage = ({data}) => this.#take(JSON.parse(data));
-        socket.onclose = async () => {
+        this.#socket = socket;
+        socket.onopen = () => { wasOpen = true; this.#rejections = 0; this.#problem = ""; this.#showStatus(); };
+        socket.onmessage = ({data}) => this.#receive(JSON.parse(data));
+        socket.onclose = async ({reason}) => {
+            // A rejected WebSocket gives no reason, but the same request without an upgrade does. "Bad Request" means that nothing else is wrong.
+            const error = wasOpen || socket !== this.#socket ? null : await send("loki/api/v1/tail", {more}).then(() => null, (error) => error);
             if (socket !== this.#socket) return;
-            this.isLost = true;
-            this.#tell();
-            // A socket that was refused does not say why; the same request without one does. "Bad Request" only means that it is no socket.
-            const reason = wasOpen ? null : await send(`loki/api/v1/tail?query=${encodeURIComponent(this.query)}`).then(() => null, (error) => error);
-            if (socket !== this.#socket) return;
-            if (reason?.status && reason.status < 500 && reason.status !== 429 && reason.message !== "Bad Request") { this.stop(); return this.failed(reason); }
-            this.retry = setTimeout(() => this.#connect(), 1000);
+            const isHealthy = error?.message === "Bad Request";
+            this.#rejections = isHealthy ? this.#rejections + 1 : 0;
+            if (this.#rejections === 3 || (!isHealthy && error?.status && error.status < 500 && error.status !== 429)) {
+                this.stop();
+                if (isHealthy) error.message = proxyHint;
+                return this.options.failed(error);
+            }
+            this.#problem = `${reason || (error && !isHealthy ? error.message.replace(/\.$/, "") : "The connection was closed")}. Reconnecting…`;
+            this.#showStatus();
+            this.#retry = setTimeout(() => this.#connect(), 1000);
         };
     }
 
-    #take({streams, dropped_entries: dropped}) {
-        this.#dropped += dropped?.length ?? 0;
-        for (const line of inOrder(streams ?? [], "forward")) {
-            // After a new connection the last moment comes again.
-            const key = `${line.text}\u0000${JSON.stringify(line.labels)}`;
-            if (line.time === this.last && this.seen.has(key)) continue;
-            if (line.time !== this.last) this.seen.clear();
-            this.seen.add(key);
-            this.last = line.time;
-            this.#waiting.push(line);
-            this.#arrived.push(Date.now());
+    /** @param {Message} message */
+    #receive({streams = [], dropped_entries: dropped = [], dropped_unnamed: unnamed = 0, history_end: endsHistory}) {
+        this.#dropped += dropped.length + unnamed;
+        const before = this.#waiting.length;
+        for (const {stream: labels, values} of streams) {
+            for (const [digits, text, {id, structuredMetadata: metadata = {}, parsed = {}}] of values) {
+                const entry = {time: digits, id, text, labels, metadata, parsed}, time = BigInt(digits);
+                if (this.#seen.has(cursorOf(entry))) continue;
+                this.#seen.set(cursorOf(entry), time);
+                if (time > this.#newest) this.#newest = time;
+                if (time < this.#oldest) this.#oldest = time;
+                this.#waiting.push(entry);
+            }
         }
-        if (this.#waiting.length > waitingMax) this.#passed += this.#waiting.splice(0, this.#waiting.length - waitingMax).length;
+        if (this.#hasHistory) this.#arrivals.push([Date.now(), this.#waiting.length - before]);
+        if (endsHistory && !this.#hasHistory && this.#seen.size >= historyLines) this.#floor = this.#oldest;
+        this.#hasHistory ||= Boolean(endsHistory);
+        if (this.#seen.size > rememberedMax) this.#forget();
+        if (this.#waiting.length > linesMax) this.#removed += this.#waiting.splice(0, this.#waiting.length - linesMax).length;
         this.#frame ||= requestAnimationFrame(() => { this.#frame = 0; this.#show(); });
     }
 
-    #show() {
-        if (this.isHeld) return this.#offer();
-        if (!this.#waiting.length) return;
-        const fresh = this.#waiting;
-        this.#waiting = [];
-        this.#isMoving = true;
-        if (this.list.count) this.list.append(fresh); else this.first(fresh);
-        if (this.list.count > linesMax + 2000) this.list.dropFirst(this.list.count - linesMax);
-        this.list.toEnd();
-        requestAnimationFrame(() => requestAnimationFrame(() => { this.#isMoving = false; }));
-        say(`${plural(fresh.length, "new line")}`);
+    #forget() {
+        const middle = BigInt64Array.from(this.#seen.values()).sort()[this.#seen.size >> 1];
+        if (middle >= this.#floor) this.#floor = middle + 1n;
+        for (const [key, time] of this.#seen) if (time < this.#floor) this.#seen.delete(key);
     }
 
-    /// Leaves everything where it is. What comes is counted.
-    hold(isAsked = false) {
-        this.#isAsked ||= isAsked;
-        if (this.isHeld) return;
-        this.isHeld = true;
-        this.#offer();
+    #show() {
+        const {list, first} = this.options, fresh = this.#waiting;
+        byId("fresh").hidden = !this.isPaused;
+        if (this.isPaused) byId("fresh").textContent = fresh.length ? `${plural(fresh.length, "new line")} ↓` : "Paused · Resume ↓";
+        if (this.isPaused || !fresh.length) return;
+        this.#waiting = [];
+        this.#isScrolling = true;
+        if (list.count) list.append(fresh); else first(fresh);
+        if (list.count > linesMax * 1.1) {
+            this.#removed += list.count - linesMax;
+            list.dropFirst(list.count - linesMax);
+        }
+        list.toEnd();
+        requestAnimationFrame(() => requestAnimationFrame(() => { this.#isScrolling = false; }));
+        say(plural(fresh.length, "new line"));
+    }
+
+    pause(isByUser = false) {
+        this.#isPausedByUser ||= isByUser;
+        this.isPaused = true;
+        this.#show();
     }
 
     resume() {
-        this.isHeld = this.#isAsked = false;
-        getSelection().removeAllRanges();
-        byId("fresh").hidden = true;
+        this.isPaused = false;
+        this.#isPausedByUser = false;
+        getSelection()?.removeAllRanges();
         this.#show();
-        this.list.toEnd();
+        this.options.list.toEnd();
     }
 
-    #offer() {
-        const button = byId("fresh"), count = this.#waiting.length + this.#passed;
-        button.hidden = false;
-        button.textContent = count ? `${plural(count, "new line")} ↓` : "Held · go on ↓";
-    }
-
-    #tell() {
-        const since = Date.now() - 5000;
-        while (this.#arrived.length && this.#arrived[0] < since) this.#arrived.shift();
-        const rate = this.#arrived.length / 5;
-        byId("found").replaceChildren(el("b", {}, this.isLost ? "Connection lost" : this.isHeld ? "Held" : "Live"),
-            this.isLost ? ", trying again; nothing here is gone" : `, ${rate < 10 ? rate.toFixed(1) : number(Math.round(rate))} lines a second`,
-            this.#dropped ? `, ${number(this.#dropped)} left out by the server: this is too fast` : "");
+    #showStatus() {
+        this.#arrivals = this.#arrivals.filter(([time]) => time > Date.now() - 5000);
+        const rate = this.#arrivals.reduce((sum, [, count]) => sum + count, 0) / 5;
+        byId("found").replaceChildren(el("b", {}, this.#problem ? "Connection lost" : this.isPaused ? "Paused" : "Live"),
+            this.#dropped ? el("span", {class: "wrong"}, ` · ${number(this.#dropped)} dropped (rate too high)`) : "",
+            this.#problem ? ` · ${this.#problem}` : ` · ${rate < 10 ? rate.toFixed(1) : number(Math.round(rate))} lines/s`,
+            this.#removed ? ` · ${number(this.#removed)} older lines no longer shown` : "");
     }
 
     stop() {
-        const socket = this.#socket;
+        this.#socket?.close();
+        if (this.#socket) this.#socket.onmessage = null;
         this.#socket = null;
-        socket?.close();
-        clearTimeout(this.retry);
+        this.#listeners.abort();
+        clearTimeout(this.#retry);
         clearInterval(this.ticking);
         cancelAnimationFrame(this.#frame);
-        this.list.scroller.removeEventListener("scroll", this.scrolled);
-        document.removeEventListener("selectionchange", this.selecting);
         byId("fresh").hidden = true;
     }
 }
-

@@ -1,7 +1,8 @@
 // Rarely needed, and only where the server has it: deleting what a query finds.
-import {getJSON, postJSON, send} from "./api.js";
+import {getJSON, send} from "./api.js";
+import {countLines} from "./counts.js";
 import {dialog, el, toast} from "./dom.js";
-import {counting, parse} from "./query.js";
+import {parse} from "./query.js";
 import {iso} from "./state.js";
 import {number, plural} from "./text.js";
 import {lasting, rangeLabel} from "./time.js";
@@ -14,28 +15,27 @@ export const offersDeletes = () => getJSON("delete").then(() => true, () => fals
 /// Deletes the lines of a query in a range, after their number was typed; below it what was deleted before, and can be had back for a while.
 export async function openDelete({query, from, to, zone, done}) {
     const ask = el("div", {}, el("p", {}, "Counting…")), before = el("div", {});
-    const box = dialog("Delete what this finds", [ask, before]);
+    const box = dialog("Delete matching logs", [ask, before]);
     const list = async () => {
         const requests = await getJSON("delete").catch(() => []);
-        before.replaceChildren(...(requests.length ? [el("h3", {}, "Deleted before"), el("table", {}, el("tbody", {}, requests.slice(-20).reverse().map((request) => el("tr", {},
+        before.replaceChildren(...(requests.length ? [el("h3", {}, "Delete requests"), el("table", {}, el("tbody", {}, requests.slice(-20).reverse().map((request) => el("tr", {},
             el("th", {scope: "row"}, el("code", {}, request.query), el("small", {}, rangeLabel(BigInt(request.start_time) * 1_000_000_000n, BigInt(request.end_time) * 1_000_000_000n, zone))),
             el("td", {}, request.status === "received" ? el("button", {type: "button", class: "small", onclick: async () => {
                 try {
                     await send(`${address}?request_id=${encodeURIComponent(request.request_id)}`, {method: "DELETE"});
-                    toast("The lines are back");
+                    toast("Lines restored");
                     done();
                 } catch (error) { toast(error.message); }
                 list();
-            }}, "Bring back") : request.status)))))] : []));
+            }}, "Restore") : request.status)))))] : []));
     };
     list();
     try {
-        const answer = await postJSON("query", {query: `sum(${counting(query, `${(to - from) / 1_000_000n || 1n}ms`)})`, time: to - 1n});
-        const count = Number(answer.data.result[0]?.value[1] ?? 0);
+        const count = await countLines({query, from, to});
         if (!count) return ask.replaceChildren(el("p", {}, "This query finds no lines in this range."));
         const typed = el("input", {"aria-label": `Type ${count} to delete`, inputmode: "numeric", autocomplete: "off", oninput: () => { run.disabled = typed.value.replace(/\D/g, "") !== String(count); }});
         const run = el("button", {class: "danger", disabled: true}, `Delete ${plural(count, "line")}`);
-        ask.replaceChildren(el("p", {}, el("code", {}, query)), el("p", {}, `${rangeLabel(from, to, zone)} (${lasting(to - from)}). The lines are hidden at once, and can be brought back until they are taken out of the files.`),
+        ask.replaceChildren(el("p", {}, el("code", {}, query)), el("p", {}, `${rangeLabel(from, to, zone)} (${lasting(to - from)}). The lines are hidden at once, and can be restored until they are permanently removed, after deletes.cancel_period (24 hours by default).`),
             el("form", {class: "confirm", onsubmit: async (event) => {
                 event.preventDefault();
                 try {
@@ -45,7 +45,7 @@ export async function openDelete({query, from, to, zone, done}) {
                     toast(`${plural(count, "line")} deleted`);
                     done();
                 } catch (error) { ask.append(el("p", {class: "wrong", role: "alert"}, error.message)); }
-            }}, el("label", {}, `To go on, type ${number(count)}`, typed), run));
+            }}, el("label", {}, `To confirm, type ${number(count)}`, typed), run));
         typed.focus();
     } catch (error) { ask.replaceChildren(el("p", {class: "wrong"}, error.message)); }
 }

@@ -95,11 +95,12 @@ export function parse(text) {
 /// `!=` is a line filter, unless a name stands before it, as in `| status != 200`.
 function isLineFilter(list, token) {
     const before = list[list.indexOf(token) - 1];
-    return before?.kind !== "word" || list[list.indexOf(token) - 2]?.text === "|" && parsers.includes(before.text);
+    const earlier = list[list.indexOf(token) - 2]?.text;
+    return before?.kind !== "word" || earlier === "|" && parsers.includes(before.text) || before.text === "__error_details__";
 }
 
 const parsers = ["json", "logfmt", "unpack", "pattern", "regexp", "decolorize"];
-const meaning = {"|=": "contains", "!=": "without", "|~": "matches", "!~": "matches not", "|>": "looks like", "!>": "looks not like"};
+const meaning = {"|=": "contains", "!=": "without", "|~": "matches", "!~": "does not match", "|>": "has pattern", "!>": "lacks pattern"};
 
 function stageLabel(stage, text) {
     const rest = stage.words.length ? text.slice(stage.words[0].start, stage.end).replace(/\s+/g, " ") : "";
@@ -143,19 +144,59 @@ export function withStage(text, stage) {
         if (isFilter && !changesLine && !/^[|!][=~>]$/.test(op)) break;
         end = stageEnd;
     }
-    if (stages.some((other) => text.slice(other.start, other.end) === stage)) return text;
+    if (sinceLineChange(stages).some((other) => text.slice(other.start, other.end) === stage)) return text;
     return `${text.slice(0, end)} ${stage}${text.slice(end)}`;
 }
 
-/// Only what has this value, or what has not. Where the field comes from decides how it is asked for.
+/// The stages that see the line as it is shown.
+const sinceLineChange = (stages) => stages.slice(stages.findLastIndex(({op}) => ["line_format", "unpack", "keep"].includes(op)) + 1);
+
+/// With those of the sources that are parsers, unless the query has them. `json ip="req.ip"` extracts only one field, so it does not count.
+export const withParsers = (text, sources) => ["json", "logfmt"].filter((name) => sources.includes(name)).reduce((query, name) => withStage(query, `| ${name}`), text);
+
+/// Only the lines with this value, or only the others. Where the field comes from decides the filter.
 ///
-/// - Parameter source: "label", "metadata", "parsed" (by the query itself), or the parser that finds it: "json", "logfmt".
+/// - Parameter source: one or several of "label", "metadata", "parsed" (by the query itself), and the parsers "json" and "logfmt".
 export function withField(text, name, value, source, isNot = false) {
-    const op = isNot ? "!=" : "=";
-    if (source === "label") return withMatcher(text, name, op, value);
-    const needsParser = source === "json" || source === "logfmt";
-    const parsed = needsParser && !parse(text).stages.some((stage) => stage.op === source) ? withStage(text, `| ${source}`) : text;
-    return withStage(parsed, `| ${name}${op}${quote(value)}`);
+    const op = isNot ? "!=" : "=", sources = [source].flat();
+    if (sources.join() === "label") return withMatcher(text, name, op, value);
+    return withStage(withParsers(text, sources), `| ${name}${op}${quote(value)}`);
+}
+
+export const escapeRegex = (text) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+
+/// The selector for all streams, from the names of their labels.
+export const everything = (names) => `{${["service_name", "job", "app"].find((name) => names.includes(name)) ?? names[0] ?? "service_name"}=~".+"}`;
+
+/// Whether the text is a search in words, and not an attempt at LogQL.
+export function isPlain(text) {
+    const code = tokens(text).filter(({kind}) => kind !== "space").map(({kind, text}) => (kind === "string" ? '""' : text)).join(" ");
+    const isMetric = /^(\( )*(sum|avg|min|max|count|stddev|stdvar|sort(_desc)?|(approx_)?topk|bottomk|vector|label_replace|(bytes_)?rate(_counter)?|\w+_over_time) (by |without )?\(/.test(code);
+    return !isMetric && !/^\{(?! "")|\{ \w+ (=|!=|=~|!~) ""/.test(code) && !/^[\d.()\s]+( [-+*/%^] [\d.()\s]+)+$/.test(text);
+}
+
+/// Fills in Grafana's `$__auto`, `$__interval` and `$__range`; each is seconds or a duration.
+export function withIntervals(text, step, range) {
+    const duration = (value) => (typeof value === "string" ? value : `${Math.max(1, Math.round(value * 1000))}ms`);
+    return text.replace(/\[\s*\$__(auto|interval|rate_interval|range)\s*\]/g, (_, name) => `[${duration(name === "range" ? range : step)}]`);
+}
+
+/// The lines that a metric query (or a series of it) is about: `{query, range, offset}`, or null. Filters that pass every line are left out.
+export function linesOf(text, labels = {}) {
+    const list = tokens(text).filter(({kind}) => kind !== "space"), first = list.findIndex(({text}) => text === "{");
+    if (first < 0) return null;
+    const bracket = list.findIndex(({text}, at) => at > first && text === "[");
+    let depth = 0;
+    const last = list.findIndex(({text}, at) => at > first && (text === "[" || (text === "|" && list[at + 1]?.text === "unwrap") || (depth += (text === "(") - (text === ")")) < 0));
+    let query = text.slice(list[first].start, list[(last < 0 ? list.length : last) - 1].end);
+    for (const stage of parse(query).stages.reverse()) {
+        if (/^(\|\s*\w+\s*=~\s*"\.\*"|\|~\s*["`]\(\?i\)["`])$/.test(query.slice(stage.start, stage.end))) query = without(query, stage);
+    }
+    // What label_replace writes is not in the lines.
+    const written = text.includes("label_replace") ? list.filter(({kind}, at) => kind === "string" && list[at - 1].text === ",").map(({text}) => unquote(text)) : [];
+    for (const [name, value] of Object.entries(labels)) if (!written.includes(name)) query = withField(query, name, value, "parsed");
+    const [, range = "", offset = ""] = bracket < 0 ? [] : /^\[\s*([^\]\s]*)\s*\](?:\s*offset\s+(\w+))?/.exec(text.slice(list[bracket].start)) ?? [];
+    return {query, range, offset};
 }
 
 export const selectorOf = (text) => { const {selector} = parse(text); return selector ? text.slice(selector.start, selector.end) : ""; };

@@ -1,20 +1,15 @@
 // The lines as they are shown: columns, wrapping, open lines, what one can do with them.
-import {byId, copy, el, popUp, menuKeys, toast} from "./dom.js";
-import {fillDetails, levelOf, makeRow, valueOf} from "./line.js";
+import {byId, copy, el, notice, popUp, menuKeys, toast} from "./dom.js";
+import {fillDetails, makeRow, valueOf} from "./line.js";
 import {List} from "./list.js";
+import {levelOf} from "./message.js";
 import {withField, withStage, quote} from "./query.js";
+import {cursorOf} from "./search.js";
 import {address, kept, range, shownRange, view} from "./state.js";
 import {bare, levelClass} from "./text.js";
 import {written} from "./time.js";
 
-const columnMax = 28;
-
-/// A short name for a line in a link, beside its time: FNV-1a over the text, 32 bits.
-export function hash({text}) {
-    let value = 0x811c9dc5;
-    for (let at = 0; at < text.length; at++) value = Math.imul(value ^ text.charCodeAt(at), 0x01000193);
-    return (value >>> 0).toString(36);
-}
+const columnMax = 60;
 
 export class Results {
     columns = [];
@@ -38,6 +33,12 @@ export class Results {
             column: (name) => this.toggleColumn(name),
             hasColumn: (name) => this.columns.includes(name),
             link: (entry) => this.copyLink(entry),
+            trace: async (entry, name, id) => {
+                try {
+                    const {query, from, to} = await (await hooks.later("drill")).trace(entry, name, id);
+                    hooks.query(query, {from, to, order: "oldest", columns: null, split: "service_name"});
+                } catch (error) { notice(error.message); }
+            },
             around: async (entry, row) => (await hooks.later("around"))?.around(entry, row, this.shown, (change) => this.list.stay(entry, change)),
         };
         this.setWrapped(kept.get("wrap", false));
@@ -46,7 +47,7 @@ export class Results {
         byId("scroller").addEventListener("scroll", () => this.#offer?.close(), {passive: true});
     }
 
-    get shown() { return {zone: view.zone, hasDates: this.hasDates, columns: this.columns}; }
+    get shown() { return {zone: view.zone, hasDates: this.hasDates, columns: this.columns, isRaw: kept.get("raw", false), isForward: view.live || view.order === "oldest"}; }
 
     /// Shows other lines; columns that nobody chose are those that tell the lines apart.
     show(entries) {
@@ -63,13 +64,15 @@ export class Results {
     }
 
     #template(entries) {
+        const hasLine = kept.get("line", true) || !view.columns?.length;
         const widths = this.columns.map((name) => {
             const longest = entries.slice(0, 300).reduce((most, entry) => Math.max(most, valueOf(entry, name).length), Math.min(name.length + 1, 14));
-            return `${Math.min(columnMax, longest)}ch`;
+            return `minmax(0, ${Math.min(columnMax, longest)}ch)`;
         });
-        byId("scroller").style.setProperty("--template", [this.hasDates ? "18ch" : "12ch", "5ch", ...widths, "minmax(0, 1fr)"].join(" "));
+        byId("scroller").style.setProperty("--template", [this.hasDates ? "18ch" : "12ch", "5ch", ...(hasLine ? widths : widths.slice(0, -1)), "minmax(0, 1fr)"].join(" "));
+        byId("scroller").classList.toggle("columns-only", !hasLine);
         byId("heads").replaceChildren(el("span", {}, "time"), el("span", {}, "level"),
-            ...this.columns.map((name) => el("button", {type: "button", title: `Take the column ${name} away`, onclick: () => this.toggleColumn(name)}, el("span", {}, name), el("i", {"aria-hidden": "true"}, "×"))), el("span", {}, "line"));
+            ...this.columns.map((name) => el("button", {type: "button", title: `Remove the column ${name}`, onclick: () => this.toggleColumn(name)}, el("span", {}, name), el("i", {"aria-hidden": "true"}, "×"))), hasLine ? el("span", {}, "line") : "");
         byId("heads").hidden = !this.columns.length;
     }
 
@@ -116,9 +119,9 @@ export class Results {
 
     get entry() { return this.list.entries[this.list.current]; }
 
-    copyLink(entry) {
+    copyLink(entry = null) {
         const {from, to} = shownRange();
-        copy(new URL(address({from, to, at: entry ? `${entry.time}.${hash(entry)}` : null, live: false}), location.href).href, "Link copied");
+        copy(new URL(address({from, to, refresh: "", at: entry ? cursorOf(entry) : null, live: false}), location.href).href, "Link copied");
     }
 
     /// The next line from the current one that is at least as grave.
@@ -150,7 +153,7 @@ export class Results {
             const ask = (op) => () => { selection.removeAllRanges(); this.hooks.query(withStage(view.query, `${op} ${quote(text)}`)); };
             const place = selection.getRangeAt(0).getBoundingClientRect();
             const bar = el("div", {id: "offer", role: "toolbar", "aria-label": "Selected text", onpointerdown: (event) => event.preventDefault()},
-                el("button", {type: "button", onclick: ask("|=")}, "Only with this"), el("button", {type: "button", onclick: ask("!=")}, "Without this"),
+                el("button", {type: "button", onclick: ask("|=")}, "Include"), el("button", {type: "button", onclick: ask("!=")}, "Exclude"),
                 el("button", {type: "button", onclick: () => copy(text)}, "Copy"));
             byId("result").append(bar);
             const box = byId("result").getBoundingClientRect();
@@ -169,8 +172,11 @@ export class Results {
         }
         for (const entry of this.list.entries.slice(0, 100)) { valueOf(entry, ""); for (const name of entry.fields?.keys() ?? []) names.set(name, (names.get(name) ?? 0) + 1); }
         const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "Columns"}));
-        const fill = () => menu.replaceChildren(...[...new Set([...this.columns, ...[...names].sort((a, b) => b[1] - a[1]).map(([name]) => name)])].slice(0, 60).map((name) =>
-            el("button", {type: "button", "aria-pressed": this.columns.includes(name), onclick: () => { this.toggleColumn(name); const at = document.activeElement.textContent; fill(); [...menu.children].find((item) => item.textContent === at)?.focus(); }}, name)));
+        const refill = () => { const at = document.activeElement.textContent; fill(); [...menu.children].find((item) => item.textContent === at)?.focus(); };
+        const option = (title, name, standard) => el("button", {type: "button", "aria-pressed": kept.get(name, standard) !== standard, disabled: name === "line" && !view.columns?.length,
+            onclick: () => { kept.set(name, !kept.get(name, standard)); this.redraw(); refill(); }}, title);
+        const fill = () => menu.replaceChildren(option("Raw lines", "raw", false), option("Columns only", "line", true), el("hr", {}), ...[...new Set([...this.columns, ...[...names].sort((a, b) => b[1] - a[1]).map(([name]) => name)])].slice(0, 200).map((name) =>
+            el("button", {type: "button", "aria-pressed": this.columns.includes(name), onclick: () => { this.toggleColumn(name); refill(); }}, name)));
         const panel = popUp(menu, opener, {align: "right"});
         fill();
         panel.place();

@@ -18,7 +18,7 @@ const byLabel = (samples, name, label) => [...samples].filter(([key]) => key.sta
 
 /// What arrives, what is refused and what it takes; asked every five seconds as long as it is open.
 export function openServer() {
-    const body = el("div", {class: "figures", "aria-busy": "true"}, el("p", {}, "Asking…"));
+    const body = el("div", {class: "figures", "aria-busy": "true"}, el("p", {}, "Loading…"));
     let before = null;
     const figure = (title, value, more) => el("div", {}, el("dt", {}, title), el("dd", {}, value, more && el("small", {}, more)));
     const load = async () => {
@@ -33,17 +33,17 @@ export function openServer() {
         ].filter(([, value]) => value > 0);
         body.replaceChildren(
             el("dl", {},
-                figure("Lines", before ? `${number(Math.round(rate("lines") * 10) / 10)} a second` : "…", `${number(now.lines)} since the start`),
-                figure("Bytes", before ? `${bytes(rate("bytes"))} a second` : "…", `${bytes(now.bytes)} since the start`),
+                figure("Lines", before ? `${number(Math.round(rate("lines") * 10) / 10)}/s` : "…", `${number(now.lines)} since startup`),
+                figure("Bytes", before ? `${bytes(rate("bytes"))}/s` : "…", `${bytes(now.bytes)} since startup`),
                 figure("Queries", `${number(sum(samples, "sigyn_queries_running"))} running`, `${number(sum(samples, "sigyn_queries_waiting"))} waiting`),
-                figure("Memory", bytes(sum(samples, "process_resident_memory_bytes")), `${bytes(sum(samples, "sigyn_head_bytes"))} of lines not packed yet`),
-                figure("Segments", bytes(sum(samples, "sigyn_segment_bytes")), `${number(sum(samples, "sigyn_segment_entries"))} lines, ${bytes(sum(samples, "sigyn_segment_raw_bytes"))} unpacked`)),
-            el("h3", {}, "Refused since the start"),
+                figure("Memory", bytes(sum(samples, "process_resident_memory_bytes")), `${bytes(sum(samples, "sigyn_head_bytes"))} not yet flushed`),
+                figure("Segments", bytes(sum(samples, "sigyn_segment_bytes")), `${number(sum(samples, "sigyn_segment_entries"))} lines, ${bytes(sum(samples, "sigyn_segment_raw_bytes"))} uncompressed`)),
+            el("h3", {}, "Rejected since startup"),
             refused.length ? el("table", {}, el("tbody", {}, refused.map(([reason, value]) => el("tr", {}, el("th", {scope: "row"}, reason), el("td", {}, number(value))))))
-                : el("p", {}, "Nothing: all that came was stored."));
+                : el("p", {}, "Nothing was rejected."));
         before = now;
     };
     load();
     const timers = [setTimeout(load, 1000), setInterval(load, 5000)];
-    dialog("The server", [body], () => timers.forEach(clearInterval));
+    dialog("Server status", [body], () => timers.forEach(clearInterval));
 }

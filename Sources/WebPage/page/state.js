@@ -1,7 +1,17 @@
 // What is shown, as the address has it: all behind #, so that no query gets into an access log.
-import {browserZone, isZone, parseRange, second} from "./time.js";
+import {browserZone, isZone, second} from "./time.js";
+import {parseRange} from "./timeinput.js";
 
-export const view = {query: "", typed: "1h", from: null, to: null, zone: browserZone, columns: null, tenant: "", at: null, live: false, shown: null};
+/// Settings of the view with their names in the address, their defaults and their valid values.
+const settings = {
+    order: ["order", "newest", /^(oldest|by:\w+)$/], split: ["split", "", /^[A-Za-z_]\w*$/], tab: ["view", "lines", /^patterns$/], step: ["step", "", /^[1-9]\d*[smhd]$/],
+    refresh: ["refresh", "", /^[1-9]\d{0,3}[sm]$/], dashboard: ["dashboard", "", /^\w+$/], tenant: ["org", "", /./s],
+};
+
+export const view = {
+    query: "", typed: "1h", from: null, to: null, zone: browserZone, columns: null, at: null, live: false, shown: null, variables: {},
+    order: "newest", split: "", tab: "lines", step: "", refresh: "", dashboard: "", tenant: "",
+};
 
 /// "2026-12-21T06:17:19.25Z", as short as it can be.
 export function iso(instant) {
@@ -11,42 +21,46 @@ export function iso(instant) {
 
 /// - Parameter changes: what shall be other than now.
 export function address(changes = {}) {
-    const {query, typed, from, to, zone, columns, tenant, at, live} = {...view, ...changes};
+    const wanted = {...view, ...changes}, {query, typed, from, to, zone, columns, at, live, variables} = wanted;
     const parts = new URLSearchParams();
     if (query) parts.set("q", query);
     if (from !== null) { parts.set("from", iso(from)); parts.set("to", iso(to)); } else parts.set("t", typed);
-    if (zone !== browserZone || from !== null && changes.zone) parts.set("z", zone);
+    // "today" begins at another time in another zone.
+    if (zone !== browserZone || from === null && !/^[\dsmhdw]+$/.test(typed)) parts.set("z", zone);
     if (columns) parts.set("c", columns.join(","));
-    if (tenant) parts.set("org", tenant);
+    for (const [key, [name, standard]] of Object.entries(settings)) if (wanted[key] !== standard) parts.set(name, wanted[key]);
+    if (wanted.dashboard) for (const [name, values] of Object.entries(variables)) for (const value of values) parts.append(`var-${name}`, value);
     if (at) parts.set("at", at);
     if (live) parts.set("live", "1");
     // Readable where it may be: braces and quotes stay, spaces are +.
     return `#${parts.toString().replace(/%(7B|7D|3D|2C|3A|2F|7C|28|29|5B|5D|60|7E|21)/g, (code, hex) => (hex === "3D" ? "=" : decodeURIComponent(code)))}`;
 }
 
-/// - Returns: whether the address names a query.
 export function readAddress() {
     const parts = new URLSearchParams(location.hash.slice(1));
     view.query = parts.get("q") ?? "";
-    view.zone = isZone(parts.get("z") || browserZone) ? parts.get("z") || browserZone : browserZone;
+    view.zone = [parts.get("z"), kept.get("zone", null), browserZone].find((zone) => zone && isZone(zone)) ?? "UTC";
     view.typed = parts.get("t") || "1h";
     const ends = ["from", "to"].map((name) => parts.get(name) && parseRange(`${parts.get(name)} to 2200-01-01`, view.zone)?.from);
     [view.from, view.to] = ends[0] && ends[1] && ends[0] < ends[1] ? ends : [null, null];
     if (view.from === null && !parseRange(view.typed, view.zone)) view.typed = "1h";
     view.columns = parts.has("c") ? parts.get("c").split(",").filter(Boolean) : null;
-    view.tenant = parts.get("org") ?? "";
-    view.at = /^\d{1,19}\.[0-9a-z]{1,7}$/.test(parts.get("at")) ? parts.get("at") : null;
+    for (const [key, [name, standard, valid]] of Object.entries(settings)) view[key] = valid.test(parts.get(name) ?? "") ? parts.get(name) : standard;
+    view.variables = Object.fromEntries([...parts.keys()].filter((name) => name.startsWith("var-")).map((name) => [name.slice(4), parts.getAll(name)]));
+    view.at = /^\d{1,19}\.[0-9a-z]{1,16}$/.test(parts.get("at")) ? parts.get("at") : null;
     view.live = parts.get("live") === "1";
-    return parts.has("q");
 }
 
-/// The range now: `{from, to, label, isRelative}`.
+/// The range now: `{from, to, label, isRelative, moves}`.
 export function range() {
-    return view.from === null ? parseRange(view.typed, view.zone) : {from: view.from, to: view.to, isRelative: false};
+    return view.from === null ? parseRange(view.typed, view.zone) ?? parseRange("1h", view.zone) : {from: view.from, to: view.to, isRelative: false};
 }
 
 /// The range of what is on the page, also when time has gone on: links, exports and counts are about that.
-export const shownRange = () => view.shown ?? range();
+export function shownRange() {
+    const {from, to} = view.shown ?? range();
+    return {from, to};
+}
 
 /// The range before or behind this one, or one three times as wide.
 export function moved(direction) {

@@ -1,8 +1,12 @@
 // What stands in place of lines: a start, an empty store, nothing found, who are you.
-import {credentials, send} from "./api.js";
+import {authorizationKey, credentials, send} from "./api.js";
+import {countLines} from "./counts.js";
 import {card, copy, el} from "./dom.js";
+import {parse} from "./query.js";
+import {read} from "./search.js";
+import {tenantChoices} from "./tenants.js";
 import {number} from "./text.js";
-import {lasting} from "./time.js";
+import {lasting, nowNanoseconds} from "./time.js";
 
 /// A card without anything around it: there is nothing to see, or nobody to see it.
 function alone(...all) {
@@ -14,7 +18,7 @@ function alone(...all) {
 const here = () => new URL(".", location.href).href.replace(/\/$/, "");
 
 export function starting(reason) {
-    alone("Sigyn is starting", el("p", {}, reason.replace(/^Sigyn is starting: /, "").replace(/^./, (letter) => letter.toUpperCase()), ". This page goes on by itself."));
+    alone("Sigyn is starting", el("p", {}, reason.replace(/^Sigyn is starting: /, "").replace(/^./, (letter) => letter.toUpperCase()), ". This page reloads automatically."));
 }
 
 /// - Parameter pushed: called when the button has pushed a line.
@@ -34,29 +38,44 @@ export function emptyStore(pushed, refused) {
         el("p", {}), el("p", {}, "The first line that arrives opens this view."));
 }
 
-/// - Parameters: `searched` is a sentence about range and bytes; `further()` looks for the newest line and resolves to `{time, days}` or null;
-///   `counts()` resolves to what each part of the query leaves; `show(days)` goes there.
-export function nothingHere({searched, further, counts, show, without}) {
+/// The newest line of the last day, week or month, as `{time, days}`; null if there is none.
+async function newest(query) {
+    const to = nowNanoseconds();
+    for (const days of [1, 7, 30]) {
+        const [entry] = await read({query, from: to - BigInt(days) * 86_400_000_000_000n, to, limit: 1});
+        if (entry) return {time: BigInt(entry.time), days};
+    }
+    return null;
+}
+
+/// How many lines pass the selector and each further stage: `[{text, count}]`.
+function countsByPart({query, from, to}) {
+    const {selector, stages} = parse(query), ends = [selector.end, ...stages.map(({end}) => end)];
+    return Promise.all(ends.map(async (end, index) => ({text: query.slice(ends[index - 1] ?? 0, end).trim(), count: await countLines({query: query.slice(0, end), from, to})})));
+}
+
+/// - Parameters: `when` names the range; `go(changes)` shows another.
+export function nothingHere(question, when, go) {
     const answer = el("p", {"aria-live": "polite"});
     const table = el("div", {});
     const look = el("button", {type: "button", class: "strong", onclick: async () => {
         look.disabled = true;
-        answer.textContent = "Looking through the last day, week and month…";
-        const found = await further().catch((error) => ({error}));
+        answer.textContent = "Searching the last 30 days…";
+        const found = await newest(question.query).catch((error) => ({error}));
         look.disabled = false;
         if (found?.error) answer.textContent = found.error.message;
         else if (!found) answer.textContent = "Nothing in the last 30 days either.";
         else {
-            answer.textContent = `The newest such line is ${lasting(BigInt(Date.now()) * 1_000_000n - found.time)} old.`;
-            look.replaceWith(el("button", {type: "button", class: "strong", onclick: () => show(found.days)}, found.days === 1 ? "Show the last day" : `Show the last ${found.days} days`));
+            answer.textContent = `The newest matching line is ${lasting(BigInt(Date.now()) * 1_000_000n - found.time)} old.`;
+            look.replaceWith(el("button", {type: "button", class: "strong", onclick: () => go({typed: found.days === 1 ? "24h" : `${found.days}d`})}, found.days === 1 ? "Show the last day" : `Show the last ${found.days} days`));
         }
     }}, "Look further back");
-    const explain = without && el("button", {type: "button", onclick: async () => {
+    const explain = parse(question.query).stages.length > 0 && el("button", {type: "button", onclick: async () => {
         explain.disabled = true;
-        const rows = await counts().catch((error) => { answer.textContent = error.message; return []; });
-        table.replaceChildren(el("table", {}, el("tbody", {}, rows.map(({text, count}) => el("tr", {}, el("td", {}, el("code", {}, text)), el("td", {}, `${number(count)} left`))))));
-    }}, "Which part leaves nothing?");
-    card("Nothing here", el("p", {}, searched), answer, table, el("div", {class: "choices"}, look, explain));
+        const rows = await countsByPart(question).catch((error) => { answer.textContent = error.message; return []; });
+        table.replaceChildren(el("table", {}, el("tbody", {}, rows.map(({text, count}) => el("tr", {}, el("td", {}, el("code", {}, text)), el("td", {}, `${number(count)} lines`))))));
+    }}, "Show matches per filter");
+    card("No logs found", el("p", {}, `No logs match ${when}.`), answer, table, el("div", {class: "choices"}, look, explain));
 }
 
 /// - Parameters: `message` is the server's sentence; `done` is called with the credentials in place.
@@ -69,22 +88,19 @@ export function signIn(message, done) {
         event.preventDefault();
         const bytes = new TextEncoder().encode(`${user.value}:${password.value}`);
         credentials.authorization = user.value ? `Basic ${btoa(String.fromCharCode(...bytes))}` : `Bearer ${password.value.trim()}`;
-        if (keep.checked) sessionStorage.setItem("sigyn-authorization", credentials.authorization); else sessionStorage.removeItem("sigyn-authorization");
+        if (keep.checked) sessionStorage.setItem(authorizationKey, credentials.authorization); else sessionStorage.removeItem(authorizationKey);
         done();
     };
-    alone("Sign in", el("p", {}, "This server asks who reads its logs. With a token, leave the user empty."),
+    alone("Sign in", el("p", {}, "Sign-in is required. With a token, leave the user empty."),
         el("form", {onsubmit: submit},
             wasTried && el("p", {class: "wrong", role: "alert"}, message),
             el("label", {}, "User", user), el("label", {}, "Password or token", password),
-            // Below a path other programs of this address could read what the tab keeps.
-            location.pathname === "/" && el("label", {class: "tick"}, keep, "Stay signed in while this tab is open"),
+            el("label", {class: "tick"}, keep, `Stay signed in while this tab is open${location.pathname === "/" ? "" : " (other applications on this host can then read the password)"}`),
             el("button", {class: "strong"}, "Sign in")));
     user.focus();
 }
 
-export function askTenant(done) {
-    const name = el("input", {id: "tenant", autocapitalize: "off", spellcheck: "false", required: true});
-    alone("Whose logs?", el("p", {}, "This server keeps the logs of several tenants apart. The name becomes part of the address of this page."),
-        el("form", {onsubmit: (event) => { event.preventDefault(); done(name.value.trim()); }}, el("label", {}, "Tenant", name), el("button", {class: "strong"}, "Continue")));
-    name.focus();
+export function askTenant(allowed, select) {
+    alone("Select tenant", el("p", {}, "This server keeps the logs of several tenants apart."), el("div", {class: "choices tenants"}, tenantChoices(allowed ?? null, select)));
+    document.querySelector("#state :is(input, button)")?.focus();
 }

@@ -25,6 +25,11 @@ export function appendText(parent, text, breaks = false) {
     if (from < text.length) parent.append(text.slice(from));
 }
 
+/// A pattern, with its placeholders set apart.
+export function appendPattern(parent, pattern) {
+    for (const part of pattern.split(/(<_>)/)) if (part === "<_>") parent.append(el("span", {class: "variable"}, part)); else appendText(parent, part);
+}
+
 /// A line as its author's terminal would have coloured it.
 export function appendLine(parent, text, breaks = false) {
     if (!text.includes("\u001b")) return appendText(parent, text, breaks);
@@ -71,12 +76,13 @@ const levels = new Map([
     ["fatal", "critical"], ["critical", "critical"], ["crit", "critical"], ["emerg", "critical"], ["emergency", "critical"], ["alert", "critical"],
     ["panic", "critical"], ["error", "error"], ["err", "error"], ["eror", "error"], ["warn", "warn"], ["warning", "warn"], ["wrn", "warn"],
     ["info", "info"], ["inf", "info"], ["information", "info"], ["informational", "info"], ["notice", "info"], ["debug", "debug"], ["dbg", "debug"],
-    ["trace", "trace"], ["trc", "trace"],
+    ["severe", "error"], ["trace", "trace"], ["trc", "trace"],
 ]);
+const statuses = {1: "trace", 2: "info", 3: "debug", 4: "warn", 5: "error"};
 /// The least grave first, as bars are stacked.
 export const levelOrder = ["unknown", "trace", "debug", "info", "warn", "error", "critical"];
-/// One of `levelOrder`, whatever the program called it.
-export const levelClass = (name) => levels.get(String(name ?? "").toLowerCase()) ?? "unknown";
+/// One of `levelOrder`, whatever the program called it; an HTTP status counts by its class.
+export const levelClass = (name) => levels.get(String(name ?? "").toLowerCase()) ?? statuses[/^([1-5])\d\d$/.exec(name)?.[1]] ?? "unknown";
 
 const units = ["B", "KB", "MB", "GB", "TB", "PB"];
 export function bytes(count) {
@@ -92,4 +98,5 @@ const compact = new Intl.NumberFormat("en-US", {notation: "compact", maximumSign
 export const number = (value) => (typeof value !== "bigint" && !Number.isFinite(value) ? String(value) : (value < 1 && value > -1 ? small : grouped).format(value));
 /// 17,992 as 18K, for narrow places.
 export const short = (value) => (Number.isFinite(value) ? (Math.abs(value) >= 10000 ? compact.format(value) : number(value)) : String(value));
+export const percent = (share) => `${share >= 0.0995 ? Math.round(share * 100) : Number((share * 100).toPrecision(2))}%`;
 export const plural = (count, word) => `${number(count)} ${word}${count === 1 ? "" : "s"}`;

@@ -1,12 +1,13 @@
 // The panel in which times are typed: it says what it understood before anything is asked.
 import {byId, el, popUp} from "./dom.js";
-import {range, view} from "./state.js";
-import {browserZone, isZone, lasting, parseRange, rangeLabel, second, written, zoneName} from "./time.js";
+import {iso, kept, range, view} from "./state.js";
+import {browserZone, isZone, lasting, rangeLabel, written, zoneName} from "./time.js";
+import {parseRange} from "./timeinput.js";
 
 const quick = ["5m", "15m", "1h", "3h", "12h", "24h", "2d", "7d", "today", "yesterday", "30d"];
 const names = {today: "Today", yesterday: "Yesterday"};
 
-/// - Parameter done: called with `{typed}` or `{from, to}`, and `{zone}`.
+/// - Parameter done: called with `{typed}` or `{from, to}`, and `{zone, refresh}`.
 export function openTimes(done) {
     const opener = byId("time");
     const now = range();
@@ -17,7 +18,7 @@ export function openTimes(done) {
     let zone = view.zone;
     const read = () => {
         // What stands there unchanged is exactly the range that is shown, also where the text has fewer digits.
-        if (view.from !== null && field.value === field.defaultValue) return {...now, same: true};
+        if (view.from !== null && field.value === field.defaultValue) return now;
         return parseRange(field.value, zone);
     };
     const tell = () => {
@@ -25,26 +26,27 @@ export function openTimes(done) {
         meant.classList.toggle("wrong", !meaning);
         meant.replaceChildren(...(meaning
             ? [el("b", {}, rangeLabel(meaning.from, meaning.to, zone)), `${lasting(meaning.to - meaning.from)}${meaning.isRelative ? ", up to now" : ""}, ${zoneName(zone)} time`]
-            : [el("b", {}, "Not a time yet"), "Try 15m, yesterday 17:30 to 18:00, tue 14:00, 2026-12-17"]));
+            : [el("b", {}, "Invalid time range"), "Try 15m, now-2h, 09:00-09:30, yesterday 17:30 to 18:00, or paste a timestamp"]));
     };
-    const finish = (typed) => {
+    const finish = (typed = field.value.trim(), meaning = parseRange(typed, zone)) => {
         panel.close();
-        if (typed === undefined) {
-            const meaning = read();
-            if (!meaning) return;
-            done(meaning.same ? {from: now.from, to: now.to, zone} : {typed: field.value.trim(), zone});
-        } else done({typed, zone});
+        kept.set("zone", zone === browserZone ? null : zone);
+        // What does not follow the clock is kept as instants, which mean the same in every zone and on every day.
+        const times = meaning.moves ? {typed} : meaning.isRelative ? {typed: iso(meaning.from)} : {from: meaning.from, to: meaning.to};
+        done({...times, zone, refresh: refresh.value});
     };
+    const refresh = el("select", {"aria-label": "Auto-refresh"}, [...new Set(["", "5s", "10s", "30s", "1m", "5m", view.refresh])].map((value) =>
+        el("option", {value, selected: value === view.refresh}, value ? `every ${value}` : "off")));
     field.defaultValue = field.value;
     field.addEventListener("input", tell);
     const zones = el("select", {"aria-label": "Time zone", onchange: () => { zone = zones.value; tell(); }});
     const all = [...new Set([browserZone, "UTC", view.zone, ...(Intl.supportedValuesOf?.("timeZone") ?? [])])].filter(isZone);
     for (const name of all) zones.append(el("option", {value: name, selected: name === zone}, name === browserZone ? `${name.replaceAll("_", " ")} (this browser)` : name.replaceAll("_", " ")));
-    const form = el("form", {onsubmit: (event) => { event.preventDefault(); if (read()) finish(); else field.focus(); }},
+    const form = el("form", {onsubmit: (event) => { event.preventDefault(); if (read()) finish(undefined, read()); else field.focus(); }},
         field, meant,
         el("div", {class: "quick"}, quick.map((typed) => el("button", {type: "button", onclick: () => finish(typed)}, names[typed] ?? typed)),
             el("button", {type: "submit", class: "strong"}, "Apply")),
-        el("label", {}, "Zone", zones));
+        el("label", {}, el("span", {}, "Zone"), zones), el("label", {}, el("span", {}, "Refresh"), refresh));
     const panel = popUp(el("div", {class: "times", role: "dialog", "aria-label": "Time range"}, form), opener, {align: "right"});
     tell();
     field.focus();

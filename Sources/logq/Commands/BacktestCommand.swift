@@ -22,13 +22,14 @@ struct BacktestCommand: ParsableCommand {
 
     @OptionGroup var time: TimeOptions
     @OptionGroup var table: TableOptions
-    @OptionGroup var zone: TimezoneOptions
     @OptionGroup var server: ServerOptions
 
     func run() throws {
         var range = try time.range()
         range.end = min(range.end, WallClock.system.now())
-        let (source, output, interval) = (try Source(server), try zone.output(), try TimeArguments.duration(interval, flag: "--interval"))
+        let (source, output, interval) = (
+            try Source(server), try time.zone.output(), try TimeArguments.duration(interval, flag: "--interval")
+        )
         let tenant = try server.settings()["org-id"]?.text ?? "fake"
         var (episodes, quiet) = ([Backtest.Episode](), [String]())
         for (namespace, groups) in try RuleFiles.wanted(files) {
@@ -84,20 +85,7 @@ struct BacktestCommand: ParsableCommand {
                 return .failed(error.message)
             }
             warnings.withLock { $0.formUnion(response.warnings) }
-            var steps = [[RuleSample]](repeating: [], count: count)
-            switch response.result {
-            case .vector(let samples): steps = steps.map { _ in samples.map { RuleSample($0.labels, $0.value) } }
-            case .scalar(_, let value): steps = steps.map { _ in [RuleSample(Labels(), value)] }
-            case .streams: return .failed("rule result is not a vector or scalar")
-            case .matrix(let all):
-                for series in all {
-                    for (time, value) in zip(series.times, series.values) {
-                        let place = Int((time.saturatingSubtract(start).saturatingAdd(step / 2)) / step)
-                        if steps.indices.contains(place) { steps[place].append(RuleSample(series.labels, value)) }
-                    }
-                }
-            }
-            return .samples(steps)
+            return Backtest.RangeResult(response.result, start: start, step: step, count: count)
         }
     }
 }

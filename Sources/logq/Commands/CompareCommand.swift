@@ -5,7 +5,7 @@ import LokiAPI
 /// `logq compare '{app="shop"}' --from 14:20 --to 14:30`
 struct CompareCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "compare", abstract: "Print what more of a query's lines have than those before, or than others.",
+        commandName: "compare", abstract: "Compare the lines of a query with a baseline.",
         discussion: """
             Against the time before, eight times as long: '{app="shop"}' --from 14:20 --to 14:30
             Against other lines of the same time: '{app="shop"} |= "timeout"' --with '{app="shop"}'
@@ -27,7 +27,7 @@ struct CompareCommand: ParsableCommand {
     @Option(help: ArgumentHelp("Where it ends [where the lines begin].", valueName: "time"))
     var baseTo: String?
 
-    @Option(help: ArgumentHelp("Most rows.", valueName: "count"))
+    @Option(help: ArgumentHelp("Maximum rows.", valueName: "count"))
     var limit = 20
 
     @Option(name: .shortAndLong, help: "table, jsonl: one JSON object each, or csv.")
@@ -37,11 +37,11 @@ struct CompareCommand: ParsableCommand {
     @OptionGroup var server: ServerOptions
 
     func run() throws {
-        guard limit > 0 else { throw CommandFailure(sentence: "--limit wants a number above 0, not \(limit)") }
+        guard limit > 0 else { throw CommandFailure(sentence: "--limit expects a number above 0, not \(limit)") }
         if baseTo != nil && baseFrom == nil { throw CommandFailure(sentence: "--base-to needs --base-from too") }
-        let range = try times.range()
-        let baseStart = try baseFrom.map { try TimeArguments.time($0, flag: "--base-from") }
-        let baseEnd = try baseTo.map { try TimeArguments.time($0, flag: "--base-to") } ?? baseStart.map { _ in range.start }
+        let (range, zone) = (try times.range(), try times.zone.output())
+        let baseStart = try baseFrom.map { try TimeArguments.time($0, flag: "--base-from", zone: zone) }
+        let baseEnd = try baseTo.map { try TimeArguments.time($0, flag: "--base-to", zone: zone) } ?? baseStart.map { _ in range.start }
         let client = try server.client()
         let found = try answered { () throws(LokiClientError) in
             try client.compare(
@@ -52,37 +52,53 @@ struct CompareCommand: ParsableCommand {
         case .jsonl:
             for change in found.changes {
                 var object = JSONLine()
-                object.string("kind", change.kind)
+                object.string("kind", change.kind.rawValue)
                 object.string("name", change.name)
                 object.string("value", change.value)
                 object.number("share", change.share)
                 object.number("before", change.baseShare)
+                object.string("change", change.change.rawValue)
+                object.int("count", change.count)
+                object.int("expected", change.expected)
                 out.write(object.closed)
             }
         case .csv:
             if !found.changes.isEmpty { out.write(CSVRow.text(["kind", "name", "value", "share", "before"])) }
             for change in found.changes {
-                out.write(CSVRow.text([change.kind, change.name, change.value, "\(change.share)", "\(change.baseShare)"]))
+                out.write(CSVRow.text([change.kind.rawValue, change.name, change.value, "\(change.share)", "\(change.baseShare)"]))
             }
         case .table: write(found.changes, &out)
         }
         out.flush()
+        if found.isSampled { server.warn(["shares are estimated from a uniform sample"]) }
         if found.baseLines == 0 && found.lines > 0 {
             throw CommandFailure(sentence: "there are no lines to compare with: choose them by --with or --base-from")
         }
         if found.changes.isEmpty { throw NothingFound() }
     }
 
-    private func write(_ changes: [DrilldownResponses.Change], _ out: inout OutputBuffer) {
+    private func write(_ changes: [LineChange], _ out: inout OutputBuffer) {
         if changes.isEmpty { return }
         let terminal = Terminal()
-        out.write(" SHARE  BEFORE  WHAT\n")
+        out.write(" SHARE  BEFORE  CHANGE    WHAT\n")
         for change in changes {
-            let what = change.kind == "pattern" ? "|> \(change.value)" : "\(change.name) = \(change.value)"
             out.write(Columns.right(Self.percent(change.share), 6) + Columns.right(Self.percent(change.baseShare), 8) + "  ")
-            out.write(terminal.shown(what))
+            out.write(terminal.shown(Columns.left(change.change.rawValue, 10) + Self.text(change)))
             out.write("\n")
         }
+    }
+
+    private static func text(_ change: LineChange) -> String {
+        let counts = "\(change.count) lines, \(change.expected) expected"
+        let what =
+            switch change.kind {
+            case .volume: counts
+            case .pattern: "|> \(change.value)"
+            case .number: "\(change.name) \(change.value)"
+            case .label, .metadata, .field: "\(change.name) = \(change.value)"
+            }
+        if let now = change.quantiles.first, let before = change.baseQuantiles.first { return what + " (median \(now), before \(before))" }
+        return change.kind != .volume && (change.change == .silent || change.share < 0.001) ? what + " (\(counts))" : what
     }
 
     /// `12.3%`

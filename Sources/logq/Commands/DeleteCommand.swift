@@ -5,7 +5,7 @@ import LokiAPI
 /// `logq delete create '{app="shop"} |= "secret"' --since 1d`, `logq delete list`, `logq delete cancel ID`
 struct DeleteCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "delete", abstract: "Ask the server to delete lines, see what was asked, take it back.",
+        commandName: "delete", abstract: "Create, list and cancel delete requests.",
         subcommands: [DeleteCreateCommand.self, DeleteListCommand.self, DeleteCancelCommand.self])
 }
 

@@ -21,7 +21,7 @@ struct DetectedFieldsCommand: ParsableCommand {
     @Option(help: ArgumentHelp("Lines that are looked at, the newest.", valueName: "count"))
     var lineLimit = 100
 
-    @Option(help: ArgumentHelp("Most fields, or values.", valueName: "count"))
+    @Option(help: ArgumentHelp("Maximum number of fields or values.", valueName: "count"))
     var limit = 1000
 
     @Option(name: .shortAndLong, help: "table, jsonl: one JSON object each, or csv.")
@@ -31,8 +31,8 @@ struct DetectedFieldsCommand: ParsableCommand {
     @OptionGroup var server: ServerOptions
 
     func run() throws {
-        guard lineLimit > 0 else { throw CommandFailure(sentence: "--line-limit wants a number above 0, not \(lineLimit)") }
-        guard limit > 0 else { throw CommandFailure(sentence: "--limit wants a number above 0, not \(limit)") }
+        guard lineLimit > 0 else { throw CommandFailure(sentence: "--line-limit expects a number above 0, not \(lineLimit)") }
+        guard limit > 0 else { throw CommandFailure(sentence: "--limit expects a number above 0, not \(limit)") }
         let range = try times.range()
         let client = try server.client()
         var out = OutputBuffer()

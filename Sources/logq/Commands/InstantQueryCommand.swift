@@ -10,24 +10,29 @@ struct InstantQueryCommand: ParsableCommand {
     @Argument(help: ArgumentHelp("LogQL, e.g. 'sum by (app) (rate({env=\"prod\"}[5m]))'.", valueName: "query"))
     var query: String
 
-    @Option(help: ArgumentHelp("The time: RFC 3339 (2026-08-20T10:00:00Z) or seconds since 1970 [now].", valueName: "time"))
+    @Option(help: ArgumentHelp("The time: 14:20, now-1h, RFC 3339 or Unix time [now].", valueName: "time"))
     var now: String?
 
     @Flag(help: "Run the query and print its plan, with what each step has pruned, instead of its result.")
     var explain = false
 
+    @Flag(help: "Print on stderr what the query has cost.")
+    var stats = false
+
+    @OptionGroup var zone: TimezoneOptions
     @OptionGroup var shown: OutputOptions
     @OptionGroup var server: ServerOptions
 
     func run() throws {
-        let time = try now.map { text in try TimeArguments.time(text, flag: "--now") } ?? WallClock.system.now()
+        let time = try now.map { text in try TimeArguments.time(text, flag: "--now", zone: try zone.output()) } ?? WallClock.system.now()
         let client = try server.client(explains: explain)
         let answer = try answered { () throws(LokiClientError) in try client.query(query, time: time) }
         if explain { return try server.printPlan(of: answer) }
         server.warn(answer.warnings)
-        var printer = try shown.printer(forward: true)
+        var printer = try shown.printer(forward: true, zone: zone)
         try printer.print(answer.result)
         printer.out.flush()
+        if stats { StandardError.print("\(QueryCost(answer))") }
         if printer.count == 0 { throw NothingFound() }
     }
 }

@@ -5,14 +5,14 @@ import LokiAPI
 /// `logq patterns '{app="shop"}' --since 1h`
 struct PatternsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "patterns", abstract: "Print what the lines of a selector look like, the most frequent pattern first.",
+        commandName: "patterns", abstract: "Print the patterns of a log query, the most frequent first.",
         discussion: "A pattern can be searched for: '{app=\"shop\"} |> \"<_> paid <_>\"'.")
 
     enum Format: String, ExpressibleByArgument, CaseIterable {
         case table, jsonl, csv
     }
 
-    @Argument(help: ArgumentHelp("E.g. '{app=\"shop\"}'.", valueName: "selector"))
+    @Argument(help: ArgumentHelp("E.g. '{app=\"shop\"}'.", valueName: "query"))
     var selector: String
 
     @Option(help: ArgumentHelp("Time over which the server counts at once [its own choice].", valueName: "duration"))

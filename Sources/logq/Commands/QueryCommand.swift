@@ -1,21 +1,22 @@
 import ArgumentParser
 import LogModel
+import LogQL
 import LokiAPI
 
 /// `logq query '{app="shop"} |= "error"' --since 1h`
 struct QueryCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "query", abstract: "Print the log lines, or the numbers, that a LogQL query answers.")
+        commandName: "query", abstract: "Print the result of a LogQL query.")
 
     @Argument(help: ArgumentHelp("LogQL, e.g. '{app=\"shop\"} |= \"error\"'.", valueName: "query"))
     var query: String
 
     @OptionGroup var times: TimeOptions
 
-    @Option(help: ArgumentHelp("Most log lines to print; 0 for all [100; of stdin all].", valueName: "count"))
+    @Option(help: ArgumentHelp("Maximum log lines to print; 0 for all [100; of stdin all].", valueName: "count"))
     var limit: Int?
 
-    @Option(help: ArgumentHelp("Most log lines of one request; more are fetched batch by batch.", valueName: "count"))
+    @Option(help: ArgumentHelp("Maximum log lines of one request; more are fetched batch by batch.", valueName: "count"))
     var batch = 1000
 
     @Option(
@@ -26,13 +27,35 @@ struct QueryCommand: ParsableCommand {
     @Flag(help: "Oldest lines first; without it the newest are printed, newest first.")
     var forward = false
 
-    @Option(help: ArgumentHelp("Download so many pieces of the range at once; the order stays.", valueName: "count"))
+    @Option(
+        name: [.customShort("A"), .long], help: ArgumentHelp("Also print so many lines after each match, oldest first.", valueName: "count")
+    )
+    var afterContext: Int?
+
+    @Option(name: [.customShort("B"), .long], help: ArgumentHelp("The same before each match.", valueName: "count"))
+    var beforeContext: Int?
+
+    @Option(name: [.customShort("C"), .long], help: ArgumentHelp("Both.", valueName: "count"))
+    var context: Int?
+
+    @Flag(name: [.short, .long, .customShort("f"), .customLong("follow")], help: "Print lines as they arrive, as `logq tail` does.")
+    var tail = false
+
+    @Option(help: ArgumentHelp("With --tail: seconds that a line waits for older ones, 0 to 5.", valueName: "seconds"))
+    var delayFor = 0
+
+    @Flag(help: "Print on stderr what the query has cost.")
+    var stats = false
+
+    @Option(
+        name: [.long, .customLong("parallel-max-workers")],
+        help: ArgumentHelp("Download so many pieces of the range at once; the order stays.", valueName: "count"))
     var parallel = 1
 
     @Option(help: ArgumentHelp("Length of such a piece.", valueName: "duration"))
     var parallelDuration = "1h"
 
-    @Flag(help: "Ask no server: run the query over the lines of stdin, all of them and in their order. `|= \"error\" | json` will do.")
+    @Flag(help: "Work offline: run the query over the lines of stdin, all of them and in their order. `|= \"error\" | json` will do.")
     var stdin = false
 
     @Flag(help: "Print on stderr where the server's page shows the same in a browser.")
@@ -45,18 +68,40 @@ struct QueryCommand: ParsableCommand {
     @OptionGroup var server: ServerOptions
 
     func run() throws {
-        if let limit, limit < 0 { throw CommandFailure(sentence: "--limit wants a number above 0, or 0 for all, not \(limit)") }
-        guard batch > 0 else { throw CommandFailure(sentence: "--batch wants a number above 0, not \(batch)") }
-        guard (1...64).contains(parallel) else { throw CommandFailure(sentence: "--parallel wants a number from 1 to 64, not \(parallel)") }
+        if let limit, limit < 0 { throw CommandFailure(sentence: "--limit expects a number above 0, or 0 for all, not \(limit)") }
+        guard batch > 0 else { throw CommandFailure(sentence: "--batch expects a number above 0, not \(batch)") }
+        guard (1...64).contains(parallel) else {
+            throw CommandFailure(sentence: "--parallel expects a number from 1 to 64, not \(parallel)")
+        }
         let step = try step.map { text in try TimeArguments.duration(text, flag: "--step") }
         if explain { return try printPlan(step: step) }
-        var printer = try shown.printer(forward: forward || stdin)
+        let around = (before: beforeContext ?? context ?? 0, after: afterContext ?? context ?? 0)
+        guard (0...1000).contains(around.before), (0...1000).contains(around.after) else {
+            throw CommandFailure(sentence: "-A, -B and -C expect a number from 0 to 1000")
+        }
+        // An invalid query gets the server's own message.
+        let isLog = if case .success(.log) = Result(catching: { try Query(parsing: query) }) { true } else { false }
+        let isMetric = !isLog && query.first { !$0.isWhitespace } != "{"
+        if around != (0, 0) && (stdin || tail || parallel > 1 || isMetric) {
+            throw CommandFailure(sentence: "-A, -B and -C need a log query to a server, without --stdin, --tail or --parallel")
+        }
+        var printer = try shown.printer(forward: forward || stdin || tail, zone: times.zone)
         if stdin {
             try LocalQuery(query).run(&printer, limit: limit == 0 ? nil : limit)
-        } else if parallel > 1 {
-            try downloadInPieces(&printer)
         } else {
-            try download(&printer, step: step)
+            let range = try times.range()
+            if link { StandardError.print(PageLink.text(try server.settings(), query: query, range: tail ? nil : range)) }
+            if tail {
+                try Follower(query: query, start: range.start, limit: limit ?? 30, delaySeconds: delayFor, server: server).run(&printer)
+            }
+            if parallel > 1 && isMetric { throw CommandFailure(sentence: "--parallel is for log lines; this query returns numbers") }
+            let cost =
+                if isMetric { try printNumbers(range, step: step, &printer) } else if parallel > 1 {
+                    try downloadInPieces(range, &printer)
+                } else { try download(range, around: around, &printer) }
+            printer.out.flush()
+            if let common = printer.labels.common, !common.isEmpty { server.warn(["common labels: \(Labels(common))"]) }
+            if stats { StandardError.print("\(cost)") }
         }
         printer.out.flush()
         if printer.count == 0 { throw NothingFound() }
@@ -76,69 +121,84 @@ struct QueryCommand: ParsableCommand {
         try server.printPlan(of: answer)
     }
 
-    private func download(_ printer: inout ResultPrinter, step: Int64?) throws {
-        let range = try times.range()
-        if link { StandardError.print(PageLink.text(try server.settings(), query: query, range: range)) }
+    private func printNumbers(_ range: TimeRange, step: Int64?, _ printer: inout ResultPrinter) throws -> QueryCost {
         let step = step ?? (printer.drawsRanges ? TextChart.step(for: range, columns: printer.terminal.columns) : nil)
         let client = try server.client()
-        var download = BatchedDownload(
-            start: range.start, end: range.end, limit: lineLimit, batch: batch, direction: direction)
+        let answer = try answered { () throws(LokiClientError) in
+            try client.queryRange(query, start: range.start, end: range.end, step: step)
+        }
+        server.warn(answer.warnings)
+        try printer.print(answer.result)
+        return QueryCost(answer)
+    }
+
+    /// One more than the limit, which tells whether the limit cuts the result.
+    private var wanted: Int? { lineLimit.map { $0 < .max ? $0 + 1 : $0 } }
+
+    private func warnOfLimit() {
+        server.warn(["more lines match than the \(lineLimit ?? 0) shown: raise --limit, or use --limit 0 for all"])
+    }
+
+    private func download(_ range: TimeRange, around: (before: Int, after: Int), _ printer: inout ResultPrinter) throws -> QueryCost {
+        let client = try server.client()
+        var context = around == (0, 0) ? nil : ContextLines(client, before: around.before, after: around.after)
+        // With context the output is oldest first, so the newest matches are collected.
+        let direction = context != nil && lineLimit == nil ? .forward : direction
+        var download = LogDownload(client, query: query, range: range, limit: wanted, batch: batch, direction: direction)
         var progress = Progress(limit: lineLimit, quiet: server.quiet, time: printer.time)
         defer { progress.clear() }
-        var warnings: Set<String> = []
-        while let request = try next(download) {
-            let answer = try answered { () throws(LokiClientError) in
-                try client.queryRange(
-                    query, start: request.start, end: request.end, limit: request.limit, direction: direction, step: step)
-            }
+        var (count, warned, collected) = (0, 0, [LogRow]())
+        while count < lineLimit ?? .max, let rows = try answered({ () throws(LokiClientError) in try download.next() }) {
             progress.clear()
-            server.warn(answer.warnings.filter { warnings.insert($0).inserted })
-            guard case .streams(let streams) = answer.result else { return try printer.print(answer.result) }
-            try printer.print(download.received(streams))
+            server.warn(Array(download.warnings[exchange(&warned, with: download.warnings.count)...]))
+            let shown = Array(rows.prefix((lineLimit ?? .max) - count))
+            count += rows.count
+            if context == nil {
+                try printer.print(shown)
+            } else if direction == .forward {
+                try context?.print(shown, with: &printer)
+            } else {
+                collected += shown
+            }
             printer.out.flush()
-            progress.show(count: download.count, reached: download.boundary)
+            progress.show(count: count, reached: shown.last?.entry.time)
         }
+        progress.clear()
+        try context?.print(collected.reversed(), with: &printer)
+        printer.out.flush()
+        // All that was asked for is printed; a failure now only leaves it open whether there is more.
+        if count == lineLimit { do { count += try download.next()?.count ?? 0 } catch { count += 1 } }
+        if count > lineLimit ?? .max { warnOfLimit() }
+        return QueryCost(download)
     }
 
-    private func next(_ download: BatchedDownload) throws(CommandFailure) -> BatchedDownload.Request? {
-        do { return try download.next() } catch { throw CommandFailure(sentence: error.sentence) }
-    }
-
-    private func downloadInPieces(_ printer: inout ResultPrinter) throws {
-        let range = try times.range()
+    private func downloadInPieces(_ range: TimeRange, _ printer: inout ResultPrinter) throws -> QueryCost {
         let length = try TimeArguments.duration(parallelDuration, flag: "--parallel-duration")
         let pieces = try TimePieces.cut(range, length: length, direction: direction)
         let settings = try server.settings()
-        let (query, direction, batch) = (query, direction, batch)
-        let limit = lineLimit
+        let (query, direction, batch, limit, wanted) = (query, direction, batch, lineLimit, wanted)
         let work = OrderedWork(count: pieces.count, workers: parallel) { (index) throws(CommandFailure) -> PieceDownload in
-            var piece = PieceDownload()
-            try piece.fetch(
-                try ServerSettings.client(settings), query, pieces[index], limit: limit, batch: batch, direction: direction)
-            return piece
+            let client = try ServerSettings.client(settings)
+            return PieceDownload(LogDownload(client, query: query, range: pieces[index], limit: wanted, batch: batch, direction: direction))
         }
         defer { work.stop() }
         var progress = Progress(limit: limit, quiet: server.quiet, time: printer.time)
         defer { progress.clear() }
-        var warnings: Set<String> = []
+        var (warnings, cost) = (Set<String>(), QueryCost())
         while let (index, piece) = work.next() {
-            let piece = try piece.get()
+            let (piece, left) = (try piece.get(), (limit ?? .max) - printer.count)
+            cost.add(piece.statistics)
             progress.clear()
             server.warn(piece.warnings.filter { warnings.insert($0).inserted })
-            try printer.print(limit.map { Array(piece.rows.prefix($0 - printer.count)) } ?? piece.rows)
+            try printer.print(Array(piece.rows.prefix(left)))
             printer.out.flush()
-            if let failure = piece.failure { throw failure }
-            if let limit, printer.count >= limit { return }
+            if let failure = piece.failure, piece.rows.count < left { throw failure }
+            if piece.rows.count > left || piece.failure != nil {
+                warnOfLimit()
+                break
+            }
             progress.show(count: printer.count, reached: direction == .forward ? pieces[index].end : pieces[index].start)
         }
-    }
-}
-
-extension BatchedDownload.Stuck {
-    var sentence: String {
-        """
-        \(batch) lines or more have the one time \(TimeOutput(zone: .utc).nanoseconds(time)), \
-        so what follows cannot be reached; use a larger --batch
-        """
+        return cost
     }
 }

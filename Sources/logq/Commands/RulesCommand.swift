@@ -52,7 +52,7 @@ struct RulesCheckCommand: ParsableCommand {
 
 struct RulesTestCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "test", abstract: "Run tests of rules: lines in, alerts and series out; asks no server.",
+        commandName: "test", abstract: "Run tests of rules: lines in, alerts and series out; works offline.",
         discussion: "docs/alerting.md shows a file of tests.")
 
     @Argument(help: ArgumentHelp("Files of tests.", valueName: "file"))

@@ -19,7 +19,7 @@ struct SilencesCommand: ParsableCommand {
         @Option(name: .customLong("for"), help: ArgumentHelp("How long it lasts.", valueName: "duration"))
         var duration = "1h"
 
-        @Option(help: ArgumentHelp("Start: RFC 3339 or seconds since 1970 [now].", valueName: "time"))
+        @Option(help: ArgumentHelp("Start: RFC 3339 or Unix time [now].", valueName: "time"))
         var from: String?
 
         @Option(help: ArgumentHelp("Why the alerts are silenced.", valueName: "text"))
@@ -28,6 +28,7 @@ struct SilencesCommand: ParsableCommand {
         @Option(help: ArgumentHelp("Who has silenced them [$USER].", valueName: "name"))
         var author: String?
 
+        @OptionGroup var zone: TimezoneOptions
         @OptionGroup var server: ServerOptions
 
         func run() throws {
@@ -36,7 +37,9 @@ struct SilencesCommand: ParsableCommand {
                 ("matchers", selector), ("duration", duration), ("comment", comment),
                 ("createdBy", author ?? Environment.value("USER") ?? ""),
             ]
-            if let from { members.append(("startsAt", TimeText.rfc3339(try TimeArguments.time(from, flag: "--from")))) }
+            if let from {
+                members.append(("startsAt", TimeText.rfc3339(try TimeArguments.time(from, flag: "--from", zone: zone.output()))))
+            }
             let client = try server.client()
             print(try answered { () throws(LokiClientError) in try client.addSilence(.members(members.map { ($0, .text($1)) })) })
         }

@@ -39,7 +39,7 @@ struct VolumeOptions: ParsableArguments {
     @Argument(help: ArgumentHelp("E.g. '{env=\"prod\"}'.", valueName: "selector"))
     var selector: String
 
-    @Option(help: ArgumentHelp("Most series.", valueName: "count"))
+    @Option(help: ArgumentHelp("Maximum number of series.", valueName: "count"))
     var limit = 100
 
     @Option(help: ArgumentHelp("Labels to group by, with commas [those the selector names].", valueName: "names"))
@@ -49,7 +49,7 @@ struct VolumeOptions: ParsableArguments {
     var aggregateByLabels = false
 
     func run(times: TimeOptions, shown: OutputOptions, server: ServerOptions, step: Int64?) throws {
-        guard limit > 0 else { throw CommandFailure(sentence: "--limit wants a number above 0, not \(limit)") }
+        guard limit > 0 else { throw CommandFailure(sentence: "--limit expects a number above 0, not \(limit)") }
         let range = try times.range()
         let client = try server.client()
         let names = targetLabels?.split(separator: ",").map(String.init) ?? []
@@ -58,7 +58,7 @@ struct VolumeOptions: ParsableArguments {
                 selector, start: range.start, end: range.end, limit: limit, targetLabels: names, byLabels: aggregateByLabels, step: step)
         }
         server.warn(answer.warnings)
-        var printer = try shown.printer(forward: true)
+        var printer = try shown.printer(forward: true, zone: times.zone)
         // The answer of one moment is in the server's order, the largest first.
         printer.keepsOrder = step == nil
         try printer.print(answer.result)

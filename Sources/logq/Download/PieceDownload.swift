@@ -5,33 +5,32 @@ import LokiAPI
 struct PieceDownload: Sendable {
     var rows: [LogRow] = []
     var warnings: [String] = []
+    var statistics = QueryCost()
     /// Why it is not whole: the rows before are good, and printed first.
     var failure: CommandFailure?
 
-    mutating func fetch(
-        _ client: LokiClient, _ query: String, _ range: TimeRange, limit: Int?, batch: Int, direction: Direction
-    ) throws(CommandFailure) {
-        var download = BatchedDownload(start: range.start, end: range.end, limit: limit, batch: batch, direction: direction)
-        while true {
-            let request: BatchedDownload.Request?
-            do { request = try download.next() } catch {
-                failure = CommandFailure(sentence: error.sentence)
-                return
-            }
-            guard let request else { return }
-            let answer: QueryAnswer
-            do throws(LokiClientError) {
-                answer = try client.queryRange(
-                    query, start: request.start, end: request.end, limit: request.limit, direction: direction)
-            } catch {
-                failure = CommandFailure(sentence: error.message)
-                return
-            }
-            warnings += answer.warnings
-            guard case .streams(let streams) = answer.result else {
-                throw CommandFailure(sentence: "--parallel is for log lines; this query answers numbers")
-            }
-            rows += download.received(streams)
-        }
+    init(_ download: LogDownload) {
+        var download = download
+        do { while let more = try download.next() { rows += more } } catch { failure = CommandFailure(sentence: error.message) }
+        (warnings, statistics) = (download.warnings, QueryCost(download))
     }
+}
+
+/// What `--stats` prints.
+struct QueryCost: Sendable, CustomStringConvertible {
+    var requests = 0
+    var bytes = 0
+    var seconds = 0.0
+
+    init() {}
+
+    init(_ download: LogDownload) { (requests, bytes, seconds) = (download.requests, download.bytes, download.seconds) }
+
+    init(_ answer: QueryAnswer) { (requests, bytes, seconds) = (1, answer.bytesProcessed ?? 0, answer.seconds ?? 0) }
+
+    mutating func add(_ other: QueryCost) {
+        (requests, bytes, seconds) = (requests + other.requests, bytes &+ other.bytes, seconds + other.seconds)
+    }
+
+    var description: String { "requests: \(requests), bytes processed: \(bytes), execution time: \((seconds * 1000).rounded() / 1000) s" }
 }

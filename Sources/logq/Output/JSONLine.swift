@@ -14,6 +14,11 @@ struct JSONLine {
         text += "\(value)"
     }
 
+    mutating func bool(_ name: String, _ value: Bool) {
+        key(name)
+        text += "\(value)"
+    }
+
     mutating func number(_ name: String, _ value: Double) {
         key(name)
         text += "\(value)"
@@ -41,8 +46,8 @@ struct JSONLine {
             case "\r": out += "\\r"
             case "\t": out += "\\t"
             default:
-                if scalar.value < 0x20 {
-                    out += "\\u00" + (scalar.value < 0x10 ? "0" : "") + String(scalar.value, radix: 16)
+                if Terminal.isControl(scalar) {
+                    out += "\\u" + String(0x10000 + scalar.value, radix: 16).dropFirst()
                 } else {
                     out.unicodeScalars.append(scalar)
                 }

@@ -1,13 +1,17 @@
 import Glibc
 
-/// Bytes on their way to stdout.
+/// Bytes on their way to stdout. No control character but tab and line feed reaches a terminal, whatever the format.
 struct OutputBuffer {
     private var bytes: [UInt8] = []
+    private let isTerminal = isatty(STDOUT_FILENO) == 1
+
+    /// An escape sequence of our own.
+    mutating func write(control sequence: String) { bytes += sequence.utf8 }
 
     mutating func write(_ text: String) { write(Array(text.utf8)[...]) }
 
     mutating func write(_ more: ArraySlice<UInt8>) {
-        bytes += more
+        bytes += isTerminal ? Terminal.escaped(more, keepsNewlines: true) : more
         if bytes.count >= 64 << 10 { flush() }
     }
 

@@ -2,5 +2,5 @@ import ArgumentParser
 
 /// What `--output` may say.
 enum OutputFormat: String, ExpressibleByArgument, CaseIterable {
-    case raw, labels, table, jsonl, csv, chart
+    case raw, labels, `default`, table, jsonl, csv, chart
 }

@@ -12,7 +12,7 @@ extension ResultPrinter {
         switch format {
         case .jsonl: printJSON(series)
         case .csv: printCSV(series)
-        case .raw, .labels, .table, .chart: printTable(series)
+        case .raw, .labels, .default, .table, .chart: printTable(series)
         }
     }
 

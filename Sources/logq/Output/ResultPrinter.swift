@@ -11,6 +11,7 @@ struct ResultPrinter {
     var drawsRanges = false
     /// Whether series of one time stay in the order of the answer.
     var keepsOrder = false
+    var labels = LabelChoice()
     var out = OutputBuffer()
     /// Lines or samples printed.
     var count = 0
@@ -38,48 +39,54 @@ struct ResultPrinter {
     }
 
     /// Rows in the order they are to be shown; call it again for more.
-    mutating func print(_ rows: [LogRow]) throws(CommandFailure) {
+    mutating func print(_ rows: [LogRow], isContext: Bool = false) throws(CommandFailure) {
         try refuseChart("log lines")
         if format == .csv && count == 0 && !rows.isEmpty { out.write(CSVRow.text(["timestamp", "labels", "line"])) }
-        for row in rows { print(row) }
+        labels.notice(rows)
+        for row in rows { print(row, isContext: isContext) }
         count += rows.count
     }
+
+    /// Between lines that are not neighbors.
+    mutating func printSeparator() { if format != .jsonl && format != .csv { out.write("--\n") } }
 
     private func refuseChart(_ what: String) throws(CommandFailure) {
         guard format == .chart else { return }
         throw CommandFailure(sentence: "--output chart draws metric queries over a range of time; this query answered \(what)")
     }
 
-    private mutating func print(_ row: LogRow) {
+    private mutating func print(_ row: LogRow, isContext: Bool) {
         switch format {
         case .jsonl:
             var object = JSONLine()
             object.string("timestamp", time.nanoseconds(row.entry.time))
-            object.labels("labels", row.labels)
+            object.labels("labels", labels.shown(row.allLabels))
             object.string("line", String(decoding: row.entry.line, as: UTF8.self))
+            if isContext { object.bool("context", true) }
             out.write(object.closed)
         case .csv:
-            let fields = [time.nanoseconds(row.entry.time), "\(row.labels)", String(decoding: row.entry.line, as: UTF8.self)]
-            out.write(CSVRow.text(fields))
-        case .raw, .labels, .table, .chart: printLine(row)
+            let line = String(decoding: row.entry.line, as: UTF8.self)
+            out.write(CSVRow.text([time.nanoseconds(row.entry.time), "\(labels.shown(row.allLabels))", line]))
+        case .raw, .labels, .default, .table, .chart: printLine(row, isContext: isContext)
         }
     }
 
-    private mutating func printLine(_ row: LogRow) {
-        // As the server found it, or as the application said it.
-        let level = row.labels["detected_level"] ?? row.labels["level"]
-        let colour = terminal.hasColour ? Colour.of(level: level) : nil
-        if let colour { out.write(colour) }
+    private mutating func printLine(_ row: LogRow, isContext: Bool) {
+        let all = format == .raw && !terminal.hasColour ? Labels() : row.allLabels
+        let level = format == .table || terminal.hasColour ? row.level(among: all) : nil
+        let colour = terminal.hasColour ? Colour.of(level: isContext ? "debug" : level) : nil
+        if let colour { out.write(control: colour) }
         if format == .table {
             let name = level ?? "-"
             out.write("\(time.milliseconds(row.entry.time))  ")
             out.write(terminal.shown(name + Columns.space(max(1, 9 - name.count))))
-        } else if format == .labels {
+        } else if format != .raw {
             out.write("\(time.nanoseconds(row.entry.time)) ")
-            out.write(terminal.shown("\(row.labels) "))
+            let text = "\(labels.shown(all))"
+            if labels.included != [] { out.write(terminal.shown(text + Columns.space(max(0, labels.width - text.count) + 1))) }
         }
-        out.write(terminal.shown(row.entry.line))
-        if colour != nil { out.write(Colour.reset) }
+        out.write(terminal.entry(row.entry.line))
+        if colour != nil { out.write(control: Colour.reset) }
         out.write("\n")
     }
 }

@@ -32,17 +32,36 @@ struct Terminal {
 
     /// On a terminal control characters are shown, not obeyed: a log line must not move the cursor or retitle the window.
     func shown(_ line: [UInt8], keepsNewlines: Bool = false) -> ArraySlice<UInt8> {
-        func isPlain(_ byte: UInt8) -> Bool { byte >= 0x20 && byte != 0x7F || byte == 0x09 || keepsNewlines && byte == 0x0A }
-        guard isTerminal, !line.allSatisfy(isPlain) else { return line[...] }
-        var text: [UInt8] = []
-        for byte in line {
-            if isPlain(byte) {
-                text.append(byte)
-            } else {
-                text += Array("\\x\(byte < 0x10 ? "0" : "")\(String(byte, radix: 16))".utf8)
+        isTerminal ? Self.escaped(line[...], keepsNewlines: keepsNewlines) : line[...]
+    }
+
+    /// A log entry. On a terminal its further lines are marked, so that they cannot pass for entries.
+    func entry(_ line: [UInt8]) -> ArraySlice<UInt8> {
+        guard isTerminal, line.contains(0x0A) else { return shown(line) }
+        let lines = line.dropLast(line.last == 0x0A ? 1 : 0).split(separator: 0x0A, omittingEmptySubsequences: false)
+        return ArraySlice(
+            lines.map { Self.escaped($0.dropLast($0.last == 0x0D ? 1 : 0), keepsNewlines: false) }.joined(separator: "\n  | ".utf8))
+    }
+
+    /// C0 and C1 controls, and the marks that reorder text.
+    static func isControl(_ scalar: Unicode.Scalar) -> Bool {
+        scalar.value < 0x20 || (0x7F...0x9F).contains(scalar.value) || (0x202A...0x202E).contains(scalar.value)
+            || (0x2066...0x2069).contains(scalar.value)
+    }
+
+    static func escaped(_ text: ArraySlice<UInt8>, keepsNewlines: Bool) -> ArraySlice<UInt8> {
+        func isKept(_ value: UInt32) -> Bool { value == 0x09 || keepsNewlines && value == 0x0A }
+        if text.allSatisfy({ $0 >= 0x20 && $0 < 0x7F || isKept(UInt32($0)) }) { return text }
+        var out: [UInt8] = []
+        // Invalid UTF-8 is replaced: some terminals obey single bytes as C1 controls.
+        for scalar in String(decoding: text, as: UTF8.self).unicodeScalars {
+            guard isControl(scalar) && !isKept(scalar.value) else {
+                out += scalar.utf8
+                continue
             }
+            out += ((scalar.value > 0xFF ? "\\u" : scalar.value < 0x10 ? "\\x0" : "\\x") + String(scalar.value, radix: 16)).utf8
         }
-        return text[...]
+        return out[...]
     }
 
     func shown(_ text: String, keepsNewlines: Bool = false) -> ArraySlice<UInt8> { shown(Array(text.utf8), keepsNewlines: keepsNewlines) }

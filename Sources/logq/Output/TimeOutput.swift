@@ -17,7 +17,7 @@ struct TimeOutput {
                 // The C library takes an unknown name for UTC: whether there is such a zone has to be asked before.
                 let isName = name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "/_+-".contains($0)) } && !name.hasPrefix("/")
                 guard isName, !name.isEmpty, access("/usr/share/zoneinfo/" + name, R_OK) == 0 else {
-                    throw CommandFailure(sentence: "--timezone wants UTC, Local or a zone that this machine knows, not `\(name)`")
+                    throw CommandFailure(sentence: "--timezone expects UTC, Local or a zone that this machine knows, not `\(name)`")
                 }
                 setenv("TZ", name, 1)
                 tzset()
@@ -47,12 +47,14 @@ struct TimeOutput {
         var rest = time % Timestamp.nanosecondsPerSecond
         if rest < 0 { rest += Timestamp.nanosecondsPerSecond }
         let fraction = Self.padded(rest, 9).prefix(digits)
-        let offset = zone == .local ? Self.localOffset(at: time) : 0
+        let offset = offset(at: time)
         // Nothing that nanoseconds hold comes near the end of the range by a zone's few hours, but a bad time may.
         let (shifted, overflow) = time.addingReportingOverflow(offset * Timestamp.nanosecondsPerSecond)
         let seconds = TimeText.seconds(overflow ? time : shifted).dropLast()
         return "\(seconds)" + (digits > 0 ? ".\(fraction)" : "") + (zone == .utc ? "Z" : Self.offsetText(overflow ? 0 : offset))
     }
+
+    func offset(at time: Timestamp) -> Int64 { zone == .local ? Self.localOffset(at: time) : 0 }
 
     /// Seconds east of Greenwich at that time.
     private static func localOffset(at time: Timestamp) -> Int64 {

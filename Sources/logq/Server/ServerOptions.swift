@@ -25,7 +25,7 @@ struct ServerOptions: ParsableArguments {
     @Option(help: ArgumentHelp("File that holds the token [$LOKI_BEARER_TOKEN_FILE].", valueName: "file"))
     var bearerTokenFile: String?
 
-    @Option(help: ArgumentHelp("Header that says who asks, instead of Authorization [$LOKI_AUTH_HEADER].", valueName: "name"))
+    @Option(help: ArgumentHelp("Authentication header, instead of Authorization [$LOKI_AUTH_HEADER].", valueName: "name"))
     var authHeader: String?
 
     @Option(help: ArgumentHelp("Certificates that sign servers, in PEM, instead of the system's [$LOKI_CA_CERT_PATH].", valueName: "file"))
@@ -37,7 +37,7 @@ struct ServerOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Key of that certificate, in PEM [$LOKI_CLIENT_KEY_PATH].", valueName: "file"))
     var key: String?
 
-    @Flag(help: "Take any certificate of the server: nothing is safe from who sits between [$LOKI_TLS_SKIP_VERIFY].")
+    @Flag(help: "Accept any certificate of the server; insecure [$LOKI_TLS_SKIP_VERIFY].")
     var tlsSkipVerify = false
 
     @Option(help: ArgumentHelp("Proxy to go through [$LOKI_HTTP_PROXY_URL, or as http_proxy says].", valueName: "url"))
@@ -51,7 +51,7 @@ struct ServerOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "Further attempts when a request fails for now: no connection, 429, 5xx [$LOKI_CLIENT_RETRIES, or 0].", valueName: "count"))
+            "Further attempts when a request fails temporarily: no connection, 429, 5xx [$LOKI_CLIENT_RETRIES, or 0].", valueName: "count"))
     var retries: Int?
 
     @Option(
@@ -75,7 +75,9 @@ struct ServerOptions: ParsableArguments {
     func printPlan(of answer: QueryAnswer) throws(CommandFailure) {
         if answer.plan.isEmpty { throw CommandFailure(sentence: "the server has returned no plan: --explain needs a recent Sigyn server") }
         warn(answer.warnings)
-        for line in answer.plan { print(line) }
+        var out = OutputBuffer()
+        for line in answer.plan { out.write(line + "\n") }
+        out.flush()
     }
 
     /// What is in effect.

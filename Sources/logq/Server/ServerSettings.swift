@@ -75,14 +75,14 @@ enum ServerSettings {
         switch value.text.lowercased() {
         case "true", "1", "yes": return true
         case "false", "0", "no": return false
-        default: throw CommandFailure(sentence: "\(value.place) wants true or false, not `\(value.text)`")
+        default: throw CommandFailure(sentence: "\(value.place) expects true or false, not `\(value.text)`")
         }
     }
 
     private static func count(_ key: String, _ settings: Source) throws(CommandFailure) -> Int? {
         guard let value = settings[key] else { return nil }
         guard let count = Int(value.text), count >= 0 else {
-            throw CommandFailure(sentence: "\(value.place) wants a number, 0 or more, not `\(value.text)`")
+            throw CommandFailure(sentence: "\(value.place) expects a number, 0 or more, not `\(value.text)`")
         }
         return count
     }

@@ -7,12 +7,12 @@ import LokiAPI
 struct DemoCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "demo", abstract: "Push made-up logs of a small web shop: the last hour, then live until stopped.",
-        discussion: "Its services log JSON, logfmt and plain text; its load balancer and its content network log as AWS's do.")
+        discussion: "Its services log JSON, logfmt and plain text; its load balancer and its CDN log as AWS's do.")
 
     @Option(help: ArgumentHelp("Address of the server.", valueName: "url"))
     var addr = "http://127.0.0.1:3100"
 
-    @Option(help: ArgumentHelp("The same seed composes the same lines for the same times [by chance].", valueName: "n"))
+    @Option(help: ArgumentHelp("The same seed composes the same lines for the same times [random].", valueName: "n"))
     var seed: UInt64?
 
     @Option(help: ArgumentHelp("About so many lines for each second.", valueName: "lines-per-second"))

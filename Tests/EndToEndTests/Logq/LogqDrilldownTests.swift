@@ -69,10 +69,10 @@ extension EndToEnd {
             #expect(call.exit == .status(0), "\(call.error)")
             #expect(
                 call.output == """
-                     SHARE  BEFORE  WHAT
-                     76.1%    0.0%  version = 2.5.0
-                     30.0%    2.1%  path = /pay
-                    100.0%    0.9%  |> <_> refused
+                     SHARE  BEFORE  CHANGE    WHAT
+                     76.1%    0.0%  increase  version = 2.5.0
+                     30.0%    2.1%  increase  path = /pay
+                    100.0%    0.9%  increase  |> <_> refused
 
                     """)
             #expect(

@@ -34,7 +34,7 @@ extension EndToEnd {
             #expect(wrong.status == 2 && wrong.err.contains("(group \"g\", rule 1 \"A\", line 4)"), "\(wrong)")
             let useless = folder.write("useless.yaml", "groups:\n- name: g\n  rules:\n  - {alert: A, expr: '{a=\"b\"}', typo: 1}\n")
             let warned = try logq(["check", useless])
-            #expect(warned.status == 0 && warned.err.contains("answers lines") && warned.err.contains("`typo`"), "\(warned)")
+            #expect(warned.status == 0 && warned.err.contains("must be a metric query") && warned.err.contains("`typo`"), "\(warned)")
             #expect(try logq(["check", "--strict", useless]).status == 2)
             _ = folder.write("g.yaml", Self.rules)
             let test = folder.write("g.test.yaml", "rules: [g.yaml]\ntests: [{name: t, alerts: [{at: 1m, alert: A, firing: [{}]}]}]\n")

@@ -66,8 +66,8 @@ extension EndToEnd {
                     == #"{"timestamp":"2026-08-17T20:53:20.000000002Z","labels":{"app":"shop"},"line":"two"}"# + "\n")
             for (arguments, sentence) in [
                 (["tail", "{app="], "answered 400: parse error"), (["tail", "rate({a=\"b\"}[1m])"], "only log selector is supported"),
-                (["tail", "{a=\"b\"}", "--delay-for", "9"], "--delay-for wants seconds from 0 to 5, not 9"),
-                (["tail", "{a=\"b\"}", "--limit", "0"], "--limit wants a number above 0, not 0"),
+                (["tail", "{a=\"b\"}", "--delay-for", "9"], "--delay-for expects 0 to 5 seconds, not 9"),
+                (["tail", "{a=\"b\"}", "--limit", "0"], "--limit expects a number above 0, not 0"),
                 (["tail", "{a=\"b\"}", "--addr", "http://127.0.0.1:1"], "cannot reach http://127.0.0.1:1"),
             ] {
                 let wrong = try ChildProcess(

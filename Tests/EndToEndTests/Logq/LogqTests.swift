@@ -78,7 +78,7 @@ extension EndToEnd {
                 output: "\(folder.path)/\(name).out", error: "\(folder.path)/\(name).err")
             #expect(child.wait(seconds: 30) == .status(0))
             #expect(child.output == output)
-            #expect(child.error == "")
+            #expect(flags.contains("--limit") ? child.error.contains("more lines match than the 1 shown") : child.error == "")
         }
 
         @Test func `a number for each time is a table`() throws {

@@ -114,6 +114,44 @@ struct ChangeTests {
         #expect(found.changes == [] && found.lines > 500 && found.baseLines > 2000, "seed \(seed)")
     }
 
+    /// Ten lines a second from four hosts; `change` may replace, add to or remove each of them.
+    private static func changes(_ change: (_ time: Timestamp, _ host: Int, _ line: String) -> [String]) async throws -> [LineChange] {
+        var random = SeededRandom(seed: 1)
+        let folder = TemporaryFolder()
+        let store = try StoredColumnsTests.open(folder)
+        var byHost = [EntryColumns](repeating: EntryColumns(), count: 4)
+        for number in 0..<10_000 {
+            let (time, host) = (Int64(number) * second / 10, Int.random(in: 0..<4, using: &random))
+            let line = #"msg="request done" took=\#(Int.random(in: 100...999, using: &random))"#
+            for (index, line) in change(time, host, line).enumerated() {
+                byHost[host].append(time: time + Int64(index), line: line, metadata: [])
+            }
+        }
+        let batches = byHost.enumerated().map {
+            StreamBatch(labels: Labels([Label("app", "shop"), Label("host", "web-\($0)")]), entries: $1)
+        }
+        try await store.append(batches, tenant: "t")
+        return try await changes(store, lines: #"{app="shop"}"#, base: #"{app="shop"}"#).changes
+    }
+
+    @Test func `a rare new error is found with its true count, although it began before the range`() async throws {
+        let found = try await Self.changes { time, _, line in
+            time >= Self.start - 20 * Self.second && time % (5 * Self.second) == 0 ? [#"msg="certificate has expired""#] : [line]
+        }
+        let errors = found.filter { $0.value.contains("certificate has expired") }
+        #expect(errors.map(\.count) == [20] && errors.first?.share == 0.02, "\(found)")
+    }
+
+    @Test func `a source that went silent is found`() async throws {
+        let found = try await Self.changes { time, host, line in time >= Self.start && host == 2 ? [] : [line] }
+        #expect(found.first.map { "\($0.change) \($0.name)=\($0.value) \($0.count)" } == "silent host=web-2 0", "\(found)")
+    }
+
+    @Test func `a numeric field that shifted is found once`() async throws {
+        let found = try await Self.changes { time, _, line in [time >= Self.start ? line + "0" : line] }
+        #expect(found.map { "\($0.change) \($0.name)" } == ["shift took"], "\(found)")
+    }
+
     @Test func `where one side has no lines nothing is said`() async throws {
         var random = SeededRandom(seed: 1)
         let folder = TemporaryFolder()

@@ -11,8 +11,9 @@ import Testing
     private func mine(_ entries: [MemorySnapshot.Entry], step: Int64 = 10, end: Int64 = 1_000_000) async throws -> [LinePatternSeries] {
         let snapshot = MemorySnapshot([(["app": "a"], entries)], rowsPerUnit: 3)
         let request = PatternRequest(
-            matchers: [Matcher("app", .equal, "a")], time: TimeRange(start: 0, end: end * Self.second), step: step * Self.second)
-        return try await EngineHarness.engine().minePatterns(request, over: snapshot).0
+            query: LogQuery(matchers: [Matcher("app", .equal, "a")]), time: TimeRange(start: 0, end: end * Self.second),
+            step: step * Self.second)
+        return try await EngineHarness.engine().minePatterns(request, over: snapshot).0.series
     }
 
     private func entries(_ lines: [String], every seconds: Int64 = 1) -> [MemorySnapshot.Entry] {
@@ -20,7 +21,7 @@ import Testing
     }
 
     @Test func `words that differ become variables, counted on the grid`() async throws {
-        let lines = (0..<25).map { "GET /orders/\($0) took \($0)ms by \($0 % 2 == 0 ? "anna" : "bert") from eu" }
+        let lines = (0..<25).map { "GET /orders/\($0) took \($0)ms by \(["red", "green", "blue", "cyan", "pink"][$0 % 5]) from eu" }
         let found = try await mine(entries(lines))
         #expect(found.map(\.pattern) == ["GET <_> took <_> by <_> from eu"])
         #expect(found.first?.times == [0, 10 * Self.second, 20 * Self.second])
@@ -40,8 +41,26 @@ import Testing
         ("1 2 3", "<_>"), ("x 1 2 y", "x <_> y"), ("end 7 ", "end <_> "), ("first\nsecond", "first<_>"), ("\"open", "\"open"), ("==", "=="),
     ])
     func `the pattern of a single line`(line: String, pattern: String) async throws {
-        // Lines without a word have no pattern.
-        #expect(try await mine(entries([line])).map(\.pattern) == (line == "==" ? [] : [pattern]))
+        #expect(try await mine(entries([line])).map(\.pattern) == [pattern])
+    }
+
+    @Test(arguments: [#"{"t":N,"id":"xN","msg":"TEXT"}"#, #"t=N id=xN msg="TEXT""#, #"{"t":N,"fields":{"message":"TEXT"}}"#])
+    func `structured lines with the same keys are told apart by their message`(form: String) async throws {
+        let lines = (0..<30).map {
+            form.replacing("TEXT", with: $0 % 3 == 0 ? "disk N is full" : "user N signed in").replacing("N", with: "\($0)")
+        }
+        let found = try await mine(entries(lines))
+        #expect(found.map(\.total) == [20, 10])
+        #expect(found[0].pattern.contains("user <_> signed in") && found[1].pattern.contains("disk <_> is full"), "\(found)")
+    }
+
+    @Test func `the filters of the query apply`() async throws {
+        let snapshot = MemorySnapshot(
+            [(["app": "a"], entries((0..<9).map { $0 < 4 ? "disk \($0) is full" : "user \($0) left" }))], rowsPerUnit: 3)
+        guard case .log(let query) = try Query(parsing: #"{app="a"} != "user""#) else { throw UnexpectedCase() }
+        let request = PatternRequest(query: query, time: TimeRange(start: 0, end: 100 * Self.second), step: 100 * Self.second)
+        let found = try await EngineHarness.engine().minePatterns(request, over: snapshot).0
+        #expect(found.series.map { "\($0.pattern) \($0.total)" } == ["disk <_> is full 4"] && found.sampledLines == nil)
     }
 
     @Test func `lines nothing alike stay apart`() async throws {
@@ -49,7 +68,7 @@ import Testing
     }
 
     @Test(arguments: SeededRandom.seeds(8))
-    func `every pattern finds exactly the lines that were counted, by the filter operator and the level`(seed: UInt64) async throws {
+    func `every line counts for one pattern, and the filter operator finds at least the lines of a pattern`(seed: UInt64) async throws {
         var random = SeededRandom(seed: seed)
         let words = [
             "open", "close", "GET", "peer=7", "\"a b\"", "\"q \\\" q\"", "<x>", "é", "\u{FFFD}", "12", "[x]", "{\"a\":1}", "a=b", "  ",
@@ -64,7 +83,7 @@ import Testing
                 MemorySnapshot.Entry(Int64(number) * Self.second, line, ["detected_level": number % 3 == 0 ? "error" : "info"])
             }
             let found = try await mine(rows)
-            #expect(!found.isEmpty)
+            #expect(found.reduce(0) { $0 + $1.total } == lines.count)
             let snapshot = MemorySnapshot([(["app": "a"], rows)], rowsPerUnit: 3)
             for pattern in found {
                 let query = LogQuery(
@@ -80,7 +99,7 @@ import Testing
                 var steps: [Int64: Int] = [:]
                 for entry in streams.flatMap(\.entries) { steps[entry.time / (10 * Self.second) * 10 * Self.second, default: 0] += 1 }
                 #expect(
-                    steps == Dictionary(zip(pattern.times, pattern.counts), uniquingKeysWith: +),
+                    zip(pattern.times, pattern.counts).allSatisfy { steps[$0, default: 0] >= $1 },
                     "seed \(seed), round \(round): \(pattern.level) \(pattern.pattern)")
             }
         }
@@ -90,17 +109,18 @@ import Testing
         let lines = (0..<1000).map { "request \($0) done" }
         let snapshot = MemorySnapshot([(["app": "a"], entries(lines))], rowsPerUnit: 10)
         var request = PatternRequest(
-            matchers: [Matcher("app", .equal, "a")], time: TimeRange(start: 0, end: 1_000_000 * Self.second), step: 1000 * Self.second)
-        request.unitsMax = 20
+            query: LogQuery(matchers: [Matcher("app", .equal, "a")]), time: TimeRange(start: 0, end: 1_000_000 * Self.second),
+            step: 1000 * Self.second)
+        request.blocksMax = 20
         request.rowsMax = 100
-        let found = try await EngineHarness.engine().minePatterns(request, over: snapshot).0
-        #expect(found.map { "\($0.pattern) \($0.total)" } == ["request <_> done 1000"])
+        let found = try await EngineHarness.engine().minePatterns(request, over: snapshot).0.series
+        #expect(found.map(\.pattern) == ["request <_> done"] && (700...1300).contains(found[0].total))
     }
 
     @Test func `a long line and one of bytes that are no text have patterns too`() async throws {
         let long = String(repeating: "word ", count: 5000)
-        let found = try await mine([.init(0, long), .init(Self.second, [0x61, 0x20, 0xFF, 0x20, 0x62])])
+        let found = try await mine([.init(0, long), .init(Self.second, [0x78, 0x20, 0xFF, 0x20, 0x79])])
         #expect(Set(found.map(\.total)) == [1] && found.count == 2)
-        #expect(found.contains { $0.pattern == "a <_> b" })
+        #expect(found.contains { $0.pattern == "x <_> y" })
     }
 }

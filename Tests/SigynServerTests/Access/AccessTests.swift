@@ -47,6 +47,7 @@ import Testing
         "/loki/api/v1/rules/*/*": .read, "/api/prom/rules": .read, "/api/prom/rules/*": .read, "/api/prom/rules/*/*": .read,
         "/prometheus/api/v1/rules": .read, "/prometheus/api/v1/alerts": .read, "/explore": .nothing, "/sigyn/api/v1/silences": .read,
         "/sigyn/api/v1/silences/*": .read, "/sigyn/api/v1/receivers": .read, "/sigyn/api/v1/receivers/*/test": .read,
+        "/sigyn/api/v1/export": .read, "/sigyn/api/v1/patterns": .read, "/sigyn/api/v1/backtest": .read, "/sigyn/api/v1/session": .read,
     ]
 
     @Test func `every route has a right that it needs, and refuses without it`() async throws {
@@ -69,7 +70,8 @@ import Testing
                 ]
                 for (token, may) in allowed {
                     let refused = await status(harness, method, path, token, tenant: "a") == 403
-                    let needed = (path.contains("/rules/") || path.hasPrefix("/sigyn/")) && method != .get ? .rules : requirement
+                    let needed =
+                        ["/rules/", "/silences", "/receivers"].contains { path.contains($0) } && method != .get ? .rules : requirement
                     #expect(refused == !may.contains(needed), "\(method) \(path) as \(token)")
                 }
             }
@@ -139,7 +141,7 @@ import Testing
         #expect(await answer("Basic dTp3cm9uZw==").text == (await answer("Basic bm9ib2R5OnBhOnNz").text))
         let push = await harness.send(.post, "/loki/api/v1/push", headers: ["Authorization": "Basic dTpwYTpzcw=="])
         #expect(push.status == 403)
-        #expect(push.text == "the credential `u` lacks the right `push` that this route needs\n")
+        #expect(push.text == "the credential `u` needs the `push` permission\n")
     }
 
     @Test func `a changed file counts, a wrong one does not`() async throws {

@@ -92,6 +92,14 @@ import Testing
         #expect(await harness.get("/metrics").text.contains(#"{route="/flush",method="POST",status="403"} 1"#))
     }
 
+    @Test func `the web UI works behind a proxy that rewrites Host`() async throws {
+        let harness = try RouteHarness("server: {hosts_allowed: [x]}")
+        var headers = ["Origin": "http://logs.example", "X-Sigyn-Page": "1"]
+        #expect(await harness.send(.post, "/loki/api/v1/labels", headers: headers).status == 200)
+        headers["Sec-Fetch-Site"] = "cross-site"
+        #expect(await harness.send(.post, "/loki/api/v1/labels", headers: headers).status == 403)
+    }
+
     @Test func `a form on a page elsewhere deletes nothing`() async throws {
         let harness = try RouteHarness("server: {hosts_allowed: [x]}")
         #expect(await harness.push([["app": "x"]]).status == 204)

@@ -1,5 +1,6 @@
 import HTTPTypes
 import LogModel
+import LokiAPI
 import TestSupport
 import Testing
 
@@ -50,8 +51,14 @@ import Testing
         Row(route: "/loki/api/v1/patterns", target: "/loki/api/v1/patterns?query=%7Bapp%3D~%22.%2B%22%7D", shows: "secret"),
         Row(
             route: "/loki/api/v1/compare",
-            target: "/loki/api/v1/compare?query=%7Bapp%3D~%22.%2B%22%7D&base_query=%7Bapp%3D%22plain%22%7D",
-            shows: "\"lines\":6,\"baseLines\":3"),
+            target: "/loki/api/v1/compare?query=%7Bapp%3D%22plain%22%7D&base_query=%7Bapp%3D~%22.%2B%22%7D",
+            shows: "\"lines\":3,\"baseLines\":3"),
+        Row(route: "/sigyn/api/v1/patterns", target: "/sigyn/api/v1/patterns?query=%7Bapp%3D~%22.%2B%22%7D", shows: "secret"),
+        Row(
+            route: "/sigyn/api/v1/backtest",
+            target: "/sigyn/api/v1/backtest?since=5s&group="
+                + URLEscape.escaped("{name: g, interval: 1s, rules: [{alert: A, expr: 'count_over_time({app=~`.+`}[1h] offset -1m)'}]}"),
+            shows: "secret-app", isForSeveral: false),
         Row(route: "/loki/api/v1/drilldown-limits", target: "/loki/api/v1/drilldown-limits", shows: "\"max_query_series\":77"),
         Row(route: "/config/tenant/v1/limits", target: "/config/tenant/v1/limits", shows: "max_query_series: 77", isForSeveral: false),
     ]
@@ -60,7 +67,7 @@ import Testing
     private static let withoutTenant: Set<String> = [
         "/ready", "/metrics", "/config", "/loki/api/v1/status/buildinfo", "/flush", "/loki/api/v1/format_query", "/services", "/log_level",
         "/ring", "/distributor/ring", "/ingester/ring", "/compactor/ring", "/ruler/ring", "/scheduler/ring", "/indexgateway/ring",
-        "/memberlist", "/", "/ui/*", "/explore",
+        "/memberlist", "/", "/ui/*", "/explore", "/sigyn/api/v1/session",
     ]
 
     /// Routes that store, each with a body: tested by what the others then see.
@@ -113,7 +120,8 @@ import Testing
 
     @Test func `every route of the table has its row`() {
         let covered = Set(Self.rows.map(\.route)).union(Self.storing.map(\.route)).union(Self.withoutTenant).union(Self.withoutData)
-            .union(Self.ofRules)
+            // The export is streamed, so LogqExportTests checks it over a connection.
+            .union(Self.ofRules).union(["/sigyn/api/v1/export"])
         #expect(Set(RouteTable.all.map(\.path)).subtracting(covered) == [])
         #expect(covered.subtracting(RouteTable.all.map(\.path)) == [])
         for route in RouteTable.all { #expect((route.access == .tenant) != Self.withoutTenant.contains(route.path), "\(route.path)") }

@@ -1,0 +1,137 @@
+import LogModel
+import LogStorage
+
+/// Runs a ``PageRequest``. Whole timestamps come from the log query itself; one that a page boundary cuts is read on its own.
+struct PageEvaluator {
+    /// Raw bytes for each node between two looks at the patience.
+    private static let sliceBytes = 4 << 30
+
+    let request: PageRequest
+    let plan: PipelinePlan
+    let context: QueryContext
+
+    private var isForward: Bool { request.log.direction == .forward }
+    private var limit: Int { request.log.limit - 1 }
+
+    func run() async throws(QueryError) -> EntryPage {
+        context.beginPipeline()
+        try context.countScanned(request.scannedBytes)
+        guard limit > 0, !request.log.time.isEmpty else { return EntryPage() }
+        var page = if let cursor = request.cursor { try await entries(at: cursor, limit: limit) } else { try await wholeTimestamps() }
+        if page.lines.count < limit { page.scannedBytes = context.scannedBytes }
+        var statistics = QueryStatistics()
+        statistics.entriesReturned = page.lines.count
+        context.add(statistics)
+        return page
+    }
+
+    private func wholeTimestamps() async throws(QueryError) -> EntryPage {
+        let (time, start) = (request.log.time, ContinuousClock.now)
+        let slicing = TimeSlicing(rawBytes: min(Self.sliceBytes, context.limits.sliceBytes)).scaled(by: context.distributor?.nodeCount ?? 1)
+        let evaluator = LogEvaluator(request: request.log, plan: plan, context: context)
+        var page = EntryPage()
+        for slice in slicing.slices(of: time, context.snapshot.extents(in: time), order: request.log.order) {
+            let left = limit - page.lines.count
+            let found = try await evaluator.entries(in: slice, limit: left + 1)
+            let cut = found.entries.count > left ? found.entries[left].time : nil
+            page.lines += lines(of: found, excluding: cut)
+            if let cut {
+                page.next = EntryCursor(time: cut)
+                if page.lines.count == limit { return page }
+                let rest = try await entries(at: EntryCursor(time: cut), limit: limit - page.lines.count)
+                return EntryPage(lines: page.lines + rest.lines, next: rest.next)
+            }
+            page.next = cursor(after: isForward ? slice.end - 1 : slice.start)
+            if ContinuousClock.now - start >= request.patience { break }
+        }
+        return page
+    }
+
+    private func cursor(after time: Timestamp) -> EntryCursor? {
+        let next = isForward ? time.saturatingAdd(1) : time.saturatingSubtract(1)
+        return next != time && request.range.contains(next) ? EntryCursor(time: next) : nil
+    }
+
+    private func lines(of found: LogFindings, excluding time: Timestamp? = nil) -> [TailLine] {
+        let entries = found.entries
+        let order = entries.indices.filter { entries[$0].time != time }.sorted { a, b in
+            let (a, b) = isForward ? (entries[a], entries[b]) : (entries[b], entries[a])
+            return (a.time, EntryID.stream(of: a.id), a.arrival, a.row) < (b.time, EntryID.stream(of: b.id), b.arrival, b.row)
+        }
+        return order.map(found.line)
+    }
+
+    /// An entry of the timestamp that is being cut.
+    private struct Key: Sendable {
+        let id: UInt64
+        let unit: Int
+        let row: UInt32
+    }
+
+    /// The entries of one timestamp that follow the cursor.
+    private func entries(at cursor: EntryCursor, limit: Int) async throws(QueryError) -> EntryPage {
+        let time = TimeRange(start: cursor.time, end: cursor.time.saturatingAdd(1))
+        let scan = try context.scan(plan.request(time), .none)
+        let keys = try await keys(in: scan)
+        func rank(_ index: Int) -> Int {
+            let stream = EntryID.stream(of: keys[index].id)
+            return keys[..<index].reversed().prefix { EntryID.stream(of: $0.id) == stream }.count
+        }
+        var rest = keys.indices
+        if let id = cursor.id {
+            guard let index = keys.indices.first(where: { keys[$0].id == id && (cursor.rank == nil || cursor.rank == rank($0)) }) else {
+                throw QueryError(
+                    .conflict,
+                    "cannot continue at cursor \(cursor): it is of another query, or entries of its timestamp have been deleted or "
+                        + "reordered; run the query again")
+            }
+            rest = isForward ? index + 1..<keys.count : 0..<index
+        }
+        let chosen = isForward ? rest.prefix(limit) : rest.suffix(limit)
+        var page = EntryPage(lines: lines(of: try await entries(keys[chosen], in: scan, time)), next: self.cursor(after: cursor.time))
+        if chosen.count < rest.count, let last = isForward ? chosen.last : chosen.first {
+            page.next = EntryCursor(time: cursor.time, id: keys[last].id, rank: rank(last))
+        }
+        return page
+    }
+
+    /// The entries that pass, in ascending order.
+    private func keys(in scan: any LogScan) async throws(QueryError) -> [Key] {
+        let (plan, context) = (plan, context)
+        let workers = try await context.forEachUnit(
+            scan, make: { (_) throws(QueryError) in PipelineWorker(try plan.recompiled(), state: [Key]()) },
+            body: { (worker, unit, batch) throws(QueryError) in
+                let rows = try worker.pipeline.passingRows(of: batch, streams: scan.streams)
+                try context.reserve(3 * rows.count * MemoryLayout<Key>.stride)
+                worker.state += rows.map {
+                    Key(id: EntryID.of(row: Int($0), in: batch, streams: scan.streams), unit: unit, row: $0)
+                }
+            })
+        return workers.flatMap(\.state).sorted {
+            (EntryID.stream(of: $0.id), scan.units[$0.unit].arrival, $0.row) < (
+                EntryID.stream(of: $1.id), scan.units[$1.unit].arrival, $1.row
+            )
+        }
+    }
+
+    private func entries(_ keys: ArraySlice<Key>, in scan: any LogScan, _ time: TimeRange) async throws(QueryError) -> LogFindings {
+        let rows = Dictionary(grouping: keys, by: \.unit).mapValues { $0.map(\.row).sorted() }
+        let (plan, context, categorizes) = (plan, context, request.log.categorizeLabels)
+        let bound = LogBound(isForward: true, in: time)
+        let workers = try await context.forEachUnit(
+            scan,
+            make: { (_) throws(QueryError) in
+                PipelineWorker(
+                    try plan.recompiled(), state: LogSink(limit: keys.count + 1, bound: bound, categorizes: categorizes, context: context))
+            },
+            body: { (worker, unit, batch) throws(QueryError) in
+                var chosen = batch
+                chosen.selection = rows[unit]
+                worker.state.arrival = scan.units[unit].arrival
+                try worker.pipeline.run(chosen, streams: scan.streams, into: &worker.state)
+                worker.state.identifyEntries(of: batch, streams: scan.streams)
+            },
+            isNeeded: { rows[$0] != nil })
+        return workers.reduce(into: LogFindings()) { $0.append(LogFindings($1.state)) }
+    }
+}

@@ -1,0 +1,88 @@
+import LogModel
+
+/// Gives each line of some samples one pattern, in time linear in the lines.
+struct PatternMiner {
+    /// Bytes of different masks. Beyond it new masks are cut to their beginning, and beyond twice as much they match every line.
+    private static let maskBytesMax = 2 << 20
+    private static let cutMaskBytes = 24
+
+    /// What `|>` accepts. It matches every line of the pattern, and may match lines of more specific ones.
+    private(set) var patterns: [String] = []
+    /// By sample and row, an index into `patterns`.
+    private(set) var numbers: [[Int32]]
+
+    init(_ samples: [LineSample], _ context: QueryContext) throws(QueryError) {
+        numbers = samples.map { Array(repeating: 0, count: $0.rows.count) }
+        try context.reserve(24 * samples.reduce(0) { $0 + $1.rows.count })
+        let masks = try mask(samples, context)
+        // Words, tables and templates.
+        let (templates, ofMask) = try context.withScratch(8 * masks.bytes.count + 64 * masks.count) { () throws(QueryError) in
+            // Joining variables makes more masks alike.
+            let first = try MaskClusters.templates(of: masks, context)
+            let second = try MaskClusters.templates(of: first.texts, context)
+            return (second.texts, first.numbers.map { second.numbers[Int($0)] })
+        }
+        try context.reserve(4 * templates.bytes.count + 256 * templates.count)
+        var filters = (0..<templates.count).map { Filter(templates.bytes[templates.range($0)]) }
+        for (side, sample) in samples.enumerated() {
+            for (index, row) in sample.rows.enumerated() {
+                if index & 0xFFF == 0 { try context.check() }
+                let template = Int(ofMask[Int(numbers[side][index])])
+                sample.withLine(row) { filters[template].widen(toMatch: $0) }
+                numbers[side][index] = Int32(template)
+            }
+        }
+        var texts = TextNumbers()
+        let final = filters.map { filter in Int32(filter.text.withUnsafeBytes { texts.number($0) }) }
+        numbers = numbers.map { $0.map { final[Int($0)] } }
+        patterns = (0..<texts.count).map(texts.texts.string)
+    }
+
+    private mutating func mask(_ samples: [LineSample], _ context: QueryContext) throws(QueryError) -> ByteTexts {
+        var (masks, mask) = (TextNumbers(), LineMask())
+        try context.reserve(4 * Self.maskBytesMax)
+        // In 16 rounds by key, so that the lines whose masks are cut are a uniform part of every sample.
+        for round in 0..<16 as Range<UInt64> {
+            for (side, sample) in samples.enumerated() {
+                try context.check()
+                for (index, row) in sample.rows.enumerated() where row.key & 15 == round {
+                    sample.withLine(row) { mask.read($0) }
+                    numbers[side][index] = Int32(mask.bytes.withUnsafeBytes { Self.number($0, in: &masks) })
+                }
+            }
+        }
+        return masks.texts
+    }
+
+    private static func number(_ mask: UnsafeRawBufferPointer, in masks: inout TextNumbers) -> Int {
+        let size = masks.texts.bytes.count + 16 * masks.count
+        if size < maskBytesMax { return masks.number(mask) }
+        if let known = masks.known(mask) { return known }
+        let end = mask.prefix(cutMaskBytes).lastIndex(of: 0x20).map { $0 + 1 } ?? 0
+        let cut = LineMask.joiningVariables(mask[..<end] + [LineMask.variable])
+        if let known = cut.withUnsafeBytes({ masks.known($0) }) { return known }
+        return (size < 2 * maskBytesMax ? cut : [LineMask.variable]).withUnsafeBytes { masks.number($0) }
+    }
+
+    /// A template as a line filter.
+    private struct Filter {
+        private var template: ArraySlice<UInt8>
+        private var compiled: LinePattern?
+
+        init(_ template: ArraySlice<UInt8>) { self.template = template }
+
+        var text: [UInt8] {
+            Array(template.split(separator: LineMask.variable, omittingEmptySubsequences: false).joined(separator: "<_>".utf8))
+        }
+
+        /// `|>` takes the first occurrence of each literal, which may be within a variable. Such literals are given up, from the end.
+        mutating func widen(toMatch line: UnsafeRawBufferPointer) {
+            while !line.isEmpty {
+                if compiled == nil { compiled = try? LinePattern(text) }
+                if compiled?.matches(line) == true || template == [LineMask.variable] { return }
+                template = template.dropLast().lastIndex(of: LineMask.variable).map { template[...$0] } ?? [LineMask.variable]
+                compiled = nil
+            }
+        }
+    }
+}

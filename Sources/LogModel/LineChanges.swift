@@ -1,0 +1,49 @@
+/// One way in which some lines differ from a baseline.
+public struct LineChange: Sendable, Equatable {
+    public enum Kind: String, Sendable {
+        /// A label of the stream, structured metadata, what a parser finds in the line.
+        case label, metadata, field
+        /// What the line looks like, for `|>`.
+        case pattern
+        /// A numeric field beyond a threshold; the value is the comparison, such as `> 38`.
+        case number
+        /// All lines.
+        case volume
+    }
+
+    public enum Direction: String, Sendable { case new, increase, burst, shift, decrease, silent }
+
+    public var kind: Kind
+    public var change: Direction
+    /// Of the label or field; of a pattern the level of its lines.
+    public var name: String
+    public var value: String
+    /// The parsers that the field needs besides those of the query: `json`, `logfmt`.
+    public var parsers: [String] = []
+    /// Of the lines that have it.
+    public var share = 0.0
+    public var baseShare = 0.0
+    /// How many they are, and how many the baseline would predict.
+    public var count = 0
+    public var expected = 0
+    /// Of a number: the median and the 99th percentile, of the lines and of the baseline. Durations are seconds.
+    public var quantiles: [Double] = []
+    public var baseQuantiles: [Double] = []
+
+    public init(kind: Kind, change: Direction, name: String, value: String) {
+        (self.kind, self.change, self.name, self.value) = (kind, change, name, value)
+    }
+}
+
+public struct LineChanges: Sendable, Equatable {
+    /// The lines of each side; estimates if they were sampled.
+    public var lines: Int
+    public var baseLines: Int
+    public var isSampled: Bool
+    /// The most telling first.
+    public var changes: [LineChange]
+
+    public init(lines: Int, baseLines: Int, isSampled: Bool, changes: [LineChange]) {
+        (self.lines, self.baseLines, self.isSampled, self.changes) = (lines, baseLines, isSampled, changes)
+    }
+}

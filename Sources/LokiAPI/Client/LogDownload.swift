@@ -1,0 +1,82 @@
+import HTTPTransport
+import LogModel
+
+/// The lines of a log query, batch by batch: by Sigyn's cursor, and from a server without it by ``BatchedDownload``.
+public struct LogDownload {
+    public private(set) var warnings: [String] = []
+    /// What the server has read for it, and how long that took.
+    public private(set) var bytes = 0
+    public private(set) var seconds = 0.0
+    public private(set) var requests = 0
+
+    private let client: LokiClient
+    private let query: String
+    private let range: TimeRange
+    private let direction: Direction
+    private let batch: Int
+    private var left: Int
+    private var cursor: EntryCursor?
+    private var fallback: BatchedDownload?
+
+    /// - Parameters:
+    ///   - limit: nil for every line.
+    ///   - cursor: where to begin; only for a row that has an ID, so that the server is Sigyn.
+    public init(
+        _ client: LokiClient, query: String, range: TimeRange, limit: Int?, batch: Int, direction: Direction,
+        after cursor: EntryCursor? = nil
+    ) {
+        (self.client, self.query, self.range, self.direction) = (client, query, range, direction)
+        (self.batch, left, self.cursor) = (batch, limit ?? .max, cursor)
+    }
+
+    /// Nil: there are no more. Metadata and parsed labels are apart from those of the stream.
+    public mutating func next() throws(LokiClientError) -> [LogRow]? {
+        guard left > 0 else { return nil }
+        if fallback == nil && client.hasExport {
+            do { return try nextByCursor() } catch {
+                // Proxies have many ways to reject an unknown route.
+                guard cursor == nil, !error.isTransient else { throw error }
+            }
+        }
+        var download =
+            fallback
+            ?? BatchedDownload(start: range.start, end: range.end, limit: left == .max ? nil : left, batch: batch, direction: direction)
+        let request: BatchedDownload.Request?
+        do { request = try download.next() } catch {
+            let time = TimeText.rfc3339(error.time)
+            throw LokiClientError(
+                .badAnswer, "\(error.batch) lines or more share the timestamp \(time), so the rest cannot be reached: raise --batch")
+        }
+        guard let request else { return nil }
+        let answer = try client.queryRange(
+            query, start: request.start, end: request.end, limit: request.limit, direction: direction, categorizeLabels: true)
+        guard case .streams(let streams) = answer.result else {
+            throw LokiClientError(.badAnswer, "expected log lines, but the query returns numbers")
+        }
+        client.hasExport = false
+        add(answer.warnings, bytes: answer.bytesProcessed ?? 0, seconds: answer.seconds ?? 0)
+        defer { fallback = download }
+        return download.received(streams)
+    }
+
+    private mutating func nextByCursor() throws(LokiClientError) -> [LogRow] {
+        var form = FormValues()
+        for (name, value) in [("query", query), ("start", "\(range.start)"), ("end", "\(range.end)"), ("direction", direction.rawValue)] {
+            form.append(name, value)
+        }
+        form.append("limit", "\(min(left, batch))")
+        if let cursor { form.append("cursor", cursor.description) }
+        let body = try client.call(
+            .post, "/sigyn/api/v1/export", body: Array(form.encoded.utf8), contentType: "application/x-www-form-urlencoded")
+        let response: ExportResponse
+        do { response = try ExportResponse.decode(body) } catch { throw client.badAnswer(error) }
+        add(response.status.warnings, bytes: response.status.bytes, seconds: response.status.seconds)
+        (cursor, left) = (response.status.next, response.status.next == nil ? 0 : left - response.rows.count)
+        return response.rows
+    }
+
+    private mutating func add(_ more: [String], bytes: Int, seconds: Double) {
+        for warning in more where !warnings.contains(warning) { warnings.append(warning) }
+        (self.bytes, self.seconds, requests) = (self.bytes &+ bytes, self.seconds + seconds, requests + 1)
+    }
+}

@@ -1,0 +1,25 @@
+import LogModel
+
+/// Parameters of `/sigyn/api/v1/export`.
+public struct ExportParameters: Sendable, Equatable {
+    /// A log query.
+    public var query: String
+    public var range: TimeRange
+    public var direction: Direction
+    /// Nil: all entries.
+    public var limit: Int?
+    public var cursor: EntryCursor?
+
+    public init(_ form: FormValues, now: Timestamp) throws(APIError) {
+        query = form["query"] ?? ""
+        range = try Parameters.instantOrRange(form, now: now)
+        direction = try Parameters.direction(form)
+        limit = form["limit"] == nil ? nil : try Parameters.limit(form)
+        guard let text = form["cursor"] else { return }
+        guard let cursor = EntryCursor(text) else {
+            throw APIError(
+                400, "invalid cursor \(GoQuote.quoted(text)): expected the `next` of an earlier response, or TIME.ID of an entry")
+        }
+        self.cursor = cursor
+    }
+}

@@ -1,0 +1,89 @@
+import HTTPTypes
+import LogEngine
+import LogModel
+import LogQL
+import LokiAPI
+import Rules
+
+/// What the web UI and logq need beyond Loki's API.
+enum ExploreRoutes {
+    static let all = [
+        Route("/sigyn/api/v1/export", [.get, .post], .query) { try await export($0) },
+        Route("/sigyn/api/v1/patterns", [.get, .post], .query) { try await DrilldownRoutes.patterns($0, acceptsStages: true) },
+        Route("/sigyn/api/v1/backtest", [.get, .post], .query) { try await backtest($0) },
+        Route("/sigyn/api/v1/session", [.get], .status, .open) { session($0) },
+    ]
+
+    private static func export(_ call: Call) async throws -> Reply {
+        let (services, queries) = (try call.ready(), try call.queries())
+        var export = try queries.export(try ExportParameters(try call.form(), now: services.clock.now()), plain: call.isPlain)
+        // Before the status is sent, so that a mistake in the request gets its own.
+        let (first, statistics) = try await queries.page(export.page, over: call.source(), in: call.work)
+        export.advance(by: first, statistics)
+        return Reply(
+            .ok, contentType: ExportResponse.contentType, headers: [HTTPField.Name("X-Accel-Buffering")!: "no"],
+            body: .stream { [export] body in
+                var (export, page, work) = (export, first, call.work)
+                while true {
+                    for line in page.lines { try await body.write(ExportResponse.json(line.entry, labels: line.labels)) }
+                    try await body.write(export.status.json)
+                    if export.status.isEnd { return }
+                    try await body.flush()
+                    (page, work) = (EntryPage(), queries.work(.query, tenant: call.tenants.joined(separator: "|")))
+                    do {
+                        let next = try await work.run { [work, request = export.page] in
+                            try await queries.page(request, over: call.source(), in: work)
+                        }
+                        page = next.0
+                        export.advance(by: page, next.1)
+                    } catch let error as APIError {
+                        // The connection is cut too, for clients that do not read this line.
+                        try await body.write(ExportResponse.json(error))
+                        try await body.flush()
+                        throw error
+                    }
+                }
+            })
+    }
+
+    private static func backtest(_ call: Call) async throws -> Reply {
+        let (services, queries, form) = (try call.ready(), try call.queries(), try call.form())
+        let asked = try DetectedLabelsParameters(form, now: services.clock.now()).range
+        let range = TimeRange(start: asked.start, end: max(asked.start, min(asked.end, services.clock.now())))
+        let episodes: [Backtest.Episode]
+        do {
+            let group = try RuleGroupReader().group(Array((form["group"] ?? "").utf8)).group
+            let interval = call.server.loaded.config.ruler.evaluationInterval
+            let backtest = Backtest(group, tenant: try call.tenant(), namespace: form["namespace"] ?? "", interval: interval) {
+                metric, start, step, count in
+                do throws(APIError) {
+                    let request = MetricQueryRequest(query: metric, start: start, end: start + step * Int64(count - 1), step: step)
+                    let result = try await queries.evaluate(request, over: call.source(in: range), in: call.work)
+                    return Backtest.RangeResult(result, start: start, step: step, count: count)
+                } catch {
+                    guard error.status == 400, call.work.budget.failure == nil else { throw error }
+                    return .failed(error.message)
+                }
+            }
+            episodes = try await backtest.run(over: range)
+        } catch let mistake as RuleMistake { throw APIError(400, "\(mistake)\n") }
+        return .json(Array(JSONValue.members([("episodes", .array(episodes.map(json)))]).text.utf8))
+    }
+
+    private static func json(_ episode: Backtest.Episode) -> JSONValue {
+        func number(_ value: Double) -> JSONValue { value.isFinite ? .number("\(value)") : .null }
+        return .members([
+            ("rule", .text(episode.rule)), ("labels", .members(episode.labels.pairs.map { ($0.name, .text($0.value)) })),
+            ("start", .text("\(episode.start)")), ("end", episode.end.map { .text("\($0)") } ?? .null), ("min", number(episode.lowest)),
+            ("max", number(episode.highest)), ("error", episode.error.map { .text($0) } ?? .null),
+        ])
+    }
+
+    /// Tells a client about its own credential only: the names of other tenants are not its business.
+    private static func session(_ call: Call) -> Reply {
+        var object = JSONObject()
+        object.bool("multiTenant", call.server.loaded.config.authEnabled)
+        if case .only(let names)? = call.credential?.tenants { object.strings("tenants", names) } else { object.null("tenants") }
+        return .json(object.closed)
+    }
+}

@@ -225,6 +225,8 @@ def alb():
          graph("Requests by status class", "Requests in each step, by the status that clients saw.",
                [loki("sum by (class) (count_over_time(%s [$__auto]))" % classed, "{{class}}")],
                stack=True, bars=True, overrides=colours(CLASSES)),
+         ranking("Slowest paths, 95 %", "95 of 100 requests of the path took no longer. A click on a path leads to it alone.",
+                 "topk(20, quantile_over_time(0.95, %s | unwrap target_s [$__range]) by (path))" % timed, "path", "seconds", "s", link=only),
          graph("Answers of load balancer and targets",
                "4xx and 5xx only. Balancer without target: it answered itself; 460: the client hung up, 463: too many forwarded addresses, "
                "502: a target broke off, 503: no healthy target, 504: a target took too long.",
@@ -236,8 +238,6 @@ def alb():
                 for q, name in [("0.5", "median"), ("0.95", "95 %"), ("0.99", "99 %")]], "s"),
          graph("Target time by target, 95 %", "The ten slowest targets: one that stands out is ill.",
                [loki("topk(10, quantile_over_time(0.95, %s | unwrap target_s [$__auto]) by (target))" % timed, "{{target}}")], "s"),
-         ranking("Slowest paths, 95 %", "95 of 100 requests of the path took no longer. A click on a path leads to it alone.",
-                 "topk(20, quantile_over_time(0.95, %s | unwrap target_s [$__range]) by (path))" % timed, "path", "seconds", "s", link=only),
          ranking("Most requested paths", "A click on a path leads to it alone.",
                  "topk(20, sum by (path) (count_over_time(%s [$__range])))" % selector, "path", "requests", link=only),
          graph("Bytes", "Of requests and of answers, headers included, in each step.",

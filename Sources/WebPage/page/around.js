@@ -5,7 +5,7 @@ import {quote} from "./query.js";
 import {cursorOf, read} from "./search.js";
 
 const levelNames = ["level", "detected_level", "severity", "lvl"];
-const reach = 30n * 86_400_000_000_000n;
+const hour = 3_600_000_000_000n;
 
 /**
  * Shows ten lines on each side of one, or closes them if they are shown.
@@ -41,11 +41,15 @@ export function around(entry, row, view, stay) {
         /** @param {boolean} forward */
         const side = async (forward) => {
             const time = BigInt(entry.time), direction = forward ? "newer" : "older";
-            const found = await read({query, from: time - reach, to: time + reach, forward, cursor: cursorOf(entry), limit: count + 1});
+            /** @param {bigint} reach */
+            const within = (reach) => read({query, from: forward ? time : time - reach, to: time + (forward ? reach : 1n), forward, cursor: cursorOf(entry), limit: count + 1});
+            let span = "30 days";
+            // The tenant's limits may not allow so long a range.
+            const found = await within(720n * hour).catch(() => { span = "an hour"; return within(hour); });
             const rows = found.slice(0, count).map((other) => makeRow(other, view));
             for (const made of rows) { made.setAttribute("role", "presentation"); for (const cell of made.children) cell.removeAttribute("role"); }
             const more = () => { count += 50; load(); };
-            return [...rows, found.length > count ? el("button", {type: "button", class: "small", onclick: more}, `More ${direction} lines`) : el("span", {}, `No ${direction} lines within 30 days`)];
+            return [...rows, found.length > count ? el("button", {type: "button", class: "small", onclick: more}, `More ${direction} lines`) : el("span", {}, `No ${direction} lines within ${span}`)];
         };
         try {
             const [before, after] = await Promise.all([side(!view.isForward), side(view.isForward)]);

@@ -65,7 +65,7 @@ export function openChanges({query, from, to, zone, show}) {
             const {data} = await postJSON("compare", {query, start: from, end: to, ...baselines[index][1]}, signal);
             const about = data.sampled ? "about " : "";
             const compared = `Compared ${about}${plural(data.lines, "line")} with ${about}${plural(data.baseLines, "baseline line")}${data.sampled ? ", based on a sample" : ""}.`;
-            const none = data.baseLines ? `No significant changes. ${compared}` : "The baseline has no lines. Drag over the histogram to select the incident, then compare again.";
+            const none = data.baseLines ? `No significant changes. ${compared} For a short incident, drag over it in the histogram first.` : "The baseline has no lines. Drag over the histogram to select the incident, then compare again.";
             body.replaceChildren(data.changes.length ? el("table", {}, el("tbody", {}, data.changes.map(row))) : "", el("p", {class: "summary"}, data.changes.length ? compared : none));
         } catch (error) {
             if (!signal.aborted) body.replaceChildren(el("p", {class: "wrong"}, /** @type {Error} */ (error).message));

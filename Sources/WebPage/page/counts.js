@@ -15,7 +15,7 @@ import {counting, withParsers} from "./query.js";
  * @returns {Promise<{labels: Record<string, string>, value: number}[]>}
  */
 export async function aggregate({from, to}, expression, signal) {
-    const {series: found} = await series("query", {query: expression(`${to - from}ns`), time: to - 1n}, signal);
+    const {series: found} = await series("query", {query: expression(`${(to - from + 999_999n) / 1_000_000n}ms`), time: to - 1n}, signal);
     return found.map((/** @type {{labels: Record<string, string>, points: number[][]}} */ {labels, points}) => ({labels, value: points[0][1]}));
 }
 

@@ -50,6 +50,7 @@ export function summarise(entries) {
         if (level && level.toLowerCase() === own.detected_level) repeatedLevels++;
     });
     if (fields.get("level")?.lines === repeatedLevels) fields.delete("level");
+    if ([...fields.get("detected_level")?.values.keys() ?? []].join() === "unknown") fields.delete("detected_level");
     // Other services of the range may write the same field in the other format.
     const isMixed = parsers.size > 1 || services.size > 1 || !parse(view.query).matchers.some(({op}) => op === "=");
     for (const field of fields.values()) if (isMixed && field.sources.some((source) => parsers.has(source))) field.sources = ["json", "logfmt"];
@@ -61,12 +62,12 @@ export function summarise(entries) {
 /// "number" or "duration" if most values of a field are.
 function unitOf({name, values}) {
     const numeric = [...values.keys()].filter((value) => !Number.isNaN(magnitude(value)));
-    if (isLevelKey(name) || numeric.length < values.size * 0.6) return null;
+    if (isLevelKey(name) || /(^|_)(status|code|id|pid|port|ts|timestamp)$|[a-z](Id|Code)$/.test(name) || numeric.length < values.size * 0.6) return null;
     return numeric.filter(isNumber).length * 2 > numeric.length ? "number" : "duration";
 }
 
 export class Fields {
-    #open = new Set(["detected_level"]);
+    #open = new Set(["detected_level", "level"]);
     #find = "";
     #fields = [];
     #counts = new Map();

@@ -69,7 +69,8 @@ export class Histogram {
         this.zone = question.zone;
         if (previous?.step === step && previous.count - count <= 1 && first - previous.first >= 0n && first - previous.first <= 10n * size) this.plot.classList.add("loading"); else this.#draw([], true);
         const split = await chooseSplit(question, name, fields, signal);
-        const counts = (range, offset) => `sum by (${split.by}) (${counting(split.query + split.stages, range, offset)})`;
+        const counts = (range, offset) => (split.filters ?? [""]).map((filter, index) =>
+            `sum ${index ? "" : `by (${split.by}) `}(${counting(split.query + (filter && `\n| ${filter}`), range, offset)})`).join(" or ");
         // A bar that reaches beyond the range is counted on its own.
         const edges = [...new Set([0, count - 1])].map((index) => ({index, from: first + BigInt(index) * size, to: first + BigInt(index + 1) * size}))
             .filter(({from, to}) => from < question.from || to > question.to)

@@ -97,7 +97,7 @@ export class Pager {
         const search = this.#search, {entries, count} = this.list;
         if (!search) return;
         const {from, to, forward} = search.question, isComplete = search.isDone && !search.hasPrevious, all = isComplete ? count : this.total;
-        byId("found").replaceChildren(el("b", {}, all === null ? `${number(count)}+ lines` : plural(all, "line")), all !== null && all > count ? `, ${number(count)} loaded` : "",
+        byId("found").replaceChildren(el("b", {}, all === null ? `${number(count)}+ lines` : plural(all, "line")), all !== null && all > count ? el("span", {}, `, ${number(count)} loaded`) : "",
             search.bytes ? ` · ${bytes(search.bytes)} read in ${search.seconds.toFixed(search.seconds < 1 ? 2 : 1)} s` : "");
         byId("lines").setAttribute("aria-rowcount", `${all ?? -1}`);
         byId("foot").textContent = !count ? "" : search.isDone ? "End of results" : this.#sortField ? "" : this.#loading ? "Loading…" : `${forward ? "Newer" : "Older"} lines load as you scroll`;

@@ -2,7 +2,7 @@
 import {send} from "./api.js";
 import {byId, el, svg} from "./dom.js";
 import {quote, withStage} from "./query.js";
-import {appendPattern, levelClass, levelOrder, number, percent, plural} from "./text.js";
+import {appendPattern, levelClass, number, percent, plural} from "./text.js";
 
 /** @typedef {{pattern: string, level: string, total: number, bars: number[]}} Row */
 
@@ -23,13 +23,12 @@ function sparkline(bars) {
 export async function showPatterns({query, from, to}, show, signal) {
     const step = Math.max(1, Math.ceil(Number(to - from) / 1e9 / barCount)), first = Math.floor(Number(from) / 1e9 / step);
     const {data, total, sampledLines} = await (await send("sigyn/api/v1/patterns", {form: {query, start: from, end: to, step}, signal})).json();
-    /** @type {Map<string, Row>} a pattern is one row, with the gravest level of its lines */
+    /** @type {Map<string, Row>} a pattern is one row, with the level that most of its lines have */
     const merged = new Map();
     let lines = 0;
     for (const {pattern, level, samples} of data) {
-        const row = merged.get(pattern) ?? {pattern, level: "unknown", total: 0, bars: Array(barCount + 1).fill(0)};
+        const row = merged.get(pattern) ?? {pattern, level: levelClass(level), total: 0, bars: Array(barCount + 1).fill(0)};
         merged.set(pattern, row);
-        if (levelOrder.indexOf(levelClass(level)) > levelOrder.indexOf(row.level)) row.level = levelClass(level);
         for (const [time, count] of samples) {
             row.bars[Math.max(0, Math.min(barCount, Math.floor(time / step) - first))] += count;
             row.total += count;

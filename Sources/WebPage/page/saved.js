@@ -10,8 +10,7 @@ import {kept, view} from "./state.js";
  */
 export function openQueries(current, show) {
     const opener = byId("history"), menu = menuKeys(el("div", {class: "menu queries", role: "group", "aria-label": "Saved queries and history"}));
-    const panel = popUp(menu, byId("editor"), {onclose: () => opener.setAttribute("aria-expanded", "false")});
-    opener.setAttribute("aria-expanded", "true");
+    const panel = popUp(menu, opener, {align: "right"});
     const name = el("input", {"aria-label": "Name for this query", placeholder: "Name for this query", required: true, autocomplete: "off"});
     /** @returns {Saved[]} */
     const saved = () => kept.get("saved", []);

@@ -1,14 +1,15 @@
 // How the histogram divides its bars: by level, by HTTP status, or by the top values of a field.
 import {topValues} from "./counts.js";
 import {isLevelKey, numericLevel} from "./message.js";
-import {quote, withParsers} from "./query.js";
+import {escapeRegex, quote, withParsers} from "./query.js";
 import {levelClass, levelOrder} from "./text.js";
 
 /**
  * @typedef {import("./counts.js").Field} Field
  * @typedef {Field & {values: Map<string, number>, lines: number}} Summary
  * @typedef {{title: string, color: string, rank: number, condition: string}} Group `condition` is the label filter for its lines
- * @typedef {{name: string, query: string, stages: string, by: string, group: (labels: Record<string, string>) => Group}} Split
+ * @typedef {{name: string, query: string, filters?: string[], by: string, group: (labels: Record<string, string>) => Group}} Split
+ *     the lines of `query` are counted `by` labels; with `filters`, those of the first by labels and those of the second as one
  */
 
 const valuesMax = 8;
@@ -19,10 +20,10 @@ const valuesMax = 8;
  * @returns {Split}
  */
 function byLevel(query, numeric) {
-    const name = numeric?.name ?? "", narrowed = `\n| label_format level_number=\`{{ regexReplaceAll "(?s)^([0-9]{1,2})$|.+" .${name} "\${1}" }}\``;
+    const name = numeric?.name ?? "";
     return {
-        name: "level", query: withParsers(query, numeric?.sources ?? []), stages: name && narrowed, by: name ? "detected_level, level_number" : "detected_level",
-        group: ({detected_level: detected = "", level_number: number = ""}) => {
+        name: "level", query: withParsers(query, numeric?.sources ?? []), by: name ? `detected_level, ${name}` : "detected_level",
+        group: ({detected_level: detected = "", [name]: number = ""}) => {
             const level = levelClass(numericLevel(number) ?? detected);
             const condition = numericLevel(number) ? `${name}=${quote(number)}` : `detected_level=${quote(detected)}${name && ` and ${name}!~"[0-7]|[1-6][0-9]"`}`;
             return {title: level === "unknown" ? "no level" : level, color: level, rank: levelOrder.indexOf(level), condition};
@@ -36,10 +37,9 @@ function byLevel(query, numeric) {
  * @returns {Split}
  */
 const byStatus = (query, {name, sources}) => ({
-    name: `${name} class`, query: withParsers(query, sources), by: "status_class",
-    stages: `\n| label_format status_class=\`{{ regexReplaceAll "(?s)^([1-5])[0-9]{2}$|.+" .${name} "\${1}" }}\``,
-    group: ({status_class: digit}) => (digit
-        ? {title: `${digit}xx`, color: levelClass(`${digit}00`), rank: Number(digit), condition: `${name}=~"${digit}.."`}
+    name: `${name} class`, query: withParsers(query, sources), by: name,
+    group: ({[name]: status}) => (/^[1-5]\d\d$/.test(status)
+        ? {title: `${status[0]}xx`, color: levelClass(status), rank: Number(status[0]), condition: `${name}=~"${status[0]}.."`}
         : {title: "no status", color: "unknown", rank: 0, condition: `${name}!~"[1-5].."`}),
 });
 
@@ -51,12 +51,12 @@ const byStatus = (query, {name, sources}) => ({
  */
 async function byField(question, field, signal) {
     const {name, sources} = field, top = (await topValues(question, field, valuesMax, signal)).map(([value]) => value);
-    const ranks = top.map((value, index) => `{{ if eq .${name} ${quote(value)} }}${index}{{ end }}`).join("");
+    const pattern = quote(top.map(escapeRegex).join("|")), others = top.length ? `${name}!~${pattern}` : `${name}=""`;
     return {
-        name, query: withParsers(question.query, sources), stages: `\n| label_format value_rank=${quote(ranks)}`, by: "value_rank",
-        group: ({value_rank: rank}) => (rank
-            ? {title: top[Number(rank)], color: `c${rank}`, rank: Number(rank), condition: `${name}=${quote(top[Number(rank)])}`}
-            : {title: "other", color: "unknown", rank: -1, condition: top.map((value) => `${name}!=${quote(value)}`).join(" and ") || `${name}=""`}),
+        name, query: withParsers(question.query, sources), by: name, filters: top.length ? [`${name}=~${pattern}`, others] : undefined,
+        group: ({[name]: value}) => (top.includes(value)
+            ? {title: value, color: `c${top.indexOf(value)}`, rank: -top.indexOf(value), condition: `${name}=${quote(value)}`}
+            : {title: "other", color: "unknown", rank: -valuesMax, condition: others}),
     };
 }
 

@@ -52,13 +52,18 @@ export function readAddress() {
 }
 
 /// The range now: `{from, to, label, isRelative, moves}`.
-export function range() {
+export const range = () => inMilliseconds(exactRange());
+
+/// LogQL counts over whole milliseconds, and lines and counts must agree.
+const inMilliseconds = (exact) => ({...exact, from: exact.from - (exact.from % 1_000_000n), to: ((exact.to + 999_999n) / 1_000_000n) * 1_000_000n});
+
+function exactRange() {
     return view.from === null ? parseRange(view.typed, view.zone) ?? parseRange("1h", view.zone) : {from: view.from, to: view.to, isRelative: false};
 }
 
 /// The range of what is on the page, also when time has gone on: links, exports and counts are about that.
 export function shownRange() {
-    const {from, to} = view.shown ?? range();
+    const {from, to} = inMilliseconds(view.shown ?? range());
     return {from, to};
 }
 

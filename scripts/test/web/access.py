@@ -46,8 +46,8 @@ def sign_in(web):
     page.get_by_text("unknown user, wrong password or unknown token").wait_for()
     page.fill("#password", token)
     page.keyboard.press("Enter")
-    page.locator("#notice", has_text="lacks the right").wait_for()
-    page.get_by_role("button", name="Sign in as somebody else").click()
+    page.locator("#notice", has_text="needs the `read` permission").wait_for()
+    page.get_by_role("button", name="Sign in as another user").click()
     page.fill("#user", "ann")
     page.fill("#password", "naïve pässword")
     page.get_by_label("Stay signed in while this tab is open").check()
@@ -70,12 +70,12 @@ def sign_in(web):
 
 @test
 def tenants(web):
-    """where tenants are kept apart it asks for one, and keeps it in the address"""
+    """where tenants are kept apart it asks for one, and keeps it in the address, and can switch to another"""
     server = web.server("tenants", "server: {log_level: warning}\nauth_enabled: true\n")
     push(server, ["of a"], headers={"X-Scope-OrgID": "a"})
     view = web.view(server.url, allow={401})
     page = view.page
-    page.get_by_role("heading", name="Whose logs?").wait_for()
+    page.get_by_role("heading", name="Select tenant").wait_for()
     page.fill("#tenant", "a")
     page.keyboard.press("Enter")
     view.rows()
@@ -83,6 +83,13 @@ def tenants(web):
     page.click("#live")
     view.wait("document.querySelector('#found b').textContent === 'Live'")
     view.rows()
+    page.click("#live")
+    push(server, ["of b"], headers={"X-Scope-OrgID": "b"})
+    assert page.inner_text("#tenant-open span") == "a"
+    page.click("#tenant-open")
+    page.fill("#tenant", "b")
+    page.keyboard.press("Enter")
+    view.wait("document.querySelector('#lines .line')?.textContent === 'of b'")
 
 
 class Below(BaseHTTPRequestHandler):

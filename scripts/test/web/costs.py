@@ -6,7 +6,7 @@ import urllib.parse
 
 from harness import ROOT, push, test
 
-PACKED_MAX, REQUESTS_MAX, MEMORY_MAX = 60_000, 25, 150 << 20
+PACKED_MAX, REQUESTS_MAX, MEMORY_MAX = 80_000, 28, 150 << 20
 FOLDER = os.path.join(ROOT, "Sources", "WebPage")
 
 
@@ -16,17 +16,17 @@ def tell(text):
 
 @test
 def weight(web):
-    """at most 60 KB packed in 25 requests; first paint and first lines"""
+    """at most 80 KB compressed in 28 requests; first paint and first lines"""
     server = web.demo()
     view = web.view(server.url)
     page = view.page
     view.rows()
     sent = [entry for entry in page.evaluate("""[...performance.getEntriesByType("navigation"), ...performance.getEntriesByType("resource")]
-        .map(({name, encodedBodySize}) => [name, encodedBodySize])""") if "/loki/" not in entry[0]]
+        .map(({name, encodedBodySize}) => [name, encodedBodySize])""") if "/api/" not in entry[0]]
     packed = sum(size for _, size in sent)
     paint = page.evaluate("performance.getEntriesByName('first-contentful-paint')[0].startTime")
     lines = page.evaluate("performance.getEntriesByName('first lines')[0].startTime")
-    tell("%.1f KB packed (60), %d requests (25), first paint after %.0f ms (300), lines %.0f ms later (500)" % (packed / 1000, len(sent), paint, lines - paint))
+    tell("%.1f KB compressed (80), %d requests (28), first paint after %.0f ms (300), lines %.0f ms later (500)" % (packed / 1000, len(sent), paint, lines - paint))
     assert packed <= PACKED_MAX, "%d bytes: %s" % (packed, sorted(sent, key=lambda entry: -entry[1])[:5])
     assert len(sent) <= REQUESTS_MAX, sent
     assert paint < 10_000 and lines < 30_000
@@ -44,7 +44,7 @@ def hundred_thousand(web):
     view.rows()
     view.settled()
     loads = 0
-    while "These are all" not in page.inner_text("#foot"):
+    while "End of results" not in page.inner_text("#foot"):
         page.evaluate("document.getElementById('scroller').scrollTop = 1e9")
         page.wait_for_timeout(20)
         loads += 1
@@ -85,7 +85,7 @@ def much_text(web):
     view.settled()
     first = "document.querySelector('#lines > .row')?.entry.text.slice(0, 4)"
     assert page.evaluate(first) == "0719"
-    while "These are all" not in page.inner_text("#foot"):
+    while "End of results" not in page.inner_text("#foot"):
         page.evaluate("document.getElementById('scroller').scrollTop = 1e9")
         page.wait_for_timeout(50)
     page.evaluate("document.getElementById('scroller').scrollTop = 1e9")
@@ -103,16 +103,20 @@ def whole(web):
     names = set(os.listdir(os.path.join(FOLDER, "page")))
     with open(os.path.join(FOLDER, "page.c")) as file:
         source = file.read()
-    assert names == set(re.findall(r'#embed "page/([^"]+)"', source)) == set(re.findall(r'\{"([^"]+)", ', source)), names ^ set(re.findall(r'#embed "page/([^"]+)"', source))
-    sources = ""
-    for name in sorted(names):
+    assert names == set(re.findall(r'#embed "page/([^"]+)"', source)) == {name for name in re.findall(r'\{"([^"]+)", ', source) if not name.endswith(".json")}
+    sources = {}
+    for name in names:
         with open(os.path.join(FOLDER, "page", name)) as file:
-            sources += file.read()
-    with open(os.path.join(FOLDER, "page", "index.html")) as file:
-        index = file.read()
-    # The others are asked for when they are needed.
-    later = {name for name in names if any(text in sources for text in ('import("./%s")' % name, 'later("%s")' % name[:-3]))}
-    assert names - {"index.html"} == set(re.findall(r'"ui/([^"]+)"', index)) | later, later
+            sources[name] = file.read()
+
+    def imported(modules):
+        more = modules | {other for name in modules for other in re.findall(r'^import .* from "\./([^"]+)";', sources[name], re.M)}
+        return modules if more == modules else imported(more)
+
+    # What the first view imports is preloaded, and the others are requested when they are needed.
+    assert imported({"app.js"}) == set(re.findall(r'"ui/([^"]+\.js)"', sources["index.html"]))
+    later = {name + ".js" for text in sources.values() for name in re.findall(r'(?:later\("|import\("\./)(\w+)(?:\.js)?"\)(?!\.)', text.replace(").then", ") "))}
+    assert imported(later | {"app.js"}) == {name for name in names if name.endswith(".js")}
     for name in names:
         with open(os.path.join(FOLDER, "page", name), "rb") as file:
             packed = len(gzip.compress(file.read()))

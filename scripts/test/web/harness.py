@@ -13,6 +13,7 @@ from servers import ROOT, Server
 
 WORK = os.path.join(ROOT, ".work", "web-test")
 TESTS = []
+PATIENCE = int(os.environ.get("WEB_TEST_SECONDS", "120"))
 
 
 def test(function):
@@ -26,7 +27,7 @@ class Web:
 
     def __init__(self, playwright, binaries, page_folder, pictures):
         self.binaries, self.page_folder, self.pictures = binaries, page_folder, pictures
-        self.browser = playwright.chromium.launch(executable_path=shutil.which("chromium"))
+        self.browser = playwright.chromium.launch(executable_path=shutil.which("chromium"), args=["--host-resolver-rules=MAP logs.test 127.0.0.1"])
         self.servers, self.views = {}, []
 
     def server(self, name, yaml="", start=True):
@@ -52,14 +53,14 @@ class Web:
             subprocess.run([os.path.join(self.binaries, "sigyn"), "demo", "--once", "--seed", "7", "--addr", server.url], check=True)
         return server
 
-    def view(self, url, width=1280, height=800, dark=False, allow=(), context=None, **options):
+    def view(self, url, width=1280, height=800, dark=False, allow=(), context=None, zone="Europe/Berlin", **options):
         """A fresh browser window at `url`. `allow`: statuses of answers that the test provokes."""
         if context is None:
             context = self.browser.new_context(
-                viewport={"width": width, "height": height}, color_scheme="dark" if dark else "light", timezone_id="Europe/Berlin",
+                viewport={"width": width, "height": height}, color_scheme="dark" if dark else "light", timezone_id=zone,
                 locale="en-GB", **options)
             # Nothing may fail for a slow machine.
-            context.set_default_timeout(120_000)
+            context.set_default_timeout(PATIENCE * 1000)
         view = View(context, url, set(allow))
         self.views.append(view)
         return view
@@ -112,7 +113,7 @@ class View:
         if not request.url.startswith((self.origin, self.origin.replace("http", "ws"), "blob:", "data:")):
             self.problems.append("a request to elsewhere: " + request.url)
 
-    def wait(self, expression, arg=None, seconds=120):
+    def wait(self, expression, arg=None, seconds=PATIENCE):
         """Until a JavaScript expression, or function of `arg`, is true. Playwright's own way needs `eval`, which the page's policy forbids."""
         end = time.monotonic() + seconds
         while not self.page.evaluate(expression, arg):

@@ -8,6 +8,10 @@ from playwright.sync_api import sync_playwright
 import harness
 import plain  # noqa: F401 - each of these adds its tests
 import reading  # noqa: F401
+import oncall  # noqa: F401
+import drilling  # noqa: F401
+import proxies  # noqa: F401
+import webkit  # noqa: F401
 import strangers  # noqa: F401
 import access  # noqa: F401
 import alerting  # noqa: F401

@@ -6,12 +6,14 @@ import urllib.request
 
 from axe_playwright_python.sync_playwright import Axe
 
+import oncall
 from harness import ROOT, test
 
 ALL = '{service_name=~".+"}'
 SIZES = [(1280, 800), (390, 844)]
 # Of what repeats, axe looks at the first few: its time grows with every row.
-ALIKE = {"exclude": [["#lines > .row:nth-child(n+7)"], [".around .row:nth-child(n+4)"], [".fields > details:nth-child(n+5)"], [".pair:nth-child(n+4)"], ["#choices > :nth-child(n+5)"]]}
+ALIKE = {"exclude": [["#lines > .row:nth-child(n+7)"], [".around .row:nth-child(n+4)"], [".fields > details:nth-child(n+5)"], [".pair:nth-child(n+4)"], ["#choices > :nth-child(n+5)"],
+                     [".panel .row:nth-child(n+4)"], ["tbody > tr:nth-child(n+5)"]]}
 
 
 def address(server, query, **more):
@@ -25,13 +27,13 @@ def lines(view):
 
 def opened(view):
     lines(view)
-    view.page.locator("#lines > .row", has_text='"msg"').first.locator(".line").click()
+    view.page.locator("#lines > .row", has_text="method=").first.locator(".line").click()
     view.page.locator(".details").wait_for()
 
 
 def around(view):
     opened(view)
-    view.page.get_by_role("button", name="Show around").click()
+    view.page.get_by_role("button", name="Show context").click()
     view.page.locator(".around .row").nth(9).wait_for()
 
 
@@ -65,10 +67,26 @@ def fields(view):
 
 def patterns(view):
     lines(view)
-    if view.page.locator("#fields").is_hidden():
-        view.page.click("#fields-open")
-    view.page.locator(".patterns summary").click()
-    view.page.locator(".patterns p", has_text="before other filters").wait_for()
+    view.page.click("#tab-patterns")
+    view.page.locator("#patterns tbody tr").first.wait_for()
+
+
+def dashboard(view):
+    view.page.locator(".panel").first.wait_for()
+    view.settled()
+
+
+def new_alert(view):
+    lines(view)
+    view.page.click("#alert")
+    view.page.locator(".backtest .summary").wait_for()
+
+
+def stack_trace(view):
+    view.rows()
+    view.settled()
+    view.page.locator("#lines .line").first.click()
+    view.page.locator(".block").wait_for()
 
 
 def live(view):
@@ -116,14 +134,14 @@ def card(view):
 
 def nothing(view):
     card(view)
-    view.page.get_by_role("button", name="Which part leaves nothing?").click()
+    view.page.get_by_role("button", name="Show matches per filter").click()
     view.page.locator("#state td").first.wait_for()
 
 
 def changes(view):
     lines(view)
     view.page.click("#changed")
-    view.page.locator(".changes p:not(:text('Reading'))").last.wait_for()
+    view.page.locator(".changes p:not(:text('Loading'))").last.wait_for()
 
 
 def rules(server):
@@ -161,16 +179,25 @@ def states(web):
         ("wrapped", demo.url, wrapped, ()),
         ("fields", demo.url, fields, ()),
         ("patterns", demo.url, patterns, ()),
+        ("split", address(demo, '{job="aws_alb"}', split="path"), lines, ()),
+        ("access-logs", address(demo, '{job="aws_alb"}'), lines, ()),
+        ("pino", address(oncall.server(web), oncall.PINO), lines, ()),
+        ("stack-trace", address(oncall.server(web), '{service_name="java-json"}'), stack_trace, ()),
+        ("dashboard", demo.url + "/#dashboard=alb", dashboard, ()),
+        ("dashboard-logs", demo.url + "/#dashboard=logs", dashboard, ()),
+        ("new-alert", address(demo, checkout), new_alert, ()),
+        ("saved", demo.url, panel("#history"), ()),
+        ("help", demo.url, menu_item("Query help"), ()),
         ("find", demo.url, finding, ()),
         ("times", demo.url, panel("#time"), ()),
         ("columns", demo.url, panel("#columns"), ()),
         ("export", demo.url, panel("#export"), ()),
         ("more", demo.url, panel("#more"), ()),
-        ("keys", demo.url, menu_item("Keys"), ()),
-        ("server", demo.url, menu_item("The server"), ()),
+        ("keys", demo.url, menu_item("Keyboard shortcuts"), ()),
+        ("server", demo.url, menu_item("Server status"), ()),
         ("rules", demo.url, menu_item("Rules"), ()),
         ("changes", address(demo, checkout), changes, ()),
-        ("delete", demo.url, menu_item("Delete what this finds"), ()),
+        ("delete", demo.url, menu_item("Delete matching logs"), ()),
         ("completion", demo.url, completing, (400,)),
         ("mistake", address(demo, '{service="checkout"} |= |= "x"'), mistaken, (400,)),
         ("live", address(demo, ALL, live=1), live, ()),

@@ -1,25 +1,8 @@
 """Functions that need no window, held against tables of cases, in one page."""
-from harness import test
+import json
+import os
 
-# Typed on Thursday 2026-12-17 at 15:00 in Berlin, which is 14:00 UTC. What is understood: from, to, and the words of the button.
-TIMES = [
-    ("15m", "2026-12-17T13:45", "2026-12-17T14:00", "Last 15 minutes"),
-    ("last hour", "2026-12-17T13:00", "2026-12-17T14:00", "Last hour"),
-    ("1h30m", "2026-12-17T12:30", "2026-12-17T14:00", "Last 90 minutes"),
-    ("2 days", "2026-12-15T14:00", "2026-12-17T14:00", "Last 2 days"),
-    ("today", "2026-12-16T23:00", "2026-12-17T14:00", "Today"),
-    ("yesterday", "2026-12-15T23:00", "2026-12-16T23:00", "Yesterday"),
-    ("tue 14:00", "2026-12-15T13:00", "2026-12-17T14:00", "Tue 15 Dec 14:00 – Thu 17 Dec 15:00"),
-    ("yesterday 17:30 to 18:00", "2026-12-16T16:30", "2026-12-16T17:00", "Wed 16 Dec 17:30 – 18:00"),
-    ("yesterday at 5:30pm to 6pm", "2026-12-16T16:30", "2026-12-16T17:00", "Wed 16 Dec 17:30 – 18:00"),
-    ("2026-12-10", "2026-12-09T23:00", "2026-12-10T23:00", "Thu 10 Dec 00:00 – Fri 11 Dec 00:00"),
-    ("10 dec 8:00 - 9:15", "2026-12-10T07:00", "2026-12-10T08:15", "Thu 10 Dec 08:00 – 09:15"),
-    ("2026-12-10T08:00:00Z to 2026-12-10T08:05:00Z", "2026-12-10T08:00", "2026-12-10T08:05", "Thu 10 Dec 09:00:00 – 09:05:00"),
-    ("1797000000 to now", "2026-12-11T14:40", "2026-12-17T14:00", "Fri 11 Dec 15:40 – Thu 17 Dec 15:00"),
-    ("3h ago to 1h ago", "2026-12-17T11:00", "2026-12-17T13:00", "Thu 17 Dec 12:00 – 14:00"),
-    # The night in which the clocks go back has 25 hours.
-    ("2026-10-25", "2026-10-24T22:00", "2026-10-25T23:00", "Sun 25 Oct 00:00 – Mon 26 Oct 00:00"),
-] + [(text, None, None, None) for text in ("", "soon", "25:99", "2026-02-31", "18:00 to 17:00", "a to b to c", "-5m", "0m")]
+from harness import ROOT, test
 
 QUERIES = [
     # What is done, to which query, and what it becomes.
@@ -33,6 +16,13 @@ QUERIES = [
     ("withStage", ['{app="a"} # why\n', '|= "x"'], '{app="a"} |= "x" # why\n'),
     ("selectorOf", ['{app="}", b=`"`} | json'], '{app="}", b=`"`}'),
     ("counting", ['{app="a"} # why', "5m"], 'count_over_time({app="a"} # why\n[5m])'),
+    ("withField", ['{app="a"} | json ip="req.ip"', "msg", "x", "json"], '{app="a"} | json ip="req.ip" | json | msg="x"'),
+    ("withField", ['{app="a"} | json | line_format "{{.log}}"', "msg", "x", "json"], '{app="a"} | json | line_format "{{.log}}" | json | msg="x"'),
+    ("linesOf", ['sum by (a) (rate({b="c"} | path=~".*" | json | unwrap x [5m] offset 1d))', {"a": '"'}],
+     {"query": '{b="c"} | json | a="\\""', "range": "5m", "offset": "1d"}),
+    ("linesOf", ["1 + 1"], None),
+    *[("isPlain", [text], True) for text in ("timeout", "10.0.0.1", "2026-12-25", "sum of all", '{"a": 1}', "rate limit (429)", "status>=500")],
+    *[("isPlain", [text], False) for text in ("{", '{a="b"} oops', "1 + 1", "sum by (a) (", "vector(1)", 'rte({a="b"}[1m])')],
     ("fieldName", [["user", "first-name"]], "user_first_name"),
     ("quote", ["a\\b\n\u202e\""], '"a\\\\b\\n\\u202e\\""'),
 ]
@@ -53,15 +43,18 @@ def values(view, module, name, args):
 
 @test
 def times(web):
-    """times are understood as people write them, and what is none is said to be none"""
+    """B24: times are understood as people write them, as logq does"""
     view = web.view(web.demo().url)
-    found = view.page.evaluate("""async (texts) => {
-        const {parseRange, rangeLabel} = await import(new URL("ui/time.js", location.href));
-        const now = BigInt(Date.UTC(2026, 11, 17, 14)) * 1000000n;
-        const iso = (instant) => new Date(Number(instant / 1000000n)).toISOString().slice(0, 16);
-        return texts.map((text) => { const range = parseRange(text, "Europe/Berlin", now); return range ? [iso(range.from), iso(range.to), range.label] : [null, null, null]; });
-    }""", [row[0] for row in TIMES])
-    wrong = ["%r: %s instead of %s" % (row[0], got, list(row[1:])) for row, got in zip(TIMES, found) if got != list(row[1:])]
+    with open(os.path.join(ROOT, "Tests", "LokiAPITests", "Fixtures", "time-expressions.json")) as file:
+        fixture = json.load(file)
+    found = view.page.evaluate("""async ({now, zone, ranges}) => {
+        const {parseRange} = await import(new URL("ui/timeinput.js", location.href)), {iso} = await import(new URL("ui/state.js", location.href));
+        return ranges.map(([text]) => {
+            const range = parseRange(text, zone, BigInt(Date.parse(now)) * 1000000n);
+            return [text, range && iso(range.from), range && iso(range.to)];
+        });
+    }""", fixture)
+    wrong = ["%s instead of %s" % (got, row) for row, got in zip(fixture["ranges"], found) if got != row]
     assert not wrong, "\n".join(wrong)
 
 

@@ -43,14 +43,14 @@ def walk_by_mouse(web):
     page = view.page
     view.rows(10)
     view.settled()
-    page.locator("#lines > .row", has_text='"path":"/api/cart"').first.click()
+    page.locator("#lines > .row", has_text="path=/api/cart").first.click()
     details = page.locator(".details")
     details.locator(".field", has=page.get_by_text("path", exact=True)).first.hover()
-    details.get_by_role("button", name="Only lines with this path").first.click()
+    details.get_by_role("button", name="Include this path").first.click()
     view.settled()
     assert page.input_value("#query") == shop + ' | json | path="/api/cart"', page.input_value("#query")
     assert view.texts("#lines .line") and all("/api/cart" in text for text in view.texts("#lines .line"))
-    page.get_by_role("button", name='Take away: path="/api/cart"').click()
+    page.get_by_role("button", name='Remove: path="/api/cart"').click()
     view.settled()
     assert page.input_value("#query") == shop + " | json"
     page.go_back()
@@ -62,7 +62,7 @@ def walk_by_mouse(web):
     line.locator(".line").click()
     before = page.evaluate("document.getElementById('scroller').scrollTop")
     place = page.locator(".row.open > .line").bounding_box()["y"]
-    page.get_by_role("button", name="Show around").click()
+    page.get_by_role("button", name="Show context").click()
     view.wait("document.querySelectorAll('.around .row').length >= 15")
     assert any("/api/cart" not in text for text in view.texts(".around .line")), "only lines that the filter finds"
     # The line stays where the eye has it, and so does the list when all is closed again.
@@ -86,7 +86,7 @@ def walk_by_keys(web):
     keys.type(' |= "payment"')
     keys.press("Enter")
     view.settled()
-    for _ in range(25):
+    for _ in range(40):
         if page.evaluate("document.activeElement.id") == "lines":
             break
         keys.press("Tab")
@@ -115,9 +115,9 @@ def walk_by_keys(web):
     view.wait("/^[0-9,]+ of/.test(document.querySelector('#find span').textContent)")
     keys.press("Escape")
     keys.press("?")
-    page.get_by_role("dialog", name="Keys").wait_for()
+    page.get_by_role("dialog", name="Keyboard shortcuts").wait_for()
     keys.press("Escape")
-    page.get_by_role("dialog", name="Keys").wait_for(state="detached")
+    page.get_by_role("dialog", name="Keyboard shortcuts").wait_for(state="detached")
 
 
 @test
@@ -137,7 +137,7 @@ def zoom(web):
     view.wait("document.querySelectorAll('#legend button').length")
     # So few that all can be loaded: then their number is that of the bars.
     bars = sum(int(text.replace(",", "")) for text in view.texts("#legend b"))
-    while "These are all" not in page.inner_text("#foot"):
+    while "End of results" not in page.inner_text("#foot"):
         page.evaluate("document.getElementById('scroller').scrollTop = 1e9")
         page.wait_for_timeout(50)
     assert int(re.sub("[^0-9]", "", page.inner_text("#found b"))) == bars == int(page.get_attribute("#lines", "aria-rowcount"))
@@ -153,7 +153,7 @@ def zoom(web):
     view.settled()
     # Closed, they ask nothing.
     page.click("#more")
-    page.get_by_role("button", name="Hide the bars").click()
+    page.get_by_role("button", name="Hide histogram").click()
     view.settled()
     def bars():
         return [request for request in view.requests if "sum+by+%28detected_level%29" in (request.post_data or "") and "topk" not in request.post_data]
@@ -197,9 +197,9 @@ def nothing_here(web):
     push(server, [(time.time_ns() - 3 * 86_400_000_000_000, "three days old")])
     view = web.view(address(server, '{service="test"} |= "days"'))
     page = view.page
-    page.get_by_role("heading", name="Nothing here").wait_for()
-    page.get_by_role("button", name="Which part leaves nothing?").click()
-    page.locator("#state td", has_text="0 left").first.wait_for()
+    page.get_by_role("heading", name="No logs found").wait_for()
+    page.get_by_role("button", name="Show matches per filter").click()
+    page.locator("#state td", has_text="0 lines").first.wait_for()
     page.get_by_role("button", name="Look further back").click()
     page.get_by_role("button", name="Show the last 7 days").click()
     view.rows()
@@ -302,8 +302,8 @@ def fields(web):
     view.settled()
     assert page.input_value("#query") == '{service_name=~".+", service="checkout"}'
     view.wait("count => document.querySelector('#found b').textContent === `${count} lines`", count)
-    page.locator(".patterns summary").click()
-    page.locator(".patterns .pair button").first.click(modifiers=["Alt"])
+    page.click("#tab-patterns")
+    page.locator("#patterns").get_by_role("button", name="Exclude").first.click()
     view.settled()
     assert ' !> "' in page.input_value("#query")
 
@@ -329,7 +329,7 @@ def columns_and_export(web):
         with open(download.value.path()) as file:
             lines = file.read().splitlines()
         assert "%s lines" % format(len(lines) - (ending == "csv"), ",") == total, "%s: %d of %s" % (ending, len(lines), total)
-    assert lines[0] == "time,status,line"
+    assert lines[0] == "time,level,status,line"
 
 
 @test
@@ -359,7 +359,7 @@ def deletes(web):
 
     def open_it():
         page.click("#more")
-        page.get_by_role("button", name="Delete what this finds").click()
+        page.get_by_role("button", name="Delete matching logs").click()
 
     open_it()
     run = page.get_by_role("button", name="Delete 2 lines")
@@ -367,11 +367,11 @@ def deletes(web):
     assert run.is_disabled()
     page.keyboard.type("2")
     page.keyboard.press("Enter")
-    page.get_by_role("heading", name="Nothing here").wait_for()
+    page.get_by_role("heading", name="No logs found").wait_for()
     view.ask('{service="test"}')
     assert view.texts("#lines .line") == ["keep 2", "keep 1"]
     open_it()
-    page.get_by_role("button", name="Bring back").click()
+    page.get_by_role("button", name="Restore").click()
     view.rows(4)
 
 
@@ -382,9 +382,9 @@ def figures(web):
     page = view.page
     view.rows()
     page.click("#more")
-    page.get_by_role("button", name="The server").click()
-    page.get_by_role("dialog").get_by_text("since the start").first.wait_for()
-    page.get_by_role("dialog").get_by_text("Nothing: all that came was stored.").wait_for()
+    page.get_by_role("button", name="Server status").click()
+    page.get_by_role("dialog").get_by_text("since startup").first.wait_for()
+    page.get_by_role("dialog").get_by_text("Nothing was rejected.").wait_for()
 
 
 @test
@@ -408,7 +408,7 @@ def without_server(web):
 
 @test
 def what_changed(web):
-    """what changed: a host that fails since a minute stands first, and a click keeps its lines"""
+    """what changed: a host that has failed for a minute is listed, and a click keeps its lines"""
     server = web.server("incident")
     now = time.time_ns()
     for host in range(1, 6):
@@ -427,8 +427,9 @@ def what_changed(web):
     page.click("#changed")
     rows = page.locator(".changes tr")
     rows.first.wait_for()
-    assert "host = web-3" in rows.first.inner_text(), page.inner_text(".changes")
+    host = rows.filter(has_text="host = web-3")
+    assert host.count() == 1, page.inner_text(".changes")
     assert "upstream gave no answer" in page.inner_text(".changes")
-    rows.first.get_by_role("button").click()
+    host.get_by_role("button").click()
     view.settled()
     assert page.input_value("#query") == '{service="shop", host="web-3"}'

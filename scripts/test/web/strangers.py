@@ -69,8 +69,12 @@ def hostile_names(web):
     for name in ("service", "constructor"):
         page.locator("#fields summary", has_text=name).first.click()
     page.locator("#fields .pair", has_text="onerror").first.wait_for()
-    page.locator(".patterns summary").click()
-    page.locator(".patterns p", has_text="before other filters").wait_for()
+    page.click("#tab-patterns")
+    page.locator("#patterns code", has_text="onerror").first.wait_for()
+    page.select_option("#split", "service")
+    page.locator("#legend", has_text="onerror").wait_for()
+    page.click("#tab-lines")
+    view.settled()
     # A click on such a value asks for exactly it.
     page.locator("#fields .pair", has_text="onerror").last.locator("button").first.click()
     view.settled()

@@ -1,0 +1,127 @@
+"""From a symptom to its cause by clicks: splits, percentiles, slowest lines, patterns, alerts, saved queries, refresh and dashboards."""
+
+import json
+import time
+import urllib.request
+
+from harness import push, test
+from oncall import PINO, counted, field, opened, server
+
+
+@test
+def numeric_field(web):
+    """a field splits the histogram, is charted as percentiles, and orders the slowest lines"""
+    view = opened(web, PINO)
+    page = view.page
+    field(view, "req_ip").get_by_role("button", name="Split").click()
+    view.settled()
+    assert {"10.0.0.1 2,400", "other 3,593"} <= set(view.texts("#legend button"))
+    field(view, "responseTime").get_by_role("button", name="Slowest").click()
+    counted(view, 100)
+    assert view.texts("#lines .column")[:3] == ["5999", "5998", "5997"]
+    view.ask(PINO)
+    page.get_by_role("button", name="p50, p99").click()
+    page.locator("#chart tbody tr").first.wait_for()
+    assert view.texts("#chart tbody th") == ["p99", "p50"]
+
+
+@test
+def patterns(web):
+    """patterns come from the message, respect the filters, and lead to their lines"""
+    view = opened(web, PINO + ' | json | req_ip="10.0.0.1"', view="patterns")
+    view.page.locator("#patterns tbody tr").first.wait_for()
+    assert view.texts("#patterns td.count") == ["2,100", "300"]
+    view.page.locator("#patterns").get_by_role("button", name="request errored").click()
+    counted(view, 300)
+
+
+@test
+def new_alert(web):
+    """an alert is created from the query, after a backtest; its name cannot be used twice"""
+    source = web.server("new-alert")
+    push(source, [(time.time_ns() - 1800 * 10**9 + index, "failed") for index in range(20)])
+    view = opened(web, '{service="test"} |= "failed"', source)
+    page = view.page
+    for message in ("Alert created", "already exists"):
+        page.click("#alert")
+        page.get_by_text("Would have fired 1 time.").wait_for()
+        page.get_by_label("Threshold").fill("20")
+        page.get_by_text("Would not have fired.").wait_for()
+        page.get_by_role("textbox", name="Name").fill('Fails: "a/b"')
+        page.keyboard.press("Enter")
+        page.get_by_text(message).wait_for()
+    with urllib.request.urlopen(source.url + "/prometheus/api/v1/rules") as response:
+        (group,) = json.load(response)["data"]["groups"]
+    assert [(rule["name"], rule["query"].endswith("> 20)") or rule["query"].endswith("> 20")) for rule in group["rules"]] == [('Fails: "a/b"', True)]
+
+
+@test
+def saved_and_refreshed(web):
+    """a saved query survives a reload, and auto-refresh waits while a line is open"""
+    source = web.server("refresh")
+    push(source, ["one"])
+    view = opened(web, '{service="test"} != "x"', source, refresh="1s")
+    page = view.page
+    push(source, ["two"])
+    counted(view, 2)
+    page.locator("#lines .line").first.click()
+    page.locator(".details").wait_for()
+    push(source, ["three"])
+    page.wait_for_timeout(2500)
+    assert page.locator(".details").count() == 1
+    page.click("#history")
+    page.get_by_label("Name for this query").fill("mine")
+    page.keyboard.press("Enter")
+    view.visit(source.url)
+    view.rows()
+    page.click("#history")
+    page.locator(".saved .query", has_text="mine").click()
+    view.settled()
+    assert page.input_value("#query") == '{service="test"} != "x"'
+
+
+@test
+def dashboards(web):
+    """every panel of the four dashboards has data, variables apply, and a click leads to a panel's lines"""
+    view = web.view(web.demo().url)
+    page = view.page
+    view.rows()
+    page.click("#mode")
+    for name in ("logs", "errors", "cloudfront", "alb"):
+        page.click(f"#board-{name}")
+        page.locator(f"#dashboard[data-name={name}]").wait_for()
+        view.settled()
+        assert page.locator(".panel").count() == page.locator(".panel:has(button.stat, svg, table, .row)").count() > 4, page.inner_text("#dashboard")
+    page.fill("#variable-path", '/api/cart|"\\\\`')
+    page.keyboard.press("Enter")
+    view.settled()
+    table = page.locator(".panel", has_text="Most requested paths")
+    assert table.locator("tbody th").all_inner_texts() == ["/api/cart"]
+    # A range that does not move, so that the counts are equal.
+    page.get_by_role("button", name="Zoom out").click()
+    view.settled()
+    count = int(table.locator("td").inner_text().replace(",", ""))
+    table.get_by_role("button", name="/api/cart").click()
+    counted(view, count)
+    page.go_back()
+    view.settled()
+    page.locator(".legend button", has_text="2xx").click()
+    view.rows()
+    view.settled()
+    assert 'class="2xx"' in page.input_value("#query") and set(view.texts("#lines .level")) == {"200"}
+
+
+@test
+def old_link(web):
+    """a link of an earlier release, with a hash of the line, opens its line"""
+    view = opened(web, '{service_name="burst"}')
+    at = view.page.evaluate("document.querySelector('#lines > .row').entry.time")
+    value = 0x811C9DC5
+    for byte in b"line 700":
+        value = (value ^ byte) * 0x01000193 % 2**32
+    digits = ""
+    while value:
+        value, digit = divmod(value, 36)
+        digits = "0123456789abcdefghijklmnopqrstuvwxyz"[digit] + digits
+    view.visit(f'{server(web).url}/#q={{service_name="burst"}}&t=1h&at={at}.{digits}')
+    assert view.page.locator(".row.open").evaluate("row => row.entry.text") == "line 700"

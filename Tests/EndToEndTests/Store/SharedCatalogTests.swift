@@ -1,4 +1,6 @@
 import Glibc
+import LogModel
+import LokiAPI
 import TestSupport
 import Testing
 
@@ -71,6 +73,31 @@ extension EndToEnd {
             #expect(try lines(nodes[0]).count == 5)
             #expect(AlertingServers.wait { nodes[0].log.contains("pinned public key") }, "\(nodes[0].log)")
             for node in nodes + [third] { try node.stop() }
+        }
+
+        @Test func `pages of one timestamp from alternating nodes have each entry once`() throws {
+            let place = try StoreOnS3.place()
+            let nodes = try ["one", "two"].map { try server(place, data: $0, cluster: ", distribute_above: 0, head_timeout: 30s") }
+            for node in nodes { try node.start() }
+            for part in 0..<6 {
+                let values = (0..<10).map { #"["\#(5 + $0 / 8)","\#(part * 10 + $0)"]"# }.joined(separator: ",")
+                #expect(
+                    try nodes[part % 2].push(#"{"streams":[{"stream":{"app":"x","pod":"\#(part % 3)"},"values":[\#(values)]}]}"#).status
+                        == 204)
+                if part < 4 { #expect(try nodes[0].send("POST", "/flush").status == 204) }
+            }
+            var (lines, cursor) = ([Int](), "0")
+            for page in 0..<20 {
+                let form: KeyValuePairs = [
+                    "query": #"{app="x"}"#, "start": "0", "end": "1000", "direction": "forward", "limit": "7", "cursor": cursor,
+                ]
+                let response = try ExportResponse.decode(try nodes[page % 2].get("/sigyn/api/v1/export", form).body)
+                lines += response.rows.compactMap { Int(String(decoding: $0.entry.line, as: UTF8.self)) }
+                guard let next = response.status.next else { break }
+                cursor = next.description
+            }
+            #expect(lines.sorted() == Array(0..<60))
+            for node in nodes { try node.stop() }
         }
 
         @Test func `what one server takes another answers, dead or alive, and nothing lies on their disks`() throws {

@@ -39,13 +39,20 @@ struct PatternMiner {
     }
 
     private mutating func mask(_ samples: [LineSample], _ context: QueryContext) throws(QueryError) -> ByteTexts {
-        var (masks, mask) = (TextNumbers(), LineMask())
         try context.reserve(4 * Self.maskBytesMax)
-        // In 16 rounds by key, so that the lines whose masks are cut are a uniform part of every sample.
-        for round in 0..<16 as Range<UInt64> {
+        // One round reads memory in order. With too many masks, 16 rounds by key make the lines whose masks are cut a uniform part of every sample.
+        if let masks = try mask(samples, rounds: 1, context) { return masks }
+        return try mask(samples, rounds: 16, context) ?? TextNumbers().texts
+    }
+
+    /// Returns nil if a single round would have to cut masks.
+    private mutating func mask(_ samples: [LineSample], rounds: UInt64, _ context: QueryContext) throws(QueryError) -> ByteTexts? {
+        var (masks, mask) = (TextNumbers(), LineMask())
+        for round in 0..<rounds {
             for (side, sample) in samples.enumerated() {
                 try context.check()
-                for (index, row) in sample.rows.enumerated() where row.key & 15 == round {
+                for (index, row) in sample.rows.enumerated() where row.key & (rounds - 1) == round {
+                    if rounds == 1 && Self.size(of: masks) >= Self.maskBytesMax { return nil }
                     sample.withLine(row) { mask.read($0) }
                     numbers[side][index] = Int32(mask.bytes.withUnsafeBytes { Self.number($0, in: &masks) })
                 }
@@ -54,8 +61,10 @@ struct PatternMiner {
         return masks.texts
     }
 
+    private static func size(of masks: borrowing TextNumbers) -> Int { masks.texts.bytes.count + 16 * masks.count }
+
     private static func number(_ mask: UnsafeRawBufferPointer, in masks: inout TextNumbers) -> Int {
-        let size = masks.texts.bytes.count + 16 * masks.count
+        let size = size(of: masks)
         if size < maskBytesMax { return masks.number(mask) }
         if let known = masks.known(mask) { return known }
         let end = mask.prefix(cutMaskBytes).lastIndex(of: 0x20).map { $0 + 1 } ?? 0

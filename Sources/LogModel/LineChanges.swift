@@ -18,7 +18,7 @@ public struct LineChange: Sendable, Equatable {
     /// Of the label or field; of a pattern the level of its lines.
     public var name: String
     public var value: String
-    /// The parsers that the field needs besides those of the query: `json`, `logfmt`.
+    /// The parsers that the field needs besides those of the query: `json`, `logfmt`, or a `regexp` stage.
     public var parsers: [String] = []
     /// Of the lines that have it.
     public var share = 0.0

@@ -247,7 +247,7 @@ def alb():
          ranking("Networks of clients", "The clients' addresses without their last two parts: who floods you.",
                  "topk(20, sum by (network) (count_over_time(%s | label_format network=`{{ regexReplaceAll \"[.:]\\\\w*[.:]\\\\w*\\\\z\" "
                  ".client_ip \"\" }}` [$__range])))" % selector, "network", "requests"),
-         logs("Slowest requests", "Requests whose target took more than a second, newest first.", timed + " | target_s > 1")])
+         logs("Requests over 1 s", "Requests whose target took more than a second, newest first.", timed + " | target_s > 1")])
 
 
 def cloudfront():

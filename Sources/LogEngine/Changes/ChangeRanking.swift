@@ -17,6 +17,9 @@ struct ChangeRanking {
     private static let partMin = 0.97
     private static let levelNames: Set = ["detected_level", "level", "level_extracted", "severity", "lvl", "severity_text"]
 
+    /// Less than fatal.
+    private static let errorLevels: Set = ["error", "err"]
+
     let facts: LineFacts
     let tests: SignificanceTests
     let context: QueryContext
@@ -29,7 +32,11 @@ struct ChangeRanking {
         let parts = parts(of: found)
         let patterns = found.filter { $0.change.kind == .pattern }.sorted { rank($0) < rank($1) }
         let values = found.filter { $0.change.kind != .pattern }
-        let locations = values.filter { !parts.contains($0.fact) }
+        // A value says where; a number only that something is slow.
+        let independent = values.filter { !parts.contains($0.fact) }
+        let numbers = independent.filter { $0.change.kind == .number }
+        let named = independent.filter { $0.change.kind != .number }
+        let locations = named.prefix(Self.locationsFirst - 1) + numbers + named.dropFirst(Self.locationsFirst - 1)
         var changes = (locations.prefix(Self.locationsFirst) + patterns.prefix(max(2, limit / 2))).map(\.change)
         if let volume {
             var change = LineChange(kind: .volume, change: volume.change, name: "lines", value: "all")
@@ -47,12 +54,19 @@ struct ChangeRanking {
     /// By descending score.
     private func candidates(isAllSilent: Bool) throws(QueryError) -> [Candidate] {
         let passing = transientShares()
+        // If the baseline has rare errors, so will any other time.
+        let areErrorsFamiliar = !tests.tallies.tallies.contains {
+            facts.facts[Int($0)].kind == .pattern && $1.isError && (1...2).contains($1.base)
+        }
         var found: [(index: Int, finding: SignificanceTests.Finding)] = []
         for (index, (number, tally)) in tests.tallies.tallies.enumerated() {
             if index & 0xFF == 0 { try context.check() }
             let fact = facts.facts[Int(number)]
             let isErrorPattern = fact.kind == .pattern && tally.isError
             var finding = tests.increase(tally, isErrorPattern: isErrorPattern)
+            if isErrorPattern && areErrorsFamiliar {
+                finding = finding ?? tests.novelty(tally, linesMin: Self.errorLevels.contains(facts.name(fact.name).lowercased()) ? 2 : 1)
+            }
             if !isErrorPattern, let share = passing[family(fact)], tally.count / all.count <= 1.5 * share { finding = nil }
             if fact.kind == .pattern || fact.kind == .label { finding = finding ?? tests.burst(tally) }
             if !isAllSilent, fact.kind == .label || fact.kind == .metadata || fact.kind == .pattern && !tally.isError {
@@ -68,6 +82,9 @@ struct ChangeRanking {
                 kind: fact.kind, change: fact.kind == .number ? .shift : finding.change, name: facts.name(fact.name),
                 value: facts.value(of: number))
             change.parsers = (fact.needsJSON ? ["json"] : []) + (fact.needsLogfmt ? ["logfmt"] : [])
+            if change.parsers.isEmpty, fact.kind == .field || fact.kind == .number, let stage = TextFields.stage(forName: change.name) {
+                change.parsers = [stage]
+            }
             (change.share, change.baseShare) = (tally.count / max(1, all.count), tally.base / all.base)
             (change.count, change.expected) = (Int(tally.count.rounded()), Int(min(finding.expected, 1e18).rounded()))
             (change.quantiles, change.baseQuantiles) = facts.quantiles[number] ?? ([], [])
@@ -107,6 +124,12 @@ struct ChangeRanking {
                 guard seen.insert("\(candidate.tally.count) \(candidate.tally.base) \(change.value.lowercased())").inserted else {
                     return false
                 }
+            }
+            // The pattern of an error field that has the lines of its message.
+            if change.kind == .pattern, change.count > 0,
+                !seen.insert("\(candidate.tally.slices) \(change.count) \(candidate.tally.lastLine ?? 0)").inserted
+            {
+                return false
             }
             guard change.change == .silent || change.change == .decrease else { return true }
             let family = change.kind == .pattern ? "" : change.name

@@ -29,7 +29,7 @@ struct FactTallies {
 
     /// The compared time has so many bins, in which bursts are looked for.
     static let bins = 24
-    /// A fact with fewer rows cannot be significant.
+    /// A fact with fewer rows cannot be significant, unless it is the pattern of an error.
     private static let rowsMin = 4
 
     private(set) var tallies: [(fact: Int32, tally: Tally)] = []
@@ -48,8 +48,9 @@ struct FactTallies {
         let length = Double(window.end.saturatingSubtract(window.start))
         slicesInWindow = length / max(1, Double(baseTime.end.saturatingSubtract(baseTime.start))) * Double(LineFacts.slices)
         var places = [Int32](repeating: -1, count: facts.facts.count)
-        try context.reserve(facts.facts.count { $0.rows >= Self.rowsMin } * (MemoryLayout<Tally>.stride + 64))
-        for (number, fact) in facts.facts.enumerated() where fact.rows >= Self.rowsMin {
+        let errors = Set(facts.rows.lazy.filter(\.isError).compactMap { facts.facts(of: $0).first })
+        try context.reserve((errors.count + facts.facts.count { $0.rows >= Self.rowsMin }) * (MemoryLayout<Tally>.stride + 64))
+        for (number, fact) in facts.facts.enumerated() where fact.rows >= Self.rowsMin || errors.contains(Int32(number)) {
             places[number] = Int32(tallies.count)
             tallies.append((Int32(number), Tally()))
         }

@@ -34,6 +34,7 @@ struct LineFacts {
 
     private static let valueBytesMax = 200
     private static let fieldsOfLineMax = 100
+    private static let errorNames = ["error", "err", "error_message", "err_message", "exception", "reason"].map { Array($0.utf8) }
 
     private(set) var rows: [Row] = []
     private(set) var ofRows: [Int32] = []
@@ -44,6 +45,7 @@ struct LineFacts {
     /// By fact: the number of its name, whether it is a pattern, and its value.
     private var keys = TextNumbers()
     private var key: [UInt8] = []
+    private var mask = LineMask()
     /// By name, the last row that had it.
     private var lastRows: [Int] = []
 
@@ -69,7 +71,7 @@ struct LineFacts {
                         if category == .parsed && message != nil && LineMessage.isKey(name) { return }
                         add(category == .stream ? .label : category == .metadata ? .metadata : .field, name: name, value)
                     }
-                    addFields(of: line, except: message?.text, &table, &found)
+                    addFields(of: line, except: message?.text, level: levels[Int(row.level)], &table, &found)
                 }
                 let share = (Double(row.time) - Double(baseTime.start)) / (Double(baseTime.end) - Double(baseTime.start) + 1)
                 let slice = side == 0 ? Self.slices : Int(max(0, min(Double(Self.slices - 1), share * Double(Self.slices))))
@@ -89,10 +91,14 @@ struct LineFacts {
     func value(of fact: Int32) -> String { keys.texts.withBytes(Int(fact)) { String(decoding: $0.dropFirst(5), as: UTF8.self) } }
 
     private mutating func addFields(
-        of line: UnsafeRawBufferPointer, except message: Range<Int>?, _ table: inout LabelNameTable, _ found: inout ExtractedLabels
+        of line: UnsafeRawBufferPointer, except message: Range<Int>?, level: Int32, _ table: inout LabelNameTable,
+        _ found: inout ExtractedLabels
     ) {
         found.removeAll()
         let isJSON = line.first == UInt8(ascii: "{") && JSONParser().parse(line, names: &table, into: &found) == nil
+        if let text = message ?? (isJSON ? nil : line.indices) {
+            TextFields.forEach(in: UnsafeRawBufferPointer(rebasing: line[text])) { add(.field, name: $0, $1) }
+        }
         if !isJSON {
             found.removeAll()
             guard line.contains(UInt8(ascii: "=")) else { return }
@@ -101,10 +107,25 @@ struct LineFacts {
         for field in found.fields.prefix(Self.fieldsOfLineMax) where field.isDecoded || field.range != message {
             table.bytes(field.name).withUnsafeBytes { name in
                 if message != nil && LineMessage.isKey(name) { return }
+                if !field.isDecoded, field.range.count > 8, Self.errorNames.contains(where: name.elementsEqual),
+                    addPattern(of: UnsafeRawBufferPointer(rebasing: line[field.range]), level: level)
+                {
+                    return
+                }
                 guard let fact = found.withValue(field, of: line, { add(.field, name: name, $0) }) else { return }
                 if isJSON { facts[fact].needsJSON = true } else { facts[fact].needsLogfmt = true }
             }
         }
+    }
+
+    /// An error's text often has addresses and times in it, so that no two values are equal. Returns false if this one has none.
+    private mutating func addPattern(of value: UnsafeRawBufferPointer, level: Int32) -> Bool {
+        mask.read(value)
+        let parts = LineMask.joiningVariables(mask.bytes).split(separator: LineMask.variable)
+        guard mask.bytes.contains(LineMask.variable), parts.contains(where: { $0.count >= 8 }) else { return false }
+        let pattern = Array(([[]] + parts + [[]]).joined(separator: "<_>".utf8))
+        _ = pattern.withUnsafeBytes { add(.pattern, level, $0) }
+        return true
     }
 
     private mutating func name(_ text: UnsafeRawBufferPointer) -> Int32 {

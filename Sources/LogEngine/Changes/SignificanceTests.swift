@@ -92,6 +92,14 @@ struct SignificanceTests {
         return nil
     }
 
+    /// Whether an error is absent from a long baseline, all of whose errors were read.
+    func novelty(_ tally: Tally, linesMin: Double) -> Finding? {
+        guard comparesTimes, tally.base == 0, tally.count >= linesMin, all.base >= max(1000, 4 * all.count),
+            tallies.dispersion(of: tally)[1] == 1
+        else { return nil }
+        return Finding(change: .new, expected: 0, score: information(tally.count / all.count, 0))
+    }
+
     private func isBurst(_ tally: Tally) -> Bool {
         guard comparesTimes, slices.count > 2 else { return false }
         let usual = slices.map { tally.peaks[$0] }.sorted()[slices.count * 2 / 3]

@@ -84,13 +84,34 @@ struct LineMask {
                 let word = UnsafeRawBufferPointer(rebasing: line[at..<next])
                 let isCut = next == end && end < line.count
                 let isVariable = isCut || Self.isVariable(word, found, followsVariable: followsVariable)
-                if isVariable { appendVariable() } else { bytes.append(contentsOf: word) }
+                if isVariable && !isCut && Self.isUnspaced(word, found) {
+                    appendUnspaced(word, classes)
+                } else if isVariable {
+                    appendVariable()
+                } else {
+                    bytes.append(contentsOf: word)
+                }
                 if !isVariable && found & Class.notASCII == 0 && word[0] >= UInt8(ascii: "a") && at == textEnd + 1 { isInHeader = false }
                 (textEnd, followsVariable) = (isVariable || Self.levels.contains(word) ? -2 : next, isVariable)
                 (at, words) = (next, words + 1)
             }
         }
         if at < line.count { appendVariable() }
+    }
+
+    /// Chinese and Japanese have no spaces, so one word may be a whole sentence.
+    private static func isUnspaced(_ word: UnsafeRawBufferPointer, _ found: UInt8) -> Bool {
+        found & Class.notASCII != 0 && word.contains { (0xE3...0xE9).contains($0) } && String(validating: word, as: UTF8.self) != nil
+    }
+
+    /// Only its runs of ASCII can be variable.
+    private mutating func appendUnspaced(_ word: UnsafeRawBufferPointer, _ classes: UnsafeBufferPointer<UInt8>) {
+        var rest = word[...]
+        while let first = rest.first {
+            let run = rest.prefix { ($0 < 0x80) == (first < 0x80) }
+            if run.contains(where: { classes[Int($0)] & (Class.variable | Class.special) != 0 }) { appendVariable() } else { bytes += run }
+            rest = rest[run.endIndex...]
+        }
     }
 
     /// Returns the end of the word, and the classes of its bytes.

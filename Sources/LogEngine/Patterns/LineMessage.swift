@@ -17,7 +17,7 @@ struct LineMessage {
         guard let first = JSONScan.token(line, 0, line.count),
             let found = line[first] == UInt8(ascii: "{") ? Self.inJSON(line, first..<line.count, depth: 0) : Self.inLogfmt(line)
         else { return nil }
-        (text, member) = found
+        (text, member) = Self.inEscapedJSON(line, found.text) ?? found
     }
 
     static func isKey(_ name: UnsafeRawBufferPointer) -> Bool { rank(0..<name.count, in: name) != nil }
@@ -40,6 +40,26 @@ struct LineMessage {
             }
         }
         return best
+    }
+
+    private static let escapedKeys = ["msg", "message"].map { Array(#"\"\#($0)\":\""#.utf8) }
+
+    /// Docker's `log` field may hold the application's JSON as a string.
+    private static func inEscapedJSON(_ line: UnsafeRawBufferPointer, _ range: Range<Int>) -> Found? {
+        guard range.count > 8, line[range].starts(with: #"{\""#.utf8),
+            let key = escapedKeys.lazy.compactMap({ line[range].firstRange(of: $0) }).first
+        else { return nil }
+        var at = key.upperBound
+        while at + 1 < range.upperBound {
+            guard line[at] == UInt8(ascii: "\\") else {
+                at += 1
+                continue
+            }
+            if line[at + 1] == UInt8(ascii: "\"") { return at > key.upperBound ? (key.upperBound..<at, key.lowerBound..<at + 2) : nil }
+            // An escaped backslash escapes what follows it in the inner string.
+            at += line[at + 1] == UInt8(ascii: "\\") && at + 2 < range.upperBound && line[at + 2] == UInt8(ascii: "\\") ? 4 : 2
+        }
+        return nil
     }
 
     private static func inLogfmt(_ line: UnsafeRawBufferPointer) -> Found? {

@@ -24,12 +24,14 @@ extension LokiClient {
     /// Patterns of the lines that match, as the server orders them. Only Sigyn accepts more than a selector.
     public func patterns(
         _ selector: String, start: Timestamp, end: Timestamp, step: Int64? = nil
-    ) throws(LokiClientError) -> [DrilldownResponses.Pattern] {
+    ) throws(LokiClientError) -> (patterns: [DrilldownResponses.Pattern], sampledLines: Int64?) {
         var form = Self.form(selector, start, end)
         if let step { form.append("step", "\(step / 1_000_000)ms") }
         let isSelector = selector.last { !$0.isWhitespace } == "}"
         let body = try get(isSelector ? "/loki/api/v1/patterns" : "/sigyn/api/v1/patterns", form)
-        do { return try DrilldownReader.patterns(body) } catch { throw badAnswer(error) }
+        do { return (try DrilldownReader.patterns(body), try JSONValue(parsing: body)["sampledLines"]?.integer) } catch {
+            throw badAnswer(error)
+        }
     }
 
     /// What fields the newest lines of a query have.

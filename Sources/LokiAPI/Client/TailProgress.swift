@@ -24,11 +24,13 @@ public struct TailProgress: Sendable {
 
     /// Where to go on; nil: nothing was seen yet.
     ///
-    /// - Parameter now: a row from the future must not move it beyond what is being written.
-    public mutating func connectsAgain(now: Timestamp) -> Timestamp? {
+    /// - Parameters:
+    ///   - now: a row from the future must not move it beyond what is being written.
+    ///   - isUnlimited: the server sends all history, so everything that is remembered can be requested again.
+    public mutating func connectsAgain(now: Timestamp, isUnlimited: Bool = false) -> Timestamp? {
         again = seen
         guard let newest, let floor else { return nil }
-        return max(floor, min(newest, now).saturatingSubtract(Self.overlap))
+        return isUnlimited ? min(floor, now) : max(floor, min(newest, now).saturatingSubtract(Self.overlap))
     }
 
     /// The new rows of a message, ascending by time.

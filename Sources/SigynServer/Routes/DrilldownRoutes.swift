@@ -65,7 +65,9 @@ enum DrilldownRoutes {
         let patterns = found.series.map {
             DrilldownResponses.Pattern(text: $0.pattern, level: $0.level, times: $0.times, counts: $0.counts)
         }
-        return .json(DrilldownResponses.patterns(patterns, extent: acceptsStages ? (found.total, found.sampledLines) : nil))
+        return .json(
+            DrilldownResponses.patterns(
+                patterns, extent: acceptsStages || found.sampledLines != nil ? (found.total, found.sampledLines) : nil))
     }
 
     private static func compare(_ call: Call) async throws -> Reply {

@@ -110,8 +110,12 @@ async function run({isBack = false, isRefresh = false} = {}) {
     byId("result").classList.toggle("stale", !isRefresh);
     try {
         if (view.dashboard) return await dashboard(signal, record);
-        if (isPlain(editor.text)) {
-            const text = await (await later("translate"))?.translate(editor.text.trim() || "*", range(), signal);
+        // The query for a trace depends on where its ID occurs in the range, so it is made again each time.
+        if (editor.text.trim() !== view.query) view.trace = "";
+        if (view.trace || isPlain(editor.text)) {
+            const module = await later("translate");
+            view.trace ||= module?.traceOf(editor.text.trim()) ?? "";
+            const text = await (view.trace ? module?.traceQuery(view.trace, view.live ? null : range(), signal) : module?.translate(editor.text.trim() || "*", range(), signal));
             if (!text || signal.aborted) return;
             editor.text = text;
         }
@@ -138,7 +142,9 @@ function scheduleRefresh() {
     app.refresh = setTimeout(() => {
         const isReading = !view.dashboard && (byId("scroller").scrollTop > 0 || byId("patterns").scrollTop > 0 || editor.text.trim() !== view.query);
         const isBusy = document.querySelector("dialog, [popover], #scroller:not([hidden]) .row.open, #dashboard input:focus") || !getSelection().isCollapsed;
-        if (document.hidden || isReading || isBusy) scheduleRefresh(); else run({isBack: true, isRefresh: true});
+        if (!document.hidden && !isReading && !isBusy) return run({isBack: true, isRefresh: true});
+        byId("zone").textContent = `${zoneName(view.zone)} · ↻ paused`;
+        scheduleRefresh();
     }, Number(parseDuration(view.refresh) / 1_000_000n));
 }
 
@@ -221,7 +227,7 @@ async function lines(signal) {
 async function count(asked, summary) {
     const {signal} = app.counting = new AbortController();
     try {
-        pager.setTotal(await histogram.load({...asked, zone: view.zone}, view.split, summary, signal));
+        await histogram.load({...asked, zone: view.zone}, view.split, summary, signal, (total) => pager.setTotal(total));
     } catch (error) { if (!signal.aborted) histogram.fail(error); }
 }
 
@@ -231,7 +237,8 @@ async function nothing(asked, label, signal) {
     const [isUsed, module] = await Promise.all([hasLogs(), later("states")]);
     if (signal.aborted) return;
     if (!isUsed) return empty();
-    module?.nothingHere(asked, /^Last /.test(label) ? `in the ${label.toLowerCase()}` : `from ${rangeLabel(asked.from, asked.to, view.zone)}`, go);
+    module?.nothingHere(asked, /^Last /.test(label) ? `in the ${label.toLowerCase()}` : `from ${rangeLabel(asked.from, asked.to, view.zone)}`, go,
+        async (range) => (view.trace ? (await later("translate")).traceQuery(view.trace, range) : asked.query));
 }
 
 /// Until the first line arrives.

@@ -31,7 +31,8 @@ export function around(entry, row, view, stay) {
     });
     let count = 10;
     const load = async () => {
-        const query = `{${[...used].filter(([, isOn]) => isOn).map(([name]) => `${name}=${quote(entry.labels[name])}`).join(", ")}}`;
+        const matchers = [...used].filter(([, isOn]) => isOn).map(([name]) => `${name}=${quote(entry.labels[name])}`);
+        const isOneStream = [...used].every(([name, isOn]) => isOn || levelNames.includes(name));
         const labels = el("div", {class: "by", role: "group", "aria-label": "Context labels"}, "Context labels",
             [...used].map(([name, isOn]) => el("button", {type: "button", class: "small", "aria-pressed": isOn, onclick: () => {
                 used.set(name, !isOn);
@@ -41,8 +42,13 @@ export function around(entry, row, view, stay) {
         /** @param {boolean} forward */
         const side = async (forward) => {
             const time = BigInt(entry.time), direction = forward ? "newer" : "older";
-            /** @param {bigint} reach */
-            const within = (reach) => read({query, from: forward ? time : time - reach, to: time + (forward ? reach : 1n), forward, cursor: cursorOf(entry), limit: count + 1});
+            /** @type {(reach: bigint, absent?: string[]) => Promise<import("./search.js").Entry[]>} a selector also matches streams with more labels */
+            const within = async (reach, absent = []) => {
+                const query = `{${[...matchers, ...absent.map((name) => `${name}=""`)].join(", ")}}`;
+                const found = await read({query, from: forward ? time : time - reach, to: time + (forward ? reach : 1n), forward, cursor: cursorOf(entry), limit: count + 1});
+                const extra = new Set(found.flatMap(({labels}) => Object.keys(labels)).filter((name) => !Object.hasOwn(entry.labels, name) && !levelNames.includes(name)));
+                return isOneStream && extra.size ? within(reach, [...absent, ...extra]) : found;
+            };
             let span = "30 days";
             // The tenant's limits may not allow so long a range.
             const found = await within(720n * hour).catch(() => { span = "an hour"; return within(hour); });

@@ -1,13 +1,13 @@
 // Shows the log dashboards from the same JSON files that Grafana imports, with their variables.
-import {postJSON, send} from "./api.js";
+import {postJSON, Refusal, send} from "./api.js";
 import {byId, el, menuKeys, popUp} from "./dom.js";
-import {renderers, showLines} from "./panels.js";
+import {inSteps, renderers, showLines} from "./panels.js";
 import {escapeRegex, fieldName, quote, tokens, unquote} from "./query.js";
 import {moved, view} from "./state.js";
 
 /**
  * @typedef {import("./panels.js").Panel} Panel
- * @typedef {Omit<import("./panels.js").Context, "width">} Context
+ * @typedef {Omit<import("./panels.js").Context, "width" | "grid">} Context
  * @typedef {{type: string, name: string, label: string, description?: string, allValue?: string, current?: {value: string},
  *     options?: {text: string, value: string}[], query: {label: string, stream: string}}} Variable
  * @typedef {{title: string, templating: {list: Variable[]}, panels: Panel[]}} Dashboard
@@ -32,7 +32,10 @@ export function interpolate(expr, variables) {
     const values = new Map(variables.map((variable) => [variable.name, variable.type === "query"
         ? chosen(variable).map(escapeRegex).join("|") || (variable.allValue ?? ".+") : chosen(variable)[0] ?? variable.current?.value ?? ""]));
     const adhoc = variables.filter(({type}) => type === "adhoc").flatMap(chosen).join(" ");
-    const filters = [...adhoc.matchAll(/([\w.]+)\s*(=~|!~|!=|=)\s*(?:"([^"]*)"|([^\s,]*))/g)].map(([, name, op, quoted, bare]) => ` | ${fieldName([name])}${op}${quote(quoted ?? bare)}`);
+    const condition = /([\w.]+)\s*(?:([<>]=?)\s*(\d[\w.]*)|(=~|!~|!=|=)\s*(?:"([^"]*)"|([^\s,]*)))/g;
+    if (/[^\s,]/.test(adhoc.replace(condition, ""))) throw new Refusal(400, `Invalid filter "${adhoc}": expected conditions such as method=GET status>=500`);
+    const filters = [...adhoc.matchAll(condition)].map(([, name, comparison, number, op, quoted, bare]) =>
+        ` | ${fieldName([name])}${comparison ? ` ${comparison} ${number} | __error__=""` : op + quote(quoted ?? bare)}`);
     return tokens(expr).map(({kind, text}) => {
         if (text === "}") return text + filters.join("");
         const filled = kind === "string" && unquote(text).replace(/\$(\w+)/g, (/** @type {string} */ whole, /** @type {string} */ name) => values.get(name) ?? whole);
@@ -100,13 +103,16 @@ export async function showDashboard(context, progress) {
     const [controls, panels] = Array.from(box.children);
     controls.replaceChildren(...variables.map((variable) => control(variable, context)), el("button", {type: "button", class: "quiet", onclick: () => go(moved("wider"))}, "Zoom out"));
     if (focused && document.activeElement === document.body) document.getElementById(focused)?.focus();
+    box.classList.add("invalid");
+    interpolate("", variables);
+    box.classList.remove("invalid");
     const queue = [...file.panels.entries()];
     let done = 0;
     await Promise.all(Array.from({length: concurrency}, async () => {
         for (let next = queue.shift(); next && !signal.aborted; next = queue.shift()) {
             const [head, body] = /** @type {HTMLElement[]} */ (Array.from(panels.children[next[0]].children));
             const panel = {...next[1], targets: next[1].targets.map((target) => ({...target, expr: interpolate(target.expr, variables)}))};
-            const own = {...context, width: body.clientWidth};
+            const own = {...context, ...inSteps(context), width: body.clientWidth};
             head.onclick = () => showLines(own, panel.targets[0]);
             const content = await renderers[panel.type](panel, own).catch((error) => {
                 if (error.status === 401) throw error;

@@ -1,26 +1,14 @@
-// Queries that one click derives from the current one: a trace, percentiles, the largest values.
-import {postJSON} from "./api.js";
+// Queries that one click derives from the current one: percentiles, and the largest values.
 import {aggregate, countLines} from "./counts.js";
-import {everything, withParsers} from "./query.js";
-import {traceQuery} from "./translate.js";
+import {sortedMax} from "./pager.js";
+import {withParsers} from "./query.js";
 
 /**
  * @typedef {import("./search.js").Question} Question
  * @typedef {import("./counts.js").Field & {unit: "number" | "duration"}} NumericField
  */
 
-const traceReach = 900_000_000_000n, largestCount = 100;
-
-/**
- * @param {import("./search.js").Entry} entry
- * @param {string} name
- * @param {string} id
- */
-export async function trace(entry, name, id) {
-    const range = {from: BigInt(entry.time) - traceReach, to: BigInt(entry.time) + traceReach};
-    const labels = (await postJSON("labels", {start: range.from, end: range.to})).data ?? [];
-    return {query: await traceQuery(id, range, everything(labels), [name]), ...range};
-}
+const largestCount = 100;
 
 /** @type {(query: string, field: NumericField) => string} */
 const parsed = (query, {sources}) => {
@@ -34,7 +22,7 @@ const quantileOf = (query, field, quantile, range) =>
 
 /** @type {(query: string, field: NumericField) => string} */
 export const percentiles = (query, field) =>
-    [50, 99].map((percent) => `label_replace(${quantileOf(query, field, percent / 100, "$__auto")}, "${field.name}", "p${percent}", "", "")`).join("\nor ");
+    [50, 99].map((percent) => `label_replace(${quantileOf(query, field, percent / 100, "$__auto")}, "${field.name}", "p${percent}${field.unit === "duration" ? " in seconds" : ""}", "", "")`).join("\nor ");
 
 /**
  * The query for about the hundred lines with the largest values.
@@ -44,10 +32,11 @@ export const percentiles = (query, field) =>
 export async function largest(question, field) {
     const lines = `${parsed(question.query, field)}${/#/.test(question.query) ? "\n" : " "}| ${field.name}`;
     const count = await countLines({...question, query: `${lines}!=""`});
-    /** @param {number} quantile */
-    const valueAt = async (quantile) => (await aggregate(question, (range) => quantileOf(question.query, field, quantile, range)))[0]?.value ?? 0;
-    const [threshold, maximum] = await Promise.all([valueAt(Number(Math.max(0, 1 - largestCount / (count || 1)).toFixed(12))), valueAt(1)]);
-    // Many lines may equal the threshold.
-    const op = count > largestCount && maximum > threshold ? ">" : ">=";
-    return `${lines} ${op} ${Math.floor(threshold * 1e6 + 1e-3) / 1e6}${field.unit === "duration" ? "s" : ""} | __error__=""`;
+    const quantile = Number(Math.max(0, 1 - largestCount / (count || 1)).toFixed(12));
+    const threshold = (await aggregate(question, (range) => quantileOf(question.query, field, quantile, range)))[0]?.value ?? 0;
+    /** @param {string} op */
+    const beyond = (op) => `${lines} ${op} ${Math.floor(threshold * 1e6 + 1e-3) / 1e6}${field.unit === "duration" ? "s" : ""} | __error__=""`;
+    // More lines may equal the threshold than can be sorted.
+    const isCrowded = await countLines({...question, query: beyond(">=")}) > sortedMax && await countLines({...question, query: beyond(">")}) > 0;
+    return beyond(isCrowded ? ">" : ">=");
 }

@@ -4,7 +4,7 @@ import {byId, el, notice} from "./dom.js";
 import {readLine} from "./json.js";
 import {fieldsOf} from "./line.js";
 import {isLevelKey, numericLevel} from "./message.js";
-import {parse, withField} from "./query.js";
+import {withField} from "./query.js";
 import {kept, view} from "./state.js";
 import {appendText, short} from "./text.js";
 
@@ -22,7 +22,7 @@ export function magnitude(text) {
 
 /// Fields of some lines with their values: `[{name, sources, values: Map of value to count, lines}]`, the most telling first.
 export function summarise(entries) {
-    const fields = new Map(), parsers = new Set(), services = new Set();
+    const fields = new Map(), parsers = new Set();
     const add = (name, value, source) => {
         if (name.startsWith("__error")) return;
         let field = fields.get(name);
@@ -36,7 +36,6 @@ export function summarise(entries) {
     let repeatedLevels = 0;
     some.forEach((entry, index) => {
         const own = {...entry.labels, ...entry.metadata};
-        services.add(own.service_name);
         for (const [name, value] of Object.entries(entry.labels)) add(name, value, "label");
         for (const [name, value] of Object.entries(entry.metadata)) add(name, value, "metadata");
         const parser = index % every ? null : readLine(entry.text)?.parser;
@@ -51,9 +50,10 @@ export function summarise(entries) {
     });
     if (fields.get("level")?.lines === repeatedLevels) fields.delete("level");
     if ([...fields.get("detected_level")?.values.keys() ?? []].join() === "unknown") fields.delete("detected_level");
-    // Other services of the range may write the same field in the other format.
-    const isMixed = parsers.size > 1 || services.size > 1 || !parse(view.query).matchers.some(({op}) => op === "=");
-    for (const field of fields.values()) if (isMixed && field.sources.some((source) => parsers.has(source))) field.sources = ["json", "logfmt"];
+    // Lines that are not loaded may have the same field in the other format.
+    for (const field of fields.values()) {
+        if (field.sources.some((source) => parsers.has(source))) field.sources.push("json", "logfmt");
+    }
     // What differs on every line, or never, tells little.
     const rank = ({name, values, lines}) => (first.includes(name) ? first.indexOf(name) : values.size === 1 ? 300 : values.size > lines * 0.8 && lines > 10 ? 200 : 100);
     return [...fields.values()].sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name));

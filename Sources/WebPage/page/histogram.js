@@ -2,8 +2,9 @@
 import {series} from "./api.js";
 import {aggregate} from "./counts.js";
 import {byId, el, svg} from "./dom.js";
+import {levelParser, undetectedLevels} from "./message.js";
 import {counting, withStage} from "./query.js";
-import {chooseSplit} from "./split.js";
+import {byLevel, chooseSplit} from "./split.js";
 import {appendText, number, plural, short} from "./text.js";
 import {clock, duration, lasting, offset, second, spoken} from "./time.js";
 
@@ -61,49 +62,63 @@ export class Histogram {
         this.plot.addEventListener("keydown", (event) => this.#key(event));
     }
 
-    /// - Parameters: `name` of the field to split by, or ""; `fields` of the loaded lines.
-    /// - Returns: how many lines the range has.
-    async load(question, name, fields, signal) {
+    /// - Parameters: `name` of the field to split by, or ""; `fields` of the loaded lines; `onTotal` gets the lines of the range.
+    async load(question, name, fields, signal, onTotal) {
         const asked = request(question), {first, size, count, step} = asked, previous = this.asked;
         this.asked = asked;
         this.zone = question.zone;
         if (previous?.step === step && previous.count - count <= 1 && first - previous.first >= 0n && first - previous.first <= 10n * size) this.plot.classList.add("loading"); else this.#draw([], true);
         const split = await chooseSplit(question, name, fields, signal);
-        const counts = (range, offset) => (split.filters ?? [""]).map((filter, index) =>
-            `sum ${index ? "" : `by (${split.by}) `}(${counting(split.query + (filter && `\n| ${filter}`), range, offset)})`).join(" or ");
+        const counted = (lines, by) => (range, offset) => (split.filters ?? [""]).map((filter, index) =>
+            `sum ${index ? "" : `by (${by}) `}(${counting(lines + (filter && `\n| ${filter}`), range, offset)})`).join(" or ");
+        const samples = await this.#count(question, counted(split.query, split.by), signal);
+        if (!name && byId("split").firstChild) byId("split").firstChild.textContent = split.name;
+        this.#show(split, samples);
+        onTotal(this.levels.reduce((sum, {total}) => sum + total, 0));
+        if (split.name !== "level") return;
+        // The server counts detected levels from its index. Numeric ones need the lines, so they follow.
+        const moved = await this.#count(question, counted(`${withStage(split.query, undetectedLevels)}\n${levelParser}`, "detected_level, level_in_line"), signal);
+        const removed = moved.map(({labels, index, value}) => ({labels: {detected_level: labels.detected_level}, index, value: -value}));
+        if (moved.length) this.#show(byLevel(split.query, true), [...samples, ...moved, ...removed]);
+    }
+
+    /// - Returns: `[{labels, index, value}]`, by series and bar.
+    async #count(question, expression, signal) {
+        const {first, size, count, step, offset, form, indexOf} = this.asked;
         // A bar that reaches beyond the range is counted on its own.
         const edges = [...new Set([0, count - 1])].map((index) => ({index, from: first + BigInt(index) * size, to: first + BigInt(index + 1) * size}))
             .filter(({from, to}) => from < question.from || to > question.to)
             .map(({index, from, to}) => ({index, from: from < question.from ? question.from : from, to: to > question.to ? question.to : to}));
         const [{series: found}, ...ofEdges] = await Promise.all([
-            series("query_range", {query: counts(duration(step), asked.offset), ...asked.form}, signal), ...edges.map((edge) => aggregate(edge, counts, signal)),
+            series("query_range", {query: expression(duration(step), offset), ...form}, signal), ...edges.map((edge) => aggregate(edge, expression, signal)),
         ]);
-        const parts = new Map();
-        const add = (labels, index, value) => {
-            const group = split.group(labels), part = parts.get(group.rank) ?? {...group, conditions: new Set(), counts: new Float64Array(count), total: 0};
+        const inner = found.flatMap(({labels, points}) => points.map(([at, value]) => ({labels, index: indexOf(at), value})));
+        return [...inner.filter((sample) => !edges.some(({index}) => index === sample.index)), ...edges.flatMap(({index}, at) => ofEdges[at].map((sample) => ({...sample, index})))];
+    }
+
+    #show(split, samples) {
+        const parts = new Map(), groups = new Map();
+        for (const {labels, index, value} of samples) {
+            const group = groups.get(labels) ?? split.group(labels);
+            const part = parts.get(group.rank) ?? {...group, conditions: new Set(), counts: new Float64Array(this.asked.count), total: 0};
+            groups.set(labels, group);
             parts.set(group.rank, part);
             part.conditions.add(group.condition);
             part.counts[index] += value;
             part.total += value;
-        };
-        for (const {labels, points} of found) {
-            for (const [at, value] of points) if (!edges.some(({index}) => index === asked.indexOf(at))) add(labels, asked.indexOf(at), value);
         }
-        edges.forEach(({index}, at) => { for (const {labels, value} of ofEdges[at]) add(labels, index, value); });
         this.split = split;
-        if (!name && byId("split").firstChild) byId("split").firstChild.textContent = split.name;
-        this.#draw([...parts.values()].sort((a, b) => a.rank - b.rank), false);
-        return this.levels.reduce((sum, {total}) => sum + total, 0);
+        this.#draw([...parts.values()].filter(({total}) => total > 0).sort((a, b) => a.rank - b.rank), false);
     }
 
     fail(error) {
-        this.#draw([], false);
-        byId("legend").replaceChildren(el("span", {class: "wrong"}, error.message.split("\n")[0]));
+        if (this.plot.classList.contains("loading")) this.#draw([], false);
+        byId("legend").append(el("span", {class: "wrong"}, error.message.split("\n")[0]));
     }
 
     #filter(conditions) {
         const all = [...conditions].map((text) => (conditions.size > 1 && text.includes(" and ") ? `(${text})` : text));
-        this.act.query(withStage(this.split.query, `| ${all.join(" or ")}`));
+        this.act.query(withStage(this.split.stage ? withStage(this.split.query, this.split.stage) : this.split.query, `| ${all.join(" or ")}`));
     }
 
     #draw(levels, isLoading) {
@@ -116,7 +131,7 @@ export class Histogram {
         for (const {color, counts} of levels) {
             let path = "";
             counts.forEach((value, index) => {
-                if (!value) return;
+                if (value <= 0) return;
                 // A single error among thousands of lines must still be seen.
                 const height = Math.max((value / top) * 100, 1.6), y = reached[index] -= height;
                 path += `M${index + 0.08} ${y.toFixed(2)}h.84v${height.toFixed(2)}h-.84z`;

@@ -69,13 +69,15 @@ export function readLogfmt(text) {
     return pairs.length > 1 && length > text.length / 2 ? {kind: "object", pairs} : null;
 }
 
-/// What a line says in pairs, and the parser of the server that finds the same.
+/// What a line says in pairs, and the parser that finds the same: "json", "logfmt", or "access" for the common log format.
 export function readLine(text) {
     if (text.length > 1 << 20) return null;
     if (/^\s*\{/.test(text)) {
         const tree = readJSON(text);
         if (tree) return {tree, parser: "json"};
     }
+    const request = /"([A-Z]+) ([^ "]+) HTTP\/[0-9.]+" ([0-9]{3}) ([0-9-]+)/.exec(text.slice(0, 4000));
+    if (request) return {tree: {kind: "object", pairs: ["method", "path", "status", "bytes"].map((name, index) => [name, {kind: "string", text: request[index + 1]}])}, parser: "access"};
     const tree = readLogfmt(text);
     return tree && {tree, parser: "logfmt"};
 }

@@ -10,7 +10,7 @@ import {clock, lasting, nowNanoseconds, written, zoneName} from "./time.js";
 const longValue = 160;
 /// An open line shows so much without being asked.
 const openMax = 100_000;
-const traceKey = /(^|[_.])(trace|request|req|correlation)[_.-]?id$/i;
+const traceKey = /(^|[_./])((trace|request|req|correlation)[_.-]?id|trace(parent)?|@tr)$/i;
 
 /// What a column shows of a line: a label, metadata, or a field that stands in the line itself; "" for none.
 export function valueOf(entry, name) {
@@ -94,7 +94,7 @@ export function fillDetails(entry, row, view, act) {
         [name, value.kind !== "array" ? value.text : value.items.every(({kind}) => kind === "string") ? value.items.map(({text}) => text).join("\n") : "", value.kind]), ...Object.entries(entry.metadata)];
     const blocks = texts.filter(([, text, kind]) => text.length > longValue || (kind !== "array" && text.trimEnd().includes("\n"))).map(([name, text]) => block(name, text));
     const ids = texts.filter(([name, text]) => traceKey.test(name) && /^\S{6,200}$/.test(text));
-    const id = ids.find(([name]) => /trace/i.test(name)) ?? ids[0] ?? /trace[_-]?id["=: ]+([\w-]{8,})/i.exec(entry.text.slice(0, lineMax))?.with(0, "trace_id");
+    const id = ids.find(([name]) => /tr(ace|$)/i.test(name)) ?? ids[0] ?? /(?:trace[_-]?id["=: ]+|,(?=[0-9a-f]{16,32},[0-9a-f]{16}[,\]]))([\w-]{8,})/i.exec(entry.text.slice(0, lineMax))?.with(0, "trace_id");
     const time = BigInt(entry.time);
     const age = nowNanoseconds() - time;
     const nanoseconds = entry.time.slice(-9);
@@ -102,7 +102,7 @@ export function fillDetails(entry, row, view, act) {
         el("button", {type: "button", onclick: () => copy(entry.text, "Line copied")}, "Copy"),
         el("button", {type: "button", onclick: () => act.link(entry)}, "Copy link"),
         el("button", {type: "button", onclick: () => act.around(entry, row)}, "Show context"),
-        id && el("button", {type: "button", title: `All lines with this ${id[0]}, in all services`, onclick: () => act.trace(entry, fieldName([id[0]]), id[1])}, "Follow trace"),
+        id && el("button", {type: "button", title: `All lines with this ${id[0]}, in all services`, onclick: () => act.trace(entry, fieldName([id[0]]), /(?:^00-|\/)([0-9a-f]{32})\b/.exec(id[1])?.[1] ?? id[1])}, "Follow trace"),
         !isRaw && el("button", {type: "button", "aria-pressed": false, onclick: ({target}) => { target.setAttribute("aria-pressed", isRaw = !isRaw); fill(); }}, "Raw"),
         el("span", {class: "when"}, `${written(time - (time % 60_000_000_000n), view.zone)}:${clock(time, "UTC", {digits: 0}).slice(-2)}.${nanoseconds} ${zoneName(view.zone)}`,
             age > 0n ? `, ${lasting(age)} ago` : ""));

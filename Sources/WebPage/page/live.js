@@ -2,8 +2,9 @@
 import {headers, send} from "./api.js";
 import {byId, el, say} from "./dom.js";
 import {cursorOf} from "./search.js";
+import {view} from "./state.js";
 import {number, plural} from "./text.js";
-import {nowNanoseconds, second} from "./time.js";
+import {nowNanoseconds, second, spoken} from "./time.js";
 
 /**
  * @typedef {import("./search.js").Entry} Entry
@@ -14,9 +15,7 @@ import {nowNanoseconds, second} from "./time.js";
  *     `first` shows the first lines, and `list` takes those that follow
  */
 
-const linesMax = 20_000, historyLines = 200, rememberedMax = 100_000;
-/** After a lost connection the tail resumes so long before its newest line, for lines that arrived late. */
-const overlap = 300n * second;
+const linesMax = 20_000, rememberedMax = 100_000;
 const proxyHint = "Live tail cannot connect, although the server responds. A proxy must forward WebSockets, with the Upgrade, Connection and Host headers.";
 
 /**
@@ -47,6 +46,8 @@ export class Live {
     #removed = 0;
     #dropped = 0;
     #problem = "";
+    #gap = "";
+    #historyLines = 200;
     #isPausedByUser = false;
     #isScrolling = false;
 
@@ -73,9 +74,11 @@ export class Live {
     }
 
     #connect() {
-        const now = nowNanoseconds(), resumed = (this.#newest < now ? this.#newest : now) - overlap;
+        // After a lost connection all that is remembered is requested again, for the lines that arrived late.
+        const now = nowNanoseconds(), start = this.#floor < now ? this.#floor : now;
+        if (this.#hasHistory) this.#gap = ` · reconnected: late lines from before ${spoken(start, view.zone, {day: false, seconds: true})} may be missing`;
         const parameters = new URLSearchParams({
-            query: this.options.query, limit: `${historyLines}`, delay_for: "1", history: this.#hasHistory ? "all" : "recent", start: `${resumed > this.#floor ? resumed : this.#floor}`,
+            query: this.options.query, limit: `${this.#historyLines}`, delay_for: "1", history: this.#hasHistory ? "all" : "recent", start: `${start}`,
         });
         const more = {"X-Sigyn-Parameters": `${parameters}`, "X-Loki-Response-Encoding-Flags": "categorize-labels"};
         const address = new URL("loki/api/v1/tail", location.href);
@@ -89,6 +92,11 @@ export class Live {
             // A rejected WebSocket gives no reason, but the same request without an upgrade does. "Bad Request" means that nothing else is wrong.
             const error = wasOpen || socket !== this.#socket ? null : await send("loki/api/v1/tail", {more}).then(() => null, (error) => error);
             if (socket !== this.#socket) return;
+            const limit = /max_entries_limit_per_query \(\d+ > (\d+)\)/.exec(error?.message ?? "");
+            if (limit) {
+                this.#historyLines = Number(limit[1]);
+                return this.#connect();
+            }
             const isHealthy = error?.message === "Bad Request";
             this.#rejections = isHealthy ? this.#rejections + 1 : 0;
             if (this.#rejections === 3 || (!isHealthy && error?.status && error.status < 500 && error.status !== 429)) {
@@ -117,7 +125,7 @@ export class Live {
             }
         }
         if (this.#hasHistory) this.#arrivals.push([Date.now(), this.#waiting.length - before]);
-        if (endsHistory && !this.#hasHistory && this.#seen.size >= historyLines) this.#floor = this.#oldest;
+        if (endsHistory && !this.#hasHistory && this.#seen.size >= this.#historyLines) this.#floor = this.#oldest;
         this.#hasHistory ||= Boolean(endsHistory);
         if (this.#seen.size > rememberedMax) this.#forget();
         if (this.#waiting.length > linesMax) this.#removed += this.#waiting.splice(0, this.#waiting.length - linesMax).length;
@@ -167,7 +175,7 @@ export class Live {
         byId("found").replaceChildren(el("b", {}, this.#problem ? "Connection lost" : this.isPaused ? "Paused" : "Live"),
             this.#dropped ? el("span", {class: "wrong"}, ` · ${number(this.#dropped)} dropped (rate too high)`) : "",
             this.#problem ? ` · ${this.#problem}` : ` · ${rate < 10 ? rate.toFixed(1) : number(Math.round(rate))} lines/s`,
-            this.#removed ? ` · ${number(this.#removed)} older lines no longer shown` : "");
+            this.#removed ? ` · ${number(this.#removed)} older lines no longer shown` : "", this.#problem ? "" : this.#gap);
     }
 
     stop() {

@@ -1,6 +1,6 @@
 // What a row shows of a structured line: its level, its message, and the other fields after it.
 import {readLine} from "./json.js";
-import {levelClass} from "./text.js";
+import {levelClass, levelNames} from "./text.js";
 
 /**
  * @typedef {import("./search.js").Entry} Entry
@@ -21,6 +21,24 @@ const pinoLevels = ["trace", "debug", "info", "warn", "error", "fatal"];
  */
 export const numericLevel = (text) => (/^[0-7]$/.test(text) ? syslogLevels[Number(text)] : /^[1-6]\d$/.test(text) ? pinoLevels[Number(text[0]) - 1] : undefined);
 
+/** The lines whose level the server does not detect: a number, or one in Docker's escaped JSON. */
+export const undetectedLevels = '|~ `"(level|PRIORITY|severity)": ?"?[0-9]|\\\\"level\\\\":`';
+/** Extracts their level as `level_in_line`. */
+export const levelParser = '| regexp `(?:"(?:level|PRIORITY|severity)": ?"?|\\\\"level\\\\": ?(?:\\\\")?)(?P<level_in_line>\\w{1,11})`';
+const levelValues = [..."01234567", ...pinoLevels.flatMap((_, index) => `${index + 1}[0-9]`)];
+
+/**
+ * The label filter, after `levelParser`, for the lines of some level classes.
+ * @param {string[]} classes
+ */
+export function levelCondition(classes) {
+    const names = levelNames.filter((name) => classes.includes(levelClass(name))).join("|");
+    const numbers = levelValues.filter((value) => classes.includes(levelClass(numericLevel(value.replace("[0-9]", "0")))));
+    const undetected = `level_in_line!~"(?i)${["[0-7]|[1-6][0-9]", ...levelNames].join("|")}"`;
+    if (!names) return `${undetected} and detected_level!~"(?i)${levelNames.join("|")}"`;
+    return `level_in_line=~"(?i)${[...numbers, names].join("|")}" or (detected_level=~"(?i)${names}" and level_in_line!~"[0-9]+")`;
+}
+
 /** @param {string} name */
 export const isLevelKey = (name) => levelKey.test(name);
 
@@ -32,7 +50,10 @@ export const isLevelKey = (name) => levelKey.test(name);
 export function leaves(text) {
     /** @type {(pairs: [string, Value][], prefix: string) => [string, Value][]} */
     const flatten = (pairs, prefix) => pairs.flatMap(([name, value]) => (value.kind === "object" ? flatten(value.pairs, `${prefix}${name}.`) : [[prefix + name, value]]));
-    return flatten(readLine(text)?.tree.pairs ?? [], "");
+    const fields = flatten(readLine(text)?.tree.pairs ?? [], "");
+    // Docker wraps the application's line.
+    const inner = readLine(fields.find(([name]) => name === "log")?.[1].text ?? "");
+    return inner?.parser === "json" ? flatten(inner.tree.pairs, "") : fields;
 }
 
 /**
@@ -43,7 +64,7 @@ export function leaves(text) {
 export function levelOf({labels, metadata, parsed, text}, fields = leaves(text)) {
     const own = fields.find(([name]) => isLevelKey(name))?.[1].text ?? "";
     const names = [numericLevel(own), metadata.detected_level, labels.detected_level, numericLevel(labels.level ?? ""), labels.level, parsed.level, own];
-    return names.find((name) => levelClass(name) !== "unknown") ?? /^[1-5]\d\d$/.exec(metadata.status ?? "")?.[0] ?? "unknown";
+    return names.find((name) => levelClass(name) !== "unknown") ?? /^[1-5]\d\d$/.exec(metadata.status ?? fields.find(([name]) => name === "status")?.[1].text ?? "")?.[0] ?? "unknown";
 }
 
 /**
@@ -56,7 +77,9 @@ export function messageOf(fields) {
     const found = messageKeys.map((key) => find((name) => name === key)).find(Boolean) ?? find((name) => /^[^.]+\.(msg|message)$/.test(name));
     if (!found) return null;
     const rest = fields.filter((field) => field !== found && !isLevelKey(field[0]) && !timeKey.test(field[0]));
-    return {key: found[0], message: found[1].text.trimEnd(), rest: rest.map(([name, value]) => [name, brief(value)])};
+    // Serilog logs the template.
+    const message = found[0] !== "@mt" ? found[1].text : found[1].text.replace(/\{[@$]?(\w+)[^{}]*\}/g, (hole, key) => rest.find(([name]) => name === key)?.[1].text ?? hole);
+    return {key: found[0], message: message.trimEnd(), rest: rest.map(([name, value]) => [name, brief(value)])};
 }
 
 /**

@@ -8,7 +8,8 @@ import {bytes, number, plural} from "./text.js";
 
 /** @typedef {import("./search.js").Entry} Entry */
 
-const textMax = 64 << 20, sortedMax = 5000;
+const textMax = 64 << 20;
+export const sortedMax = 5000;
 
 export class Pager {
     /** @type {number | null} the lines that match; null until they are counted */

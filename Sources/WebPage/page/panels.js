@@ -3,7 +3,7 @@ import {aggregate} from "./counts.js";
 import {el} from "./dom.js";
 import {stepFor} from "./histogram.js";
 import {makeRow} from "./line.js";
-import {gridOf, loadSeries, plot} from "./plot.js";
+import {gridOf, instantOf, loadSeries, plot} from "./plot.js";
 import {linesOf, withIntervals} from "./query.js";
 import {cursorOf, read} from "./search.js";
 import {appendText, bytes, number, percent, short} from "./text.js";
@@ -15,7 +15,7 @@ import {parseDuration} from "./timeinput.js";
  * @typedef {{matcher: {options: string}, properties: {value: {fixedColor?: string}}[]}} Override
  * @typedef {{type: string, title: string, description: string, gridPos: {w: number, h: number}, targets: Target[],
  *     fieldConfig: {defaults: Defaults, overrides: Override[]}, transformations?: {options: {renameByName?: Record<string, string>}}[]}} Panel
- * @typedef {{from: bigint, to: bigint, zone: string, signal: AbortSignal, width: number, go: (changes: object) => void,
+ * @typedef {{from: bigint, to: bigint, zone: string, signal: AbortSignal, width: number, grid: import("./plot.js").Grid, go: (changes: object) => void,
  *     show: (query: string, changes?: object) => void}} Context
  * @typedef {(panel: Panel, context: Context) => Promise<(Node | string)[]>} Renderer
  */
@@ -28,6 +28,15 @@ const units = {
 };
 /** @type {Record<string, string>} Grafana's colors as classes */
 const colors = {red: "error", orange: "warn", purple: "critical", green: "c5", blue: "c6", text: "c9"};
+
+/** @type {(range: {from: bigint, to: bigint}) => import("./plot.js").Grid} */
+const gridFor = ({from, to}) => gridOf(from, to, Math.max(1, stepFor(from, to, 60)));
+
+/** @type {(range: {from: bigint, to: bigint}) => {from: bigint, to: bigint, grid: import("./plot.js").Grid}} all panels cover whole steps, so that their totals agree */
+export function inSteps(range) {
+    const grid = gridFor(range);
+    return {from: instantOf(grid.start), to: instantOf(grid.end), grid};
+}
 
 /** @param {Panel} panel */
 const formatOf = (panel) => units[panel.fieldConfig.defaults.unit ?? ""] ?? short;
@@ -43,7 +52,7 @@ function safe(text) {
 /** @type {(context: Context, target: Target, labels?: Record<string, string>, range?: {from: bigint, to: bigint}) => void} */
 export function showLines(context, {expr}, labels = {}, range = undefined) {
     const lines = linesOf(expr, labels), back = parseDuration(lines?.offset ?? "") ?? 0n, {from, to} = range ?? context;
-    context.show(lines?.query ?? expr, range || back ? {from: from - back, to: to - back} : {});
+    context.show(lines?.query ?? expr, {from: from - back, to: to - back});
 }
 
 /** @type {(panel: Panel, context: Context) => ReturnType<typeof aggregate>} */
@@ -74,9 +83,10 @@ async function table(panel, context) {
 
 /** @type {Renderer} */
 async function timeseries(panel, context) {
-    const {from, to, zone, signal, width} = context, isStacked = panel.fieldConfig.defaults.custom?.drawStyle === "bars";
-    const grid = gridOf(from, to, Math.max(1, stepFor(from, to, 60)));
-    const responses = await Promise.all(panel.targets.map(({expr}) => loadSeries(withIntervals(expr, grid.step, grid.end - grid.start), grid, signal)));
+    const {grid, zone, signal, width} = context, isStacked = panel.fieldConfig.defaults.custom?.drawStyle === "bars";
+    // A step includes its start, as the range of lines does.
+    const exact = (/** @type {string} */ expr) => withIntervals(expr.replace(/\[\$__auto\](?! offset)/g, "$& offset 1ns"), grid.step, grid.end - grid.start);
+    const responses = await Promise.all(panel.targets.map(({expr}) => loadSeries(exact(expr), grid, signal)));
     const all = responses.flatMap(({series}, index) => series.map(({labels, points}) => {
         const target = panel.targets[index], name = target.legendFormat?.replace(/\{\{(\w+)\}\}/g, (_, label) => labels[label] ?? "(none)") ?? "all";
         const values = [...points.values()];
@@ -93,8 +103,8 @@ async function timeseries(panel, context) {
             grid, zone, width, height: 180, isStacked, format: formatOf(panel), zoom: (from, to) => context.go({from, to}),
             pick: (series, from, to) => showLines(context, /** @type {typeof all[0]} */ (series).target, series.labels, {from, to}),
         }),
-        el("div", {class: "legend"}, drawn.map(({name, color, labels, target, total}) =>
-            el("button", {type: "button", class: `key ${color}`, title: `${isStacked ? "Total" : "Maximum"}; click to show the lines`, onclick: () => showLines(context, target, labels)},
+        el("div", {class: "legend"}, el("span", {}, isStacked ? "total" : "max"), drawn.map(({name, color, labels, target, total}) =>
+            el("button", {type: "button", class: `key ${color}`, title: "Show the lines", onclick: () => showLines(context, target, labels)},
                 el("i", {}), safe(name), el("b", {}, formatOf(panel)(total)))), all.length > seriesMax && el("span", {}, `${all.length - seriesMax} smaller series not shown`)),
     ];
 }
@@ -104,12 +114,13 @@ async function logs({targets: [target]}, context) {
     const {from, to, zone, signal} = context, query = linesOf(target.expr)?.query ?? target.expr;
     const entries = await read({query, from, to, limit: linesMax + 1}, signal);
     if (!entries.length) return noData();
+    const columns = new Set(entries.map(({labels}) => labels.service_name)).size > 1 ? ["service_name"] : [];
     const rows = entries.slice(0, linesMax).map((entry) => {
-        const row = makeRow(entry, {zone, hasDates: false, columns: []});
+        const row = makeRow(entry, {zone, hasDates: false, columns});
         row.onclick = () => { if (getSelection()?.isCollapsed) context.show(query, {from, to, at: cursorOf(entry)}); };
         return row;
     });
-    return [el("div", {role: "grid", "aria-label": "Lines", tabindex: "0"}, rows), entries.length > linesMax ? el("p", {}, `The newest ${linesMax} lines; click the title for all.`) : ""];
+    return [el("div", {role: "grid", class: columns.length > 0 && "services", "aria-label": "Lines", tabindex: "0"}, rows), entries.length > linesMax ? el("p", {}, `The newest ${linesMax} lines; click the title for all.`) : ""];
 }
 
 /** @type {Record<string, Renderer>} */

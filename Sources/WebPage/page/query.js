@@ -152,11 +152,13 @@ export function withStage(text, stage) {
 const sinceLineChange = (stages) => stages.slice(stages.findLastIndex(({op}) => ["line_format", "unpack", "keep"].includes(op)) + 1);
 
 /// With those of the sources that are parsers, unless the query has them. `json ip="req.ip"` extracts only one field, so it does not count.
-export const withParsers = (text, sources) => ["json", "logfmt"].filter((name) => sources.includes(name)).reduce((query, name) => withStage(query, `| ${name}`), text);
+export const withParsers = (text, sources) => [...Object.keys(parserStages).filter((name) => sources.includes(name)), ...sources.filter((name) => name.startsWith("regexp "))]
+    .reduce((query, name) => withStage(query, `| ${parserStages[name] ?? name}`), text);
+const parserStages = {json: "json", logfmt: "logfmt", access: 'regexp `"(?P<method>[A-Z]+) (?P<path>[^ "]+) HTTP/[0-9.]+" (?P<status>[0-9]{3}) (?P<bytes>[0-9-]+)`'};
 
 /// Only the lines with this value, or only the others. Where the field comes from decides the filter.
 ///
-/// - Parameter source: one or several of "label", "metadata", "parsed" (by the query itself), and the parsers "json" and "logfmt".
+/// - Parameter source: one or several of "label", "metadata", "parsed" (by the query itself), and the parsers of `readLine`.
 export function withField(text, name, value, source, isNot = false) {
     const op = isNot ? "!=" : "=", sources = [source].flat();
     if (sources.join() === "label") return withMatcher(text, name, op, value);

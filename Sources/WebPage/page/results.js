@@ -1,5 +1,5 @@
 // The lines as they are shown: columns, wrapping, open lines, what one can do with them.
-import {byId, copy, el, notice, popUp, menuKeys, toast} from "./dom.js";
+import {byId, copy, el, popUp, menuKeys, toast} from "./dom.js";
 import {fillDetails, makeRow, valueOf} from "./line.js";
 import {List} from "./list.js";
 import {levelOf} from "./message.js";
@@ -9,7 +9,7 @@ import {address, kept, range, shownRange, view} from "./state.js";
 import {bare, levelClass} from "./text.js";
 import {written} from "./time.js";
 
-const columnMax = 60;
+const columnMax = 60, traceReach = 900_000_000_000n;
 
 export class Results {
     columns = [];
@@ -33,11 +33,9 @@ export class Results {
             column: (name) => this.toggleColumn(name),
             hasColumn: (name) => this.columns.includes(name),
             link: (entry) => this.copyLink(entry),
-            trace: async (entry, name, id) => {
-                try {
-                    const {query, from, to} = await (await hooks.later("drill")).trace(entry, name, id);
-                    hooks.query(query, {from, to, order: "oldest", columns: null, split: "service_name"});
-                } catch (error) { notice(error.message); }
+            trace: (entry, name, id) => {
+                const time = BigInt(entry.time);
+                hooks.query(view.query, {trace: `${id} ${name}`, from: time - traceReach, to: time + traceReach, order: "oldest", columns: null, split: "service_name"});
             },
             around: async (entry, row) => (await hooks.later("around"))?.around(entry, row, this.shown, (change) => this.list.stay(entry, change)),
         };

@@ -1,6 +1,6 @@
 // How the histogram divides its bars: by level, by HTTP status, or by the top values of a field.
 import {topValues} from "./counts.js";
-import {isLevelKey, numericLevel} from "./message.js";
+import {isLevelKey, levelCondition, levelParser, numericLevel} from "./message.js";
 import {escapeRegex, quote, withParsers} from "./query.js";
 import {levelClass, levelOrder} from "./text.js";
 
@@ -8,28 +8,25 @@ import {levelClass, levelOrder} from "./text.js";
  * @typedef {import("./counts.js").Field} Field
  * @typedef {Field & {values: Map<string, number>, lines: number}} Summary
  * @typedef {{title: string, color: string, rank: number, condition: string}} Group `condition` is the label filter for its lines
- * @typedef {{name: string, query: string, filters?: string[], by: string, group: (labels: Record<string, string>) => Group}} Split
- *     the lines of `query` are counted `by` labels; with `filters`, those of the first by labels and those of the second as one
+ * @typedef {{name: string, query: string, filters?: string[], stage?: string, by: string, group: (labels: Record<string, string>) => Group}} Split
+ *     the lines of `query` are counted `by` labels; with `filters`, those of the first by labels and those of the second as one; the conditions need `stage`
  */
 
 const valuesMax = 8;
 
 /**
  * @param {string} query
- * @param {Field} [numeric] a field with levels as numbers, which the server does not detect
+ * @param {boolean} readsLines whether some lines have a level that only `levelParser` finds
  * @returns {Split}
  */
-function byLevel(query, numeric) {
-    const name = numeric?.name ?? "";
-    return {
-        name: "level", query: withParsers(query, numeric?.sources ?? []), by: name ? `detected_level, ${name}` : "detected_level",
-        group: ({detected_level: detected = "", [name]: number = ""}) => {
-            const level = levelClass(numericLevel(number) ?? detected);
-            const condition = numericLevel(number) ? `${name}=${quote(number)}` : `detected_level=${quote(detected)}${name && ` and ${name}!~"[0-7]|[1-6][0-9]"`}`;
-            return {title: level === "unknown" ? "no level" : level, color: level, rank: levelOrder.indexOf(level), condition};
-        },
-    };
-}
+export const byLevel = (query, readsLines) => ({
+    name: "level", query, by: "detected_level", stage: readsLines ? levelParser : "",
+    group: ({detected_level: detected = "", level_in_line: found = ""}) => {
+        const own = levelClass(numericLevel(found) ?? (/^\d/.test(found) ? "" : found)), level = own === "unknown" ? levelClass(detected) : own;
+        const condition = readsLines ? levelCondition([level]) : `detected_level=${quote(detected)}`;
+        return {title: level === "unknown" ? "no level" : level, color: level, rank: levelOrder.indexOf(level), condition};
+    },
+});
 
 /**
  * @param {string} query
@@ -67,10 +64,10 @@ async function byField(question, field, signal) {
  * @param {AbortSignal} signal
  */
 export async function chooseSplit(question, name, fields, signal) {
-    if (name) return byField(question, fields.find((field) => field.name === name) ?? {name, sources: ["json", "logfmt"]}, signal);
+    if (name) return byField(question, fields.find((field) => field.name === name) ?? {name, sources: ["json", "logfmt", "access"]}, signal);
     const numeric = fields.find((field) => isLevelKey(field.name) && [...field.values.keys()].some(numericLevel));
     const levels = fields.find((field) => field.name === "detected_level")?.values ?? new Map();
     const status = fields.find((field) => /(^|_)status(_?code)?$/i.test(field.name) && [...field.values.keys()].some((value) => /^[1-5]\d\d$/.test(value)));
     const hasLevels = numeric || [...levels.keys()].some((level) => levelClass(level) !== "unknown");
-    return status && !hasLevels ? byStatus(question.query, status) : byLevel(question.query, numeric);
+    return status && !hasLevels ? byStatus(question.query, status) : byLevel(question.query, false);
 }

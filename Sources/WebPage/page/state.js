@@ -5,12 +5,12 @@ import {parseRange} from "./timeinput.js";
 /// Settings of the view with their names in the address, their defaults and their valid values.
 const settings = {
     order: ["order", "newest", /^(oldest|by:\w+)$/], split: ["split", "", /^[A-Za-z_]\w*$/], tab: ["view", "lines", /^patterns$/], step: ["step", "", /^[1-9]\d*[smhd]$/],
-    refresh: ["refresh", "", /^[1-9]\d{0,3}[sm]$/], dashboard: ["dashboard", "", /^\w+$/], tenant: ["org", "", /./s],
+    refresh: ["refresh", "", /^[1-9]\d{0,3}[sm]$/], dashboard: ["dashboard", "", /^\w+$/], tenant: ["org", "", /./s], trace: ["trace", "", /^\S+( [A-Za-z_]\w*)?$/],
 };
 
 export const view = {
     query: "", typed: "1h", from: null, to: null, zone: browserZone, columns: null, at: null, live: false, shown: null, variables: {},
-    order: "newest", split: "", tab: "lines", step: "", refresh: "", dashboard: "", tenant: "",
+    order: "newest", split: "", tab: "lines", step: "", refresh: "", dashboard: "", tenant: "", trace: "",
 };
 
 /// "2026-12-21T06:17:19.25Z", as short as it can be.

@@ -39,10 +39,11 @@ export function emptyStore(pushed, refused) {
 }
 
 /// The newest line of the last day, week or month, as `{time, days}`; null if there is none.
-async function newest(query) {
+async function newest(queryFor) {
     const to = nowNanoseconds();
     for (const days of [1, 7, 30]) {
-        const [entry] = await read({query, from: to - BigInt(days) * 86_400_000_000_000n, to, limit: 1});
+        const from = to - BigInt(days) * 86_400_000_000_000n;
+        const [entry] = await read({query: await queryFor({from, to}), from, to, limit: 1});
         if (entry) return {time: BigInt(entry.time), days};
     }
     return null;
@@ -54,14 +55,14 @@ function countsByPart({query, from, to}) {
     return Promise.all(ends.map(async (end, index) => ({text: query.slice(ends[index - 1] ?? 0, end).trim(), count: await countLines({query: query.slice(0, end), from, to})})));
 }
 
-/// - Parameters: `when` names the range; `go(changes)` shows another.
-export function nothingHere(question, when, go) {
+/// - Parameters: `when` names the range; `go(changes)` shows another; `queryFor(range)` resolves to the query for it.
+export function nothingHere(question, when, go, queryFor) {
     const answer = el("p", {"aria-live": "polite"});
     const table = el("div", {});
     const look = el("button", {type: "button", class: "strong", onclick: async () => {
         look.disabled = true;
         answer.textContent = "Searching the last 30 days…";
-        const found = await newest(question.query).catch((error) => ({error}));
+        const found = await newest(queryFor).catch((error) => ({error}));
         look.disabled = false;
         if (found?.error) answer.textContent = found.error.message;
         else if (!found) answer.textContent = "Nothing in the last 30 days either.";

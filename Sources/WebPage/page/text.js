@@ -25,9 +25,11 @@ export function appendText(parent, text, breaks = false) {
     if (from < text.length) parent.append(text.slice(from));
 }
 
-/// A pattern, with its placeholders set apart.
+/// A pattern, with its placeholders set apart; of a structured line only the message.
 export function appendPattern(parent, pattern) {
-    for (const part of pattern.split(/(<_>)/)) if (part === "<_>") parent.append(el("span", {class: "variable"}, part)); else appendText(parent, part);
+    const message = /^(?:<_>|\{)?(?:\\?"[\w@<>]+\\?": ?|(?:msg|message)=)(\\?")(.+)\1(?:<_>|\})?$/s.exec(pattern);
+    parent.title = pattern;
+    for (const part of (message?.[2] ?? pattern).split(/(<_>)/)) if (part === "<_>") parent.append(el("span", {class: "variable"}, part)); else appendText(parent, part);
 }
 
 /// A line as its author's terminal would have coloured it.
@@ -78,6 +80,7 @@ const levels = new Map([
     ["info", "info"], ["inf", "info"], ["information", "info"], ["informational", "info"], ["notice", "info"], ["debug", "debug"], ["dbg", "debug"],
     ["severe", "error"], ["trace", "trace"], ["trc", "trace"],
 ]);
+export const levelNames = [...levels.keys()];
 const statuses = {1: "trace", 2: "info", 3: "debug", 4: "warn", 5: "error"};
 /// The least grave first, as bars are stacked.
 export const levelOrder = ["unknown", "trace", "debug", "info", "warn", "error", "critical"];

@@ -97,7 +97,8 @@ struct CompareCommand: ParsableCommand {
             case .number: "\(change.name) \(change.value)"
             case .label, .metadata, .field: "\(change.name) = \(change.value)"
             }
-        if let now = change.quantiles.first, let before = change.baseQuantiles.first { return what + " (median \(now), before \(before))" }
+        let shifts = zip(["p50", "p99"], zip(change.baseQuantiles, change.quantiles)).map { "\($0) \(Float($1.0)) to \(Float($1.1))" }
+        if !shifts.isEmpty { return what + " (\(shifts.joined(separator: ", ")))" }
         return change.kind != .volume && (change.change == .silent || change.share < 0.001) ? what + " (\(counts))" : what
     }
 

@@ -28,7 +28,7 @@ struct PatternsCommand: ParsableCommand {
         let range = try times.range()
         let step = try step.map { text in try TimeArguments.duration(text, flag: "--step") }
         let client = try server.client()
-        let found = try answered { () throws(LokiClientError) in
+        let (found, sampledLines) = try answered { () throws(LokiClientError) in
             try client.patterns(selector, start: range.start, end: range.end, step: step)
         }
         let rows = found.map { (count: $0.counts.reduce(0, &+), level: $0.level, text: $0.text) }
@@ -58,6 +58,7 @@ struct PatternsCommand: ParsableCommand {
             }
         }
         out.flush()
+        if let sampledLines { server.warn(["counts are estimated from a sample of \(sampledLines) lines"]) }
         if rows.isEmpty { throw NothingFound() }
     }
 }

@@ -47,11 +47,21 @@ struct ContextLines {
         }
     }
 
-    /// The nearest first.
+    /// The nearest first. A selector also matches streams with more labels, so those are excluded as they turn up.
     private func neighbors(of row: LogRow, in log: Labels, _ direction: Direction, count: Int) throws(CommandFailure) -> [LogRow] {
         if count == 0 { return [] }
+        var labels = log.pairs
+        while true {
+            let found = try rows(beside: row, in: labels, direction, count: count)
+            let extra = Set(found.flatMap { $0.labels.pairs.map(\.name) }).subtracting(labels.map(\.name)).subtracting(Self.levelNames)
+            if extra.isEmpty { return found }
+            labels += extra.sorted().map { Label($0, "") }
+        }
+    }
+
+    private func rows(beside row: LogRow, in labels: [Label], _ direction: Direction, count: Int) throws(CommandFailure) -> [LogRow] {
         let (time, query) = (
-            row.entry.time, Query.log(LogQuery(matchers: log.pairs.map { Matcher($0.name, .equal, $0.value) })).description
+            row.entry.time, Query.log(LogQuery(matchers: labels.map { Matcher($0.name, .equal, $0.value) })).description
         )
         let range =
             direction == .forward

@@ -33,8 +33,11 @@ struct Follower {
             do throws(TailStream.End) { message = try tail.next() } catch {
                 switch error {
                 case .dropped(let reason):
-                    server.warn(["the connection broke (\(reason)); connecting again"])
-                    let resumed = try connectAgain(client, from: progress.connectsAgain(now: WallClock.system.now()) ?? start)
+                    let time = progress.connectsAgain(now: WallClock.system.now(), isUnlimited: isComplete) ?? start
+                    server.warn([
+                        "the connection broke (\(reason)); connecting again; lines from before \(printer.time.nanoseconds(time)) that arrive meanwhile are not shown"
+                    ])
+                    let resumed = try connectAgain(client, from: time)
                     (tail, missed) = (resumed.tail, isComplete ? nil : (resumed.limit, WallClock.system.now()))
                     continue
                 case .closed(let code, let reason):

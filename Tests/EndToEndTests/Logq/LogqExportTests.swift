@@ -46,6 +46,10 @@ extension EndToEnd {
 
         @Test func `context lines are the neighbors within a timestamp`() throws {
             let server = try server(with: (0..<48).map { "layer\($0)." })
+            for time in ["1786999999000000000", "1787000000000000000", "1787000000000000001"] {
+                #expect(try server.push(#"{"streams":[{"stream":{"app":"a","more":"x"},"values":[["\#(time)","other"]]}]}"#).status == 204)
+            }
+            #expect(try query(server, #"{app="a"} |= "layer47""#, ["-A", "1"]).output == "layer47.\n")
             let call = try query(server, #"{app="a"} |~ "layer(5|6|30)\\.""#, ["-B", "2", "-A", "1"])
             #expect(
                 call.output.split(separator: "\n")

@@ -124,7 +124,8 @@ struct ChangeTests {
             let (time, host) = (Int64(number) * second / 10, Int.random(in: 0..<4, using: &random))
             let line = #"msg="request done" took=\#(Int.random(in: 100...999, using: &random))"#
             for (index, line) in change(time, host, line).enumerated() {
-                byHost[host].append(time: time + Int64(index), line: line, metadata: [])
+                byHost[host].append(
+                    time: time + Int64(index), line: line, metadata: line.hasPrefix("fatal") ? [Label("detected_level", "fatal")] : [])
             }
         }
         let batches = byHost.enumerated().map {
@@ -140,6 +141,28 @@ struct ChangeTests {
         }
         let errors = found.filter { $0.value.contains("certificate has expired") }
         #expect(errors.map(\.count) == [20] && errors.first?.share == 0.02, "\(found)")
+    }
+
+    @Test(arguments: [
+        (#"10.0.0.1 - - "GET /a HTTP/1.1" 200 N"#, #"10.0.0.1 - - "GET /a HTTP/1.1" 503 N"#, "http_status 503"),
+        (#"{"msg":"job N exited with code 0"}"#, #"{"msg":"job N exited with code 137"}"#, "text_code 137"),
+        ("request done in N ms", "request done in N0 ms", "text_ms > 9"), ("订单N支付成功", "数据库连接超时N次", " 数据库连接超时<_>次"),
+        (
+            #"{"msg":"failed","err":"read tcp N: reset"}"#, #"{"msg":"failed","err":"certificate expired at N"}"#,
+            " <_>certificate expired at <_>"
+        ),
+    ])
+    func `a change within the text is found`(usual: String, changed: String, finding: String) async throws {
+        let found = try await Self.changes { time, host, line in
+            [(time >= Self.start && time % 3 == 0 ? changed : usual).replacing("N", with: line.suffix(3))]
+        }
+        #expect(found.first.map { "\($0.name) \($0.value)".hasPrefix(finding) } == true, "\(found)")
+        for stage in found.first?.parsers ?? [] { #expect(throws: Never.self) { try Query(parsing: #"{a="b"} | "# + stage) } }
+    }
+
+    @Test func `a single fatal line of a new kind is found`() async throws {
+        let found = try await Self.changes { time, _, line in [time == Self.start + Self.second ? "fatal: out of memory" : line] }
+        #expect(found.map { "\($0.value) \($0.count)" } == ["fatal: out of memory 1"])
     }
 
     @Test func `a source that went silent is found`() async throws {

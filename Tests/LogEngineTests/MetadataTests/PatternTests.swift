@@ -38,13 +38,17 @@ import Testing
     @Test(arguments: [
         ("a <b> c", "a <_> c"), ("user=7 name=\"x y\" z", "user=<_> name=\"x y\" z"),
         ("{\"status\":200,\"ok\":true}", "{\"status\":<_>,\"ok\":true}"),
-        ("1 2 3", "<_>"), ("x 1 2 y", "x <_> y"), ("end 7 ", "end <_> "), ("first\nsecond", "first<_>"), ("\"open", "\"open"), ("==", "=="),
+        ("1 2 3", "<_>"), ("用户12登录失败", "用户<_>登录失败"), ("x 1 2 y", "x <_> y"), ("end 7 ", "end <_> "), ("first\nsecond", "first<_>"),
+        ("\"open", "\"open"), ("==", "=="),
     ])
     func `the pattern of a single line`(line: String, pattern: String) async throws {
         #expect(try await mine(entries([line])).map(\.pattern) == [pattern])
     }
 
-    @Test(arguments: [#"{"t":N,"id":"xN","msg":"TEXT"}"#, #"t=N id=xN msg="TEXT""#, #"{"t":N,"fields":{"message":"TEXT"}}"#])
+    @Test(arguments: [
+        #"{"t":N,"id":"xN","msg":"TEXT"}"#, #"t=N id=xN msg="TEXT""#, #"{"t":N,"fields":{"message":"TEXT"}}"#,
+        #"{"log":"{\"t\":N,\"msg\":\"TEXT\"}\n"}"#,
+    ])
     func `structured lines with the same keys are told apart by their message`(form: String) async throws {
         let lines = (0..<30).map {
             form.replacing("TEXT", with: $0 % 3 == 0 ? "disk N is full" : "user N signed in").replacing("N", with: "\($0)")

@@ -92,6 +92,16 @@ def dashboards(web):
         page.locator(f"#dashboard[data-name={name}]").wait_for()
         view.settled()
         assert page.locator(".panel").count() == page.locator(".panel:has(button.stat, svg, table, .row)").count() > 4, page.inner_text("#dashboard")
+    for text in ("status>=500", "nonsense", ""):
+        page.fill("#variable-filters", text)
+        page.keyboard.press("Enter")
+        if text == "nonsense":
+            page.locator("#notice", has_text="Invalid filter").wait_for()
+            continue
+        view.settled()
+        total, share = view.texts("button.stat")[:2]
+        assert (share == "100%") == bool(text)
+        assert sum(int(count.replace(",", "")) for count in page.locator(".legend").first.locator("b").all_inner_texts()) == int(total.replace(",", ""))
     page.fill("#variable-path", '/api/cart|"\\\\`')
     page.keyboard.press("Enter")
     view.settled()

@@ -86,6 +86,10 @@ def counted(view, count):
     view.wait("text => document.querySelector('#found b')?.textContent === text", f"{count:,} line{'' if count == 1 else 's'}")
 
 
+def legend(view, texts):
+    view.wait("texts => [...document.querySelectorAll('#legend button')].map((one) => one.textContent).join() === texts.join()", texts)
+
+
 def field(view, name):
     """Opens a field of the sidebar, and returns it when it has the counts of the whole range."""
     box = view.page.locator("#fields details", has=view.page.locator(".name", has_text=re.compile(f"^{name}$")))
@@ -200,7 +204,7 @@ def structured(web):
         page.keyboard.press("Escape")
     view.ask(PINO)
     assert view.texts("#lines .line")[0].startswith("request completed  pid=7") and set(view.texts("#lines .level")) == {"info", "error"}
-    assert view.texts("#legend button") == ["error 300", "info 5,700"]
+    legend(view, ["error 300", "info 5,700"])
     page.locator("#lines .line").first.click()
     filter_by(view, "user")
     counted(view, 3000)
@@ -212,6 +216,7 @@ def structured(web):
     page.locator("#lines .line").first.click()
     assert "spent" in view.texts(".details dt")
     view.ask(PINO)
+    legend(view, ["error 300", "info 5,700"])
     page.locator("#legend button").first.click()
     counted(view, 300)
 
@@ -240,6 +245,7 @@ def without_logql(web):
     for text, count in [
         ("timeout", 3), ('"read timed out" -unhandled', 1), ("status>=500", 1), ("res.status = 500 errored", 300), ("took>1s", 1), (TRACE, 3),
         ("level=error service=pino", 300), ("pod=pod-77 OR pod=pod-78", 6), ("(Handler.java:7)", 2), ("req.url=/items/59*", 111),
+        ("(upstream OR charge) service=gateway", 1), ('"status":500', 300), ("“read timed out”", 2), (TRACE.upper(), 3), ("level!=error service=pino", 5700),
     ]:
         view.ask(text)
         assert page.input_value("#query").startswith("{"), text
@@ -293,3 +299,43 @@ def other_lines(web):
     view.page.get_by_text("Compared 300 lines with 5,700 baseline lines").wait_for()
     found = view.texts(".changes code")
     assert len(found) == len(set(found)) and "res_status = 500" in found, found
+
+
+@test
+def beyond_the_loaded_lines(web):
+    """levels, field counts and the slowest lines do not depend on the formats of the loaded lines"""
+    source, now = web.server("formats"), time.time_ns()
+    older = [json.dumps({"PRIORITY": "3", "MESSAGE": "m", "took": 9000}), json.dumps({"log": '{"level":"warn","msg":"inner"}\n'})]
+    older += [json.dumps({"level": 30, "msg": "m", "took": 5000, "n": index}) for index in range(200)]
+    push(source, [(now - 60_000 * MS + index, line) for index, line in enumerate(older)])
+    push(source, [f"step=x took={index}" for index in range(600)])
+    push(source, ['10.0.0.1 - - [26/Dec/2026:20:00:00 +0000] "GET /a HTTP/1.1" 503 7'], {"service": "nginx"})
+    view = opened(web, '{service="test"}', source)
+    legend(view, ["error 1", "warn 1", "info 200", "no level 600"])
+    view.page.locator("#legend button").last.click()
+    counted(view, 600)
+    view.ask('{service="test"}')
+    field(view, "took").get_by_role("button", name="Slowest").click()
+    counted(view, 201)
+    assert view.texts("#lines .column")[:2] == ["9000", "5000"]
+    view.ask("level=warn")
+    assert view.texts("#lines .line") == ["inner"]
+    view.ask("status>=500")
+    assert view.texts("#lines .level") == ["503"]
+    view.page.fill("#query", "inner OR status=503")
+    view.page.keyboard.press("Enter")
+    view.page.locator("#mistake", has_text="not one of each").wait_for()
+
+
+@test
+def trace_in_another_range(web):
+    """a pasted trace ID is found further back, and in lines that arrive later in another form"""
+    source = web.server("traces")
+    push(source, [(time.time_ns() - 7_200_000 * MS, "old")], metadata={"traceparent": f"00-{TRACE}-00f067aa0ba902b7-01"})
+    view = web.view(address(source, TRACE))
+    view.page.get_by_role("button", name="Look further back").click()
+    view.page.get_by_role("button", name="Show the last day").click()
+    counted(view, 1)
+    push(source, [json.dumps({"@tr": TRACE})])
+    view.page.click("#run")
+    counted(view, 2)

@@ -53,7 +53,7 @@ export function leaves(text) {
     const fields = flatten(readLine(text)?.tree.pairs ?? [], "");
     // Docker wraps the application's line.
     const inner = readLine(fields.find(([name]) => name === "log")?.[1].text ?? "");
-    return inner?.parser === "json" ? flatten(inner.tree.pairs, "") : fields;
+    return inner?.parser === "json" ? flatten(/** @type {[string, Value][]} */ (inner.tree.pairs), "") : fields;
 }
 
 /**

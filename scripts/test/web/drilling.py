@@ -52,7 +52,9 @@ def new_alert(web):
         page.get_by_text(message).wait_for()
     with urllib.request.urlopen(source.url + "/prometheus/api/v1/rules") as response:
         (group,) = json.load(response)["data"]["groups"]
-    assert [(rule["name"], rule["query"].endswith("> 20)") or rule["query"].endswith("> 20")) for rule in group["rules"]] == [('Fails: "a/b"', True)]
+    assert [(rule["name"], rule["query"].endswith("> 20)") or rule["query"].endswith("> 20")) for rule in group["rules"]] == [
+        ('Fails: "a/b"', True)
+    ]
 
 
 @test
@@ -91,7 +93,9 @@ def dashboards(web):
         page.click(f"#board-{name}")
         page.locator(f"#dashboard[data-name={name}]").wait_for()
         view.settled()
-        assert page.locator(".panel").count() == page.locator(".panel:has(button.stat, svg, table, .row)").count() > 4, page.inner_text("#dashboard")
+        assert page.locator(".panel").count() == page.locator(".panel:has(button.stat, svg, table, .row)").count() > 4, page.inner_text(
+            "#dashboard"
+        )
     for text in ("status>=500", "nonsense", ""):
         page.fill("#variable-filters", text)
         page.keyboard.press("Enter")
@@ -101,7 +105,9 @@ def dashboards(web):
         view.settled()
         total, share = view.texts("button.stat")[:2]
         assert (share == "100%") == bool(text)
-        assert sum(int(count.replace(",", "")) for count in page.locator(".legend").first.locator("b").all_inner_texts()) == int(total.replace(",", ""))
+        assert sum(int(count.replace(",", "")) for count in page.locator(".legend").first.locator("b").all_inner_texts()) == int(
+            total.replace(",", "")
+        )
     page.fill("#variable-path", '/api/cart|"\\\\`')
     page.keyboard.press("Enter")
     view.settled()

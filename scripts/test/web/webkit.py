@@ -53,7 +53,12 @@ class WebKit:
 def webkit():
     port = free_port()
     # Its sandbox needs user namespaces, which containers do not have.
-    environment = {**os.environ, "WEBKIT_DISABLE_SANDBOX_THIS_IS_DANGEROUS": "1", "WEBKIT_DISABLE_COMPOSITING_MODE": "1", "NO_AT_BRIDGE": "1"}
+    environment = {
+        **os.environ,
+        "WEBKIT_DISABLE_SANDBOX_THIS_IS_DANGEROUS": "1",
+        "WEBKIT_DISABLE_COMPOSITING_MODE": "1",
+        "NO_AT_BRIDGE": "1",
+    }
     command = ["xvfb-run", "-a", "-s", "-screen 0 1400x900x24", "WebKitWebDriver", f"--port={port}"]
     with open(os.path.join(WORK, "webkit.log"), "w") as log:
         driver = subprocess.Popen(command, env=environment, stdout=log, stderr=log, start_new_session=True)
@@ -66,7 +71,9 @@ def webkit():
             assert driver.poll() is None and time.monotonic() < end, "WebKitWebDriver did not start: see " + log.name
             time.sleep(0.1)
         options = {"binary": glob.glob("/usr/lib/*/webkit2gtk-4.*/MiniBrowser")[0], "args": ["--automation"]}
-        browser.url += "/session/" + browser.call("/session", {"capabilities": {"alwaysMatch": {"webkitgtk:browserOptions": options}}})["sessionId"]
+        browser.url += (
+            "/session/" + browser.call("/session", {"capabilities": {"alwaysMatch": {"webkitgtk:browserOptions": options}}})["sessionId"]
+        )
         yield browser
     finally:
         os.killpg(driver.pid, signal.SIGTERM)
@@ -85,8 +92,10 @@ def walk_in_webkit(web):
         browser.wait("document.querySelector('#fields .pair')")
         browser.settled()
         # Rows that are measured inside a ResizeObserver cause a harmless notice.
-        browser.run("addEventListener('error', ({message}) => { if (!/^ResizeObserver loop/.test(message)) window.problem = message; }), "
-                    "addEventListener('unhandledrejection', ({reason}) => { window.problem = String(reason); })")
+        browser.run(
+            "addEventListener('error', ({message}) => { if (!/^ResizeObserver loop/.test(message)) window.problem = message; }), "
+            "addEventListener('unhandledrejection', ({reason}) => { window.problem = String(reason); })"
+        )
         browser.act("#query", "clear")
         browser.act("#query", "value", "service=checkout status>=500" + ENTER)
         browser.wait("location.hash.includes('checkout')")

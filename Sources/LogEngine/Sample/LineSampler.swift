@@ -14,6 +14,7 @@ struct LineSampler: Sendable {
     var rowsMax: Int
     /// The blocks that are read at first.
     var blocksMax: Int
+    var bytesMax = 32 << 20
     var keepsLabels = false
     /// The lines of this query and time are left out.
     var excluded: (query: LogQuery, time: TimeRange)?
@@ -38,7 +39,7 @@ struct LineSampler: Sendable {
         let plan = try PipelinePlan(query, for: demand, passes: context.passes)
         var leeway = plan.leeway
         leeway.metadataNames = keepsLabels ? nil : leeway.metadataNames?.union([Self.detectedLevel])
-        let shared = Shared(LineSample(rowsMax: rowsMax, bytesMax: context.budget.overhead.root.share(1.0 / 32, atMost: 32 << 20)))
+        let shared = Shared(LineSample(rowsMax: rowsMax, bytesMax: context.budget.overhead.root.share(1.0 / 32, atMost: bytesMax)))
         var scans = SliceScans(time, of: context.snapshot, context)
         let sliceCount = scans.count
         var weights: [Double] = []

@@ -101,7 +101,7 @@ struct LineMask {
 
     /// Chinese and Japanese have no spaces, so one word may be a whole sentence.
     private static func isUnspaced(_ word: UnsafeRawBufferPointer, _ found: UInt8) -> Bool {
-        found & Class.notASCII != 0 && word.contains { (0xE3...0xE9).contains($0) } && String(validating: word, as: UTF8.self) != nil
+        found & Class.notASCII != 0 && word.contains { (0xE3...0xE9).contains($0) } && UTF8Text.isValid(word)
     }
 
     /// Only its runs of ASCII can be variable.
@@ -147,7 +147,7 @@ struct LineMask {
     @inline(__always)
     private static func isVariable(_ word: UnsafeRawBufferPointer, _ found: UInt8, followsVariable: Bool) -> Bool {
         if found & Class.variable != 0 || word.count >= 8 && found & Class.notHex == 0 { return true }
-        if found & Class.notASCII != 0 { return String(validating: word, as: UTF8.self) == nil }
+        if found & Class.notASCII != 0 { return !UTF8Text.isValid(word) }
         guard word.count <= 3 else { return false }
         return word.count == 1 && word[0] == UInt8(ascii: "-") || calendar.contains(word) || followsVariable && units.contains(word)
     }

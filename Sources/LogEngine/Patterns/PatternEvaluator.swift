@@ -12,7 +12,7 @@ struct PatternEvaluator {
 
     func run() async throws(QueryError) -> LinePatterns {
         let sampler = LineSampler(
-            query: request.query, time: request.time, rowsMax: request.rowsMax, blocksMax: request.blocksMax, bytesMax: 20 << 20)
+            query: request.query, time: request.time, rowsMax: request.rowsMax, blocksMax: request.blocksMax, bytesMax: 12 << 20)
         let sample = try await sampler.run(context)
         let miner = try PatternMiner([sample], context)
         let keys = zip(miner.numbers[0], sample.rows).map { Key(pattern: $0, level: $1.level) }

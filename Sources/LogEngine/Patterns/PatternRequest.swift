@@ -13,7 +13,7 @@ public struct PatternRequest: Sendable {
     public var plain: Bool
     /// Of more blocks or lines, a uniform sample is taken.
     public var blocksMax = 256
-    public var rowsMax = 100_000
+    public var rowsMax = 60_000
 
     public init(query: LogQuery, time: TimeRange, step: Int64, limit: Int = 1000, plain: Bool = false) {
         self.query = query

@@ -33,12 +33,26 @@ __attribute__((target("sse4.2"))) static uint32_t crc_sse(uint32_t c, const uint
     while (n--) c = _mm_crc32_u8(c, *p++);
     return c;
 }
+#elif defined(__aarch64__) && defined(__linux__)
+#include <arm_acle.h>
+#include <sys/auxv.h>
+__attribute__((target("crc"))) static uint32_t crc_arm(uint32_t c, const uint8_t *p, size_t n) {
+    for (; n >= 8; n -= 8, p += 8) {
+        uint64_t word;
+        memcpy(&word, p, 8);
+        c = __crc32cd(c, word);
+    }
+    while (n--) c = __crc32cb(c, *p++);
+    return c;
+}
 #endif
 
 uint32_t shim_crc32c(uint32_t seed, const void *bytes, size_t count) {
     uint32_t c = ~seed;
 #if defined(__x86_64__)
     if (__builtin_cpu_supports("sse4.2")) return ~crc_sse(c, bytes, count);
+#elif defined(__aarch64__) && defined(__linux__)
+    if (getauxval(AT_HWCAP) & HWCAP_CRC32) return ~crc_arm(c, bytes, count);
 #endif
     return ~crc_plain(c, bytes, count);
 }

@@ -34,6 +34,24 @@ __attribute__((target("avx2,bmi"))) static size_t json_end_avx2(const uint8_t *p
         if (p[i] == '"' || p[i] == '\\' || p[i] < 0x20) return i;
     return n;
 }
+#elif defined(__aarch64__)
+#include <arm_neon.h>
+// NEON has no movemask: narrowing leaves four bits for each of the 16 bytes, of which one is kept.
+static inline uint64_t hits(uint8x16_t hit) {
+    return vget_lane_u64(vreinterpret_u64_u8(vshrn_n_u16(vreinterpretq_u16_u8(hit), 4)), 0) & 0x1111111111111111;
+}
+
+static inline size_t first_hit(uint64_t k) { return (size_t)__builtin_ctzll(k) / 4; }
+
+static size_t find_neon(const uint8_t *h, size_t n, size_t i, const uint8_t *needle, size_t m) {
+    const uint8x16_t first = vdupq_n_u8(needle[0]), last = vdupq_n_u8(needle[m - 1]);
+    for (; i + m - 1 + 16 <= n; i += 16)
+        for (uint64_t k = hits(vandq_u8(vceqq_u8(vld1q_u8(h + i), first), vceqq_u8(vld1q_u8(h + i + m - 1), last))); k; k &= k - 1)
+            if (memcmp(h + i + first_hit(k) + 1, needle + 1, m - 2) == 0) return i + first_hit(k);
+    for (; i + m <= n; i++)
+        if (h[i] == needle[0] && memcmp(h + i, needle, m) == 0) return i;
+    return SIZE_MAX;
+}
 #endif
 
 static size_t find_plain(const uint8_t *h, size_t n, size_t i, const uint8_t *needle, size_t m) {
@@ -56,6 +74,8 @@ size_t shim_find(const void *haystack, size_t n, size_t from, const void *needle
     }
 #if defined(__x86_64__)
     if (__builtin_cpu_supports("avx2")) return find_avx2(h, n, from, needle, m);
+#elif defined(__aarch64__)
+    return find_neon(h, n, from, needle, m);
 #endif
     return find_plain(h, n, from, needle, m);
 }
@@ -109,6 +129,16 @@ size_t shim_find_folded(const void *haystack, size_t n, size_t from, const void 
     const uint8_t *h = haystack;
 #if defined(__x86_64__)
     if (__builtin_cpu_supports("avx2")) return find_folded_avx2(h, n, from, needle, m);
+#elif defined(__aarch64__)
+    const uint8_t *bytes = needle;
+    const uint8x16_t first = vdupq_n_u8(bytes[0]), first_upper = vdupq_n_u8(upper(bytes[0]));
+    const uint8x16_t last = vdupq_n_u8(bytes[m - 1]), last_upper = vdupq_n_u8(upper(bytes[m - 1]));
+    for (; from + m - 1 + 16 <= n; from += 16) {
+        uint8x16_t a = vld1q_u8(h + from), b = vld1q_u8(h + from + m - 1);
+        uint8x16_t hit = vandq_u8(vorrq_u8(vceqq_u8(a, first), vceqq_u8(a, first_upper)), vorrq_u8(vceqq_u8(b, last), vceqq_u8(b, last_upper)));
+        for (uint64_t k = hits(hit); k; k &= k - 1)
+            if (same_folded(h + from + first_hit(k), needle, m)) return from + first_hit(k);
+    }
 #endif
     for (; from + m <= n; from++)
         if (same_folded(h + from, needle, m)) return from;
@@ -155,6 +185,12 @@ size_t shim_json_string_end(const void *bytes, size_t n, size_t from) {
     const uint8_t *p = bytes;
 #if defined(__x86_64__)
     if (__builtin_cpu_supports("avx2")) return json_end_avx2(p, n, from);
+#elif defined(__aarch64__)
+    for (; from + 16 <= n; from += 16) {
+        uint8x16_t a = vld1q_u8(p + from);
+        uint64_t k = hits(vorrq_u8(vorrq_u8(vceqq_u8(a, vdupq_n_u8('"')), vceqq_u8(a, vdupq_n_u8('\\'))), vcltq_u8(a, vdupq_n_u8(0x20))));
+        if (k) return from + first_hit(k);
+    }
 #endif
     for (; from < n; from++)
         if (p[from] == '"' || p[from] == '\\' || p[from] < 0x20) return from;

@@ -39,11 +39,16 @@ def prometheus(expr, legend=""):
     return {"datasource": PROMETHEUS, "expr": expr, "legendFormat": legend or "__auto"}
 
 
+def whole(selector):
+    """The total of a gauge that every node of a cluster reports in full. One scrape job is taken for one cluster."""
+    return "sum(max by (job) (%s))" % selector
+
+
 def cloudwatch(namespace, metric, statistic, dimension):
     """A metric of Amazon CloudWatch, one series a value of the dimension."""
     return {"datasource": CLOUDWATCH, "queryMode": "Metrics", "metricQueryType": 0, "metricEditorMode": 0, "id": "", "expression": "",
             "region": "$region", "namespace": namespace, "metricName": metric, "statistic": statistic, "dimensions": {dimension: "*"},
-            "matchExact": False, "period": "auto", "label": "%s ${PROP('Dim.%s')}" % (metric, dimension)}
+            "matchExact": True, "period": "auto", "label": "%s ${PROP('Dim.%s')}" % (metric, dimension)}
 
 
 def panel(kind, title, description, targets, unit=None, width=12, height=8, link=None, **more):
@@ -153,14 +158,15 @@ def dashboard(uid, title, description, variables, panels, refresh="30s", span="n
         "panels": panels}
 
 
-SEARCH = text("search", "search", "", "Part of a line, upper or lower case; a regular expression of RE2.")
-PATH = text("path", "path", ".*", "The whole path: a regular expression of RE2.")
+# Queries use these as `${name:raw}`: otherwise Grafana 11 escapes apostrophes.
+SEARCH = text("search", "search (regex)", "", "Part of a line, upper or lower case; a regular expression of RE2.")
+PATH = text("path", "path (regex)", ".*", "The whole path: a regular expression of RE2.")
 ERRORS = "error|critical|fatal"
 
 
 def all_logs():
-    levels = '{service_name=~"$service"} |~ "(?i)$search" | detected_level=~"$level"'
-    only = ("Only this service", page("sigyn-logs", service="${__field.labels.service_name}"))
+    levels = '{service_name=~"$service"} |~ `(?i)${search:raw}` | detected_level=~"$level"'
+    only = ("Only this service", page("sigyn-logs", service="${__field.labels.service_name:percentencode}"))
     return dashboard(
         "sigyn-logs", "Logs", "Every line, by level and by service, with a search box.",
         [source("logs", "Logs", "loki"), values("service", "service_name", "", "service"),
@@ -175,13 +181,13 @@ def all_logs():
                [loki("sum by (service_name) (bytes_rate(%s [$__auto]))" % levels, "{{service_name}}")], "Bps", link=only),
          ranking("Most lines", "The services with the most lines in the time range.",
                  "topk(20, sum by (service_name) (count_over_time(%s [$__range])))" % levels, "service_name", "lines",
-                 link=("Only this service", page("sigyn-logs", service="${__value.raw}"))),
+                 link=("Only this service", page("sigyn-logs", service="${__value.raw:percentencode}"))),
          logs("Lines", "Newest first, again every 10 seconds; a click on a line shows its labels and metadata. Explore → Live shows lines as they come.",
               levels, 18)], refresh="10s")
 
 
 def errors():
-    selector = '{service_name=~"$service"} | detected_level=~"%s" |~ "(?i)$search"' % ERRORS
+    selector = '{service_name=~"$service"} | detected_level=~"%s" |~ `(?i)${search:raw}`' % ERRORS
     there = {"level": ERRORS.replace("|", "%7C")}
     return dashboard(
         "sigyn-errors", "Application errors", "What goes wrong, where, and since when.",
@@ -196,10 +202,10 @@ def errors():
          stat("Errors a second", "Over the whole time range.", "sum(rate(%s [$__range]))" % selector, "cps"),
          graph("Errors by service", "Lines of level error and worse in each step. A click on a bar leads to these lines.",
                [loki("sum by (service_name) (count_over_time(%s [$__auto]))" % selector, "{{service_name}}")], stack=True, bars=True, width=24,
-               link=("These lines", page("sigyn-logs", service="${__field.labels.service_name}", **there))),
+               link=("These lines", page("sigyn-logs", service="${__field.labels.service_name:percentencode}", **there))),
          ranking("Services", "Where most of them come from. A click on a name leads to its lines.",
                  "topk(20, sum by (service_name, detected_level) (count_over_time(%s [$__range])))" % selector, "service_name", "lines",
-                 link=("These lines", page("sigyn-logs", service="${__value.raw}", **there))),
+                 link=("These lines", page("sigyn-logs", service="${__value.raw:percentencode}", **there))),
          graph("Against the day before", "The same hours of the day before; a gap there means that no such lines are kept.",
                [loki("sum(count_over_time(%s [$__auto]))" % selector, "now"),
                 loki("sum(count_over_time(%s [$__auto] offset 1d))" % selector, "a day before")]),
@@ -207,10 +213,10 @@ def errors():
 
 
 def alb():
-    selector = '{job="aws_alb", lb=~"$lb"} | path=~"$path"'
+    selector = '{job="aws_alb", lb=~"$lb"} | path=~`${path:raw}`'
     timed = selector + " | target_s >= 0"
     classed = selector + ' | status!="" | label_format class="{{ substr 0 1 .status }}xx"'
-    only = ("Only this path", page("sigyn-alb", path="${__value.raw}"))
+    only = ("Only this path", page("sigyn-alb", path="%5CQ${__value.raw:percentencode}%5CE"))
     return dashboard(
         "sigyn-alb", "AWS load balancers", "Requests, statuses and times from the access logs of Application Load Balancers.",
         [source("logs", "Logs", "loki"), values("lb", "lb", '{job="aws_alb"}', "load balancer"), PATH, filters()],
@@ -251,10 +257,10 @@ def alb():
 
 
 def cloudfront():
-    selector = '{job="aws_cloudfront", distribution=~"$distribution"} | path=~"$path"'
+    selector = '{job="aws_cloudfront", distribution=~"$distribution"} | path=~`${path:raw}`'
     classed = selector + ' | status!="" | label_format class="{{ substr 0 1 .status }}xx"'
     hits = selector + ' | result_type=~"Hit|RefreshHit"'
-    only = ("Only this URI", page("sigyn-cloudfront", path="${__value.raw}"))
+    only = ("Only this URI", page("sigyn-cloudfront", path="%5CQ${__value.raw:percentencode}%5CE"))
     return dashboard(
         "sigyn-cloudfront", "Amazon CloudFront", "Hits, statuses and bytes from the logs of CloudFront.",
         [source("logs", "Logs", "loki"), values("distribution", "distribution", '{job="aws_cloudfront"}'), PATH, filters()],
@@ -339,9 +345,9 @@ def sigyn():
                "bytes"),
          graph("Streams in the head", "Streams with lines in memory: a jump is a label with too many values.",
                [prometheus("sum(%s)" % metric("head_streams"), "streams")]),
-         graph("Segments", "Merging keeps their number low.", [prometheus("sum(%s)" % metric("segments"), "segments")]),
+         graph("Segments", "Merging keeps their number low.", [prometheus(whole(metric("segments")), "segments")]),
          graph("Stored", "All segments, and the lines and metadata in them.",
-               [prometheus("sum(%s)" % metric("segment_bytes"), "stored"), prometheus("sum(%s)" % metric("segment_raw_bytes"), "raw")], "bytes"),
+               [prometheus(whole(metric("segment_bytes")), "stored"), prometheus(whole(metric("segment_raw_bytes")), "raw")], "bytes"),
          graph("Flushes and merges", "In each step.",
                [prometheus("sum(increase(%s[$__rate_interval]))" % metric(name + "_total"), name) for name in ["flushes", "merges"]]),
          graph("What failed", "All of these should be zero: the disk or the bucket is full or failing.",
@@ -375,14 +381,14 @@ def rules():
          {"type": "query", "name": "instance", "label": "server", "datasource": PROMETHEUS, "refresh": 2, "sort": 1, "multi": True,
           "includeAll": True, "allValue": ".+", "current": {"text": "All", "value": "$__all"},
           "query": {"query": "label_values(sigyn_ready, instance)", "refId": "values"}}],
-        [stat("Firing", "Alerts that fire now.", prometheus('sum(%s)' % metric("alerts", ', state="firing"')),
+        [stat("Firing", "Alerts that fire now.", prometheus(whole(metric("alerts", ', state="firing"'))),
               thresholds=[(None, "green"), (1, "red")]),
-         stat("Pending", "Alerts that will fire if they go on.", prometheus('sum(%s)' % metric("alerts", ', state="pending"')),
+         stat("Pending", "Alerts that will fire if they go on.", prometheus(whole(metric("alerts", ', state="pending"'))),
               thresholds=[(None, "green"), (1, "orange")]),
          stat("Rules that fail", "Their last evaluation failed: lastError of /prometheus/api/v1/rules says why.",
-              prometheus("sum(%s)" % metric("rules_failing")), thresholds=[(None, "green"), (1, "red")]),
-         stat("Rules", "Rules that are evaluated.", prometheus("sum(%s)" % metric("rules"))),
-         graph("Alerts", "By state.", [prometheus("sum by (state) (%s)" % metric("alerts"), "{{state}}")], stack=True),
+              prometheus(whole(metric("rules_failing"))), thresholds=[(None, "green"), (1, "red")]),
+         stat("Rules", "Rules that are evaluated.", prometheus(whole(metric("rules")))),
+         graph("Alerts", "By state.", [prometheus("sum by (state) (max by (job, state) (%s))" % metric("alerts"), "{{state}}")], stack=True),
          graph("Evaluations a second", "Of rules, those that failed, and times that were left out as the one before took too long.",
                [prometheus(rate("rule_evaluations_total"), "rules"), prometheus(rate("rule_failures_total"), "failed"),
                 prometheus(rate("rule_missed_total"), "left out")], "cps"),
@@ -411,7 +417,7 @@ def cloudwatch_metrics():
          pair("Requests", "Sum of each period.", "AWS/ApplicationELB", "LoadBalancer", [("RequestCount", "Sum")], "short"),
          graph("Requests in the access log", "Beside the metric: what it lacks has not been delivered yet. A click leads to the access log.",
                [loki('sum by (lb) (count_over_time({job="aws_alb", lb=~"$lb"} [$__auto]))', "{{lb}}")],
-               link=("Its access log", page("sigyn-alb", lb="${__field.labels.lb}"))),
+               link=("Its access log", page("sigyn-alb", lb="${__field.labels.lb:percentencode}"))),
          pair("Answers 5xx", "The load balancer's own, and its targets'.", "AWS/ApplicationELB", "LoadBalancer",
               [("HTTPCode_ELB_5XX_Count", "Sum"), ("HTTPCode_Target_5XX_Count", "Sum")], "short"),
          pair("Target time", "95 of 100 requests took no longer.", "AWS/ApplicationELB", "LoadBalancer", [("TargetResponseTime", "p95")], "s"),

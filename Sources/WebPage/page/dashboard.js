@@ -38,7 +38,8 @@ export function interpolate(expr, variables) {
         ` | ${fieldName([name])}${comparison ? ` ${comparison} ${number} | __error__=""` : op + quote(quoted ?? bare)}`);
     return tokens(expr).map(({kind, text}) => {
         if (text === "}") return text + filters.join("");
-        const filled = kind === "string" && unquote(text).replace(/\$(\w+)/g, (/** @type {string} */ whole, /** @type {string} */ name) => values.get(name) ?? whole);
+        const filled = kind === "string" && unquote(text).replace(/\$\{(\w+):raw}|\$(\w+)/g,
+            (/** @type {string} */ whole, /** @type {string} */ raw, /** @type {string} */ name) => values.get(raw ?? name) ?? whole);
         return filled === false || filled === unquote(text) ? text : quote(filled);
     }).join("");
 }

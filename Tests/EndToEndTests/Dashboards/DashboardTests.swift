@@ -19,7 +19,7 @@ extension EndToEnd {
             try logs.fill(server, folder)
             let end = logs.end
             let start = end - Int64(logs.rangeSeconds) * 1_000_000_000
-            var asked = 0
+            var (asked, typed, apostrophes) = (0, 0, 0)
             for (name, file) in files {
                 // What the variables of the page offer; with all of it chosen, a panel shows what it shows without a choice.
                 var offered: [String: [String]] = [:]
@@ -41,8 +41,20 @@ extension EndToEnd {
                         try check(answer, query, mayBeEmpty: logs.empty.contains("\(name), \(query.panel.title)"))
                     }
                 }
+                // Grafana escapes nothing in the format `raw`.
+                for text in [#"order \d+"#, #""user""#, #".*\.js"#, #"\Q/a(b\E"#, "can't"] {
+                    let chosen = ["search": [text], "path": [text]]
+                    for query in PanelQuery.all(
+                        of: name, file, rangeSeconds: logs.rangeSeconds, stepSeconds: logs.stepSeconds, chosen: chosen)
+                    where query.text.contains(text) {
+                        typed += 1
+                        if text == "can't" { apostrophes += 1 }
+                        let answer = try answer(query, of: server, start: start, end: end, step: logs.stepSeconds)
+                        try check(answer, query, mayBeEmpty: true)
+                    }
+                }
             }
-            #expect(asked > 80)
+            #expect(asked > 80 && typed > 80 && apostrophes * 5 == typed)
         }
 
         /// Lines for a panel of logs, else series with the labels of their legend and numbers that fit the unit.
@@ -112,6 +124,13 @@ extension EndToEnd {
                 }
             }
             #expect(missing.isEmpty, "no data: \(missing)\n\(prometheus.log.suffix(2000))")
+        }
+
+        @Test func `what every node of a cluster reports in full is not summed over nodes`() {
+            let queries = files.flatMap { PanelQuery.all(of: $0.name, $0.file, source: "prometheus", rangeSeconds: 60, stepSeconds: 1) }
+            let whole = queries.filter { $0.text.contains(/sigyn_(segments|segment_(raw_)?bytes|alerts|rules|rules_failing)\{/) }
+            #expect(whole.count == 8)
+            #expect(whole.allSatisfy { $0.text.contains("max by (job") }, "\(whole)")
         }
 
         @Test func `each panel says what its numbers are`() throws {

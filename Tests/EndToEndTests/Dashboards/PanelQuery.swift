@@ -50,7 +50,10 @@ struct PanelQuery: CustomStringConvertible {
         for (name, value) in known { text = text.replacingOccurrences(of: name, with: value) }
         for variable in variables {
             let first = variable.current.map { $0.value == "$__all" ? variable.allValue ?? ".*" : $0.value } ?? ""
-            text = text.replacingOccurrences(of: "$\(variable.name)", with: chosen[variable.name]?.joined(separator: "|") ?? first)
+            let value = chosen[variable.name]?.joined(separator: "|") ?? first
+            // Grafana 11 escapes apostrophes, except in the format `raw`.
+            text = text.replacingOccurrences(of: "$\(variable.name)", with: value.replacingOccurrences(of: "'", with: #"\\'"#))
+            text = text.replacingOccurrences(of: "${\(variable.name):raw}", with: value)
         }
         return text
     }

@@ -31,7 +31,7 @@ let package = Package(
         .executableTarget(
             name: "sigyn",
             dependencies: [
-                "BuildInfo", "Delivery", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "SigynServer",
+                "BuildInfo", "Delivery", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "Rules", "SigynServer",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "Logging", package: "swift-log"),
             ],

@@ -5,7 +5,7 @@
 storage:
   directory: "data"
   # Each server needs a bucket or a prefix of its own.
-  store: "s3://sigyn-logs/server-1"
+  store: "s3://sigyn-logs/production"
   # Three heads, 192MiB of lines, are held while the bucket cannot be reached; pushes get 503 beyond it.
   head_max: 64MiB
   heads_waiting_max: 2

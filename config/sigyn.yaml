@@ -109,6 +109,14 @@ s3:
   # addressing: "auto"
   # Authorities to trust instead of the system's, PEM. [path, or nothing]
   # ca_file: ""
+  # Server-side encryption to request; `bucket` uses the bucket's default. [bucket, AES256, aws:kms]
+  # encryption: "bucket"
+  # ID or ARN of the key for SSE-KMS; it implies `aws:kms`. [path, or nothing]
+  # kms_key_id: ""
+  # Storage class of segments. New segments are soon merged, so classes with a minimum duration cost extra. [STANDARD, INTELLIGENT_TIERING, STANDARD_IA, ONEZONE_IA, GLACIER_IR]
+  # storage_class: "STANDARD"
+  # Send `Content-MD5` with uploads, which a bucket with Object Lock requires. [true or false]
+  # content_md5: false
   # Requests at one time; further ones wait for their turn. [number, 1 to 1000]
   # connections_max: 96
   # Time for one attempt as a whole; a part of `s3.part_size` must go up within it. [duration, e.g. 1h]

@@ -1,8 +1,11 @@
 #include "shims.h"
+#include <arpa/inet.h>
 #include <curl/curl.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
+#include <unistd.h>
 
 struct shim_exchange { CURL *curl; };
 
@@ -21,7 +24,64 @@ void shim_exchange_free(shim_exchange *x) {
     free(x);
 }
 
-const char *shim_ca_file(const char *own) { return own ? own : getenv("SSL_CERT_FILE"); }
+bool shim_set_authorities(void *curl, const char *own) {
+    const char *file = own ? own : getenv("SSL_CERT_FILE");
+    // A libcurl from Debian, in a tarball on Amazon Linux or RHEL.
+    static const char red_hat[] = "/etc/pki/tls/certs/ca-bundle.crt";
+    char *built_in = NULL;
+    if (!file && curl_easy_getinfo(curl, CURLINFO_CAINFO, &built_in) == CURLE_OK && built_in && access(built_in, R_OK) != 0 &&
+        access(red_hat, R_OK) == 0)
+        file = red_hat;
+    if (file) curl_easy_setopt(curl, CURLOPT_CAINFO, file);
+    // Otherwise libcurl would also trust the system's directory.
+    if (own) curl_easy_setopt(curl, CURLOPT_CAPATH, NULL);
+    return file != NULL;
+}
+
+static bool is_loopback(const char *url) {
+    CURLU *parts = curl_url();
+    char *host = NULL;
+    struct in_addr address;
+    bool result = parts && curl_url_set(parts, CURLUPART_URL, url, 0) == CURLUE_OK && curl_url_get(parts, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
+                  (strcasecmp(host, "localhost") == 0 || strcmp(host, "[::1]") == 0 ||
+                   (inet_pton(AF_INET, host, &address) == 1 && ntohl(address.s_addr) >> 24 == 127));
+    curl_free(host);
+    curl_url_cleanup(parts);
+    return result;
+}
+
+// Go's programs also accept "*.example" and "host:port" in no_proxy; libcurl needs ".example" and "host".
+static void set_no_proxy(CURL *curl, const char *url) {
+    const char *variable = getenv("no_proxy") ? getenv("no_proxy") : getenv("NO_PROXY");
+    if (!variable || !strpbrk(variable, "*:")) return;
+    CURLU *parsed = curl_url();
+    char *entries = strdup(variable), *list = calloc(strlen(variable) + 2, 1), *port = NULL, *rest = NULL;
+    if (parsed && entries && list && curl_url_set(parsed, CURLUPART_URL, url, 0) == CURLUE_OK
+        && curl_url_get(parsed, CURLUPART_PORT, &port, CURLU_DEFAULT_PORT) == CURLUE_OK) {
+        for (char *entry = strtok_r(entries, ", ", &rest); entry; entry = strtok_r(NULL, ", ", &rest)) {
+            char *colon = strchr(entry, ':');
+            if (colon && colon == strrchr(entry, ':')) {
+                if (strcmp(colon + 1, port) != 0) continue;
+                *colon = 0;
+            }
+            if (*list) strcat(list, ",");
+            strcat(list, entry + (strncmp(entry, "*.", 2) == 0));
+        }
+        curl_easy_setopt(curl, CURLOPT_NOPROXY, list);
+    }
+    curl_free(port);
+    curl_url_cleanup(parsed);
+    free(entries);
+    free(list);
+}
+
+void shim_set_proxy(void *curl, const char *url, const char *own) {
+    set_no_proxy(curl, url);
+    // libcurl reads the other variables itself.
+    const char *uppercase = strncasecmp(url, "http:", 5) == 0 && !getenv("http_proxy") ? getenv("HTTP_PROXY") : NULL;
+    if (own || uppercase) curl_easy_setopt(curl, CURLOPT_PROXY, own ? own : uppercase);
+    if (!own && is_loopback(url)) curl_easy_setopt(curl, CURLOPT_NOPROXY, "*");
+}
 
 struct upload { const uint8_t *bytes; size_t count, sent; };
 
@@ -115,15 +175,14 @@ int shim_exchange_perform(shim_exchange *x, const shim_exchange_request *r, long
         curl_easy_reset(c);
         return CURLE_NOT_BUILT_IN;
     }
-    const char *ca_file = shim_ca_file(r->ca_file);
-    if (ca_file) curl_easy_setopt(c, CURLOPT_CAINFO, ca_file);
+    bool has_authorities = shim_set_authorities(c, r->ca_file);
     if (r->cert_file) curl_easy_setopt(c, CURLOPT_SSLCERT, r->cert_file);
     if (r->key_file) curl_easy_setopt(c, CURLOPT_SSLKEY, r->key_file);
     if (r->skip_verify || r->pinned_key) {
         curl_easy_setopt(c, CURLOPT_SSL_VERIFYPEER, 0L);
         curl_easy_setopt(c, CURLOPT_SSL_VERIFYHOST, 0L);
     }
-    if (r->proxy) curl_easy_setopt(c, CURLOPT_PROXY, r->proxy);
+    shim_set_proxy(c, r->url, r->proxy);
     if (r->unix_socket) curl_easy_setopt(c, CURLOPT_UNIX_SOCKET_PATH, r->unix_socket);
     if (r->no_proxy) curl_easy_setopt(c, CURLOPT_NOPROXY, "*");
     if (strcmp(r->method, "HEAD") == 0) {
@@ -142,7 +201,7 @@ int shim_exchange_perform(shim_exchange *x, const shim_exchange_request *r, long
     } else if (strcmp(r->method, "GET") != 0) {
         curl_easy_setopt(c, CURLOPT_CUSTOMREQUEST, r->method);
     }
-    CURLcode code = ca_file ? curl_easy_perform(c) : perform_with_system_authorities(c, error);
+    CURLcode code = has_authorities ? curl_easy_perform(c) : perform_with_system_authorities(c, error);
     curl_easy_getinfo(c, CURLINFO_RESPONSE_CODE, status);
     if (code != CURLE_OK && error[0] == 0) strncpy(error, curl_easy_strerror(code), SHIM_EXCHANGE_ERROR_MAX - 1);
     curl_slist_free_all(list);

@@ -32,10 +32,10 @@ int shim_stream_connect(shim_stream *s, const char *url, long timeout_ms, const 
     curl_easy_setopt(c, CURLOPT_HTTPPROXYTUNNEL, 1L);  // without it a proxy would get to read what is no HTTP any more
     curl_easy_setopt(c, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1);  // TLS must not agree on HTTP/2
     curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, timeout_ms);
-    if (shim_ca_file(ca_file)) curl_easy_setopt(c, CURLOPT_CAINFO, shim_ca_file(ca_file));
+    shim_set_authorities(c, ca_file);
     if (cert_file) curl_easy_setopt(c, CURLOPT_SSLCERT, cert_file);
     if (key_file) curl_easy_setopt(c, CURLOPT_SSLKEY, key_file);
-    if (proxy) curl_easy_setopt(c, CURLOPT_PROXY, proxy);
+    shim_set_proxy(c, url, proxy);
     if (skip_verify) {
         curl_easy_setopt(c, CURLOPT_SSL_VERIFYPEER, 0L);
         curl_easy_setopt(c, CURLOPT_SSL_VERIFYHOST, 0L);

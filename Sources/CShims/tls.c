@@ -51,6 +51,8 @@ static bool ask(SSL_CTX *context, STACK_OF(X509) *authorities, bool required) {
         if (X509_STORE_add_cert(SSL_CTX_get_cert_store(context), authority) != 1) return false;
         if (SSL_CTX_add_client_CA(context, authority) != 1) return false;
     }
+    // An intermediate authority in the file is trusted without its root.
+    X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), X509_V_FLAG_PARTIAL_CHAIN);
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER | (required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0), NULL);
     return true;
 }
@@ -76,7 +78,7 @@ shim_tls_context *shim_tls_context_new(const shim_tls_files *files, int64_t *not
                                                    : SHIM_TLS_UNUSABLE;
     bool good = context && *problem == SHIM_TLS_UNUSABLE;
     // Ciphers of TLS 1.2; those of 1.3 are all good. Level 1 takes certificates of small or old authorities, as many companies have.
-    good = good && SSL_CTX_set_cipher_list(context, "ECDHE+AESGCM:ECDHE+CHACHA20:ECDHE+AES:RSA+AESGCM:RSA+AES:!aNULL:@SECLEVEL=1") == 1;
+    good = good && SSL_CTX_set_cipher_list(context, "ECDHE+AESGCM:ECDHE+CHACHA20:!aNULL:@SECLEVEL=1") == 1;
     good = good && SSL_CTX_set_min_proto_version(context, files->only_13 ? TLS1_3_VERSION : TLS1_2_VERSION) == 1;
     good = good && show(context, chain, key) && (!authorities || ask(context, authorities, files->requires_client));
     if (good) {

@@ -8,7 +8,7 @@ import NIOCore
 
 /// The server: listens, opens the store, answers until it is told to stop.
 ///
-///     try await Server(loaded).run()          // returns after SIGTERM, when all is flushed
+///     try await Server(loaded).run { try load() }          // returns after SIGTERM, when all is flushed
 public struct Server: Sendable {
     private enum Event: Sendable {
         case opened(Result<Services, StorageError>)
@@ -45,10 +45,16 @@ public struct Server: Sendable {
         NIOSingletons.groupLoopCountSuggestion = min(Resources.current.cores, max(2, Resources.current.memoryBytes >> 28))
     }()
 
-    public func run() async throws(ServerError) {
+    /// Rejects what ``run(rereading:)`` would, but neither listens nor opens the store.
+    public func check() throws(ServerError) {
+        do throws(ConfigError) { try Preflight.check(context) } catch { throw ServerError(error.description) }
+    }
+
+    /// - Parameter reread: reads the configuration again, on SIGHUP.
+    public func run(rereading reread: @escaping @Sendable () throws -> LoadedConfig) async throws(ServerError) {
         let (events, event) = AsyncStream.makeStream(of: Event.self)
-        do throws(ConfigError) { try context.tenants.load() } catch { throw ServerError(error.description) }
-        Signals.onFirst { _ in event.yield(.stopAsked) }
+        Signals.handle(stop: { event.yield(.stopAsked) }, reload: { [context] in context.reload(reread) })
+        try check()
 
         let http = try listener()
         warnOfOpenDoors()

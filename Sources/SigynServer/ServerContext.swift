@@ -77,6 +77,23 @@ final class ServerContext: Sendable {
         }
     }
 
+    /// For SIGHUP: reads now the files that are otherwise polled. Of the configuration only the log level can change; other changes are named.
+    func reload(_ reread: () throws -> LoadedConfig) {
+        tls?.reloadIfChanged()
+        access.reloadIfChanged()
+        tenants.poll()
+        services?.ruler.pollFolder()
+        do {
+            let config = try reread().config
+            threshold.level = LogThreshold.level(named: config.server.logLevel) ?? threshold.level
+            let changed = SettingsTable.all.filter { $0.key != "server.log_level" && $0.yaml(in: config) != $0.yaml(in: loaded.config) }
+            if !changed.isEmpty {
+                log.warning("these settings need a restart", metadata: ["settings": "\(changed.map(\.key).joined(separator: ","))"])
+            }
+            log.info("reloaded")
+        } catch { log.error("the configuration is invalid, so a restart would fail", metadata: ["error": "\(error)"]) }
+    }
+
     /// Nil when the store is open and the server is not stopping; else what clients of `/ready` read.
     var notReadyReason: String? {
         switch phase {

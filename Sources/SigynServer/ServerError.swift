@@ -2,7 +2,7 @@
 public struct ServerError: Error, Equatable, Sendable, CustomStringConvertible {
     public var description: String
 
-    init(_ description: String) {
+    public init(_ description: String) {
         self.description = description
     }
 }

@@ -50,8 +50,8 @@ public enum SettingText {
     }
 
     /// The key among `known` that `key` is probably a misspelling of.
-    public static func nearest(to key: String, in known: some Sequence<String>) -> String? {
-        known.map { (distance($0, key), $0) }.min { $0 < $1 }.flatMap { $0.0 <= min(3, key.utf8.count / 2) ? $0.1 : nil }
+    public static func nearest(to key: String, in known: some Sequence<String>, within edits: Int = 3) -> String? {
+        known.map { (distance($0, key), $0) }.min { $0 < $1 }.flatMap { $0.0 <= min(edits, key.utf8.count / 2) ? $0.1 : nil }
     }
 
     private static func isNumeral(_ character: Character) -> Bool { character.isASCII && (character.isNumber || character == ".") }

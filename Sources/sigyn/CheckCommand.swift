@@ -5,7 +5,7 @@ import SigynServer
 /// `sigyn check`: what the server would run with, and why.
 struct CheckCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "check", abstract: "Check the configuration and print what is in effect, with the origin of each value.")
+        commandName: "check", abstract: "Check the configuration as `serve` does, and print each value with its origin.")
 
     @OptionGroup var options: ConfigOptions
 
@@ -22,11 +22,8 @@ struct CheckCommand: ParsableCommand {
         if template { return print(LoadedConfig.template(), terminator: "") }
         if markdown { return print(LoadedConfig.markdown(), terminator: "") }
         let loaded = try options.load()
-        do throws(ConfigError) {
-            try loaded.checkOverrides()
-            if !deep { try loaded.checkReceivers() }
-        } catch { throw CommandFailure(sentence: error.description) }
         if deep { return try checkSegments(loaded.config) }
+        do throws(ServerError) { try Server(loaded).check() } catch { throw CommandFailure(sentence: error.description) }
         print(loaded.yaml(), terminator: "")
     }
 

@@ -6,7 +6,8 @@ struct ServeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "serve", abstract: "Run the server.",
         discussion:
-            "SIGTERM or SIGINT: finishes requests, flushes, exits 0 within 10 s. A second signal ends it at once; nothing acknowledged is lost."
+            "SIGTERM or SIGINT: finishes requests, flushes, exits 0 within 10 s. A second signal ends it at once; nothing acknowledged is lost. "
+            + "SIGHUP reloads the certificate, credentials, overrides, rule files and log level."
     )
 
     @OptionGroup var options: ConfigOptions
@@ -17,7 +18,10 @@ struct ServeCommand: AsyncParsableCommand {
 
     func run() async throws {
         let loaded = try options.load()
-        do throws(ServerError) { try await Server(loaded, pageFolder: page).run() } catch {
+        let reread: @Sendable () throws -> LoadedConfig = { [options] in
+            do throws(CommandFailure) { return try options.load() } catch { throw ServerError(error.sentence) }
+        }
+        do throws(ServerError) { try await Server(loaded, pageFolder: page).run(rereading: reread) } catch {
             throw CommandFailure(sentence: error.description)
         }
     }

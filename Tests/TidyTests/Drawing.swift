@@ -37,7 +37,10 @@ enum Drawing {
                 "Rules", "SharedCatalog", "WebPage", "BuildInfo", "YAMLInput",
             ]
         ),
-        ("sigyn", ["Delivery", "BuildInfo", "LogModel", "LogQL", "LokiAPI", "LogCatalog", "LogStorage", "LogEngine", "SigynServer"]),
+        (
+            "sigyn",
+            ["Delivery", "BuildInfo", "LogModel", "LogQL", "LokiAPI", "LogCatalog", "LogStorage", "LogEngine", "Rules", "SigynServer"]
+        ),
         ("logq", ["Delivery", "BuildInfo", "LogModel", "LogQL", "LogEngine", "LokiAPI", "Rules"]),
         ("logship", ["BuildInfo", "LogModel", "LogParsing", "LogShipping"]),
     ]

@@ -15,7 +15,7 @@ final class AWSCaller: Sendable {
         self.service = service
         self.chain = chain
         self.surroundings = surroundings
-        http = HTTPClient(connectionsMax: options.connectionsMax, tls: options.tls)
+        http = HTTPClient(connectionsMax: options.connectionsMax, tls: SharedSettings(surroundings).tls(options.tls))
     }
 
     /// One call before it is signed.

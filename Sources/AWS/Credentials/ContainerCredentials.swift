@@ -30,7 +30,15 @@ struct ContainerCredentials: CredentialSource {
         } else if let token = surroundings.variable("AWS_CONTAINER_AUTHORIZATION_TOKEN") {
             request.headers.append(HTTPHeader("Authorization", token))
         }
-        return try MetadataAnswer.credentials(from: request, http: http, place: "the container endpoint")
+        // The agent may not be ready when a task starts.
+        var attempts = 0
+        while true {
+            do { return try MetadataAnswer.credentials(from: request, http: http, place: "the container endpoint") } catch {
+                attempts += 1
+                guard attempts < 3, error.kind == .unreachable || error.kind == .unavailable || error.status == 429 else { throw error }
+                surroundings.pause(1)
+            }
+        }
     }
 
     /// Secrets over plain http only where no stranger listens.

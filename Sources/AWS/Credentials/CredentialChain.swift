@@ -44,7 +44,7 @@ public final class CredentialChain: Sendable {
     public static func standard(
         profile: String? = nil, surroundings: Surroundings = .system, tokenServiceEndpoint: String? = nil
     ) -> CredentialChain {
-        let http = HTTPClient(connectionsMax: 2)
+        let http = HTTPClient(connectionsMax: 2, tls: SharedSettings(surroundings).tls())
         let clock = ClockCorrection()
         let tokens = TokenService(surroundings: surroundings, http: http, endpoint: tokenServiceEndpoint, clock: clock)
         let profiles = ProfileCredentials(surroundings: surroundings, tokenService: tokens, profile: profile)

@@ -6,7 +6,12 @@ struct InstanceCredentials: CredentialSource {
     let surroundings: Surroundings
     let http: HTTPClient
 
-    private var base: String { surroundings.variable("AWS_EC2_METADATA_SERVICE_ENDPOINT") ?? "http://169.254.169.254" }
+    var base: String {
+        let settings = SharedSettings(surroundings)
+        let isIPv6 = settings["ec2_metadata_service_endpoint_mode"]?.lowercased() == "ipv6"
+        let address = settings["ec2_metadata_service_endpoint"] ?? (isIPv6 ? "http://[fd00:ec2::254]" : "http://169.254.169.254")
+        return address.hasSuffix("/") ? String(address.dropLast()) : address
+    }
 
     func find() throws(AWSError) -> Credentials? {
         guard let token = try token() else { return nil }

@@ -34,7 +34,7 @@ struct TokenService: Sendable {
 
     private func call(_ form: [(String, String)], signedWith base: Credentials?, region: String?) throws(AWSError) -> Credentials {
         let region = region ?? Region.find(surroundings) ?? "us-east-1"
-        let address = endpoint ?? surroundings.variable("AWS_ENDPOINT_URL_STS") ?? "https://sts.\(region).\(Region.domain(region))"
+        let address = endpoint ?? SharedSettings(surroundings).endpoint(of: "sts", region: region)
         var call = AWSCaller.Call(
             what: "the token service, asked for a role", method: .post, endpoint: try Endpoint(address), region: region, path: "/")
         call.headers = [HTTPHeader("Content-Type", "application/x-www-form-urlencoded; charset=utf-8")]

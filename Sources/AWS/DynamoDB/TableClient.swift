@@ -21,7 +21,7 @@ public final class TableClient: Sendable {
     public init(
         _ options: AWSOptions, table name: String, credentials: CredentialChain = .standard(), surroundings: Surroundings = .system
     ) throws(AWSError) {
-        let address = options.endpoint ?? "https://dynamodb.\(options.region).\(Region.domain(options.region))"
+        let address = options.endpoint ?? SharedSettings(surroundings).endpoint(of: "dynamodb", region: options.region)
         endpoint = try Endpoint(address)
         (self.name, self.surroundings) = (name, surroundings)
         caller = AWSCaller(options, service: "dynamodb", chain: credentials, surroundings: surroundings)

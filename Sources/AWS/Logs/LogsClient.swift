@@ -41,7 +41,7 @@ public final class LogsClient: Sendable {
     public init(
         _ options: AWSOptions, credentials: CredentialChain = .standard(), surroundings: Surroundings = .system
     ) throws(AWSError) {
-        endpoint = try Endpoint(options.endpoint ?? "https://logs.\(options.region).\(Region.domain(options.region))")
+        endpoint = try Endpoint(options.endpoint ?? SharedSettings(surroundings).endpoint(of: "logs", region: options.region))
         caller = AWSCaller(options, service: "logs", chain: credentials, surroundings: surroundings)
     }
 

@@ -24,7 +24,9 @@ extension S3Client {
     public static var partBytesMin: Int { 5 << 20 }
 
     public func startUpload(_ bucket: String, _ key: String) throws(AWSError) -> S3Upload {
-        let answer = try send { () throws(AWSError) in try call("start upload of", .post, bucket, key, query: [("uploads", "")]) }
+        let answer = try send { () throws(AWSError) in
+            try call("start upload of", .post, bucket, key, query: [("uploads", "")], headers: writing.headers)
+        }
         guard let identifier = (try? XMLElement(parsing: answer.body))?.first("UploadId")?.text, !identifier.isEmpty else {
             throw AWSError(.badAnswer, "start upload of s3://\(bucket)/\(key): the answer names no upload")
         }
@@ -34,7 +36,8 @@ extension S3Client {
     public func uploadPart(_ upload: S3Upload, number: Int, _ bytes: [UInt8]) throws(AWSError) -> S3Part {
         let query = [(name: "partNumber", value: "\(number)"), (name: "uploadId", value: upload.identifier)]
         let answer = try send { () throws(AWSError) in
-            try call("put part \(number) of", .put, upload.bucket, upload.key, query: query, body: bytes)
+            try call(
+                "put part \(number) of", .put, upload.bucket, upload.key, query: query, headers: writing.checksum(of: bytes), body: bytes)
         }
         guard let tag = answer.headers["etag"] else {
             throw AWSError(.badAnswer, "put part \(number) of s3://\(upload.bucket)/\(upload.key): the answer has no entity tag")

@@ -98,7 +98,8 @@ extension S3Client {
     public func put(
         _ bucket: String, _ key: String, _ bytes: [UInt8], _ condition: S3Condition = .always
     ) throws(AWSError) -> String {
-        let answer = try send { () throws(AWSError) in try call("put", .put, bucket, key, headers: condition.headers, body: bytes) }
+        let headers = try condition.headers + writing.headers + writing.checksum(of: bytes)
+        let answer = try send { () throws(AWSError) in try call("put", .put, bucket, key, headers: headers, body: bytes) }
         return answer.headers["etag"] ?? ""
     }
 

@@ -21,6 +21,8 @@ public final class S3Client: Sendable {
     private let caller: AWSCaller
     private let addressing: Addressing
     private let endpoint: Endpoint?
+    private let settings: SharedSettings
+    let writing: S3WriteOptions
     /// Buckets that turned out to be in another region than ours.
     private let regions = Mutex<[String: String]>([:])
 
@@ -28,10 +30,11 @@ public final class S3Client: Sendable {
     /// - Throws: `refused` when the endpoint is no address.
     public init(
         _ options: AWSOptions, credentials: CredentialChain = .standard(), addressing: Addressing? = nil,
-        surroundings: Surroundings = .system
+        writing: S3WriteOptions = S3WriteOptions(), surroundings: Surroundings = .system
     ) throws(AWSError) {
-        if let text = options.endpoint { endpoint = try Endpoint(text) } else { endpoint = nil }
-        self.addressing = addressing ?? (options.endpoint == nil ? .virtualHost : .path)
+        (settings, self.writing) = (SharedSettings(surroundings), writing)
+        if let text = options.endpoint ?? settings.customEndpoint(of: "s3") { endpoint = try Endpoint(text) } else { endpoint = nil }
+        self.addressing = addressing ?? (endpoint == nil ? .virtualHost : .path)
         caller = AWSCaller(options, service: "s3", chain: credentials, surroundings: surroundings)
     }
 
@@ -45,7 +48,7 @@ public final class S3Client: Sendable {
         }
         let region = regions.withLock { $0[bucket] } ?? caller.options.region
         let base: Endpoint
-        if let endpoint { base = endpoint } else { base = try Endpoint("https://s3.\(region).\(Region.domain(region))") }
+        if let endpoint { base = endpoint } else { base = try Endpoint(settings.endpoint(of: "s3", region: region)) }
         var call = AWSCaller.Call(
             what: "\(verb) s3://\(bucket)/\(key ?? "")", method: method, endpoint: base, region: region, path: "/" + (key ?? ""))
         if addressing == .virtualHost && !bucket.contains(".") {

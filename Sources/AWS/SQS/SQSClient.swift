@@ -14,7 +14,13 @@ public final class SQSClient: Sendable {
     public init(
         _ options: AWSOptions, queueURL: String, credentials: CredentialChain = .standard(), surroundings: Surroundings = .system
     ) throws(AWSError) {
-        if let text = options.endpoint { endpoint = try Endpoint(text) } else { endpoint = try Endpoint(origin: queueURL) }
+        let settings = SharedSettings(surroundings)
+        let variant = settings.hasVariant ? Self.region(ofQueue: queueURL).map { settings.endpoint(of: "sqs", region: $0) } : nil
+        if let text = options.endpoint ?? settings.customEndpoint(of: "sqs") ?? variant {
+            endpoint = try Endpoint(text)
+        } else {
+            endpoint = try Endpoint(origin: queueURL)
+        }
         self.queueURL = queueURL
         caller = AWSCaller(options, service: "sqs", chain: credentials, surroundings: surroundings)
     }

@@ -11,9 +11,7 @@ public enum SecretReader {
             parts[3].allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") })
         else { throw AWSError(.refused, "invalid ARN: expected a Secrets Manager secret or an SSM parameter") }
         let (service, region, isParameter) = (parts[2], parts[3], parts[2] == "ssm")
-        let address =
-            (isParameter ? nil : surroundings.variable("AWS_ENDPOINT_URL_SECRETS_MANAGER"))
-            ?? RequestSigner.endpoint(of: service, region: region, surroundings: surroundings)
+        let address = SharedSettings(surroundings).endpoint(of: service, region: region)
         let caller = AWSCaller(
             AWSOptions(region: region, timeoutSeconds: 5), service: service, chain: credentials, surroundings: surroundings)
         let response = try caller.perform(

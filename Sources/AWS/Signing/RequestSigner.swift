@@ -11,12 +11,6 @@ public struct RequestSigner: Sendable {
         (signature, chain, self.clock) = (SignatureV4(region: region, service: service), credentials, clock)
     }
 
-    /// The service's address in the region, unless `AWS_ENDPOINT_URL_SERVICE` or `AWS_ENDPOINT_URL` names another.
-    public static func endpoint(of service: String, region: String, surroundings: Surroundings = .system) -> String {
-        ["AWS_ENDPOINT_URL_" + service.uppercased(), "AWS_ENDPOINT_URL"].lazy.compactMap(surroundings.variable).first { !$0.isEmpty }
-            ?? "https://\(service).\(region).\(Region.domain(region))"
-    }
-
     /// Signs the request and passes it to `send`. Blocks while credentials are fetched; after a 403 they are fetched again.
     public func send(_ request: HTTPRequest, with send: (HTTPRequest) throws -> HTTPResponse) throws -> HTTPResponse {
         let (credentials, endpoint) = (try chain.credentials(), try Endpoint(origin: request.url))

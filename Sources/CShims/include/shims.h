@@ -149,8 +149,10 @@ void shim_guard_mapped_files(void);
 bool shim_take_mapped_file_fault(void);
 
 // ---- exchange.c: libcurl easy, one blocking request whose answer comes in parts
-// `own`, or what SSL_CERT_FILE names: libcurl knows one path, set when it was built; a package that brings its own has others.
-const char *_Nullable shim_ca_file(const char *_Nullable own);
+// Trusts only `own`, or else SSL_CERT_FILE: a package that brings its own libcurl runs where the built-in path is wrong. False: neither is set.
+bool shim_set_authorities(void *curl, const char *_Nullable own);
+// Uses `own`, or the proxy of the environment as Go does: also HTTP_PROXY in uppercase, and never for loopback.
+void shim_set_proxy(void *curl, const char *url, const char *_Nullable own);
 #define SHIM_EXCHANGE_ERROR_MAX 256
 typedef struct {
     const char *method;                                    // "GET", "HEAD", "PUT", "POST", "DELETE"

@@ -17,8 +17,13 @@ extension LokiClient {
 
     /// - Parameter group: nil: all of the namespace.
     public func deleteRules(namespace: String, group: String?) throws(LokiClientError) {
-        _ = try call(.delete, Self.path(namespace) + (group.map { "/" + URLEscape.escaped($0) } ?? ""))
+        _ = try call(.delete, Self.path(namespace) + (group.map { "/" + Self.escaped($0) } ?? ""))
     }
 
-    private static func path(_ namespace: String) -> String { "/loki/api/v1/rules/" + URLEscape.escaped(namespace) }
+    private static func path(_ namespace: String) -> String { "/loki/api/v1/rules/" + escaped(namespace) }
+
+    /// The server decodes these names twice.
+    private static func escaped(_ name: String) -> String {
+        URLEscape.escaped(name.unicodeScalars.map { $0 == "%" ? "%25" : $0 == "/" ? "%2F" : String($0) }.joined())
+    }
 }

@@ -19,6 +19,8 @@ public final class LokiClient {
     var hasExport = true
     private let retries: RetryPolicy
     private let pause: (Double) -> Void
+    /// Called before the pause that precedes each retry.
+    public var onRetry: (LokiClientError) -> Void = { _ in }
     private let client: HTTPClient
 
     /// - Parameters:
@@ -159,6 +161,7 @@ public final class LokiClient {
             do throws(LokiClientError) { return try attempted(method, path, body, contentType, extra) } catch {
                 failures += 1
                 guard error.isTransient, retries.allowsRetry(afterFailures: failures) else { throw error }
+                onRetry(error)
                 pause(retries.pauseSeconds(afterFailures: failures, random: .random(in: 0..<1)))
             }
         }

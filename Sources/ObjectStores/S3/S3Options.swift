@@ -24,12 +24,14 @@ public struct S3Options: Sendable {
     public var partBytes = 16 << 20
     /// Whether a write fails on a server that does not implement `If-None-Match`. A cluster relies on it for fencing.
     public var requiresConditions = true
+    public var writing = S3WriteOptions()
 
     public init() {}
 
     /// - Throws: ``ObjectStoreError`` when no region is named anywhere.
     public func calls(_ surroundings: Surroundings = .system) throws(ObjectStoreError) -> AWSOptions {
-        guard let region = region ?? (endpoint == nil ? Region.findAnywhere(surroundings) : Region.find(surroundings) ?? "us-east-1") else {
+        let isAWS = (endpoint ?? SharedSettings(surroundings).customEndpoint(of: "s3")) == nil
+        guard let region = region ?? (isAWS ? Region.findAnywhere(surroundings) : Region.find(surroundings) ?? "us-east-1") else {
             throw ObjectStoreError(.unavailable, "no AWS region is named: set s3.region or AWS_REGION")
         }
         return AWSOptions(
@@ -43,7 +45,7 @@ public struct S3Options: Sendable {
     ) throws(ObjectStoreError) -> S3Client {
         let options = try calls(surroundings)
         do throws(AWSError) {
-            return try S3Client(options, credentials: credentials, addressing: addressing, surroundings: surroundings)
+            return try S3Client(options, credentials: credentials, addressing: addressing, writing: writing, surroundings: surroundings)
         } catch { throw ObjectStoreError(error) }
     }
 }

@@ -47,8 +47,23 @@ public struct RuleGroupReader: Sendable {
         return (groups, warnings, namespace)
     }
 
+    /// A file with `groups:`, or a listing of the API. A name is nil if the file gives none.
+    public func namespaces(_ yaml: [UInt8]) throws(RuleMistake) -> ([(name: String?, groups: [RuleGroup])], warnings: [RuleMistake]) {
+        if let mapping = try Self.root(yaml)?.mapping, !mapping.isEmpty, mapping.count > 1 || mapping["groups"] == nil,
+            mapping.values.allSatisfy({ $0.sequence?.first?.mapping?["rules"] != nil })
+        {
+            return (try listing(yaml).map { ($0.namespace, $0.groups) }, [])
+        }
+        let (groups, warnings, name) = try file(yaml)
+        return ([(name, groups)], warnings)
+    }
+
     /// What the API lists: groups by namespace.
-    public func listing(_ yaml: [UInt8]) throws(RuleMistake) -> [(namespace: String, groups: [RuleGroup])] {
+    ///
+    /// - Parameter onInvalid: gets the error of each invalid group, which is then left out; nil throws it.
+    public func listing(
+        _ yaml: [UInt8], onInvalid: ((_ namespace: String, RuleMistake) -> Void)? = nil
+    ) throws(RuleMistake) -> [(namespace: String, groups: [RuleGroup])] {
         guard let root = try Self.root(yaml) else { return [] }
         guard case .mapping(let mapping) = root else { throw .undecodable("the answer has no namespaces", line: root.mark?.line) }
         var found: [(String, [RuleGroup])] = []
@@ -57,7 +72,10 @@ public struct RuleGroupReader: Sendable {
             var groups: [RuleGroup] = []
             for node in value.sequence.map(Array.init) ?? [] {
                 var fields = try YAMLFields(node, "a rule group")
-                groups.append(try group(&fields, number: groups.count, &warnings))
+                do throws(RuleMistake) { groups.append(try group(&fields, number: groups.count, &warnings)) } catch {
+                    guard let onInvalid else { throw error }
+                    onInvalid(key.string ?? "", error)
+                }
             }
             found.append((key.string ?? "", groups))
         }

@@ -112,7 +112,9 @@ extension Config {
     var clusterHost: (address: String, doubt: String?) {
         let listen = ListenAddress(cluster.listen)?.host ?? "0.0.0.0"
         if listen != "0.0.0.0" && listen != "::" { return (listen.contains(":") ? "[\(listen)]" : listen, nil) }
-        let endpoint = s3.endpoint.isEmpty ? "https://s3.\(s3.region.isEmpty ? "" : s3.region + ".")amazonaws.com" : s3.endpoint
+        let endpoint =
+            s3.endpoint.isEmpty
+            ? SharedSettings().endpoint(of: "s3", region: s3Options.region ?? Region.find(.system) ?? "us-east-1") : s3.endpoint
         let host = endpoint.split(separator: "/", omittingEmptySubsequences: true).dropFirst().first ?? ""
         let name = String(host.first == "[" ? host.dropFirst().prefix { $0 != "]" } : host.prefix { $0 != ":" })
         guard let address = LocalAddress.reaching(name, port: 443, onlyIPv4: listen == "0.0.0.0") else {

@@ -12,7 +12,10 @@ extension Config {
     /// - Parameter isCached: through the cache on disk, where one is configured.
     func segmentStore(isCached: Bool = true) throws(ObjectStoreError) -> (any DeletableStore)? {
         if storage.store.isEmpty { return nil }
-        let store = try S3Store(S3Location(parsing: storage.store), s3Options)
+        var options = s3Options
+        // The WAL and the catalog are small and short-lived, so they stay in the standard class.
+        options.writing.storageClass = s3.storageClass == "STANDARD" ? nil : s3.storageClass
+        let store = try S3Store(S3Location(parsing: storage.store), options)
         if s3.cacheSize == 0 || !isCached { return store }
         let folder = s3.cacheDirectory.isEmpty ? storage.directory + "/cache" : s3.cacheDirectory
         do throws(DiskError) {
@@ -42,6 +45,9 @@ extension Config {
         options.hedgeAfterSeconds = s3.hedgeAfter == 0 ? nil : Double(s3.hedgeAfter) / 1e9
         options.partBytes = s3.partSize
         options.requiresConditions = !catalog.store.isEmpty
+        options.writing.kmsKeyID = s3.kmsKeyID.isEmpty ? nil : s3.kmsKeyID
+        options.writing.encryption = !s3.kmsKeyID.isEmpty ? "aws:kms" : s3.encryption == "bucket" ? nil : s3.encryption
+        options.writing.sendsChecksums = s3.contentMD5
         return options
     }
 }

@@ -99,6 +99,10 @@ public struct Config: Sendable, Equatable {
         public var cacheDirectory = ""
         public var cacheSize = 10 << 30
         public var orphanGrace: Int64 = 3600 * .nanosecondsPerSecond
+        public var encryption = "bucket"
+        public var kmsKeyID = ""
+        public var storageClass = "STANDARD"
+        public var contentMD5 = false
     }
 
     public struct Catalog: Sendable, Equatable {

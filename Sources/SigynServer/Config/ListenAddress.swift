@@ -17,6 +17,11 @@ public struct ListenAddress: Sendable, Equatable {
         self.port = Int(port)
     }
 
+    /// Whether a listener on one prevents a listener on the other.
+    func overlaps(_ other: ListenAddress) -> Bool {
+        port != 0 && port == other.port && (host == other.host || [host, other.host].contains { $0 == "0.0.0.0" || $0 == "::" })
+    }
+
     /// Whether only programs of this machine can come.
     public var isLoopback: Bool { host == "localhost" || host == "::1" || host.hasPrefix("127.") }
 }

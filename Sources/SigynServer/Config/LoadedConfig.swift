@@ -77,6 +77,9 @@ public struct LoadedConfig: Sendable {
         do throws(ObjectStoreError) { _ = try S3Location(parsing: config.storage.store) } catch {
             throw ConfigError(origins["storage.store"] ?? "storage.store", error.message)
         }
+        if !config.s3.kmsKeyID.isEmpty && config.s3.encryption == "AES256" {
+            throw ConfigError(origins["s3.kms_key_id"] ?? "s3.kms_key_id", "s3.kms_key_id needs s3.encryption: aws:kms, not AES256")
+        }
         if config.s3.orphanGrace <= config.limits.queryTimeout {
             throw ConfigError(
                 origins["s3.orphan_grace"] ?? "s3.orphan_grace",
@@ -105,6 +108,12 @@ public struct LoadedConfig: Sendable {
         let known = Set(SettingsTable.all.map(\.environmentVariable))
         let sections = Set(SettingsTable.all.compactMap { $0.key.contains(".") ? $0.environmentVariable.split(separator: "_")[1] : nil })
         for name in environment.keys.sorted() where name.hasPrefix("SIGYN_") && !known.contains(name) {
+            // Kubernetes sets these for each Service, such as one named sigyn-cluster.
+            if name.contains(/_SERVICE_(HOST|PORT)|_PORT_[0-9]+_(TCP|UDP|SCTP)/)
+                || environment[name]?.contains(/^(tcp|udp|sctp):\/\//) == true
+            {
+                continue
+            }
             let words = name.split(separator: "_")
             guard words.count > 2, sections.contains(words[1]) else { continue }
             let key = words[1].lowercased() + "." + words[2...].map { $0.lowercased() }.joined(separator: "_")

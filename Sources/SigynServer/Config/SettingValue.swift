@@ -16,7 +16,9 @@ extension Setting {
             config[keyPath: path] = text
         case .optionalPath(let path): config[keyPath: path] = text
         case .moment(let path):
-            guard let time = text.isEmpty ? .min : TimeText.rfc3339(text) else {
+            // Loki also accepts 0, a date, and a time without seconds.
+            let parsed = ["", ":00Z", "T00:00:00Z"].lazy.compactMap { TimeText.rfc3339(text + $0) }.first
+            guard let time = text.isEmpty || text == "0" ? .min : parsed else {
                 return wants("a time such as 2026-08-20T10:00:00Z", text)
             }
             config[keyPath: path] = time
@@ -24,7 +26,9 @@ extension Setting {
             if ListenAddress(text) == nil { return wants("an address such as 127.0.0.1:3100", text) }
             config[keyPath: path] = text
         case .choice(let path, let choices):
-            guard let choice = choices.first(where: { $0 == text.lowercased() }) else {
+            // Loki's name of this log level.
+            let word = text.lowercased() == "warn" ? "warning" : text.lowercased()
+            guard let choice = choices.first(where: { $0.lowercased() == word }) else {
                 return wants("one of \(choices.joined(separator: ", "))", text)
             }
             config[keyPath: path] = choice
@@ -59,7 +63,9 @@ extension Setting {
             }
             (config.memory.max, config.memory.isAuto) = (value, text.lowercased() == "auto")
         case .count(let path, let range):
-            guard let value = Int(text) else { return wants("a whole number", text) }
+            // YAML's other spellings; Helm writes a million as 1e+06.
+            let digits = text.filter { $0 != "_" }
+            guard let value = Int(digits) ?? Double(digits).flatMap(Int.init(exactly:)) else { return wants("a whole number", text) }
             guard range.contains(value) else {
                 return outside(text, "\(range.lowerBound)", "\(range.upperBound)", isOpen: range.upperBound == .max)
             }

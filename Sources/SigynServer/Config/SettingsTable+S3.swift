@@ -14,6 +14,19 @@ extension SettingsTable {
             key: "s3.ca_file", kind: .optionalPath(\.s3.caFile),
             meaning: "Authorities to trust instead of the system's, PEM."),
         Setting(
+            key: "s3.encryption", kind: .choice(\.s3.encryption, of: ["bucket", "AES256", "aws:kms"]),
+            meaning: "Server-side encryption to request; `bucket` uses the bucket's default."),
+        Setting(
+            key: "s3.kms_key_id", kind: .optionalPath(\.s3.kmsKeyID),
+            meaning: "ID or ARN of the key for SSE-KMS; it implies `aws:kms`."),
+        Setting(
+            key: "s3.storage_class",
+            kind: .choice(\.s3.storageClass, of: ["STANDARD", "INTELLIGENT_TIERING", "STANDARD_IA", "ONEZONE_IA", "GLACIER_IR"]),
+            meaning: "Storage class of segments. New segments are soon merged, so classes with a minimum duration cost extra."),
+        Setting(
+            key: "s3.content_md5", kind: .flag(\.s3.contentMD5),
+            meaning: "Send `Content-MD5` with uploads, which a bucket with Object Lock requires."),
+        Setting(
             key: "s3.connections_max", kind: .count(\.s3.connectionsMax, in: 1...1000),
             meaning: "Requests at one time; further ones wait for their turn."),
         Setting(

@@ -14,6 +14,8 @@ final class IdleHandler: ChannelDuplexHandler {
     /// Nil: for ever.
     private let timeout: TimeAmount?
     private var answersDue = 0
+    /// Complete responses that are still in the buffer.
+    private var unsent = 0
     private var isReading = false
     private var isStopping = false
     private var lastActive = NIODeadline.now()
@@ -52,20 +54,26 @@ final class IdleHandler: ChannelDuplexHandler {
     func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
         guard case .end = unwrapOutboundIn(data) else { return context.write(data, promise: promise) }
         answersDue -= 1
+        unsent += 1
         lastActive = .now()
-        if answersDue == 0 && isStopping {
-            context.writeAndFlush(data, promise: promise)
-            context.close(promise: nil)
-        } else {
-            context.write(data, promise: promise)
-            if answersDue == 0 { lookLater(context) }
+        // Closing discards what has not reached the socket yet.
+        let written = promise ?? context.eventLoop.makePromise()
+        written.futureResult.assumeIsolated().whenComplete { [self] _ in
+            unsent -= 1
+            closeIfDone(context)
         }
+        context.write(data, promise: written)
+        if answersDue == 0 { lookLater(context) }
+    }
+
+    private func closeIfDone(_ context: ChannelHandlerContext) {
+        if isStopping && answersDue == 0 && unsent == 0 { context.close(promise: nil) }
     }
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         guard event is Stop else { return context.fireUserInboundEventTriggered(event) }
         isStopping = true
-        if answersDue == 0 { context.close(promise: nil) }
+        closeIfDone(context)
     }
 
     private func lookLater(_ context: ChannelHandlerContext) {

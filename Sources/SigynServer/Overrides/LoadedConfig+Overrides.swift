@@ -6,9 +6,6 @@ extension LoadedConfig {
     /// - Throws: ``ConfigError`` when it cannot be read or is wrong.
     public func checkOverrides() throws(ConfigError) { _ = try overrides() }
 
-    /// Reads `ruler.receivers_file` and the files that it names, as a server would.
-    public func checkReceivers() throws(ConfigError) { _ = try [Receiver](config.ruler) }
-
     /// Returns the policy that a server would start with.
     public func retentionPolicy() throws(ConfigError) -> RetentionPolicy {
         try overrides()?.retention

@@ -8,7 +8,7 @@ struct OTLPConfigNode {
     let name: String
 
     /// - Throws: ``ConfigError`` with the line.
-    func config(_ node: Node) throws(ConfigError) -> OTLPConfig {
+    func config(_ node: Node, ignored: inout Set<String>) throws(ConfigError) -> OTLPConfig {
         var config = OTLPConfig()
         for (keyNode, value) in try mapping(node, "otlp_config holds resource_attributes, scope_attributes and log_attributes") {
             switch keyNode.string {
@@ -20,28 +20,39 @@ struct OTLPConfigNode {
                             throw error(value, "ignore_defaults wants true or false")
                         }
                         config.ignoresDefaults = flag
-                    case "attributes_config": config.resource = try rules(value, mayIndex: true)
+                    case "attributes_config": config.resource = try rules(value)
                     default: throw unknown(inner, "ignore_defaults and attributes_config")
                     }
                 }
-            case "scope_attributes": config.scope = try rules(value, mayIndex: false)
-            case "log_attributes": config.log = try rules(value, mayIndex: false)
+            case "scope_attributes": config.scope = withoutLabels(try rules(value), &ignored)
+            case "log_attributes": config.log = withoutLabels(try rules(value), &ignored)
+            case "severity_text_as_label", "conversion_strategy": ignored.insert("otlp_config." + (keyNode.string ?? ""))
             default: throw unknown(keyNode, "resource_attributes, scope_attributes and log_attributes")
             }
         }
         return config
     }
 
-    private func rules(_ node: Node, mayIndex: Bool) throws(ConfigError) -> [OTLPConfig.Rule] {
+    /// Only resource attributes become labels here; others stay metadata.
+    private func withoutLabels(_ rules: [OTLPConfig.Rule], _ ignored: inout Set<String>) -> [OTLPConfig.Rule] {
+        var rules = rules
+        for index in rules.indices where rules[index].action == .indexLabel {
+            rules[index].action = .structuredMetadata
+            ignored.insert("otlp_config.index_label_outside_resource_attributes")
+        }
+        return rules
+    }
+
+    private func rules(_ node: Node) throws(ConfigError) -> [OTLPConfig.Rule] {
         guard case .sequence(let sequence) = node else {
             throw error(node, "the rules of attributes are a list of {action, attributes, regex}")
         }
         var rules: [OTLPConfig.Rule] = []
-        for item in sequence { rules.append(try rule(item, mayIndex: mayIndex)) }
+        for item in sequence { rules.append(try rule(item)) }
         return rules
     }
 
-    private func rule(_ node: Node, mayIndex: Bool) throws(ConfigError) -> OTLPConfig.Rule {
+    private func rule(_ node: Node) throws(ConfigError) -> OTLPConfig.Rule {
         var action: OTLPConfig.Action?
         var rule = OTLPConfig.Rule(.structuredMetadata)
         for (keyNode, value) in try mapping(node, "a rule of attributes is {action, attributes, regex}") {
@@ -50,9 +61,6 @@ struct OTLPConfigNode {
                 action = OTLPConfig.Action(rawValue: value.string ?? "")
                 if action == nil {
                     throw error(value, "action wants one of \(OTLPConfig.Action.allCases.map(\.rawValue).joined(separator: ", "))")
-                }
-                if action == .indexLabel && !mayIndex {
-                    throw error(value, "index_label is an action of resource attributes: a label belongs to a whole stream")
                 }
             case "attributes":
                 guard case .sequence(let names) = value else { throw error(value, "attributes wants a list of names") }

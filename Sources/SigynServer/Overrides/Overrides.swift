@@ -5,6 +5,8 @@ struct Overrides: Sendable {
     /// Of tenants that the file does not name.
     var others: TenantLimits
     var tenants: [String: TenantLimits] = [:]
+    /// Keys of the file that only Loki has.
+    var ignored = Set<String>()
 
     func limits(of tenant: String) -> TenantLimits { tenants[tenant] ?? others }
 

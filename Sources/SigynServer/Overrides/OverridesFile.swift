@@ -20,6 +20,7 @@ struct OverridesFile {
         var config: Config
         var retentionStreams: [RetentionStream] = []
         var otlp = OTLPConfig()
+        var ignored = Set<String>()
     }
 
     private let name: String
@@ -44,16 +45,18 @@ struct OverridesFile {
             switch keyNode.string {
             case "overrides": tenantsNode = node
             case "defaults": try apply(node, to: &others)
+            case "configs", "multi_kv_config": others.ignored.insert(keyNode.string ?? "")
             default: throw error(keyNode, "unknown key `\(keyNode.string ?? "")`; the file holds `overrides` and `defaults`")
             }
         }
-        var overrides = Overrides(others: try finished(others, nil))
+        var overrides = Overrides(others: try finished(others, nil), ignored: others.ignored)
         if let tenantsNode, !tenantsNode.isNull {
             for (keyNode, node) in try mapping(tenantsNode, "`overrides` holds tenants, with their settings below each") {
                 guard case .scalar(let tenant) = keyNode else { throw error(keyNode, "a tenant's name must be a word") }
                 var draft = others
                 try apply(node, to: &draft)
                 overrides.tenants[tenant.string] = try finished(draft, keyNode)
+                overrides.ignored.formUnion(draft.ignored)
             }
         }
         return overrides
@@ -74,15 +77,27 @@ struct OverridesFile {
             switch key {
             case "retention_period": try set("retention.period", value, &draft.config)
             case "retention_stream": draft.retentionStreams = try list(value, key).map { node throws(ConfigError) in try stream(node) }
-            case "otlp_config": draft.otlp = try OTLPConfigNode(name: name).config(value)
-            case "per_tenant_override_config", "per_tenant_override_period":
-                throw error(keyNode, "`\(key)` is a setting of the server, not of a tenant")
+            case "otlp_config": draft.otlp = try OTLPConfigNode(name: name).config(value, ignored: &draft.ignored)
+            case "per_tenant_override_config", "per_tenant_override_period": draft.ignored.insert(key)
             default:
                 guard SettingsTable.byKey["limits." + key] != nil else {
-                    throw error(keyNode, "unknown key `\(key)`" + ConfigFile.suggestion("limits." + key))
+                    try checkSpelling(key, keyNode)
+                    draft.ignored.insert(key)
+                    continue
                 }
                 try set("limits." + key, value, &draft.config)
             }
+        }
+    }
+
+    /// Loki has over a hundred limits, and more with each release, so an unknown one is ignored. A misspelled one is not: without a tenant's
+    /// retention period, its data could be deleted.
+    private func checkSpelling(_ key: String, _ node: Node) throws(ConfigError) {
+        let known =
+            SettingsTable.all.filter { $0.section == "limits" }.map(\.yamlName) + ["retention_period", "retention_stream", "otlp_config"]
+        let isRetention = key.lowercased().contains("retention") || key == "period"
+        if let near = SettingText.nearest(to: key, in: known, within: 2) ?? (isRetention ? "retention_period" : nil) {
+            throw error(node, "unknown key `\(key)`, did you mean `\(near)`?")
         }
     }
 

@@ -27,6 +27,8 @@ final class TenantTable: Sendable {
     private let config: Config
     private let log: Logger
     private let state: Mutex<State>
+    /// An older reading must not replace a newer one.
+    private let polling = Mutex(())
 
     private var path: String { config.limits.perTenantOverrideConfig }
 
@@ -75,7 +77,10 @@ final class TenantTable: Sendable {
 
     /// Reads the file again if it has changed.
     func poll() {
-        let now = mark()
+        polling.withLock { _ in if !path.isEmpty { poll(mark()) } }
+    }
+
+    private func poll(_ now: Mark?) {
         if now == state.withLock({ $0.seen }) { return }
         do throws(ConfigError) {
             try read(now)
@@ -97,6 +102,11 @@ final class TenantTable: Sendable {
             throw ConfigError(path, "the file is empty, which would remove all retention overrides; to remove them, write `overrides: {}`")
         }
         let overrides = try OverridesFile.parse(text, name: path, over: config)
+        if !overrides.ignored.isEmpty {
+            log.warning(
+                "ignoring keys that have no meaning in Sigyn",
+                metadata: ["file": "\(path)", "keys": "\(overrides.ignored.sorted().joined(separator: ","))"])
+        }
         state.withLock { state in
             state.overrides = overrides
             state.seen = mark

@@ -110,11 +110,14 @@ final class Ruler: Sendable {
             watch = Task { [weak self] in
                 while (try? await Task.sleep(for: .nanoseconds(pause))) != nil {
                     guard let self else { return }
-                    _ = await Blocking.run { [self] () throws(Never) in self.changes.withLock { _ in self.readFolder(memories: [:]) } }
+                    _ = await Blocking.run { [self] () throws(Never) in self.pollFolder() }
                 }
             }
         }
     }
+
+    /// Blocks on the disk.
+    func pollFolder() { changes.withLock { _ in readFolder(memories: [:]) } }
 
     private static func place(_ key: Key, _ reason: String) -> Logger.Metadata {
         ["tenant": "\(key.tenant)", "namespace": "\(key.namespace)", "group": "\(key.name)", "reason": "\(reason)"]

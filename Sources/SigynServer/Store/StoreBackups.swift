@@ -1,3 +1,4 @@
+import AWS
 import LogCatalog
 import LogModel
 import LogStorage
@@ -24,6 +25,8 @@ public struct StoreBackups {
         }
         var options = config.s3Options
         (options.region, options.endpoint, options.requiresConditions) = (region ?? options.region, endpoint ?? options.endpoint, false)
+        // The store's key is of no use in another region or on another server.
+        if options.region != config.s3Options.region || options.endpoint != config.s3Options.endpoint { options.writing = S3WriteOptions() }
         let bucket = try S3Location(parsing: location)
         if options.endpoint == config.s3Options.endpoint, !config.storage.store.isEmpty {
             let (ours, theirs) = ("\(try S3Location(parsing: config.storage.store))/", "\(bucket)/")

@@ -35,7 +35,8 @@ struct RulesCheckCommand: ParsableCommand {
         var wrong = 0
         for path in files {
             do {
-                let (groups, warnings, _) = try RuleGroupReader().file(try RuleFiles.read(path))
+                let (namespaces, warnings) = try RuleGroupReader().namespaces(try RuleFiles.read(path))
+                let groups = namespaces.flatMap(\.groups)
                 for warning in warnings { StandardError.print("\(path): \(strict ? "" : "warning: ")\(warning)") }
                 wrong += strict && !warnings.isEmpty ? 1 : 0
                 let count = groups.reduce(0) { $0 + $1.rules.count }
@@ -66,7 +67,7 @@ struct RulesTestCommand: ParsableCommand {
                 let file = try RuleTestFile(try RuleFiles.read(path))
                 let folder = path.lastIndex(of: "/").map { String(path[...$0]) } ?? ""
                 var groups: [RuleGroup] = []
-                for name in file.rules { groups += try RuleFiles.groups(name.hasPrefix("/") ? name : folder + name).groups }
+                for name in file.rules { groups += try RuleFiles.groups(name.hasPrefix("/") ? name : folder + name).flatMap(\.groups) }
                 let run = RuleTestRun(file, groups)
                 for test in file.tests {
                     let outcome: Result<[String], RuleMistake> = Waiting.result {
@@ -87,13 +88,22 @@ struct RulesTestCommand: ParsableCommand {
 struct RulesListCommand: ParsableCommand {
     static let configuration = CommandConfiguration(commandName: "list", abstract: "List the rule groups of a server.")
 
-    @Flag(help: "Print them as YAML.")
+    @Flag(help: "Print them as YAML, which `load` and `sync` accept.")
     var yaml = false
 
     @OptionGroup var server: ServerOptions
 
     func run() throws {
-        let known = try RuleFiles.known(try server.client())
+        let client = try server.client()
+        let known: RuleFiles.Namespaces
+        do { known = try RuleFiles.known(client) } catch {
+            // Loki may have groups that are invalid here; its own text lets the user correct them.
+            guard yaml, let text = try answered({ () throws(LokiClientError) in try client.ruleGroups() }) else { throw error }
+            var out = OutputBuffer()
+            out.write(String(decoding: text, as: UTF8.self))
+            out.flush()
+            throw error
+        }
         if yaml {
             var out = OutputBuffer()
             out.write(RuleGroup.yaml(known.map { ($0.namespace, $0.groups) }))

@@ -13,30 +13,30 @@ enum RuleFiles {
         return Array(text.utf8)
     }
 
-    static func groups(_ path: String) throws(CommandFailure) -> (namespace: String, groups: [RuleGroup]) {
+    static func groups(_ path: String) throws(CommandFailure) -> Namespaces {
+        let bytes = try read(path)
         do throws(RuleMistake) {
-            let bytes: [UInt8]
-            do throws(CommandFailure) { bytes = try read(path) } catch { throw RuleMistake(error.sentence) }
-            let (groups, warnings, namespace) = try RuleGroupReader().file(bytes)
+            let (namespaces, warnings) = try RuleGroupReader().namespaces(bytes)
             for warning in warnings { StandardError.print("\(path): warning: \(warning)") }
             let name = path.split(separator: "/").last.map(String.init) ?? path
             let bare = name.lastIndex(of: ".").map { String(name[..<$0]) } ?? name
-            return (namespace ?? bare, groups)
+            return namespaces.map { ($0.name ?? bare, $0.groups) }
         } catch { throw CommandFailure(sentence: "\(path): \(error)") }
     }
 
     static func wanted(_ files: [String]) throws(CommandFailure) -> Namespaces {
         var wanted: Namespaces = []
         for path in files {
-            let (namespace, groups) = try groups(path)
-            if let known = wanted.firstIndex(where: { $0.namespace == namespace }) {
-                if let twice = groups.first(where: { group in wanted[known].groups.contains { $0.name == group.name } }) {
-                    throw CommandFailure(
-                        sentence: "\(path): another file has the group `\(twice.name)` of the namespace `\(namespace)` already")
+            for (namespace, groups) in try groups(path) {
+                if let known = wanted.firstIndex(where: { $0.namespace == namespace }) {
+                    if let twice = groups.first(where: { group in wanted[known].groups.contains { $0.name == group.name } }) {
+                        throw CommandFailure(
+                            sentence: "\(path): another file has the group `\(twice.name)` of the namespace `\(namespace)` already")
+                    }
+                    wanted[known].groups += groups
+                } else {
+                    wanted.append((namespace, groups))
                 }
-                wanted[known].groups += groups
-            } else {
-                wanted.append((namespace, groups))
             }
         }
         return wanted

@@ -1,143 +1,114 @@
 import LogModel
 import LokiAPI
 
-/// Reads lines from one server and pushes them to another, oldest first, label by label (``ImportProgress``).
+/// Copies lines from one server to another, oldest first, label by label (``ImportProgress``), and then compares their counts.
 struct ImportCopy {
-    /// Loki refuses queries over more than a month.
-    private static let spanMax: Int64 = 86_400 * .nanosecondsPerSecond
-    /// Last characters of lines: each line that has one more than a known ending has it in exactly one of these.
-    private static let characters = (0...9).map { "\($0)" } + ["[a-f]", "[g-m]", "[n-s]", "[t-z]", "[A-Z]", "[^0-9A-Za-z]"]
-    /// Sixteen to the power of this, times `batch`, lines of one nanosecond.
-    private static let depthMax = 24
+    private static let reportInterval = 5 * Timestamp.nanosecondsPerSecond
 
-    let source: LokiClient
-    let target: LokiClient
-    /// Lines of one request.
-    let batch: Int
-    /// 0: no bound.
-    let bytesPerSecond: Double
+    private(set) var source: ImportSource
+    private(set) var target: ImportTarget
     private(set) var progress: ImportProgress
+    /// 0: no limit.
+    private let bytesPerSecond: Double
     private let clock = WallClock.system
+    private var reported = WallClock.system.now()
 
-    init(source: LokiClient, target: LokiClient, batch: Int, bytesPerSecond: Double, progress: ImportProgress) {
-        self.source = source
-        self.target = target
-        self.batch = batch
-        self.bytesPerSecond = bytesPerSecond
-        self.progress = progress
+    init(source: ImportSource, target: ImportTarget, bytesPerSecond: Double, progress: ImportProgress) {
+        (self.source, self.target, self.bytesPerSecond, self.progress) = (source, target, bytesPerSecond, progress)
     }
 
-    /// - Parameter save: called with what the new server has acknowledged.
-    mutating func run(_ save: (ImportProgress) throws(CommandFailure) -> Void) throws(CommandFailure) {
+    /// - Parameter path: the state file, which is written after each acknowledged batch.
+    mutating func run(savingTo path: String) throws(CommandFailure) {
         let range = progress.range
-        while let selector = progress.selector {
-            if try hasStreams(selector) {
-                while progress.time < range.end {
-                    let end = min(range.end, progress.time + Self.spanMax)
-                    try copy(selector, TimeRange(start: progress.time, end: end), save)
-                    progress.time = end
-                    try save(progress)
-                }
+        try progress.write(path)
+        while progress.label < progress.labels.count {
+            let selector = ImportProgress.selector(progress.label, of: progress.labels)
+            while progress.time < range.end {
+                let batch = try copyBatch(selector, TimeRange(start: progress.time, end: range.end))
+                (progress.time, progress.lines) = (batch.end, progress.lines + batch.read)
+                try progress.write(path)
+                let percent = Int(100 * Double(progress.time - range.start) / Double(range.end - range.start))
+                report(
+                    "\(progress.lines) lines read; streams with \(progress.labels[progress.label]) (label \(progress.label + 1) of \(progress.labels.count)) are at \(TimeText.seconds(progress.time)), \(percent)% of the range"
+                )
             }
-            progress.label += 1
-            progress.time = range.start
-            try save(progress)
+            (progress.label, progress.time) = (progress.label + 1, range.start)
+            try progress.write(path)
         }
     }
 
-    private func hasStreams(_ selector: String) throws(CommandFailure) -> Bool {
-        // Nearly all have the first label, and the list would be long.
-        if progress.label == 0 { return true }
-        return try !ImportCommand.answered { () throws(LokiClientError) in
-            try source.series([selector], start: progress.range.start, end: progress.range.end)
-        }.isEmpty
+    private mutating func report(_ text: String) {
+        guard clock.now() - reported >= Self.reportInterval else { return }
+        reported = clock.now()
+        StandardError.print(text)
     }
 
-    private mutating func copy(
-        _ selector: String, _ range: TimeRange, _ save: (ImportProgress) throws(CommandFailure) -> Void
-    ) throws(CommandFailure) {
-        var range = range
-        while true {
-            var download = BatchedDownload(start: range.start, end: range.end, limit: nil, batch: batch, direction: .forward)
-            var crowded: Timestamp?
-            while crowded == nil {
-                let request: BatchedDownload.Request?
-                do throws(BatchedDownload.Stuck) { request = try download.next() } catch {
-                    crowded = error.time
-                    break
-                }
-                guard let request else { return }
-                try push(download.received(try read(selector, request.start, request.end)))
-                if let boundary = download.boundary {
-                    progress.time = boundary
-                    try save(progress)
-                }
-            }
-            guard let time = crowded else { return }
-            try copyMoment(selector, time, ending: "", depth: 0)
-            range.start = time + 1
-            progress.time = range.start
-            try save(progress)
-        }
-    }
-
-    /// One nanosecond with more lines than one answer holds, told apart by how they end.
-    private mutating func copyMoment(_ selector: String, _ time: Timestamp, ending: String, depth: Int) throws(CommandFailure) {
-        // Lines that are the ending alone, or have a byte before it that is no text.
-        let bare = " |~ `\(ending)$` !~ `(?s).\(ending)$`"
-        for part in [nil] + Self.characters.map({ $0 + ending }) {
-            let streams = try read(selector + (part.map { " |~ `\($0)$`" } ?? bare), time, time + 1)
-            if streams.reduce(0, { $0 + $1.entries.count }) < batch {
-                try push(LogRow.sorted(streams, .forward))
-                continue
-            }
-            guard let part, depth < Self.depthMax else {
-                throw CommandFailure(
-                    sentence: """
-                        more than \(batch) equal lines have the time \(time): raise --batch, and limits_config.max_entries_limit_per_query of \
-                        \(source.address); the import goes on there
-                        """)
-            }
-            try copyMoment(selector, time, ending: part, depth: depth + 1)
-        }
-    }
-
-    private func read(_ query: String, _ start: Timestamp, _ end: Timestamp) throws(CommandFailure) -> [ResultStream] {
-        let answer = try ImportCommand.answered { () throws(LokiClientError) in
-            try source.queryRange(query, start: start, end: end, limit: batch, direction: .forward, categorizeLabels: true)
-        }
-        if let warning = answer.warnings.first { throw CommandFailure(sentence: "\(source.address) answered in part only: \(warning)") }
-        guard case .streams(let streams) = answer.result else { throw CommandFailure(sentence: "\(source.address) gave no lines") }
-        return streams
-    }
-
-    private mutating func push(_ rows: [LogRow]) throws(CommandFailure) {
-        if rows.isEmpty { return }
+    private mutating func copyBatch(_ selector: String, _ range: TimeRange) throws(CommandFailure) -> (
+        read: Int, distinct: Int, end: Timestamp
+    ) {
         let began = clock.now()
-        var places: [Labels: Int] = [:]
-        var streams: [StreamBatch] = []
-        var bytes = 0
-        for row in rows {
-            let place = places[row.labels] ?? streams.count
-            if place == streams.count {
-                places[row.labels] = place
-                streams.append(StreamBatch(labels: row.labels))
-            }
-            row.entry.line.withUnsafeBytes { line in
-                row.entry.structuredMetadata.encoded.withUnsafeBytes { metadata in
-                    streams[place].entries.append(time: row.entry.time, line: line, metadata: metadata)
-                }
-            }
-            bytes += row.entry.line.count
-        }
-        do throws(LokiClientError) { try target.push(streams) } catch {
-            let advice = "; set limits.reject_old_samples: false there while you import, and the same command goes on"
-            throw CommandFailure(sentence: error.message + (error.message.contains("too old") ? advice : ""))
-        }
-        progress.lines += rows.count
+        let (rows, end) = try source.next(selector, in: range)
+        let distinct = try target.store(rows)
         if bytesPerSecond > 0 {
-            let pause = Int64(Double(bytes) / bytesPerSecond * 1e9) - (clock.now() - began)
-            OwnThread.sleep(seconds: min(Double(pause) / 1e9, 60))
+            let seconds = Double(rows.reduce(0) { $0 + $1.entry.line.count }) / bytesPerSecond
+            OwnThread.sleep(seconds: min(seconds - Double(clock.now() - began) / 1e9, 60))
         }
+        return (rows.count, distinct, end)
+    }
+
+    struct Comparison {
+        var source = 0
+        var target = 0
+        /// Entries that the source has several times, as after a retry that reached another shard.
+        var duplicates = 0
+        var problems: [String] = []
+    }
+
+    /// Counts each day on both servers. A day that is short is copied once more, as lines may have reached the source late.
+    mutating func compare() throws(CommandFailure) -> Comparison {
+        // Metric queries count whole milliseconds, without their start and with their end.
+        let (first, end) = (
+            (progress.range.start + 999_998) / 1_000_000 * 1_000_000 + 1, (progress.range.end - 1) / 1_000_000 * 1_000_000 + 1
+        )
+        var (comparison, counter) = (Comparison(), ImportSource(target.client, batch: 1))
+        for start in stride(from: first, to: end, by: Int(ImportSource.day)) {
+            let day = TimeRange(start: start, end: min(end, start + ImportSource.day))
+            report("comparing counts at \(TimeText.seconds(start))")
+            let selectors = try Self.selectors(of: &source, in: day)
+            let counted = try Self.count(selectors, of: &source, in: day)
+            var (stored, read, distinct) = (try Self.count(Self.selectors(of: &counter, in: day), of: &counter, in: day), counted, counted)
+            if stored < counted {
+                (read, distinct) = (0, 0)
+                for selector in selectors {
+                    var rest = day
+                    while !rest.isEmpty {
+                        let batch = try copyBatch(selector, rest)
+                        (read, distinct, rest.start) = (read + batch.read, distinct + batch.distinct, batch.end)
+                        report("copying again at \(TimeText.seconds(rest.start))")
+                    }
+                }
+                stored = try Self.count(Self.selectors(of: &counter, in: day), of: &counter, in: day)
+            }
+            (comparison.source, comparison.target) = (comparison.source + counted, comparison.target + stored)
+            comparison.duplicates += read - distinct
+            let when = "\(TimeText.seconds(day.start)) to \(TimeText.seconds(day.end))"
+            if read < counted { comparison.problems.append("\(when): the source counts \(counted) lines, but returns only \(read)") }
+            if stored < distinct {
+                comparison.problems.append(
+                    "\(when): the target has \(stored) of \(distinct) lines; check its retention and delete requests")
+            }
+        }
+        return comparison
+    }
+
+    private static func selectors(of server: inout ImportSource, in range: TimeRange) throws(CommandFailure) -> [String] {
+        let labels = ImportProgress.ordered(try server.labelNames(in: range))
+        return labels.indices.map { ImportProgress.selector($0, of: labels) }
+    }
+
+    private static func count(_ selectors: [String], of server: inout ImportSource, in range: TimeRange) throws(CommandFailure) -> Int {
+        var total = 0
+        for selector in selectors { total += try server.count(selector, in: range) }
+        return total
     }
 }

@@ -9,6 +9,7 @@ import LogModel
 ///     range 1785000000000000000 1787592000000000000
 ///     labels service_name job
 ///     done 0 1786000000000000000 120000
+///     flags 30d now
 ///
 /// A stream belongs to the first of `labels` that it has. So each is copied once, whatever labels it has.
 struct ImportProgress: Equatable {
@@ -17,13 +18,16 @@ struct ImportProgress: Equatable {
     let journey: String
     let range: TimeRange
     let labels: [String]
+    /// `--since` and `--until`; nil in a file of af7b7e8.
+    let flags: String?
     /// Streams of the labels before this one are copied.
     var label = 0
     /// Of this label's streams, lines before this time are copied.
     var time: Timestamp
     var lines = 0
 
-    init(journey: String, range: TimeRange, labels: [String]) {
+    init(journey: String, range: TimeRange, labels: [String], flags: String?) {
+        self.flags = flags
         self.journey = journey
         self.range = range
         self.labels = labels
@@ -36,10 +40,11 @@ struct ImportProgress: Equatable {
         return usual.filter(names.contains) + names.filter { !usual.contains($0) }.sorted()
     }
 
-    /// `{service_name="",job=~".+"}`; nil when all is copied.
-    var selector: String? {
-        guard label < labels.count else { return nil }
-        return "{" + labels[..<label].map { $0 + "=\"\"," }.joined() + labels[label] + "=~\".+\"}"
+    /// `{job=~".+",service_name="",…}`: the streams that belong to one of the labels, without Loki's own.
+    static func selector(_ index: Int, of labels: [String]) -> String {
+        // Loki returns no lines, and no error, for a selector that names `__aggregated_metric__`.
+        "{" + labels[index] + "=~\".+\"" + labels[..<index].map { ",\($0)=\"\"" }.joined()
+            + #"} | __aggregated_metric__!~".+" | __pattern__!~".+""#
     }
 
     /// Nil where there is no such file.
@@ -48,9 +53,9 @@ struct ImportProgress: Equatable {
         let text = (try? String(contentsOfFile: path, encoding: .utf8)) ?? ""
         let lines = text.split(separator: "\n").map { $0.split(separator: " ", omittingEmptySubsequences: false).map(String.init) }
         let numbers = lines.map { $0.compactMap(Int64.init) }
-        guard text.hasPrefix(heading + "\n"), text.hasSuffix("\n"), lines.count == 5, numbers[2].count == 2, numbers[4].count == 3,
-            numbers[2][0] <= numbers[2][1], numbers[4][0] >= 0, numbers[4][0] <= lines[3].count - 1
-        else { throw CommandFailure(sentence: "\(path) is no state of an import, or damaged: move it away, and the import begins anew") }
+        guard text.hasPrefix(heading + "\n"), text.hasSuffix("\n"), (5...6).contains(lines.count), numbers[2].count == 2,
+            numbers[4].count == 3, numbers[2][0] <= numbers[2][1], numbers[4][0] >= 0, numbers[4][0] <= lines[3].count - 1
+        else { throw CommandFailure(sentence: "\(path) is not a valid state file: remove it, and the import starts over") }
         // Files written by af7b7e8 contain the passwords of both URLs.
         let stored = lines[1].dropFirst().enumerated().map { $0 < 2 ? Secret(url: $1).description : $1 }
         guard stored.joined(separator: " ") == journey else {
@@ -58,7 +63,7 @@ struct ImportProgress: Equatable {
         }
         var known = ImportProgress(
             journey: journey, range: TimeRange(start: numbers[2][0], end: numbers[2][1]),
-            labels: lines[3].dropFirst().filter { !$0.isEmpty })
+            labels: lines[3].dropFirst().filter { !$0.isEmpty }, flags: lines.dropFirst(5).first?.dropFirst().joined(separator: " "))
         known.label = Int(numbers[4][0])
         known.time = numbers[4][1]
         known.lines = Int(numbers[4][2])
@@ -73,10 +78,12 @@ struct ImportProgress: Equatable {
             range \(range.start) \(range.end)
             labels \(labels.joined(separator: " "))
             done \(label) \(time) \(lines)
-
+            \(flags.map { "flags \($0)\n" } ?? "")
             """
         do { try text.write(toFile: path, atomically: true, encoding: .utf8) } catch {
-            throw CommandFailure(sentence: "cannot write \(path), which knows how far the import is: \(error)")
+            let reason = (error as? CocoaError)?.underlying as? POSIXError
+            throw CommandFailure(
+                sentence: "cannot write the state file \(path): \(reason.map { String(cString: strerror($0.code.rawValue)) } ?? "\(error)")")
         }
     }
 }

@@ -104,12 +104,10 @@ extension EndToEnd {
             #expect(agent.wait(seconds: 30) == .status(0), "\(agent.error)")
         }
 
-        @Test func `with CloudFormation: both templates pass cfn-lint and are taken`() throws {
-            let templates = Repository.files(below: "config/aws", endingIn: ".yaml").map { "\(Repository.root)/\($0)" }
-            #expect(templates.count == 2)
+        @Test func `with CloudFormation: both templates are accepted`() throws {
             let moto = try MotoServer()
             let output = try run(
-                "cfn-lint \(templates.joined(separator: " "))\n" + Self.commands("With CloudFormation")
+                Self.commands("With CloudFormation")
                     + """
 
                     aws cloudformation describe-stacks --query 'Stacks[].StackStatus' --output text

@@ -72,16 +72,11 @@ import Testing
         ("override: {}", "o.yaml:1:1", "unknown key `override`"),
         ("overrides:\n  a:\n    max_line_sise: 1KB", "o.yaml:3:5", "did you mean `limits.max_line_size`"),
         ("overrides:\n  a:\n    max_line_size: big", "o.yaml:3:20", "a size such as"),
-        ("overrides:\n  a:\n    per_tenant_override_period: 1s", "o.yaml:3:5", "of the server"),
         ("overrides:\n  a:\n    retention_period: soon", "o.yaml:3:23", "a duration"),
         ("overrides:\n  a:\n    retention_stream: [{selector: '{x', period: 1h}]", "o.yaml:3:35", "parse error"),
         ("overrides:\n  a:\n    retention_stream: [{selector: '{x=\"y\"}'}]", "o.yaml:3:24", "needs a selector and a period"),
         ("overrides:\n  a:\n    retention_stream: [{selector: '{x=\"y\"}', period: 1h, prio: 1}]", "o.yaml:3:", "unknown key `prio`"),
         ("overrides:\n  a:\n    retention_stream: 5", "o.yaml:3:23", "wants a list"),
-        (
-            "overrides:\n  a:\n    otlp_config: {log_attributes: [{action: index_label, attributes: [x]}]}", "o.yaml:3:45",
-            "a label belongs to a whole stream"
-        ),
         ("overrides:\n  a:\n    otlp_config: {log_attributes: [{action: keep, attributes: [x]}]}", "o.yaml:3:45", "one of index_label"),
         ("overrides:\n  a:\n    otlp_config: {log_attributes: [{action: drop}]}", "o.yaml:3:", "attributes or a regex"),
         ("overrides:\n  a:\n    otlp_config: {log_attributes: [{action: drop, regex: '('}]}", "o.yaml:2:3", "missing closing )"),

@@ -31,15 +31,17 @@ final class ReceiverConnection: Sendable {
     private let receiver: Receiver
     private let client: Mutex<HTTPClient>
     private let signer: RequestSigner?
+    private let tls: TLSOptions
 
     init(_ receiver: Receiver) {
         self.receiver = receiver
-        client = Mutex(HTTPClient(connectionsMax: 2, tls: receiver.tls))
         if case .signatureV4(let service, let region, let profile) = receiver.authorization {
             signer = RequestSigner(service: service, region: region, credentials: .standard(profile: profile))
+            tls = SharedSettings().tls(receiver.tls)
         } else {
-            signer = nil
+            (signer, tls) = (nil, receiver.tls)
         }
+        client = Mutex(HTTPClient(connectionsMax: 2, tls: tls))
     }
 
     @Sendable func post(_ request: ReceiverRequest) -> ReceiverResponse {
@@ -49,7 +51,7 @@ final class ReceiverConnection: Sendable {
             return classify(try signer?.send(request, with: send) ?? send(request))
         } catch {
             // libcurl caches the authorities that it has loaded.
-            if (error as? HTTPFailure)?.kind == .untrusted { client.withLock { $0 = HTTPClient(connectionsMax: 2, tls: receiver.tls) } }
+            if (error as? HTTPFailure)?.kind == .untrusted { client.withLock { $0 = HTTPClient(connectionsMax: 2, tls: tls) } }
             return ReceiverResponse(kind: .failed, reason: "\(error)")
         }
     }
@@ -77,7 +79,6 @@ final class ReceiverConnection: Sendable {
         if url.hasSuffix("/") && !request.path.isEmpty { url.removeLast() }
         var http = HTTPRequest(.post, url + request.path, headers: headers, body: request.body, timeoutSeconds: receiver.timeoutSeconds)
         http.connectTimeoutSeconds = min(receiver.timeoutSeconds, 5)
-        http.isDirect = ["127.", "localhost", "[::1]"].contains(where: host.hasPrefix)
         return http
     }
 

@@ -51,7 +51,7 @@ extension Receiver {
         else { return nil }
         let region = String(parts[3])
         self.init(
-            name: name, kind: .sns(topic: topic), url: .text(Secret(url: RequestSigner.endpoint(of: "sns", region: region))),
+            name: name, kind: .sns(topic: topic), url: .text(Secret(url: SharedSettings().endpoint(of: "sns", region: region))),
             authorization: .signatureV4(service: "sns", region: region, profile: nil))
     }
 }

@@ -1,0 +1,56 @@
+import Glibc
+import Logging
+import NIOCore
+import ObjectStores
+
+/// The checks of a start that touch neither the store nor a port. `sigyn serve` and `sigyn check` both run them.
+enum Preflight {
+    static func check(_ context: ServerContext) throws(ConfigError) {
+        let config = context.loaded.config
+        try context.tenants.load()
+        _ = try [Receiver](config.ruler)
+        try checkAddress(config.server.listen, key: "server.listen")
+        try checkDirectory(config.storage.directory, key: "storage.directory")
+        guard !config.storage.store.isEmpty else { return }
+        if config.s3.cacheSize > 0 && !config.s3.cacheDirectory.isEmpty {
+            try checkDirectory(config.s3.cacheDirectory, key: "s3.cache_directory")
+        }
+        if !config.s3.caFile.isEmpty { _ = try WatchedFiles.read(config.s3.caFile) }
+        do {
+            _ = try config.segmentStore(isCached: false)
+            _ = try config.journal()
+        } catch { throw ConfigError("storage.store", "\(error)") }
+        guard !config.catalog.store.isEmpty else { return }
+        try checkAddress(config.cluster.listen, key: "cluster.listen")
+        if let outer = ListenAddress(config.server.listen), let inner = ListenAddress(config.cluster.listen), outer.overlaps(inner) {
+            throw ConfigError("cluster.listen", "port \(inner.port) is also that of server.listen: choose another")
+        }
+    }
+
+    /// With port 0, because a running server may have the real one.
+    private static func checkAddress(_ text: String, key: String) throws(ConfigError) {
+        guard let host = ListenAddress(text)?.host, host != "::" else { return }
+        let address: SocketAddress
+        do { address = try SocketAddress.makeAddressResolvingHost(host, port: 0) } catch {
+            throw ConfigError(key, "cannot listen on \(text): the host name is not known")
+        }
+        let descriptor = socket(address.protocol.rawValue, Int32(SOCK_STREAM.rawValue), 0)
+        defer { close(descriptor) }
+        guard address.withSockAddr({ bind(descriptor, $0, socklen_t($1)) }) == 0 else {
+            throw ConfigError(key, "cannot listen on \(text): this machine has no such address")
+        }
+    }
+
+    private static func checkDirectory(_ path: String, key: String) throws(ConfigError) {
+        var (existing, status) = (path, stat())
+        while stat(existing, &status) != 0 {
+            // Another user's directory cannot be judged.
+            guard errno == ENOENT || errno == ENOTDIR, existing != "." else { return }
+            existing = existing.lastIndex(of: "/").map { $0 == existing.startIndex ? "/" : String(existing[..<$0]) } ?? "."
+        }
+        guard status.st_mode & S_IFMT == S_IFDIR else { throw ConfigError(key, "cannot use \(path): \(existing) is not a directory") }
+        if existing != path || status.st_uid == geteuid(), access(existing, W_OK) != 0 {
+            throw ConfigError(key, "cannot use \(path): cannot write to \(existing): \(String(cString: strerror(errno)))")
+        }
+    }
+}

@@ -1,0 +1,180 @@
+"""`sigyn import` from a mock of Loki, and Loki's files. SEED and ROUNDS choose the random cases."""
+import json
+import os
+import random
+import subprocess
+import time
+from collections import Counter
+
+from migration.harness import ENVIRONMENT, ProgramTest, get, push
+from migration.mock_loki import MockLoki
+from server_process import die_with_parent, request
+from shipping.harness import BINARIES, timestamp
+
+DAY = 86400 * 10**9
+ANY_AGE = {"limits": {"reject_old_samples": False, "max_entries_limit_per_query": 100000, "max_query_length": "0s",
+                      "ingestion_rate_mb": 100, "ingestion_burst_size_mb": 100}}
+RULES = """\
+shop:
+    - name: errors
+      interval: 1m
+      rules:
+        - alert: Errors
+          expr: sum(rate({app="shop"} |= "error" [5m])) > 1
+          for: 10m
+          labels: {severity: page}
+"team/b 100%":
+    - name: counts
+      rules:
+        - record: lines:rate1m
+          expr: sum(rate({app="shop"}[1m]))
+"""
+
+
+def history(rng, now):
+    entries = []
+    streams = [{"app": "busy"}, {"app": "busy", "pod": 'a"b\\.*'}, {"job": "cron"}, {"host": "ü"}, {"service_name": "own", "app": "x"}]
+    for number in range(4000):
+        metadata = rng.choice([{}, {"trace_id": f"{number:x}"}, {"user": "u", "shared": "1"}])
+        age = rng.choice([rng.randrange(89 * DAY), rng.randrange(DAY // 24)]) + 10**9
+        entries.append((now - age, rng.choice(streams), rng.choice(["", "same", f'größe {number} "x"\n\tat y']), metadata))
+    # More at one timestamp than a response holds, which differ only in the middle of the line or only in their metadata.
+    moment = now - 40 * DAY
+    entries += [(moment, streams[0], f"request {number} done", {}) for number in range(5300)]
+    entries += [(moment + 1, streams[2], "tick", {"id": str(number)}) for number in range(2500)]
+    entries += [(moment + DAY + number, streams[0], rng.randbytes(1500).hex(), {}) for number in range(2000)]
+    return entries
+
+
+def normalized(entries):
+    """Without what a server discovers."""
+    return Counter((time_, json.dumps({k: v for k, v in labels.items() if k != "service_name" or v == "own"}, sort_keys=True), line,
+                    json.dumps({k: v for k, v in metadata.items() if k != "detected_level"}, sort_keys=True))
+                   for time_, labels, line, metadata in entries)
+
+
+class ImportTest(ProgramTest):
+    def loki(self, rng=None):
+        loki = MockLoki(rng or random.Random(0))
+        self.addCleanup(loki.listener.close)
+        return loki
+
+    def expect_entries(self, server, wanted):
+        now = time.time_ns()
+        result = get(server.url, "query_range", query='{service_name=~".+"}', start=now - 100 * DAY, end=now, limit=100000)["result"]
+        stored = normalized((int(value[0]), stream["stream"], value[1], value[2].get("structuredMetadata", {}))
+                            for stream in result for value in stream["values"])
+        wanted = normalized(wanted)
+        self.assertEqual({"missing": list(wanted - stored)[:3], "unexpected": list(stored - wanted)[:3]}, {"missing": [], "unexpected": []})
+
+    def test_kills_and_dual_writes(self):
+        first = int(os.environ.get("SEED", "1"))
+        for seed in range(first, first + int(os.environ.get("ROUNDS", "1"))):
+            with self.subTest(seed=seed):
+                self.kills_and_dual_writes(seed)
+
+    def kills_and_dual_writes(self, seed):
+        rng, now = random.Random(seed), time.time_ns()
+        loki, server, entries = self.loki(random.Random(seed)), self.serve(ANY_AGE, f"sigyn-{seed}"), history(rng, now)
+        loki.push([*entries, (now - DAY, {"__aggregated_metric__": "busy", "job": "cron"}, "count=1", {})])
+        # The agents began to write to both at different times.
+        push(server.url, [entry for entry in entries if now - entry[0] < (45 if "job" in entry[1] else 1) * DAY]).checked("the push")
+        command = [BINARIES / "sigyn", "import", "--from", loki.url, "--to", server.url, "--since", "90d", "--rate", "0", "--batch", "9000"]
+        for attempt in range(9):
+            remaining = [rng.randrange(1, 12) if attempt < 8 else -1]
+            process = subprocess.Popen(command, cwd=self.directory, env=ENVIRONMENT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                                       text=True, preexec_fn=die_with_parent)
+
+            def interfere(remaining=remaining):
+                remaining[0] -= 1
+                return rng.choice([429, 503]) if rng.random() < 0.01 else None
+
+            loki.interfere = interfere
+            if attempt < 8:
+                while remaining[0] > 0 and process.poll() is None:
+                    time.sleep(0.001)
+                time.sleep(rng.random() * 0.05)
+                process.kill()
+            output = process.communicate(timeout=300)[0]
+            live = [(time.time_ns(), {"app": "busy"}, f"live {attempt}", {})]
+            entries += live
+            loki.push(live)
+            push(server.url, live).checked("the push")
+            if attempt % 3 == 0:
+                request(server.url, "POST", "/flush").checked("the flush")
+        self.assertEqual(process.returncode, 0, output)
+        self.assertIn("continuing the import", output)
+        self.assertRegex(output, r"the source has (\d+) lines in the range, and the target \1\n")
+        self.expect_entries(server, entries)
+
+    def test_until_rules_and_a_lower_limit(self):
+        loki, server, now = self.loki(), self.serve(ANY_AGE), time.time_ns()
+        loki.entries_max, loki.rules = 30, RULES
+        end = now - 2 * DAY
+        entries = [(end + offset, {"app": "shop"}, f"line {offset}", {}) for offset in range(-500, 500)]
+        loki.push(entries)
+        arguments = ["import", "--from", loki.url, "--to", server.url, "--since", "5d", "--until", timestamp(end)]
+        for pushed, copied in (500, 2), (0, 0):
+            done = self.run_program("sigyn", *arguments)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertIn(f"pushed {pushed} lines", done.stdout)
+            self.assertIn(f"copied {copied} of 2 rule groups", done.stdout)
+            self.expect_entries(server, entries[:500])
+
+        listing = self.run_program("logq", "rules", "list", "--yaml", "--addr", server.url).stdout
+        self.assertIn("lines:rate1m", listing)
+        other = self.serve(name="other")
+        loaded = self.run_program("logq", "rules", "load", self.write("listing.yaml", listing), "--addr", other.url)
+        self.assertEqual(loaded.returncode, 0, loaded.stderr)
+        self.assertEqual(self.run_program("logq", "rules", "list", "--yaml", "--addr", other.url).stdout, listing)
+
+    def test_lines_that_loki_has_changed_are_not_doubled(self):
+        loki, start = self.loki(), time.time_ns() - DAY
+        server, labels = self.serve({"limits": {"max_entries_limit_per_query": 7}}), {"app": "shop"}
+        sent = [(start, labels, f"line {number}", {}) for number in range(20)] + [(start + 10**9, labels, '{"b":"&","a":1.5e-7}', {})]
+        # The target has one of each pair.
+        pairs = [(start + 2 * 10**9 + offset, labels, line, {}) for offset, line in [(0, "same"), (1, "same"), (9, "[1]"), (9, "[1.0]")]]
+        push(server.url, sent + pairs[::2]).checked("the push")
+        loki.push([(start + number, labels, f"line {number}", {}) for number in range(20)] + pairs)
+        loki.push([(start + 10**9, labels, '{"a":0.00000015,"b":"\\u0026"}', {})])
+        done = self.run_program("sigyn", "import", "--from", loki.url, "--to", server.url)
+        self.assertIn("pushed 2 lines", done.stdout, done.stderr)
+        self.assertIn("the source has 25 lines in the range, and the target 25\n", done.stdout)
+
+    def test_an_invalid_group_and_a_changed_range(self):
+        loki, server = self.loki(), self.serve()
+        loki.rules = RULES.replace("severity", "a.b")
+        loki.push([(time.time_ns() - 3 * DAY, {"app": "shop"}, "old", {})])
+        arguments = ["import", "--from", loki.url, "--to", server.url, "--since"]
+        failed = self.run_program("sigyn", *arguments, "1d")
+        self.assertEqual(failed.returncode, 1)
+        self.assertRegex(failed.stderr, "copied 1 of 2 rule groups.*\n  shop: invalid label name: a.b")
+        self.assertIn("a.b", self.run_program("logq", "rules", "list", "--yaml", "--addr", loki.url).stdout)
+        done = self.run_program("sigyn", *arguments, "5d", "--no-rules")
+        self.assertIn("starting over", done.stderr)
+        self.assertIn("pushed 1 lines", done.stdout)
+
+    def test_lines_that_the_source_counts_but_withholds_fail_the_import(self):
+        loki, server = self.loki(), self.serve(ANY_AGE)
+        loki.push([(time.time_ns() - DAY + number, {"app": "shop"}, f"line {number}", {}) for number in range(10)])
+        complete = loki.query_range
+        loki.query_range = lambda query, **parameters: complete(query + ' != "line 3"', **parameters)
+        done = self.run_program("sigyn", "import", "--from", loki.url, "--to", server.url, "--since", "3d")
+        self.assertEqual(done.returncode, 1, done.stdout)
+        self.assertIn("the source counts 10 lines, but returns only 9", done.stderr)
+
+    def test_overrides_of_loki(self):
+        overrides = {"overrides": {"fake": {"max_line_size": "10B", "max_query_parallelism": 32, "shard_streams": {"enabled": True}},
+                                   "dump": {"block_ingestion_until": "0", "per_tenant_override_config": ""},
+                                   "otlp": {"otlp_config": {"log_attributes": [{"action": "index_label", "regex": "a"}]}},
+                                   "date": {"block_ingestion_until": "2020-01-01", "max_query_series": "1e+06"}},
+                     "multi_kv_config": {"primary": "consul"}}
+        config = {"limits": {"per_tenant_override_config": self.write("overrides.yaml", overrides)}}
+        server = self.serve(config)
+        self.assertIn("max_query_parallelism,multi_kv_config,otlp_config.index_label_outside_resource_attributes,per_tenant_override_config,shard_streams", server.log.read_text())
+        self.assertEqual(push(server.url, [(time.time_ns(), {"app": "a"}, "more than ten bytes", {})]).status, 400)
+        self.assertEqual(self.run_program("sigyn", "check", SIGYN_SERVER_LOG_LEVEL="warn").returncode, 0)
+        self.write("overrides.yaml", {"overrides": {"fake": {"retention": "90d"}}})
+        checked = self.run_program("sigyn", "check", "--config", "sigyn.yaml")
+        self.assertEqual(checked.returncode, 1)
+        self.assertIn("did you mean `retention_period`?", checked.stderr)

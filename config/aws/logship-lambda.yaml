@@ -14,6 +14,11 @@ Parameters:
   CodeKey:
     Type: String
     Default: logship-lambda.zip
+  Architecture:
+    Type: String
+    Default: x86_64
+    AllowedValues: [x86_64, arm64]
+    Description: Of the machine that built the function.
   WriteAddress:
     Type: String
     Description: https://host/loki/api/v1/push
@@ -53,6 +58,7 @@ Resources:
     Properties:
       Runtime: provided.al2023
       Handler: logship
+      Architectures: [!Ref Architecture]
       MemorySize: 256
       Timeout: 300
       Role: !GetAtt Role.Arn

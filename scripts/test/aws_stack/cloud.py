@@ -1,0 +1,119 @@
+"""moto on loopback, behind a check of IAM policies. moto's own check knows neither resources nor S3's action names."""
+import ast
+import fnmatch
+import io
+import json
+import logging
+import re
+import secrets
+import threading
+import urllib.parse
+
+import boto3
+from moto.core.common_models import CloudFormationModel
+from moto.moto_server.werkzeug_app import DomainDispatcherApplication, create_backend_app
+from moto.secretsmanager.models import secretsmanager_backends
+from werkzeug.serving import make_server
+
+from server_process import LOOPBACK
+
+REGION, ACCOUNT, ADMINISTRATOR = "eu-central-1", "123456789012", "administrator"
+BUCKET_ACTIONS = {"list-type": "ListBucket", "uploads": "ListBucketMultipartUploads", "versioning": "GetBucketVersioning",
+                  "lifecycle": "GetLifecycleConfiguration", "location": "GetBucketLocation"}
+
+
+class Secret(CloudFormationModel):
+    """moto's CloudFormation lacks this resource."""
+
+    __module__ = "moto.secretsmanager.models"
+
+    @staticmethod
+    def cloudformation_name_type():
+        return "Name"
+
+    @staticmethod
+    def cloudformation_type():
+        return "AWS::SecretsManager::Secret"
+
+    @classmethod
+    def create_from_cloudformation_json(cls, name, resource, account, region, **_):
+        secret, length = cls(), resource["Properties"]["GenerateSecretString"]["PasswordLength"]
+        stored, _ = secretsmanager_backends[account][region]._add_secret(name, secrets.token_hex(length // 2))
+        secret.physical_resource_id = stored.arn
+        return secret
+
+
+def listed(value):
+    return value if isinstance(value, list) else [value]
+
+
+def permissions(service, environ, body):
+    """The actions and resources that AWS would authorize a request for."""
+    if service == "s3":
+        method, query = environ["REQUEST_METHOD"], urllib.parse.parse_qs(environ["QUERY_STRING"], keep_blank_values=True)
+        bucket, _, key = environ["PATH_INFO"][1:].partition("/")
+        if "delete" in query:
+            return [("s3:DeleteObject", f"arn:aws:s3:::{bucket}/{name}") for name in re.findall("<Key>(.*?)</Key>", body.decode())]
+        if not key:
+            action = next((BUCKET_ACTIONS[name] for name in query if name in BUCKET_ACTIONS), "ListBucket" if method == "HEAD" else method)
+            return [(f"s3:{action}", f"arn:aws:s3:::{bucket}")]
+        actions = {"GET": "ListMultipartUploadParts", "DELETE": "AbortMultipartUpload"} if "uploadId" in query else {
+            "GET": "GetObject", "HEAD": "GetObject", "DELETE": "DeleteObject"}
+        needed = [(f"s3:{actions.get(method, 'PutObject')}", f"arn:aws:s3:::{bucket}/{key}")]
+        return needed + [("kms:GenerateDataKey", key) for key in [environ.get("HTTP_X_AMZ_SERVER_SIDE_ENCRYPTION_AWS_KMS_KEY_ID")] if key]
+    if service == "sns":
+        form = dict(urllib.parse.parse_qsl(body.decode()))
+        return [(f"sns:{form['Action']}", form["TopicArn"])]
+    action, fields = f"{service}:{environ['HTTP_X_AMZ_TARGET'].split('.')[1]}", json.loads(body)
+    prefix = f"arn:aws:{service}:{REGION}:{ACCOUNT}:"
+    if service == "dynamodb":
+        return [(action, f"{prefix}table/{table}") for table in fields.get("RequestItems") or [fields["TableName"]]]
+    return [(action, prefix + fields["QueueUrl"].rpartition("/")[2] if service == "sqs" else fields["SecretId"])]
+
+
+class Cloud:
+    """A request's access key is the name of its role."""
+
+    def __init__(self):
+        logging.getLogger("werkzeug").setLevel(logging.ERROR)
+        logging.getLogger("moto").setLevel(logging.ERROR)
+        self.statements, self.allowed, self.denied = {}, set(), set()
+        self.moto, self.lock = DomainDispatcherApplication(create_backend_app), threading.Lock()
+        self.server = make_server(LOOPBACK, 0, self.respond, threaded=True)
+        self.url = f"http://{LOOPBACK}:{self.server.port}"
+        threading.Thread(target=self.server.serve_forever, daemon=True).start()
+        self.client("sqs").list_queues()
+
+    def environment(self, role=ADMINISTRATOR):
+        if role != ADMINISTRATOR:
+            iam = self.client("iam")
+            names = iam.list_role_policies(RoleName=role)["PolicyNames"]
+            # moto stores a template's policy as Python's text of it.
+            policies = [ast.literal_eval(iam.get_role_policy(RoleName=role, PolicyName=name)["PolicyDocument"]) for name in names]
+            self.statements[role] = [statement for policy in policies for statement in policy["Statement"] if statement]
+        return {"AWS_ACCESS_KEY_ID": role, "AWS_SECRET_ACCESS_KEY": "secret", "AWS_ENDPOINT_URL": self.url,
+                "AWS_EC2_METADATA_DISABLED": "true"}
+
+    def client(self, service, role=ADMINISTRATOR):
+        self.environment(role)
+        return boto3.client(service, REGION, endpoint_url=self.url, aws_access_key_id=role, aws_secret_access_key="secret")
+
+    def allows(self, role, action, resource):
+        effects = {statement["Effect"] for statement in self.statements[role]
+                   if any(fnmatch.fnmatchcase(action, pattern) for pattern in listed(statement["Action"]))
+                   and any(fnmatch.fnmatchcase(resource, pattern) for pattern in listed(statement["Resource"]))}
+        return effects == {"Allow"}
+
+    def respond(self, environ, start_response):
+        role, _, _, service, _ = re.search("Credential=([^,]*)", environ["HTTP_AUTHORIZATION"])[1].split("/")
+        body = environ["wsgi.input"].read(int(environ.get("CONTENT_LENGTH") or 0))
+        environ["wsgi.input"] = io.BytesIO(body)
+        for action, resource in [] if role == ADMINISTRATOR else permissions(service, environ, body):
+            if not self.allows(role, action, resource):
+                self.denied.add((role, action, resource))
+                start_response("403 Forbidden", [])
+                return [b"<Error><Code>AccessDenied</Code></Error>"]
+            self.allowed.add(action)
+        # moto's conditional writes are not atomic.
+        with self.lock:
+            return list(self.moto(environ, start_response))

@@ -1,0 +1,166 @@
+"""The commands of docs/aws-stack.md, and then what ECS and Lambda would do with the stack: from an ALB log file to a notification."""
+import gzip
+import json
+import os
+import queue
+import re
+import subprocess
+import sys
+import time
+import zipfile
+from pathlib import Path
+
+from moto.cloudformation.models import cloudformation_backends
+from moto.sqs.models import sqs_backends
+
+from aws_stack.cloud import ACCOUNT, REGION, Cloud
+from listener import Listener
+from migration.harness import ProgramTest
+from server_process import LOOPBACK, ServerProcess, request, wait_for
+from servers import ROOT, free_port
+from shipping.harness import BINARIES, Handler, timestamp
+
+TOOLS = Path(sys.executable).parent
+ALB_LINE = ('https {time} app/shop/50dc6c495c0c9188 203.0.113.10:{port} - -1 -1 -1 503 - 512 2048 '
+            '"GET https://shop.example.com:443/ HTTP/1.1" '
+            '"curl" - - - "Root=1-66828a40-0123456789abcdef01234567" "-" "-" 1 {time} "forward" "-" "-" "-" "-" "-" "-"\n')
+
+
+class StackTest(ProgramTest):
+    def shell(self, script, **variables):
+        environment = self.cloud.environment() | {"PATH": f"{TOOLS}:{BINARIES}:{os.environ['PATH']}", "AWS_DEFAULT_REGION": REGION}
+        done = subprocess.run(["bash", "-eo", "pipefail", "-c", script], cwd=self.directory, env=environment | variables,
+                              capture_output=True, text=True, timeout=300, check=False)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        return done.stdout
+
+    def create_stack(self):
+        self.cloud = Cloud()
+        self.addCleanup(self.cloud.server.shutdown)
+        self.publish, self.deploy, self.query = re.findall(r"```sh\n(.*?)```", Path(ROOT, "docs/aws-stack.md").read_text(), re.DOTALL)
+        (self.directory / "config").symlink_to(Path(ROOT, "config"))
+        (self.directory / ".work").mkdir()
+        zipfile.ZipFile(self.directory / ".work/logship-lambda.zip", "w").close()
+        self.cloud.client("s3").create_bucket(Bucket="acme-logs", CreateBucketConfiguration={"LocationConstraint": REGION})
+        self.key = self.cloud.client("kms").create_key()["KeyMetadata"]["Arn"]
+        first, second, *_ = self.cloud.client("ec2").describe_subnets()["Subnets"]
+        self.shell(f'docker() {{ [ $1 != login ] || cat; }}; make() {{ :; }}\n{self.publish}{self.deploy.rstrip()} '
+                   f"KmsKeyArn={self.key} StorageClass=INTELLIGENT_TIERING",
+                   VPC=first["VpcId"], SUBNET_A=first["SubnetId"], SUBNET_B=second["SubnetId"])
+        # moto's change sets leave out the outputs.
+        [stack] = cloudformation_backends[ACCOUNT][REGION].stacks.values()
+        stack._parse_template()
+        stack.output_map = stack._create_output_map()
+        described = self.cloud.client("cloudformation").describe_stack_resources(StackName="sigyn")["StackResources"]
+        self.resources = {resource.get("LogicalResourceId"): resource.get("PhysicalResourceId") for resource in described}
+
+    def start_node(self, name):
+        """Only paths and ports differ from the task definition and the image."""
+        [container] = self.cloud.client("ecs").describe_task_definition(taskDefinition=self.resources["Task"])["taskDefinition"][
+            "containerDefinitions"]
+        secrets = self.cloud.client("secretsmanager", self.resources["ExecutionRole"])
+        variables = {secret["name"]: secrets.get_secret_value(SecretId=secret["valueFrom"])["SecretString"]
+                     for secret in container["secrets"]}
+        data, address = self.directory / name, f"{LOOPBACK}:{free_port()}"
+        data.mkdir()
+        for variable in container["environment"]:
+            variables[variable["name"]] = (variable["value"].replace("/var/lib/sigyn", str(data))
+                                           .replace("/usr/share/sigyn", f"{ROOT}/config")
+                                           .replace("0.0.0.0:3101", f"{LOOPBACK}:{free_port()}"))
+        variables |= {"PATH": f"{BINARIES}:{os.environ['PATH']}", "SIGYN_SERVER_LISTEN": address, "SIGYN_STORAGE_DIRECTORY": str(data)}
+        node = ServerProcess(container["command"], f"http://{address}", self.directory / f"{name}.log",
+                             variables | self.cloud.environment(self.resources["NodeRole"]))
+        self.addCleanup(node.stop, kill=True)
+        node.await_ready(60)
+        node.tokens = {name: {"Authorization": f"Bearer {variables[name.upper() + '_TOKEN']}"} for name in ("push", "read", "admin")}
+        return node
+
+    def invoke_function(self, url):
+        """Does the work of the event source mapping, which moto would do with Docker, and returns the function's response."""
+        sqs, events, responses = self.cloud.client("sqs", self.resources["FunctionRole"]), queue.Queue(), queue.Queue()
+        messages = sqs.receive_message(QueueUrl=self.resources["Queue"], MaxNumberOfMessages=10)["Messages"]
+        events.put({"Records": [{"eventSource": "aws:sqs", "messageId": one["MessageId"], "body": one["Body"]} for one in messages]})
+
+        class RuntimeAPI(Handler):
+            def do_GET(self):
+                body = json.dumps(events.get()).encode()
+                self.send_response(200)
+                self.send_header("Lambda-Runtime-Aws-Request-Id", "1")
+                self.send_header("Content-Length", str(len(body)))
+                self.end_headers()
+                self.wfile.write(body)
+
+            def do_POST(self):
+                responses.put(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
+                self.reply(202)
+
+        runtime = Listener(LOOPBACK, RuntimeAPI)
+        self.addCleanup(runtime.close)
+        configuration = self.cloud.client("lambda").get_function_configuration(FunctionName=self.resources["Function"])
+        variables = configuration["Environment"]["Variables"]
+        variables["WRITE_ADDRESS"] = re.sub("^http://[^/]*", url, variables["WRITE_ADDRESS"])
+        variables |= self.cloud.environment(self.resources["FunctionRole"])
+        variables |= {"AWS_REGION": REGION, "AWS_LAMBDA_RUNTIME_API": runtime.address}
+        function = ServerProcess([BINARIES / "logship", "lambda"], "", self.directory / "function.log", variables, self.directory)
+        self.addCleanup(function.stop, kill=True)
+        response = responses.get(timeout=60)
+        for message in messages:
+            sqs.delete_message(QueueUrl=self.resources["Queue"], ReceiptHandle=message["ReceiptHandle"])
+        return response
+
+    def test_templates_pass_cfn_lint(self):
+        done = subprocess.run([TOOLS / "cfn-lint", *Path(ROOT, "config/aws").glob("*.yaml")], capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, 0, done.stdout)
+
+    def test_from_a_log_file_to_a_notification(self):
+        self.create_stack()
+        s3, sqs, functions = (self.cloud.client(service) for service in ("s3", "sqs", "lambda"))
+        [mapping] = functions.list_event_source_mappings()["EventSourceMappings"]
+        self.assertEqual(mapping["EventSourceArn"].rpartition(":")[2], self.resources["Queue"].rpartition("/")[2])
+        # Otherwise moto would run the function itself, with Docker.
+        sqs_backends[ACCOUNT][REGION].queues[self.resources["Queue"].rpartition("/")[2]].lambda_event_source_mappings.clear()
+        inbox = sqs.create_queue(QueueName="inbox")["QueueUrl"]
+        self.cloud.client("sns").subscribe(TopicArn=self.resources["Topic"], Protocol="sqs",
+                                           Endpoint=f"arn:aws:sqs:{REGION}:{ACCOUNT}:inbox")
+
+        first = self.start_node("first")
+        for token, path, status in [(None, "labels", 401), ("push", "labels", 403), ("read", "labels", 200), ("read", "delete", 403)]:
+            method = "POST" if path == "delete" else "GET"
+            self.assertEqual(request(first.url, method, f"/loki/api/v1/{path}", None, first.tokens.get(token)).status, status, token)
+
+        # The rule looks at the five minutes that ended ten minutes ago.
+        lines = [ALB_LINE.format(time=timestamp(time.time_ns() - (600 + number) * 10**9)[:-4] + "Z", port=1024 + number)
+                 for number in range(99)]
+        day = time.strftime("%Y/%m/%d", time.gmtime())
+        s3.put_object(Bucket="acme-logs", Body=gzip.compress("".join(lines).encode()),
+                      Key=f"AWSLogs/{ACCOUNT}/elasticloadbalancing/{REGION}/{day}/{ACCOUNT}_elasticloadbalancing_{REGION}_app.shop."
+                          f"50dc6c495c0c9188_{day.replace('/', '')}T0000Z_198.51.100.7_3fq2u8ab.log.gz")
+        response = self.invoke_function(first.url)
+        self.assertEqual((response["batchItemFailures"], response["records"]["delivered"]), ([], 99), response)
+
+        # A deployment replaces the node and its disk.
+        second = self.start_node("second")
+        first.stop()
+        self.assertEqual(first.process.returncode, 0)
+        found = self.shell(self.query.replace("$(output Url)", second.url))
+        self.assertEqual(sorted(found.splitlines(keepends=True)), sorted(lines))
+
+        notifications = []
+        wait_for(lambda: notifications.extend(sqs.receive_message(QueueUrl=inbox).get("Messages", [])) or notifications, 150, 0.5)
+        self.assertIn("has no healthy target", "".join(message["Body"] for message in notifications), second.log.read_text())
+
+        request(second.url, "POST", "/flush", None, second.tokens["admin"]).checked("the flush")
+        stored = [s3.head_object(Bucket=self.resources["Bucket"], Key=entry["Key"]) | entry
+                  for entry in s3.list_objects_v2(Bucket=self.resources["Bucket"])["Contents"]]
+        self.assertEqual({entry.get("SSEKMSKeyId") for entry in stored}, {self.key})
+        self.assertEqual({entry["StorageClass"] for entry in stored if entry["Key"].endswith(".seg")}, {"INTELLIGENT_TIERING"})
+        self.assertEqual(self.cloud.denied, set())
+        self.assertLessEqual({"sns:Publish", "kms:GenerateDataKey", "dynamodb:PutItem", "secretsmanager:GetSecretValue"},
+                             self.cloud.allowed)
+
+        for role, bucket in ("NodeRole", "acme-logs"), ("FunctionRole", self.resources["Bucket"]):
+            client = self.cloud.client("s3", self.resources[role])
+            self.assertRaises(client.exceptions.ClientError, client.list_objects_v2, Bucket=bucket)
+        template = json.loads(self.shell("python3 -c \"import json, cfnlint.decode.cfn_yaml as y; "
+                                         "print(json.dumps(y.load('config/aws/sigyn-stack.yaml')['Resources']))\""))
+        self.assertEqual([template[name]["DeletionPolicy"] for name in ("Bucket", "Table")], ["Retain", "Retain"])

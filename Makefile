@@ -75,6 +75,9 @@ test: build-tests ## every test; long ones with fewer rounds
 	@$(TIMED) "stores of af7b7e8" $(RELEASED_STORES)
 	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) --seed 800
 	@$(TIMED) shipping $(SHIPPING) $(SHIPPING_TESTS)
+	@$(TIMED) migration $(SHIPPING) migration.test_import migration.test_service
+	@$(TIMED) "AWS stack" scripts/test/aws-stack $(BINARIES)
+	@$(TIMED) arm64 scripts/test/arm64-kernels
 	@$(TIMED) "the page" scripts/test/web-test $(BINARIES)
 
 test-long: build-tests ## every test, with all rounds
@@ -201,8 +204,8 @@ install: build    ## programs, man page and shell completions below [PREFIX=/usr
 package: build    ## .work/packages: two for Debian, and a tarball for any Linux [VERSION=]
 	@$(TIMED) packages packaging/build $(BINARIES) .work/packages
 
-package-test: package ## installs them in a fresh Debian 12, upgrades, removes; as root
-	@$(TIMED) "packages in a fresh Debian" packaging/test .work/packages $(BINARIES)
+package-test: package ## as root: upgrades af7b7e8 to them in a fresh Debian 12, builds the image, runs the tarball [RELEASED=directory]
+	@$(TIMED) "packages in a fresh Debian" packaging/test .work/packages
 
 dashboards:       ## writes dashboards/*.json
 	@scripts/setup/python scripts/generate/dashboards.py

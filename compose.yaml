@@ -1,12 +1,10 @@
 # Sigyn, Grafana, and the logs of all containers of this machine:  docker compose up
 #
-#   http://127.0.0.1:3100/   Sigyn's own page
-#   http://127.0.0.1:3000/   Grafana, user and password admin; data source and dashboards are there
+#   http://127.0.0.1:3100/   Sigyn's web UI
+#   http://127.0.0.1:3000/   Grafana, with user and password admin; the data source and dashboards are installed
 
-# The agent shows a container by this tag. Others get it with `docker run --log-opt tag='{{.Name}}'`, or for all in Docker's daemon.json.
 x-logging: &logging
-  driver: json-file
-  options: {tag: "{{.Name}}", max-size: 20m, max-file: "3"}
+  driver: local
 
 services:
   sigyn:
@@ -14,7 +12,10 @@ services:
     image: sigyn
     restart: unless-stopped
     logging: *logging
-    ports: ["127.0.0.1:3100:3100", "127.0.0.1:3000:3000"]
+    environment:
+      SIGYN_RETENTION_PERIOD: 30d
+      SIGYN_RETENTION_SIZE_MAX: 20GiB
+    ports: ["127.0.0.1:3100:3100"]
     volumes: ["sigyn:/var/lib/sigyn"]
     stop_grace_period: 20s
 
@@ -22,9 +23,10 @@ services:
     image: grafana/grafana:11.6.0
     restart: unless-stopped
     logging: *logging
-    # In Sigyn's network, so that the data source has the address that it has everywhere.
-    network_mode: service:sigyn
     depends_on: [sigyn]
+    environment:
+      SIGYN_URL: http://sigyn:3100
+    ports: ["127.0.0.1:3000:3000"]
     volumes:
       - ./config/grafana/provisioning:/etc/grafana/provisioning:ro
       - ./dashboards:/var/lib/grafana/dashboards/sigyn:ro
@@ -32,15 +34,17 @@ services:
 
   logship:
     image: sigyn
+    # The service above builds it.
+    pull_policy: never
     restart: unless-stopped
     logging: *logging
     depends_on: [sigyn]
     command: [logship, run, --config, /etc/logship/logship.yaml]
-    # Docker's logs are readable by root only.
+    # For Docker's socket, which gives full control of the machine.
     user: root
     volumes:
       - ./config/containers/logship.yaml:/etc/logship/logship.yaml:ro
-      - /var/lib/docker/containers:/var/lib/docker/containers:ro
+      - /var/run/docker.sock:/var/run/docker.sock
       - logship:/var/lib/logship
 
 volumes:

@@ -73,15 +73,22 @@ spec:
     spec:
       securityContext: {runAsNonRoot: true, runAsUser: 310, fsGroup: 310}
       terminationGracePeriodSeconds: 20
+      enableServiceLinks: false
       containers:
         - name: sigyn
           image: sigyn
+          env:
+            - {name: SIGYN_RETENTION_PERIOD, value: 30d}
+            # Below the size of the volume.
+            - {name: SIGYN_RETENTION_SIZE_MAX, value: 40GiB}
           ports:
             - {name: http, containerPort: 3100}
           readinessProbe:
             httpGet: {path: /ready, port: http}
           resources:
-            requests: {cpu: 250m, memory: 512Mi}
+            requests: {cpu: 250m, memory: 2Gi}
+            # The server sizes itself to this.
+            limits: {memory: 2Gi}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:
             - {name: data, mountPath: /var/lib/sigyn}
@@ -106,6 +113,7 @@ spec:
       labels: {app: logship}
     spec:
       serviceAccountName: logship
+      enableServiceLinks: false
       tolerations:
         - {operator: Exists}
       containers:
@@ -120,8 +128,11 @@ spec:
           volumeMounts:
             - {name: configuration, mountPath: /etc/logship}
             - {name: logs, mountPath: /var/log/pods, readOnly: true}
+            # On nodes that run Docker, the pods' logs are links into it.
+            - {name: docker-logs, mountPath: /var/lib/docker/containers, readOnly: true}
             - {name: state, mountPath: /var/lib/logship}
       volumes:
         - {name: configuration, configMap: {name: logship}}
         - {name: logs, hostPath: {path: /var/log/pods}}
+        - {name: docker-logs, hostPath: {path: /var/lib/docker/containers}}
         - {name: state, hostPath: {path: /var/lib/logship, type: DirectoryOrCreate}}

@@ -1,4 +1,4 @@
-# The agent beside Docker's containers, as compose.yaml starts it: what they write to stdout and stderr.
+# The agent of compose.yaml: ships what Docker's containers write to stdout and stderr.
 state_dir: /var/lib/logship
 
 targets:
@@ -7,12 +7,6 @@ targets:
 
 sources:
   - name: containers
-    type: file
-    paths: [/var/lib/docker/containers/*/*-json.log]
+    type: docker
+    host: unix:///var/run/docker.sock
     labels: {job: containers}
-    stages:
-      # Docker writes the container's name where its log options have `tag: "{{.Name}}"`.
-      - json: {expressions: {container: attrs.tag}}
-      - docker: {}
-      - labels: {container: }
-      - labeldrop: [filename]

@@ -5,7 +5,8 @@ datasources:
     uid: sigyn
     type: loki
     access: proxy
-    url: http://127.0.0.1:3100
+    # Set this variable for Grafana, or write the address here: http://127.0.0.1:3100
+    url: $SIGYN_URL
     isDefault: true
     jsonData:
       maxLines: 1000

@@ -3,11 +3,11 @@ wal:
   sync: always
 
 query:
-  # First answers are measured, not refreshed ones.
+  # The result cache is disabled.
   parts_cache: 0
 
 storage:
-  # Merging at once: none is left when ingest is measured.
+  # Merge immediately, so that the ingest figures include all merges.
   maintenance_interval: 1s
 
 limits:

@@ -1,21 +1,21 @@
-# One of several servers over one bucket and one table: all start with these settings, behind any load balancer. Nothing on their disks has to be
-# kept. docs/cluster.md says how to set them up; every key is in sigyn.yaml.
+# A cluster over one bucket and one DynamoDB table: start every node with this file, behind any load balancer. Nodes need no persistent
+# disk. See docs/cluster.md; every key is in sigyn.yaml.
 
 server:
   listen: "0.0.0.0:3100"
-  # Loaded by the balancer's address only: see auth.credentials_file before others can reach it.
+  # Allow only the load balancer to reach this port, and set auth.credentials_file (docs/security.md).
 
 storage:
-  # Caches.
+  # Only caches and the remote write queue.
   directory: "data"
   # The bucket must enforce conditional writes, and needs a lifecycle rule (docs/object-storage.md).
   store: "s3://sigyn-logs/production"
-  # A server that others cannot ask has its log read from the bucket: the smaller, the quicker.
+  # Queries read the WAL of an unreachable node from the bucket, so small heads keep them fast.
   head_max: 32MiB
   head_age_max: 2m
 
 catalog:
-  # `s3` needs no table: slower, and good for ten servers.
+  # `s3` needs no table, but is slower and suits about ten nodes.
   store: "dynamodb://sigyn/production"
 
 cluster:

@@ -1,12 +1,12 @@
-# logship reads this machine's logs and sends them to Sigyn. `logship check --config /etc/logship/logship.yaml` reads this file, and
-# `systemctl reload logship` makes it count. ${NAME} and ${NAME:-default} are variables of the environment.
+# logship reads this machine's logs and sends them to Sigyn. `logship check --config /etc/logship/logship.yaml` validates this file, and
+# `systemctl reload logship` applies it. ${NAME} and ${NAME:-default} expand environment variables.
 
-state_dir: /var/lib/logship        # positions, and batches that wait
+state_dir: /var/lib/logship        # read positions and disk buffers
 
 server:
   listen: 127.0.0.1:9080           # /metrics and /ready
 
-labels:                            # of every line
+labels:                            # added to every line
   host: ${HOSTNAME:-unknown}
 
 targets:

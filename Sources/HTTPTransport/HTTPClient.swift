@@ -46,7 +46,7 @@ public final class HTTPClient: Sendable {
                 return true
             }
         } catch {
-            if isTooLarge { throw HTTPFailure(.tooLarge, "the answer has more than \(bodyMax) bytes") }
+            if isTooLarge { throw HTTPFailure(.tooLarge, "the response exceeds \(bodyMax) bytes") }
             throw error
         }
         return response

@@ -8,7 +8,7 @@ final class HTTPHandle {
 
     /// - Throws: `unreachable` when libcurl cannot be started.
     init() throws(HTTPFailure) {
-        guard let handle = shim_exchange_new() else { throw HTTPFailure(.unreachable, "libcurl could not be started") }
+        guard let handle = shim_exchange_new() else { throw HTTPFailure(.unreachable, "cannot initialize libcurl") }
         self.handle = handle
     }
 
@@ -63,10 +63,10 @@ final class HTTPHandle {
     ) throws(HTTPFailure) {
         if let bad = request.headers.first(where: { !$0.isSendable }) {
             // The value may be a secret.
-            throw HTTPFailure(.badRequest, "the header `\(bad.name)` holds bytes that cannot be sent")
+            throw HTTPFailure(.badRequest, "the header `\(bad.name)` contains invalid characters")
         }
         guard request.url.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else {
-            throw HTTPFailure(.badRequest, "the address `\(Secret(url: request.url, isWebhook: true))` holds bytes that cannot be sent")
+            throw HTTPFailure(.badRequest, "the URL `\(Secret(url: request.url, isWebhook: true))` contains invalid characters")
         }
         var status = 0
         var message = [CChar](repeating: 0, count: Int(SHIM_EXCHANGE_ERROR_MAX))
@@ -81,7 +81,7 @@ final class HTTPHandle {
                 isStopped = receiver.isStopped
             }
         }
-        if isStopped { throw HTTPFailure(.stopped, "the exchange was ended by its receiver") }
+        if isStopped { throw HTTPFailure(.stopped, "the request was cancelled while its response was being read") }
         if code != 0 {
             let reason = String(decoding: message.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
             throw HTTPFailure(code: code, reason: reason)

@@ -76,7 +76,7 @@ extension CatalogState {
         for id in change.removing where state.segments.remove([id]).isEmpty { throw .notThere(id) }
         for record in change.adding {
             guard !state.segments.contains(id: record.id) else {
-                throw CatalogError(.unavailable, "the catalog has segment \(record.id) already")
+                throw CatalogError(.unavailable, "the catalog already has segment \(record.id)")
             }
             state.segments.insert(record)
         }
@@ -96,6 +96,6 @@ extension CatalogError {
     public static let changedConcurrently = CatalogError(.unavailable, "the catalog was changed concurrently: try again")
 
     static func notThere(_ id: UInt64) -> CatalogError {
-        CatalogError(.unavailable, "the catalog has no segment \(id) that could be replaced")
+        CatalogError(.unavailable, "cannot replace segment \(id): it is not in the catalog")
     }
 }

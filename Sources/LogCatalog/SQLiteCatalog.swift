@@ -67,7 +67,8 @@ public final class SQLiteCatalog: Catalog {
         let version = try connection.number("PRAGMA user_version")
         guard version <= Self.schemaVersion else {
             throw CatalogError(
-                .incompatible, "catalog \(path) has version \(version), this program knows \(Self.schemaVersion): use a newer sigyn")
+                .incompatible,
+                "catalog \(path) has version \(version), but this release supports up to \(Self.schemaVersion): use a newer sigyn")
         }
         if version < Self.schemaVersion {
             let migrations = [
@@ -111,7 +112,8 @@ public final class SQLiteCatalog: Catalog {
         guard (readableVersion...schemaVersion).contains(version) else {
             throw CatalogError(
                 .corrupt,
-                "catalog \(path) has version \(version), this program reads \(schemaVersion): `sigyn serve` brings an older one there")
+                "catalog \(path) has version \(version), but this command needs \(schemaVersion): start `sigyn serve` once to migrate an older one"
+            )
         }
         return try state(connection, verifies: verifies)
     }

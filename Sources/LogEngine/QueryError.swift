@@ -51,7 +51,7 @@ public struct QueryError: Error, Equatable, Sendable, CustomStringConvertible {
             self.init(.limit, "the query needs more than \(limit) bytes of memory: \(advice) \(Self.memorySetting)")
         case .tooLarge(let setting, let limit):
             self.init(
-                .limit, "the query alone needs more than the \(limit) bytes of memory that all queries may take: \(advice) \(setting)")
+                .limit, "the query alone needs more than the \(limit) bytes of memory that all queries share: \(advice) \(setting)")
         }
     }
 

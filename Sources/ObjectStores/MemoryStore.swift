@@ -41,7 +41,7 @@ public final class MemoryStore: DeletableStore {
                 objects[name] = bytes
                 return false
             }
-            if isTaken { throw ObjectStoreError(.unavailable, "\(name) is there already") }
+            if isTaken { throw ObjectStoreError(.unavailable, "\(name) already exists") }
         }
         func abandon() { bytes = [] }
     }

@@ -48,22 +48,22 @@ public struct SystemDisk: Disk {
         switch errno {
         case EEXIST:
             var info = stat()
-            guard stat(path, &info) == 0 else { throw DiskError("create folder", path, errno) }
-            guard info.st_mode & S_IFMT == S_IFDIR else { throw DiskError("create folder", path, ENOTDIR) }
+            guard stat(path, &info) == 0 else { throw DiskError("create directory", path, errno) }
+            guard info.st_mode & S_IFMT == S_IFDIR else { throw DiskError("create directory", path, ENOTDIR) }
         case ENOENT:
             guard let slash = path.lastIndex(of: "/"), slash != path.startIndex else {
-                throw DiskError("create folder", path, ENOENT)
+                throw DiskError("create directory", path, ENOENT)
             }
             try makeDirectory(String(path[..<slash]))
-            guard mkdir(path, mode) == 0 || errno == EEXIST else { throw DiskError("create folder", path, errno) }
+            guard mkdir(path, mode) == 0 || errno == EEXIST else { throw DiskError("create directory", path, errno) }
         default:
-            throw DiskError("create folder", path, errno)
+            throw DiskError("create directory", path, errno)
         }
     }
 
     /// Removes an empty folder.
     public func removeDirectory(_ path: String) throws(DiskError) {
-        guard rmdir(path) == 0 else { throw DiskError("remove folder", path, errno) }
+        guard rmdir(path) == 0 else { throw DiskError("remove directory", path, errno) }
     }
 
     public func list(_ path: String) throws(DiskError) -> [String] {
@@ -86,9 +86,9 @@ public struct SystemDisk: Disk {
 
     public func syncDirectory(_ path: String) throws(DiskError) {
         let descriptor = Glibc.open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard descriptor >= 0 else { throw DiskError("open folder", path, errno) }
+        guard descriptor >= 0 else { throw DiskError("open directory", path, errno) }
         defer { close(descriptor) }
-        guard fsync(descriptor) == 0 else { throw DiskError("fsync folder", path, errno) }
+        guard fsync(descriptor) == 0 else { throw DiskError("fsync directory", path, errno) }
     }
 
     public func freeBytes(_ path: String) throws(DiskError) -> Int {

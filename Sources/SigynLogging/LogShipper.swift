@@ -60,7 +60,7 @@ public final class LogShipper: Service, Sendable {
     ///
     /// - Throws: ``LogShipperError`` when the configured address is no URL; what the network does is never thrown.
     public func run() async throws {
-        guard let transport else { throw LogShipperError(description: "\(configuration.url) is no http or https address") }
+        guard let transport else { throw LogShipperError(description: "invalid URL \(configuration.url): expected http or https") }
         await cancelWhenGracefulShutdown {
             await withTaskGroup(of: Void.self) { group in
                 group.addTask { for await _ in self.wakes { await self.sendDue(transport) } }
@@ -91,11 +91,11 @@ public final class LogShipper: Service, Sendable {
             // A push that has begun is finished: a cut-off one might be stored all the same.
             switch await Task(operation: { await transport.push(body) }).value {
             case .stored: return state.withLock { $0.counts.sent += batch.count }
-            case .refused(let reason): return fail(batch, "the server refused \(batch.count) log lines: \(reason)")
+            case .refused(let reason): return fail(batch, "the server rejected \(batch.count) log lines: \(reason)")
             case .notNow(let reason, let after):
                 attempt += 1
                 state.withLock { $0.counts.retries += 1 }
-                if attempt == 1 { environment.say("log lines wait, the server does not take them: \(reason)") }
+                if attempt == 1 { environment.say("cannot deliver log lines, retrying: \(reason)") }
                 do {
                     try await environment.sleep(RetrySchedule().pause(attempt: attempt, after: after, chance: environment.chance()))
                 } catch {
@@ -121,7 +121,7 @@ public final class LogShipper: Service, Sendable {
             if environment.now() < end {
                 await lastAttempt(batch, PushBody(batch, labels: fixed).bytes, transport)
             } else {
-                fail(batch, "\(batch.count) log lines were not delivered before the end")
+                fail(batch, "\(batch.count) log lines were not delivered before shutdown")
             }
         }
         tellDropped(atEnd: true)

@@ -34,7 +34,7 @@ struct URLSessionTransport: PushTransport {
         return await withCheckedContinuation { done in
             session.dataTask(with: request) { data, response, error in
                 guard let response = response as? HTTPURLResponse else {
-                    return done.resume(returning: .notNow(reason: error?.localizedDescription ?? "no answer", retryAfter: nil))
+                    return done.resume(returning: .notNow(reason: error?.localizedDescription ?? "no response", retryAfter: nil))
                 }
                 done.resume(
                     returning: PushOutcome(

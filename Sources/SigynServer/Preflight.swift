@@ -32,7 +32,7 @@ enum Preflight {
         guard let host = ListenAddress(text)?.host, host != "::" else { return }
         let address: SocketAddress
         do { address = try SocketAddress.makeAddressResolvingHost(host, port: 0) } catch {
-            throw ConfigError(key, "cannot listen on \(text): the host name is not known")
+            throw ConfigError(key, "cannot listen on \(text): cannot resolve the host name")
         }
         let descriptor = socket(address.protocol.rawValue, Int32(SOCK_STREAM.rawValue), 0)
         defer { close(descriptor) }

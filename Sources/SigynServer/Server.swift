@@ -95,11 +95,11 @@ public struct Server: Sendable {
         let listen: Logger.Metadata = ["listen": "\(loaded.config.server.listen)"]
         if !context.access.isOn {
             context.log.warning(
-                "LISTENING WITHOUT AUTHENTICATION: whoever reaches this address can push, read and delete; set auth.credentials_file, or listen on 127.0.0.1",
+                "LISTENING WITHOUT AUTHENTICATION: anyone who can reach this address can push, read and delete; set auth.credentials_file, or listen on 127.0.0.1",
                 metadata: listen)
         } else if context.tls == nil {
             context.log.warning(
-                "passwords and tokens travel unencrypted: set tls.certificate_file, or listen on 127.0.0.1 behind a proxy that speaks TLS",
+                "passwords and tokens are sent unencrypted: set tls.certificate_file, or listen on 127.0.0.1 behind a TLS proxy",
                 metadata: listen)
         }
     }
@@ -146,7 +146,7 @@ public struct Server: Sendable {
     private func noteLongReplay() {
         Task { [context] in
             try await Task.sleep(for: .seconds(2))
-            if case .starting = context.phase { context.log.info("replaying the write-ahead log") }
+            if case .starting = context.phase { context.log.info("replaying the WAL") }
         }
     }
 
@@ -155,7 +155,7 @@ public struct Server: Sendable {
         log.info("stopping")
         OwnThread.start {
             usleep(UInt32(Self.stopSecondsMax * 1e6))
-            log.warning("flush not finished in time, the write-ahead log has the rest")
+            log.warning("the final flush timed out, unflushed entries remain in the WAL")
             _exit(0)
         }
         let services = context.services
@@ -165,7 +165,7 @@ public struct Server: Sendable {
         // While the log is replayed nothing new was taken that would have to be flushed.
         guard let services else { return }
         do throws(StorageError) { try await services.close() } catch {
-            throw ServerError("the last flush failed, its entries are in the write-ahead log: \(error.message)")
+            throw ServerError("the final flush failed, unflushed entries remain in the WAL: \(error.message)")
         }
         // Until here others could ask for what was not in segments yet.
         inner?.abandon()

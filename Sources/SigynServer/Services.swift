@@ -150,7 +150,7 @@ final class Services: Sendable {
         do throws(StorageError) { left = try result.get() } catch { throw Self.refusal(error) }
         if !left.isEmpty {
             let names = left.map { "node \($0.node) at \($0.address)" }.joined(separator: ", ")
-            throw APIError(503, "not flushed: \(names); the other servers have")
+            throw APIError(503, "not flushed: \(names); the other nodes have flushed")
         }
     }
 

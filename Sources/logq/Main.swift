@@ -7,10 +7,10 @@ struct Logq: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "logq", abstract: "Query logs from the terminal.",
         discussion: """
-            Exit status: 0 something was found, 1 nothing, 2 failed (what went wrong is said in one sentence on stderr).
+            Exit status: 0 results found, 1 no results, 2 error (reported on stderr).
 
-            PROFILES: named servers stand in $LOGQ_CONFIG, else in logq/config below $XDG_CONFIG_HOME or ~/.config: a line \
-            `default = prod`, then `[prod]` and lines such as `addr = https://logs.example.org`, with the names of the flags.
+            PROFILES: named servers are read from $LOGQ_CONFIG, or else logq/config in $XDG_CONFIG_HOME or ~/.config. The file has a line \
+            `default = prod`, then `[prod]` and settings named after the flags, such as `addr = https://logs.example.org`.
             """,
         version: SigynVersion.line(program: "logq"),
         subcommands: [

@@ -5,13 +5,13 @@ struct OutputOptions: ParsableArguments {
     @Option(
         name: .shortAndLong,
         help: """
-            raw: lines only; labels: time, labels, line; default: the same without common labels, as logcli; table: time, level, line; \
-            jsonl: one JSON object each; csv. Numbers: a table, jsonl, csv, or, of a range, a chart [raw; of numbers over a range on a \
-            terminal a chart].
+            Output format. For logs: raw (lines only), labels (time, labels, line), default (without common labels, as logcli), \
+            table (time, level, line), jsonl or csv. For metrics: table, jsonl, csv or chart [raw; chart for a metric range query on a \
+            terminal].
             """)
     var output: OutputFormat?
 
-    @Option(help: "Colours by level: auto (on a terminal, unless NO_COLOR is set), always or never.")
+    @Option(help: "Color lines by level: auto (on a terminal, unless NO_COLOR is set), always or never.")
     var color = Terminal.ColourChoice.auto
 
     @Flag(help: "The same as --color always.")

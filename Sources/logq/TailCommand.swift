@@ -4,19 +4,19 @@ import LogModel
 /// `logq tail '{app="shop"} |= "error"'`
 struct TailCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "tail", abstract: "Print log lines as they come, until it is interrupted.",
-        discussion: "Begins with the newest lines there are. When the connection breaks it connects again and goes on where it was.")
+        commandName: "tail", abstract: "Print log lines as they arrive, until interrupted.",
+        discussion: "Starts with the most recent lines. After a lost connection it reconnects and resumes.")
 
-    @Argument(help: ArgumentHelp("LogQL of log lines, e.g. '{app=\"shop\"} |= \"error\"'.", valueName: "query"))
+    @Argument(help: ArgumentHelp("Log query, e.g. '{app=\"shop\"} |= \"error\"'.", valueName: "query"))
     var query: String
 
-    @Option(help: ArgumentHelp("Lines to begin with.", valueName: "count"))
+    @Option(help: ArgumentHelp("Number of recent lines to print first.", valueName: "count"))
     var limit = 30
 
-    @Option(help: ArgumentHelp("Seconds that a line waits for older ones which come late, 0 to 5.", valueName: "seconds"))
+    @Option(help: ArgumentHelp("Seconds to delay lines so that late ones are ordered, 0 to 5.", valueName: "seconds"))
     var delayFor = 0
 
-    @Option(help: ArgumentHelp("How far back the lines to begin with may lie, e.g. 90s, 1h, 2d.", valueName: "duration"))
+    @Option(help: ArgumentHelp("Maximum age of the recent lines, e.g. 90s, 1h, 2d.", valueName: "duration"))
     var since = "1h"
 
     @Option(
@@ -24,7 +24,7 @@ struct TailCommand: ParsableCommand {
         help: ArgumentHelp("Start, instead of --since: 14:20, now-1h, RFC 3339 or Unix time.", valueName: "time"))
     var from: String?
 
-    @Flag(help: "Print on stderr where the server's page shows the same in a browser.")
+    @Flag(help: "Print a link to this query in the web UI to stderr.")
     var link = false
 
     @OptionGroup var zone: TimezoneOptions

@@ -4,13 +4,13 @@ import LogModel
 /// The range of time a command looks at.
 struct TimeOptions: ParsableArguments {
     @Option(
-        help: ArgumentHelp("How far back from --to, such as 90s or 2d, or a range such as 'yesterday 09:00-09:30'.", valueName: "duration"))
+        help: ArgumentHelp("Lookback from --to, such as 90s or 2d, or a range such as 'yesterday 09:00-09:30'.", valueName: "duration"))
     var since = "1h"
 
     @Option(help: ArgumentHelp("Start, instead of --since: 14:20, 'tue 9am', now-1h, RFC 3339 or Unix time.", valueName: "time"))
     var from: String?
 
-    @Option(help: ArgumentHelp("End, as --from [now].", valueName: "time"))
+    @Option(help: ArgumentHelp("End of the time range, in the format of --from [now].", valueName: "time"))
     var to: String?
 
     @OptionGroup var zone: TimezoneOptions
@@ -23,7 +23,7 @@ struct TimeOptions: ParsableArguments {
 struct TimezoneOptions: ParsableArguments {
     @Option(
         name: [.customShort("z"), .long],
-        help: ArgumentHelp("Zone in which times are read and shown: UTC, Local, or a name such as Europe/Berlin.", valueName: "zone"))
+        help: ArgumentHelp("Time zone for input and output: UTC, Local, or a name such as Europe/Berlin.", valueName: "zone"))
     var timezone = "UTC"
 
     func output() throws(CommandFailure) -> TimeOutput { TimeOutput(zone: try TimeOutput.Zone(named: timezone)) }

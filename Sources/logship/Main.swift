@@ -6,7 +6,7 @@ import BuildInfo
 struct Logship: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "logship",
-        abstract: "Ships logs from files, Docker, Kubernetes, stdin, syslog, the journal, S3 and CloudWatch to Sigyn or any Loki.",
+        abstract: "Ship logs from files, Docker, Kubernetes, stdin, syslog, journald, S3 and CloudWatch to Sigyn or Loki.",
         version: SigynVersion.line(program: "logship"),
         subcommands: [RunCommand.self, CheckCommand.self, TestCommand.self, OnceCommand.self, LambdaCommand.self, ConvertCommand.self])
 }

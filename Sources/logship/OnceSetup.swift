@@ -17,10 +17,10 @@ struct OnceSetup {
             config = try option.read()
         }
         if let target { config.targets = [TargetOptions(name: "main", url: TargetOptions.pushURL(target))] }
-        if config.targets.isEmpty && !isDry { throw CommandFailure("where to? give --target http://host:3100 or --config FILE") }
+        if config.targets.isEmpty && !isDry { throw CommandFailure("no target: pass --target http://host:3100 or --config FILE") }
         if let name {
             guard let named = config.sources.first(where: { $0.name == name }) else {
-                throw CommandFailure("no source is called \(name); there are: \(config.sources.map(\.name).joined(separator: ", "))")
+                throw CommandFailure("unknown source \(name); configured sources: \(config.sources.map(\.name).joined(separator: ", "))")
             }
             source = named
         } else {
@@ -30,7 +30,7 @@ struct OnceSetup {
             guard let equals = text.firstIndex(of: "=") else { throw CommandFailure("--label needs name=value, not `\(text)`") }
             let label = Label(String(text[..<equals]), String(text[text.index(after: equals)...]))
             guard LabelName.isValid(label.name) else {
-                throw CommandFailure("`\(label.name)` is no name of a label: letters, digits and _")
+                throw CommandFailure("invalid label name `\(label.name)`: expected letters, digits and _")
             }
             source.labels = Labels(source.labels + [label]).pairs
         }

@@ -4,7 +4,7 @@ import SigynServer
 
 /// The location of a backup repository.
 struct BackupLocation: ParsableArguments {
-    @Argument(help: ArgumentHelp("A directory or s3://bucket/prefix that holds the backups of this store alone.", valueName: "location"))
+    @Argument(help: ArgumentHelp("Backup location: a directory or s3://bucket/prefix, used only for this store.", valueName: "location"))
     var location: String
 
     @Option(help: ArgumentHelp("Region of the backup bucket [s3.region].", valueName: "region"))
@@ -21,7 +21,7 @@ struct BackupLocation: ParsableArguments {
 /// `sigyn backup`: a consistent, verified copy of a store.
 struct BackupCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "backup", abstract: "Back up a single node or a cluster, while it runs or not.",
+        commandName: "backup", abstract: "Back up a single node or a cluster, running or stopped.",
         discussion: """
             The backup holds everything that was acknowledged when it began, and is verified by checksum. Only new segments are added; on the \
             same file system they are hard links. A location that holds backups of a different store is rejected. See docs/backup.md.
@@ -40,7 +40,7 @@ struct BackupCommand: ParsableCommand {
     var quick = false
 
     func run() throws {
-        guard keep > 0 else { throw CommandFailure(sentence: "--keep wants a number above 0", isUsage: true) }
+        guard keep > 0 else { throw CommandFailure(sentence: "--keep expects a number above 0", isUsage: true) }
         let (config, location) = (try store.load().config, target.location)
         let (name, outcome) = try CommandFailure.wrapping {
             try target.open(config).backUp(keeping: keep, includesSegments: segments, isQuick: quick)
@@ -49,7 +49,7 @@ struct BackupCommand: ParsableCommand {
             outcome.includesSegments
             ? "\(outcome.segments) segments (\(outcome.added) new, \(outcome.copied) of them copied)"
             : "the names of \(outcome.segments) segments, which stay in \(config.storage.store)"
-        print("backup \(name): \(content) and \(outcome.logFiles) log files are in \(location)")
+        print("backup \(name): \(content) and \(outcome.logFiles) WAL files are in \(location)")
         for older in outcome.retained {
             StandardError.print(
                 "warning: backup \(older) is kept despite --keep, because it may hold data that this store lacks; "
@@ -76,10 +76,10 @@ struct RestoreCommand: ParsableCommand {
     @OptionGroup var store: StoreOptions
     @OptionGroup var source: BackupLocation
 
-    @Option(help: ArgumentHelp("Which backup, e.g. 20261218T052000Z [the newest].", valueName: "name"))
+    @Option(help: ArgumentHelp("Backup to restore, e.g. 20261218T052000Z [the newest].", valueName: "name"))
     var at: String?
 
-    @Flag(help: "Restore what is intact of a damaged backup.")
+    @Flag(help: "Restore the intact parts of a corrupt backup.")
     var skipDamaged = false
 
     @Flag(help: "Only replace the corrupt or missing segments of an existing store. Servers may keep running.")
@@ -87,14 +87,14 @@ struct RestoreCommand: ParsableCommand {
 
     func run() throws {
         if repair && (at != nil || skipDamaged) {
-            throw CommandFailure(sentence: "--repair uses all backups, and takes neither --at nor --skip-damaged", isUsage: true)
+            throw CommandFailure(sentence: "--repair uses all backups, and cannot be combined with --at or --skip-damaged", isUsage: true)
         }
         let config = try store.load().config
         if repair { return try repairSegments(config) }
         let (backup, skipped) = try CommandFailure.wrapping { try source.open(config).restore(name: at, skipsDamaged: skipDamaged) }
         for line in skipped { StandardError.print("warning: \(line)") }
         let place = config.catalog.store.isEmpty ? config.storage.directory : config.storage.store
-        print("backup \(backup.name) is in \(place): \(backup.segmentCount) segments and \(backup.walFiles.count) log files")
+        print("restored backup \(backup.name) to \(place): \(backup.segmentCount) segments and \(backup.walFiles.count) WAL files")
     }
 
     private func repairSegments(_ config: Config) throws(CommandFailure) {
@@ -103,7 +103,8 @@ struct RestoreCommand: ParsableCommand {
         for name in unrepaired { print("no intact copy: \(name)") }
         if repaired.isEmpty && unrepaired.isEmpty { print("no segment is damaged") }
         if !unrepaired.isEmpty {
-            throw CommandFailure(sentence: "\(unrepaired.count) objects are still damaged: `sigyn catalog drop --damaged` gives them up")
+            throw CommandFailure(
+                sentence: "\(unrepaired.count) objects are still damaged: accept their loss with `sigyn catalog drop --damaged`")
         }
     }
 }

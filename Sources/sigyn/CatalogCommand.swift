@@ -6,14 +6,14 @@ import SigynServer
 struct CatalogCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "catalog", abstract: "Show, move or recover the catalog.",
-        discussion: "`storage.store` and `catalog.store` say where it is. See docs/cluster.md and docs/recovery.md.",
+        discussion: "`storage.store` and `catalog.store` select the catalog. See docs/cluster.md and docs/recovery.md.",
         subcommands: [Show.self, Move.self, Export.self, Forget.self, Rebuild.self, Drop.self])
 
     struct Rebuild: ParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Recover a missing, old or corrupt catalog from the segments and the WAL. All nodes must be stopped.")
         @OptionGroup var store: StoreOptions
-        @Flag(help: "Take the prefix from another data directory or catalog, which must be stopped.") var takeOver = false
+        @Flag(help: "Take ownership of the prefix from another server or cluster, which must be stopped.") var takeOver = false
         @Flag(help: "Also add objects that may hold lines of processed delete requests.") var includeErased = false
 
         func run() throws {
@@ -25,11 +25,11 @@ struct CatalogCommand: ParsableCommand {
 
     struct Drop: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Give up corrupt or missing segments or WAL objects, and print what is lost. Servers may keep running.")
+            abstract: "Drop corrupt or missing segments or WAL objects, and print what is lost. Servers may keep running.")
         @OptionGroup var store: StoreOptions
-        @Argument(help: "Names as errors and `sigyn check --deep` print them, e.g. segments/0000000000000042.seg.") var objects: [String] =
+        @Argument(help: "Object names, from an error or `sigyn check --deep`, e.g. segments/0000000000000042.seg.") var objects: [String] =
             []
-        @Flag(help: "Check the whole store, and give up every damaged object.") var damaged = false
+        @Flag(help: "Check the whole store, and drop every corrupt or missing object.") var damaged = false
 
         func run() throws {
             guard damaged == objects.isEmpty else {
@@ -44,7 +44,7 @@ struct CatalogCommand: ParsableCommand {
     }
 
     struct Show: ParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Print what the shared catalog has, and which server uses it.")
+        static let configuration = CommandConfiguration(abstract: "Print the shared catalog's segment count and nodes.")
         @OptionGroup var store: StoreOptions
 
         func run() throws {
@@ -54,7 +54,7 @@ struct CatalogCommand: ParsableCommand {
 
     struct Move: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Bring the catalog of a data directory there, and its segments to the bucket. The server must be stopped.")
+            abstract: "Move a local catalog to catalog.store, and its segments to the bucket. The server must be stopped.")
         @OptionGroup var store: StoreOptions
 
         func run() throws { try saying { try CatalogMove(store.load().config).move() } }
@@ -62,7 +62,7 @@ struct CatalogCommand: ParsableCommand {
 
     struct Export: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Bring the catalog back to the data directory; segments stay in the bucket. The server must be stopped.")
+            abstract: "Move the shared catalog to the data directory; segments stay in the bucket. All nodes must be stopped.")
         @OptionGroup var store: StoreOptions
 
         func run() throws { try saying { try CatalogMove(store.load().config).export() } }
@@ -70,9 +70,9 @@ struct CatalogCommand: ParsableCommand {
 
     struct Forget: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Declare a server's disk lost, so that another can go on. What it had not flushed is lost with it.")
+            abstract: "Remove a node whose disk is lost, so that the cluster can continue. Its unflushed entries are lost.")
         @OptionGroup var store: StoreOptions
-        @Argument(help: "Its number, as `sigyn catalog show` and the refused start say it.") var node: UInt64
+        @Argument(help: "Node ID, from `sigyn catalog show` or the error message.") var node: UInt64
 
         func run() throws {
             try saying {

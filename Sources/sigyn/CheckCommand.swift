@@ -12,7 +12,7 @@ struct CheckCommand: ParsableCommand {
     @Flag(help: "Print a file with every key and its default instead.")
     var template = false
 
-    @Flag(help: "Print the table of all settings as Markdown instead (docs/configuration.md).")
+    @Flag(help: "Print the settings reference as Markdown instead (docs/configuration.md).")
     var markdown = false
 
     @Flag(help: "Read every segment and WAL object of the store instead; exits 1 if one is corrupt or missing.")
@@ -30,7 +30,7 @@ struct CheckCommand: ParsableCommand {
     private func checkSegments(_ config: Config) throws(CommandFailure) {
         let outcome = try CommandFailure.wrapping { try StoreAdmin(config).check { print($0) } }
         print(
-            "\(outcome.segments) segments check out: \(outcome.blocks) blocks, \(outcome.rows) entries, \(outcome.storedBytes) bytes")
+            "\(outcome.segments) segments are intact: \(outcome.blocks) blocks, \(outcome.rows) entries, \(outcome.storedBytes) bytes")
         if outcome.damaged > 0 {
             throw CommandFailure(sentence: "\(outcome.damaged) segments or WAL objects are damaged: see docs/recovery.md")
         }

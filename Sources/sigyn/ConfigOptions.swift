@@ -5,7 +5,7 @@ import SigynServer
 struct ConfigOptions: ParsableArguments {
     @OptionGroup var store: StoreOptions
 
-    @Option(help: ArgumentHelp("Where to listen (server.listen) [127.0.0.1:3100].", valueName: "host:port"))
+    @Option(help: ArgumentHelp("Listen address (server.listen) [127.0.0.1:3100].", valueName: "host:port"))
     var listen: String?
 
     func load() throws(CommandFailure) -> LoadedConfig { try store.load(listen: listen) }

@@ -4,12 +4,12 @@ import SigynServer
 /// `sigyn doctor`: what keeps a server from running well.
 struct DoctorCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "doctor", abstract: "Look at configuration, certificates, data, bucket and the machine, and say what is wrong.",
-        discussion: "Changes no data; a server may run. Exit status: 0 when a server can run, 1 when something is wrong.")
+        commandName: "doctor", abstract: "Diagnose problems with the configuration, certificates, storage and machine.",
+        discussion: "Changes no data, so the server may keep running. Exit status: 0 a server can run, 1 problems were found.")
 
     @OptionGroup var options: ConfigOptions
 
-    @Flag(name: .shortAndLong, help: "Say only what is not as it should be.")
+    @Flag(name: .shortAndLong, help: "Print only warnings and errors.")
     var quiet = false
 
     func run() throws {
@@ -19,6 +19,6 @@ struct DoctorCommand: ParsableCommand {
             print(finding.grade.rawValue + String(repeating: " ", count: 9 - finding.grade.rawValue.utf8.count) + finding.text)
         }
         let wrong = doctor.findings.count { $0.grade == .wrong }
-        if wrong > 0 { throw CommandFailure(sentence: wrong == 1 ? "one thing is wrong" : "\(wrong) things are wrong") }
+        if wrong > 0 { throw CommandFailure(sentence: wrong == 1 ? "1 problem found" : "\(wrong) problems found") }
     }
 }

@@ -6,27 +6,29 @@ import SigynServer
 struct HashPasswordCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "hash-password", abstract: "Print the bcrypt hash of a password, or a new token and its hash.",
-        discussion: "The password is read from standard input, its first line; on a terminal it is asked for and not shown.")
+        discussion: "Reads the password from the first line of stdin, or prompts for it on a terminal.")
 
     @Option(help: ArgumentHelp("bcrypt's cost, 4 to 16: each step doubles the time of a check.", valueName: "number"))
     var cost = SecretHash.costDefault
 
-    @Flag(help: "Make a random token instead, for `Authorization: Bearer`; shown this once.")
+    @Flag(help: "Generate a random bearer token instead; it is shown only once.")
     var newToken = false
 
     func run() throws {
         if newToken { return printToken() }
         guard SecretHash.costs.contains(cost) else {
-            throw CommandFailure(sentence: "--cost wants 4 to 16", isUsage: true)
+            throw CommandFailure(sentence: "--cost expects 4 to 16", isUsage: true)
         }
         let password = try Self.readPassword()
-        guard !password.isEmpty else { throw CommandFailure(sentence: "no password came: write it into standard input") }
+        guard !password.isEmpty else { throw CommandFailure(sentence: "no password: pass it on standard input") }
         guard password.utf8.count <= SecretHash.passwordBytesMax else {
             throw CommandFailure(
-                sentence: "bcrypt looks at \(SecretHash.passwordBytesMax) bytes of a password, this one has more; a token has no such bound"
+                sentence: "the password exceeds bcrypt's maximum of \(SecretHash.passwordBytesMax) bytes: shorten it, or use --new-token"
             )
         }
-        guard let hash = SecretHash.bcrypt(password, cost: cost) else { throw CommandFailure(sentence: "libcrypt made no hash") }
+        guard let hash = SecretHash.bcrypt(password, cost: cost) else {
+            throw CommandFailure(sentence: "libcrypt cannot create a bcrypt hash")
+        }
         print("password_bcrypt: \(hash)")
     }
 

@@ -6,8 +6,8 @@ import SigynServer
 /// A Loki-compatible log store in one program.
 struct Sigyn: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "sigyn", abstract: "A log store that speaks Loki's HTTP API.",
-        discussion: "Exit status: 0 done, 1 failed, 64 wrong arguments. What went wrong is said in one sentence on stderr.",
+        commandName: "sigyn", abstract: "A log store with Loki's HTTP API and LogQL.",
+        discussion: "Exit status: 0 success, 1 failure, 64 invalid arguments. Errors are reported on stderr.",
         version: SigynVersion.line(program: "sigyn"),
         subcommands: [
             ServeCommand.self, CheckCommand.self, InspectCommand.self, HashPasswordCommand.self,

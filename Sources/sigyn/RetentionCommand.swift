@@ -10,7 +10,7 @@ struct RetentionCommand: ParsableCommand {
         subcommands: [Status.self, Confirm.self])
 
     struct Status: ParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "List what only the grace period keeps.")
+        static let configuration = CommandConfiguration(abstract: "List the data that will be deleted when the grace period ends.")
         @OptionGroup var store: StoreOptions
 
         func run() throws {
@@ -25,7 +25,8 @@ struct RetentionCommand: ParsableCommand {
     }
 
     struct Confirm: ParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "End the grace period: what it keeps is deleted and cannot be recovered.")
+        static let configuration = CommandConfiguration(
+            abstract: "End the grace period now. The data that it protects is deleted permanently.")
         @OptionGroup var store: StoreOptions
 
         func run() throws {

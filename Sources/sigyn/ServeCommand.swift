@@ -13,7 +13,7 @@ struct ServeCommand: AsyncParsableCommand {
     @OptionGroup var options: ConfigOptions
 
     @Option(
-        help: ArgumentHelp("Read the files of the page for browsers from here, to work on them [those in the program].", valueName: "dir"))
+        help: ArgumentHelp("Serve the web UI from this directory, for development [the embedded files].", valueName: "dir"))
     var page: String?
 
     func run() async throws {

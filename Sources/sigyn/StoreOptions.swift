@@ -4,13 +4,14 @@ import SigynServer
 
 /// Where the configuration comes from, and what it says of the store.
 struct StoreOptions: ParsableArguments {
-    @Option(help: ArgumentHelp("YAML file with settings; `sigyn check --template` prints one with every key.", valueName: "file"))
+    @Option(help: ArgumentHelp("Configuration file; `sigyn check --template` prints one with every key.", valueName: "file"))
     var config: String?
 
     @Option(help: ArgumentHelp("Data directory (storage.directory) [data].", valueName: "dir"))
     var data: String?
 
-    @Option(help: ArgumentHelp("Where segments lie: s3://bucket/prefix (storage.store) [the data directory].", valueName: "place"))
+    @Option(
+        help: ArgumentHelp("Object storage for segments: s3://bucket/prefix (storage.store) [the data directory].", valueName: "location"))
     var store: String?
 
     /// - Parameter listen: the flag of who also serves.

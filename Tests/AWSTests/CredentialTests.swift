@@ -79,7 +79,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("nobody", "no profile `nobody`"), ("circle", "circle"), ("process", "ended with status 127"),
+        ("nobody", "no profile `nobody`"), ("circle", "circle"), ("process", "exited with status 127"),
         ("silent", "must write {\"Version\": 1"),
     ])
     func `a profile that does not work says why`(profile: String, reason: String) {

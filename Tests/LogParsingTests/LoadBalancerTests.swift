@@ -81,7 +81,8 @@ import Testing
 
     @Test(
         arguments: [
-            ("https 2026-07-01T10:00:00Z app/x/1 \"open", "a quote does not end"), ("hello world this is nothing", "no record"),
+            ("https 2026-07-01T10:00:00Z app/x/1 \"open", "unterminated quoted string"),
+            ("hello world this is nothing", "not a load balancer record"),
             ("http 2026-07-01T10:00:00Z app/x/1 1.2.3.4:5 - 1", "6 columns"),
         ])
     func `what cannot be read is still a record, and says why`(line: String, reason: String) {

@@ -39,7 +39,7 @@ import Testing
             ("targets: [{url: http://h}]\nsources: [{type: file}]", "paths is missing"), ("- 1", "mapping"), ("", "empty"),
             ("targets: [{url: http://h}, {url: http://h, name: main}]", "taken"), ("targets: [{url: '${NOPE}'}]", "variable NOPE"),
             ("targets: [{url: http://h, timeout: soon}]", "duration"), ("targets: [{url: http://h, memory: big}]", "size"),
-            ("targets: [{url: http://h}]\nlabels: {a-b: c}", "no name of a label"),
+            ("targets: [{url: http://h}]\nlabels: {a-b: c}", "not a valid label name"),
             ("targets: [{url: http://h}]\nsources:\n  - type: s3\n    bucket: b\n    records: {client_ip: hash}", "hash_key is missing"),
         ])
     func `mistakes are told with line and key`(text: String, reason: String) {
@@ -63,7 +63,7 @@ import Testing
         arguments: [
             (Array("labels: {a: ü}".utf8), nil), ([0xEF, 0xBB, 0xBF] + Array("labels: {a: ü}".utf8), nil),
             ([0xFF, 0xFE] + "labels: {a: ü}".utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }, nil),
-            (Array("# one\nlabels: {a: ".utf8) + [0xFC, 0x7D], "line 2 is no UTF-8"), (Array("a\0b\0".utf8), "UTF-16"),
+            (Array("# one\nlabels: {a: ".utf8) + [0xFC, 0x7D], "line 2 is not valid UTF-8"), (Array("a\0b\0".utf8), "UTF-16"),
         ] as [([UInt8], String?)])
     func `a file in an old code page is refused, in UTF-16 it is read`(bytes: [UInt8], fault: String?) {
         do throws(ConfigError) { #expect(try ConfigError.text(of: bytes) == "labels: {a: ü}" && fault == nil) } catch {

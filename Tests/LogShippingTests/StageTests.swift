@@ -159,8 +159,8 @@ import Testing
 
     @Test(arguments: [
         ("yyyy-MM-dd HH:mm:ss,SSS", "write `2006`"), ("2006-01-02 HH:mm:ss", "write `15`"), ("%Y-%m-%d", "write `2006`"),
-        ("T", "no layout"),
-        ("", "no layout"),
+        ("T", "not a valid time layout"),
+        ("", "not a valid time layout"),
     ])
     func `a layout that is none of Go's is refused with what to write`(layout: String, reason: String) {
         #expect(LayoutCheck.fault(layout)?.contains(reason) == true)
@@ -187,17 +187,19 @@ import Testing
 
     @Test(
         arguments: [
-            ("- nothing: {}", "is no stage"), ("- json: {expressions: {a: 'x['}}", "is a path"),
-            ("- regex: {expression: '('}", "cannot be read"),
-            ("- drop: {}", "needs a condition"), ("- labels: {'a-b': }", "is no name of a label"), ("- output: {}", "source is missing"),
-            ("- match: {selector: 'app'}", "begins with {"), ("- template: {source: a, template: '{{'}", "cannot be read"),
+            ("- nothing: {}", "unknown stage"), ("- json: {expressions: {a: 'x['}}", "must be a path"),
+            ("- regex: {expression: '('}", "is invalid"),
+            ("- drop: {}", "needs a condition"), ("- labels: {'a-b': }", "is not a valid label name"),
+            ("- output: {}", "source is missing"),
+            ("- match: {selector: 'app'}", "begins with {"), ("- template: {source: a, template: '{{'}", "is invalid"),
             ("- timestamp: {source: a, format: RFC3339, unknown: 1}", "unknown is an unknown key"),
             ("- pattern: {pattern: '<a><b>'}", "needs a capture"),
-            ("- timestamp: {source: a, format: '2006', location: Nowhere/X}", "no time zone"), ("- limit: {rate: 0}", "lines a second"),
-            ("- json: {}\n  logfmt: {}", "exactly one key"), ("- json: {expressions: {a: 'length(x)'}}", "is a path"),
+            ("- timestamp: {source: a, format: '2006', location: Nowhere/X}", "unknown time zone"),
+            ("- limit: {rate: 0}", "lines per second"),
+            ("- json: {}\n  logfmt: {}", "exactly one key"), ("- json: {expressions: {a: 'length(x)'}}", "must be a path"),
             ("- timestamp: {source: a, format: yyyy}", "write `2006`"),
             ("- relabel: {action: hashmod, target_label: a}", "at least 1"), ("- relabel: {action: keepequal}", "target_label is missing"),
-            ("- replace: {expression: x, replace: '{{ .Value | Nope }}'}", "cannot be read"),
+            ("- replace: {expression: x, replace: '{{ .Value | Nope }}'}", "is invalid"),
         ])
     func `a mistake is named with its place`(stages: String, reason: String) {
         let error = #expect(throws: ConfigError.self) { try Self.run(stages, []) }

@@ -145,7 +145,7 @@ import Testing
 
     @Test func `whatever a template says, it ends`() throws {
         #expect(try text("{{ range 100000000 }}{{ range 100000000 }}{{ end }}{{ end }}").contains("takes too long"))
-        #expect(try text("{{ range 90000 }}xxxxxxxxxx{{ end }}").contains("template makes too much text"))
+        #expect(try text("{{ range 90000 }}xxxxxxxxxx{{ end }}").contains("template output is too large"))
         #expect(try text("{{ define \"a\" }}{{ template \"a\" }}{{ end }}{{ template \"a\" }}").contains("exceeded maximum template depth"))
         let deep = String(repeating: "{{ if true }}", count: 200)
         #expect(throws: TemplateMistake.self) { try AlertTemplate(parsing: deep, alert: "T") }

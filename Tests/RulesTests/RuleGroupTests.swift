@@ -89,17 +89,17 @@ import Testing
         let duration = #expect(throws: RuleMistake.self) { try read("name: g\ninterval: 1.5m\n") }
         #expect(
             duration?.description
-                == "unable to decoded rule group: interval expects a duration such as 1m30s, in whole numbers, not `1.5m` (line 2)")
+                == "unable to decoded rule group: interval expects a duration without fractions, such as 1m30s, not `1.5m` (line 2)")
     }
 
     @Test func `what is taken and has no effect is a warning`() throws {
         let yaml = "name: g\nbar: 2\nrules:\n- {alert: A, expr: '{a=\"b\"}', foo: 1}\n- {alert: B, expr: '1 > 0'}\n"
         let (group, warnings) = try RuleGroupReader().group(Array(yaml.utf8))
         #expect(group.rules.count == 2)
-        #expect(warnings.map(\.sentence).filter { $0.contains("not known") }.count == 2)
+        #expect(warnings.map(\.sentence).filter { $0.contains("unknown key") }.count == 2)
         #expect(
             warnings.contains { $0.sentence.contains("must be a metric query") }
-                && warnings.contains { $0.sentence.contains("is a number") })
+                && warnings.contains { $0.sentence.contains("is a constant") })
     }
 
     @Test func `a file has many groups, each name once`() throws {

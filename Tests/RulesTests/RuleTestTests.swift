@@ -63,7 +63,7 @@ import Testing
             """)
         #expect(found.count == 6, "\(found)")
         #expect(found.contains { $0.contains("at 5m, OrderErrors (line") && $0.contains("no firing alert {shop=\"south\"}") })
-        #expect(found.contains { $0.contains("nobody expects") } && found.contains { $0.contains("no file has this rule") })
+        #expect(found.contains { $0.contains("unexpected") } && found.contains { $0.contains("no file has this rule") })
         #expect(
             found.contains { $0.contains("has the value 9, not 1") } && found.contains { $0.contains("\"north: 9 errors\", not \"x\"") })
     }
@@ -84,11 +84,11 @@ import Testing
     }
 
     @Test(arguments: [
-        ("", "empty"), ("rules: [a]\ntests: []", "`tests` is empty"), ("rules: [a]\ntests: [{name: x}]", "expects nothing"),
+        ("", "empty"), ("rules: [a]\ntests: []", "`tests` is empty"), ("rules: [a]\ntests: [{name: x}]", "no expectations"),
         ("rules: [a]\nfoo: 1\ntests: [{alerts: [{at: 1m, alert: A}]}]", "unknown key `foo`"),
         ("rules: [a]\ntests: [{alerts: [{alert: A}]}]", "`at` is missing"),
         ("rules: [a]\ntests: [{lines: [{stream: '{a=~\"b\"}', values: {}}], alerts: [{at: 1m, alert: A}]}]", "`=` only"),
-        ("rules: [a]\ntests: [{lines: [{stream: '{a=\"b\"}', values: {5: x}}], alerts: [{at: 1m, alert: A}]}]", "no time"),
+        ("rules: [a]\ntests: [{lines: [{stream: '{a=\"b\"}', values: {5: x}}], alerts: [{at: 1m, alert: A}]}]", "invalid time"),
         ("rules: [a]\ntests: [{lines: [{stream: '{a=\"b\"}', values: {0s..10y/1ms: x}}], alerts: [{at: 1m, alert: A}]}]", "lines"),
     ])
     func `a wrong file of tests says what is wrong`(yaml: String, reason: String) {

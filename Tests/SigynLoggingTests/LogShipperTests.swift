@@ -81,7 +81,7 @@ import Testing
         logger(shipper).info("lost?")
         try await running(shipper) { await transport.wait(for: 1) }
         #expect(transport.bodies.count == 1)
-        #expect(stage.said.withLock { $0 } == ["the server refused 1 log lines: 400 too old", "lost?"])
+        #expect(stage.said.withLock { $0 } == ["the server rejected 1 log lines: 400 too old", "lost?"])
         #expect(shipper.counts == LogShipper.Counts(failed: 1))
     }
 
@@ -133,7 +133,7 @@ import Testing
 
     @Test func `an address that is none is said when the shipper starts`() async throws {
         let shipper = LogShipper(LogShipper.Configuration(url: "shop", labels: [:]))
-        await #expect(throws: LogShipperError(description: "shop is no http or https address")) { try await shipper.run() }
+        await #expect(throws: LogShipperError(description: "invalid URL shop: expected http or https")) { try await shipper.run() }
     }
 
     @Test func `copies of a logger keep their own level and metadata`() async throws {

@@ -1,5 +1,5 @@
 AWSTemplateFormatVersion: "2010-09-09"
-Description: logship as a Lambda function, fed by a queue that tells of new log files; logship-queue.yaml makes bucket and queue (docs/aws.md).
+Description: logship as a Lambda function, fed by a queue of S3 notifications; logship-queue.yaml creates the bucket and queue (docs/aws.md).
 
 Parameters:
   LogBucketName:
@@ -7,10 +7,10 @@ Parameters:
     Description: The bucket with the logs.
   QueueArn:
     Type: String
-    Description: The queue that its events go to; its visibility time-out is at least 1800 seconds.
+    Description: The queue with the bucket's notifications; its visibility timeout must be at least 1800 seconds.
   CodeBucket:
     Type: String
-    Description: Where logship-lambda.zip lies; not the bucket with the logs.
+    Description: The bucket with logship-lambda.zip; not the log bucket.
   CodeKey:
     Type: String
     Default: logship-lambda.zip
@@ -18,7 +18,7 @@ Parameters:
     Type: String
     Default: x86_64
     AllowedValues: [x86_64, arm64]
-    Description: Of the machine that built the function.
+    Description: The CPU architecture of the machine that built the function.
   WriteAddress:
     Type: String
     Description: https://host/loki/api/v1/push
@@ -49,7 +49,7 @@ Resources:
               - Effect: Allow
                 Action: s3:GetObject
                 Resource: !Sub "arn:${AWS::Partition}:s3:::${LogBucketName}/*"
-              # So that an object that is gone is not said to be forbidden.
+              # Without ListBucket, a deleted object would look forbidden.
               - Effect: Allow
                 Action: s3:ListBucket
                 Resource: !Sub "arn:${AWS::Partition}:s3:::${LogBucketName}"

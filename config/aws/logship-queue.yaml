@@ -1,5 +1,5 @@
 AWSTemplateFormatVersion: "2010-09-09"
-Description: A bucket that takes access logs of load balancers and CloudFront, and a queue that tells logship of each new file (docs/aws.md).
+Description: A bucket for load balancer and CloudFront access logs, and a queue that notifies logship of each new file (docs/aws.md).
 
 Parameters:
   LogBucketName:
@@ -7,7 +7,7 @@ Parameters:
   KeepDays:
     Type: Number
     Default: 90
-    Description: Files are deleted after so many days.
+    Description: Retention period of the log files, in days.
 
 Resources:
   DeadLetters:
@@ -21,7 +21,7 @@ Resources:
     DeletionPolicy: Delete
     UpdateReplacePolicy: Delete
     Properties:
-      # Six times the time-out of the Lambda function; logship as a program renews it while it reads.
+      # Six times the Lambda function's timeout; `logship run` extends it while reading.
       VisibilityTimeout: 1800
       RedrivePolicy:
         deadLetterTargetArn: !GetAtt DeadLetters.Arn
@@ -42,7 +42,7 @@ Resources:
               StringEquals: {"aws:SourceAccount": !Ref "AWS::AccountId"}
   LogBucket:
     Type: AWS::S3::Bucket
-    # S3 asks the queue whether it may write before it takes the notification.
+    # S3 validates its permission on the queue when the notification is configured.
     DependsOn: QueuePolicy
     DeletionPolicy: Retain
     UpdateReplacePolicy: Retain
@@ -92,7 +92,7 @@ Resources:
           - Effect: Allow
             Action: s3:GetObject
             Resource: !Sub "${LogBucket.Arn}/*"
-          # So that an object that is gone is not said to be forbidden.
+          # Without ListBucket, a deleted object would look forbidden.
           - Effect: Allow
             Action: s3:ListBucket
             Resource: !GetAtt LogBucket.Arn

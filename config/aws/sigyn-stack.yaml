@@ -27,7 +27,7 @@ Parameters:
     Type: String
     Default: x86_64
     AllowedValues: [x86_64, arm64]
-    Description: Of the machine that built the image and the function.
+    Description: The CPU architecture of the machine that built the image and the function.
   AlbLogBucket:
     Type: String
     Default: ""

@@ -1,8 +1,8 @@
-# The equivalent of the server whose answers were recorded without tenants: old and future samples accepted, no rate limits,
+# The equivalent of the server whose responses were recorded without tenants: old and future samples accepted, no rate limits,
 # no service_name and no detected level added.
 auth_enabled: false
 
-# Loki has no page at its root.
+# Loki has no web UI at its root.
 server:
   page: false
 

@@ -12,7 +12,7 @@ tests:
       - {at: 14m, alert: LoadBalancerErrors, firing: [], pending: []}
       - at: 25m
         alert: LoadBalancerErrors
-        firing: [{labels: {lb: app/shop, severity: page}, annotations: {summary: '25% of the requests to app/shop are answered with 5xx'}}]
+        firing: [{labels: {lb: app/shop, severity: page}, annotations: {summary: '25% of the requests to app/shop failed with 5xx'}}]
       - {at: 25m, alert: LoadBalancerWithoutTargets, firing: []}
       - {at: 35m, alert: LoadBalancerErrors, firing: []}
     series:

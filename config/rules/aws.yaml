@@ -1,4 +1,4 @@
-# Load balancers and CloudFront, as logship brings their access logs out of S3. AWS delivers them late: these groups look back by query_offset.
+# Alerts on the ALB and CloudFront access logs that logship ships. AWS delivers them late, so the groups have a query_offset.
 groups:
   - name: load balancers
     interval: 1m
@@ -11,12 +11,12 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: '{{ humanizePercentage $value }} of the requests to {{ $labels.lb }} are answered with 5xx'
+          summary: '{{ humanizePercentage $value }} of the requests to {{ $labels.lb }} failed with 5xx'
       - alert: LoadBalancerWithoutTargets
         expr: sum by (lb) (count_over_time({job="aws_alb"} | status="503" | target_status="" [5m])) > 10
         labels: {severity: page}
         annotations:
-          summary: '{{ $labels.lb }} has no healthy target: it answered {{ $value }} requests in 5 minutes itself with 503'
+          summary: '{{ $labels.lb }} has no healthy target: it returned 503 for {{ $value }} requests in 5 minutes'
       - record: aws_alb:requests:rate5m
         expr: sum by (lb, status) (rate({job="aws_alb"} [5m]))
 
@@ -31,4 +31,4 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: '{{ humanizePercentage $value }} of the requests to {{ $labels.distribution }} are answered with 5xx'
+          summary: '{{ humanizePercentage $value }} of the requests to {{ $labels.distribution }} failed with 5xx'

@@ -1,4 +1,4 @@
-# Services of any kind, by the labels that every line here has: service_name, and the level found in it.
+# Alerts for any service, based on service_name and detected_level, which the server adds to every line.
 groups:
   - name: services
     interval: 1m
@@ -25,6 +25,6 @@ groups:
         expr: sum by (service_name) (count_over_time({service_name=~".+"} |~ `(?i)certificate.{0,80}(expire[sd]?\b|expires in|not valid after)` [1h])) > 0
         labels: {severity: warning}
         annotations:
-          summary: 'a certificate ends, or has ended, says {{ $labels.service_name }}'
+          summary: '{{ $labels.service_name }} reports an expiring or expired certificate'
       - record: service:errors:rate5m
         expr: sum by (service_name) (rate({service_name=~".+"} | detected_level=~"error|critical|fatal" [5m]))

@@ -1,4 +1,4 @@
-# What `make soak` runs with: a small bound on memory, to which the other defaults are scaled.
+# Settings for `make soak`: a low memory limit, to which the other defaults are scaled.
 memory:
   max: 256MB
 

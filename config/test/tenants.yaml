@@ -1,4 +1,4 @@
-# What `make tenants` runs with.
+# Settings for `make tenants`.
 auth_enabled: true
 
 limits:

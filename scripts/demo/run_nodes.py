@@ -35,8 +35,8 @@ def main():
             sys.exit("run: %s cannot be listened on (%s): make run NODES=%d LISTEN=127.0.0.1:3200" % (a.listen, error.strerror, a.nodes))
         print("%d servers are ready behind http://%s/, over one bucket and one table; Ctrl-C stops them\n" % (a.nodes, a.listen))
         for node in nodes:
-            print("  %s   %s   kill -9 %d     its messages: %s" % (node.name, node.url, node.process.pid, os.path.relpath(node.log_path)))
-        print("\nKill one, and every line is still there: what it had last is read from the bucket, and ten seconds later another takes it over.")
+            print("  %s   %s   kill -9 %d     log: %s" % (node.name, node.url, node.process.pid, os.path.relpath(node.log_path)))
+        print("\nKill one to see a failover: queries read its WAL from the bucket, and a peer recovers it ten seconds later.")
         sys.stdout.flush()
         if a.demo != "0":
             demo = subprocess.Popen([binary, "demo", "--addr", "http://" + a.listen], stdin=subprocess.DEVNULL, preexec_fn=die_with_parent)

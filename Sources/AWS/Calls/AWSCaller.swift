@@ -67,7 +67,7 @@ final class AWSCaller: Sendable {
             answer.body = held
             return answer
         } catch {
-            if isTooLarge { throw AWSError(.badAnswer, "\(call.what): the answer has more than \(bodyMax) bytes") }
+            if isTooLarge { throw AWSError(.badAnswer, "\(call.what): the response exceeds \(bodyMax) bytes") }
             throw error
         }
     }

@@ -33,6 +33,6 @@ public struct Endpoint: Equatable, Sendable {
     }
 
     private static func bad(_ text: String) -> AWSError {
-        AWSError(.refused, "`\(text)` is no address of a service, e.g. https://s3.eu-west-1.amazonaws.com or http://127.0.0.1:8333")
+        AWSError(.refused, "invalid endpoint `\(text)`: expected a URL such as https://s3.eu-west-1.amazonaws.com or http://127.0.0.1:8333")
     }
 }

@@ -14,7 +14,7 @@ struct ContainerCredentials: CredentialSource {
             guard Self.isAllowed(full) else {
                 throw AWSError(
                     .credentials,
-                    "AWS_CONTAINER_CREDENTIALS_FULL_URI must be https, or http to this machine or a container's address, not `\(full)`")
+                    "invalid AWS_CONTAINER_CREDENTIALS_FULL_URI `\(full)`: expected https, or http to a loopback, ECS or EKS address")
             }
             address = full
         } else {
@@ -24,7 +24,7 @@ struct ContainerCredentials: CredentialSource {
         request.isDirect = true
         if let file = surroundings.variable("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE") {
             guard let token = surroundings.text(ofFile: file) else {
-                throw AWSError(.credentials, "the token in \(file) cannot be read (AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE)")
+                throw AWSError(.credentials, "cannot read the token file \(file) (AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE)")
             }
             request.headers.append(HTTPHeader("Authorization", token))
         } else if let token = surroundings.variable("AWS_CONTAINER_AUTHORIZATION_TOKEN") {

@@ -130,8 +130,8 @@ public final class CredentialChain: Sendable {
         }
         throw AWSError(
             .credentials,
-            "no AWS credentials found; looked at: \(sources.map(\.name).joined(separator: ", ")). "
-                + "Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give this machine a role")
+            "no AWS credentials found; tried: \(sources.map(\.name).joined(separator: ", ")). "
+                + "Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or attach an IAM role")
     }
 
     private static func secondsLeft(_ credentials: Credentials, _ now: Timestamp) -> Double {

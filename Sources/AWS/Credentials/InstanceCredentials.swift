@@ -35,7 +35,7 @@ struct InstanceCredentials: CredentialSource {
         request.headers.append(HTTPHeader("X-aws-ec2-metadata-token-ttl-seconds", "21600"))
         guard let answer = try? http.send(request, bodyMax: 64 << 10) else { return nil }
         guard answer.isSuccess else {
-            throw AWSError(.credentials, "instance metadata gave no token, but status \(answer.status)", status: answer.status)
+            throw AWSError(.credentials, "instance metadata returned status \(answer.status) instead of a token", status: answer.status)
         }
         return String(decoding: answer.body, as: UTF8.self)
     }
@@ -47,7 +47,7 @@ struct InstanceCredentials: CredentialSource {
         }
         if answer.status == 404 { return nil }
         guard answer.isSuccess else {
-            throw AWSError(.unavailable, "instance metadata answered \(answer.status) for \(path)", status: answer.status)
+            throw AWSError(.unavailable, "instance metadata returned \(answer.status) for \(path)", status: answer.status)
         }
         return String(decoding: answer.body, as: UTF8.self)
     }

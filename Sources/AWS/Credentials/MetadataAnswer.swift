@@ -10,7 +10,7 @@ enum MetadataAnswer {
         }
         guard answer.isSuccess else {
             throw AWSError(
-                answer.status >= 500 ? .unavailable : .credentials, "\(place) answered \(answer.status) when asked for credentials",
+                answer.status >= 500 ? .unavailable : .credentials, "\(place) returned \(answer.status) for a credentials request",
                 status: answer.status)
         }
         let json = try? JSONValue(parsing: answer.body)
@@ -19,7 +19,7 @@ enum MetadataAnswer {
             throw AWSError(.credentials, "\(place) has no credentials: \(code)", code: code)
         }
         guard let json, let key = json["AccessKeyId"]?.string, let secret = json["SecretAccessKey"]?.string else {
-            throw AWSError(.badAnswer, "\(place) gave an answer without keys")
+            throw AWSError(.badAnswer, "\(place) returned no access keys")
         }
         return Credentials(
             accessKeyID: key, secretAccessKey: secret, sessionToken: json["Token"]?.string,

@@ -26,7 +26,7 @@ struct ProfileCredentials: CredentialSource {
 
     private func resolve(_ name: String, _ files: ProfileFiles, depth: Int) throws(AWSError) -> Credentials? {
         guard let keys = files[name] else { throw AWSError(.credentials, "no profile `\(name)` in \(files.credentialsPath)") }
-        guard depth < Self.depthMax else { throw AWSError(.credentials, "profile `\(name)`: its source_profile leads in a circle") }
+        guard depth < Self.depthMax else { throw AWSError(.credentials, "profile `\(name)`: source_profile forms a cycle") }
         if let role = keys["role_arn"] {
             let session = keys["role_session_name"] ?? TokenService.sessionNameDefault
             if let tokenFile = keys["web_identity_token_file"] {
@@ -49,7 +49,7 @@ struct ProfileCredentials: CredentialSource {
             let quoted = "'" + name.split(separator: "'", omittingEmptySubsequences: false).joined(separator: "'\\''") + "'"
             return try run(
                 "aws configure export-credentials --format process --profile \(quoted)", name,
-                advice: "; sign in with `\(login) --profile \(name)` as the user that this runs as, or export keys into the environment")
+                advice: "; run `\(login) --profile \(name)` as the service's user, or set access keys in the environment")
         }
         return nil
     }
@@ -59,7 +59,7 @@ struct ProfileCredentials: CredentialSource {
         let answer = surroundings.run(command)
         guard answer.status == 0 else {
             let said = String(decoding: answer.error, as: UTF8.self).split(whereSeparator: \.isNewline).last.map { ": \($0)" } ?? ""
-            throw AWSError(.credentials, "profile `\(name)`: `\(command)` ended with status \(answer.status)\(said)\(advice)")
+            throw AWSError(.credentials, "profile `\(name)`: `\(command)` exited with status \(answer.status)\(said)\(advice)")
         }
         guard let json = try? JSONValue(parsing: answer.output), json["Version"]?.integer == 1, let key = json["AccessKeyId"]?.string,
             let secret = json["SecretAccessKey"]?.string
@@ -89,7 +89,10 @@ struct ProfileCredentials: CredentialSource {
             default: throw AWSError(.credentials, "profile `\(name)` has role_arn and neither source_profile nor credential_source")
             }
         }
-        guard let base else { throw AWSError(.credentials, "profile `\(name)`: what its role is to be taken with has no credentials") }
+        guard let base else {
+            throw AWSError(
+                .credentials, "profile `\(name)`: cannot assume the role: its source_profile or credential_source has no credentials")
+        }
         return base
     }
 }

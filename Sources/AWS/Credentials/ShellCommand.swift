@@ -33,7 +33,7 @@ public enum ShellCommand {
             let left = (end - ContinuousClock.now) / .milliseconds(1)
             if left <= 0 {
                 kill(-process, SIGKILL)
-                answer.error += Array("it did not end within \(secondsMax) seconds".utf8)
+                answer.error += Array("timed out after \(secondsMax) seconds".utf8)
                 break
             }
             _ = poll(&polled, 2, Int32(left) + 1)

@@ -15,7 +15,7 @@ struct TokenService: Sendable {
     /// `AssumeRoleWithWebIdentity`, which is not signed: the token says who asks. The file is read each time, since it is renewed in place.
     func assume(role: String, session: String, tokenFile: String, region: String?) throws(AWSError) -> Credentials {
         guard let token = surroundings.text(ofFile: tokenFile), !token.isEmpty else {
-            throw AWSError(.credentials, "the web identity token in \(tokenFile) cannot be read")
+            throw AWSError(.credentials, "cannot read the web identity token file \(tokenFile)")
         }
         return try call(
             [
@@ -36,7 +36,7 @@ struct TokenService: Sendable {
         let region = region ?? Region.find(surroundings) ?? "us-east-1"
         let address = endpoint ?? SharedSettings(surroundings).endpoint(of: "sts", region: region)
         var call = AWSCaller.Call(
-            what: "the token service, asked for a role", method: .post, endpoint: try Endpoint(address), region: region, path: "/")
+            what: "STS AssumeRole", method: .post, endpoint: try Endpoint(address), region: region, path: "/")
         call.headers = [HTTPHeader("Content-Type", "application/x-www-form-urlencoded; charset=utf-8")]
         call.body = Array(form.map { "\(PercentEncoding.encode($0.0))=\(PercentEncoding.encode($0.1))" }.joined(separator: "&").utf8)
         call.isSigned = base != nil
@@ -54,7 +54,7 @@ struct TokenService: Sendable {
         guard let found = (try? XMLElement(parsing: answer.body))?.first("Credentials"), let key = found["AccessKeyId"]?.text,
             let secret = found["SecretAccessKey"]?.text, let token = found["SessionToken"]?.text
         else {
-            throw AWSError(.badAnswer, "the token service gave an answer without keys")
+            throw AWSError(.badAnswer, "STS returned no access keys")
         }
         return Credentials(
             accessKeyID: key, secretAccessKey: secret, sessionToken: token,

@@ -29,13 +29,13 @@ public struct S3Announcement: Equatable, Sendable {
     }
 
     private mutating func read(_ text: String, depth: Int) throws(Problem) {
-        guard let value = try? JSONValue(parsing: text) else { throw Problem(description: "the message is no JSON") }
+        guard let value = try? JSONValue(parsing: text) else { throw Problem(description: "the message is not valid JSON") }
         try read(value, depth: depth)
     }
 
     private mutating func read(_ event: JSONValue, depth: Int) throws(Problem) {
-        guard depth < Self.depthMax else { throw Problem(description: "more than \(Self.depthMax) envelopes in one another") }
-        guard event.object != nil else { throw Problem(description: "the message is no JSON object") }
+        guard depth < Self.depthMax else { throw Problem(description: "more than \(Self.depthMax) nested envelopes") }
+        guard event.object != nil else { throw Problem(description: "the message is not a JSON object") }
         if event["Event"]?.string == "s3:TestEvent" {
             ignored += 1
         } else if let records = event["Records"]?.array {
@@ -50,7 +50,7 @@ public struct S3Announcement: Equatable, Sendable {
         } else if event["detail-type"] != nil {
             try read(eventBridge: event)
         } else {
-            throw Problem(description: "no event of S3, SNS, SQS or EventBridge")
+            throw Problem(description: "expected an S3, SNS, SQS or EventBridge event")
         }
     }
 
@@ -58,12 +58,12 @@ public struct S3Announcement: Equatable, Sendable {
         switch record["eventSource"]?.string ?? record["EventSource"]?.string {
         case "aws:s3": try read(s3: record)
         case "aws:sqs":
-            guard let body = record["body"]?.string else { throw Problem(description: "a record of SQS without a body") }
+            guard let body = record["body"]?.string else { throw Problem(description: "an SQS record has no body") }
             try read(body, depth: depth + 1)
         case "aws:sns":
-            guard let message = record["Sns"]?["Message"]?.string else { throw Problem(description: "a record of SNS without a message") }
+            guard let message = record["Sns"]?["Message"]?.string else { throw Problem(description: "an SNS record has no message") }
             try read(message, depth: depth + 1)
-        case let other: throw Problem(description: "records of \(other ?? "an unknown source") announce no objects")
+        case let other: throw Problem(description: "records from \(other ?? "an unknown source") are not object notifications")
         }
     }
 
@@ -76,7 +76,7 @@ public struct S3Announcement: Equatable, Sendable {
         }
         guard let bucket = record["s3"]?["bucket"]?["name"]?.string, let object = record["s3"]?["object"], let key = object["key"]?.string
         else {
-            throw Problem(description: "an event of S3 without bucket or key")
+            throw Problem(description: "an S3 event has no bucket or key")
         }
         let decoded = PercentEncoding.decode(key, plusIsSpace: true)
         var reference = S3ObjectReference(
@@ -94,7 +94,7 @@ public struct S3Announcement: Equatable, Sendable {
         }
         guard let bucket = event["detail"]?["bucket"]?["name"]?.string, let object = event["detail"]?["object"],
             let key = object["key"]?.string
-        else { throw Problem(description: "an event of EventBridge without bucket or key") }
+        else { throw Problem(description: "an EventBridge event has no bucket or key") }
         let decoded = PercentEncoding.decode(key, plusIsSpace: true)
         var reference = S3ObjectReference(bucket: bucket, key: key, otherKey: decoded == key ? nil : decoded, size: object["size"]?.integer)
         reference.entityTag = object["etag"]?.string ?? ""

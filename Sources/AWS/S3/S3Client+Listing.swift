@@ -33,12 +33,12 @@ extension S3Client {
         let pairs = query.map { (name: $0.0, value: $0.1) }
         let answer = try send { () throws(AWSError) in try call("list", .get, bucket, query: pairs) }
         guard let document = try? XMLElement(parsing: answer.body), document.name == "ListBucketResult" else {
-            throw AWSError(.badAnswer, "list s3://\(bucket)/\(prefix): the answer is no listing")
+            throw AWSError(.badAnswer, "list s3://\(bucket)/\(prefix): the response is not a listing; check the endpoint")
         }
         let page = Self.page(document)
         // Taken for the end, the rest of the keys would be overlooked.
         if page.continuationToken == nil, document["IsTruncated"]?.text == "true" {
-            throw AWSError(.badAnswer, "list s3://\(bucket)/\(prefix): more keys are announced, and no way to them")
+            throw AWSError(.badAnswer, "list s3://\(bucket)/\(prefix): the listing is truncated, but has no continuation token")
         }
         return page
     }

@@ -28,7 +28,7 @@ extension S3Client {
             try call("start upload of", .post, bucket, key, query: [("uploads", "")], headers: writing.headers)
         }
         guard let identifier = (try? XMLElement(parsing: answer.body))?.first("UploadId")?.text, !identifier.isEmpty else {
-            throw AWSError(.badAnswer, "start upload of s3://\(bucket)/\(key): the answer names no upload")
+            throw AWSError(.badAnswer, "start upload of s3://\(bucket)/\(key): the response has no upload ID")
         }
         return S3Upload(bucket: bucket, key: key, identifier: identifier)
     }
@@ -40,7 +40,7 @@ extension S3Client {
                 "put part \(number) of", .put, upload.bucket, upload.key, query: query, headers: writing.checksum(of: bytes), body: bytes)
         }
         guard let tag = answer.headers["etag"] else {
-            throw AWSError(.badAnswer, "put part \(number) of s3://\(upload.bucket)/\(upload.key): the answer has no entity tag")
+            throw AWSError(.badAnswer, "put part \(number) of s3://\(upload.bucket)/\(upload.key): the response has no ETag")
         }
         return S3Part(number: number, entityTag: tag)
     }
@@ -63,7 +63,7 @@ extension S3Client {
             let code = document?.first("Code")?.text
             throw AWSError(
                 code == nil || code == "InternalError" || code == "SlowDown" ? .unavailable : .refused,
-                "complete s3://\(upload.bucket)/\(upload.key): \(code ?? "the answer has no entity tag")", code: code)
+                "complete s3://\(upload.bucket)/\(upload.key): \(code ?? "the response has no ETag")", code: code)
         }
         return tag
     }

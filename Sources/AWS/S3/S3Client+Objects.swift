@@ -20,7 +20,7 @@ extension S3Client {
         let head = S3ObjectHead(answer)
         let expected = range.map { min($0.upperBound, head.size) - $0.lowerBound } ?? head.size
         guard Int64(answer.body.count) == expected else {
-            throw AWSError(.badAnswer, "get s3://\(bucket)/\(key): \(answer.body.count) bytes came, \(expected) were expected")
+            throw AWSError(.badAnswer, "get s3://\(bucket)/\(key): received \(answer.body.count) bytes, expected \(expected)")
         }
         return S3Object(head: head, bytes: answer.body)
     }
@@ -42,7 +42,7 @@ extension S3Client {
             do throws(AWSError) {
                 try receive(bucket, key, from: offset + received, &head, &received, part)
                 if let head { return head }
-                throw AWSError(.badAnswer, "get s3://\(bucket)/\(key): no answer")
+                throw AWSError(.badAnswer, "get s3://\(bucket)/\(key): no response")
             } catch {
                 // Attempts without a byte are counted by the caller's policy; those that got further may go on.
                 guard error.kind == .unreachable, received > before, breaks < Self.breaksMax else { throw error }

@@ -44,7 +44,7 @@ public final class S3Client: Sendable {
         headers: [HTTPHeader] = [], body: [UInt8] = []
     ) throws(AWSError) -> AWSCaller.Call {
         guard !bucket.isEmpty, bucket.utf8.allSatisfy({ Self.isBucketByte($0) }) else {
-            throw AWSError(.refused, "`\(bucket)` is no name of a bucket: lower-case letters, digits, `-` and `.`")
+            throw AWSError(.refused, "invalid bucket name `\(bucket)`: expected lowercase letters, digits, `-` and `.`")
         }
         let region = regions.withLock { $0[bucket] } ?? caller.options.region
         let base: Endpoint

@@ -51,7 +51,7 @@ public final class SQSClient: Sendable {
         // Absent when there is none.
         return try (answer["Messages"]?.array ?? []).map { (message) throws(AWSError) in
             guard let handle = message["ReceiptHandle"]?.string, let body = message["Body"]?.string else {
-                throw AWSError(.badAnswer, "ReceiveMessage \(queueURL): a message without handle or body")
+                throw AWSError(.badAnswer, "ReceiveMessage \(queueURL): a message has no receipt handle or body")
             }
             return SQSMessage(
                 identifier: message["MessageId"]?.string ?? "", receiptHandle: handle, body: body,

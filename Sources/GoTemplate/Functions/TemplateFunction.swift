@@ -28,7 +28,7 @@ public struct TemplateFunction: Sendable {
             (reason, precedesCall) = ("wrong type for value; expected \(expected); got \(value.typeName)", true)
         }
 
-        init(bytesMax: Int) { reason = "template makes too much text: more than \(bytesMax) bytes" }
+        init(bytesMax: Int) { reason = "template output is too large: more than \(bytesMax) bytes" }
     }
 
     var parameters: [Parameter]

@@ -76,7 +76,7 @@ public struct TombstonedSnapshot: LogSnapshot {
 
     static func eraser(_ tombstones: [Tombstone], _ streams: StreamList) throws(StorageError) -> RowEraser {
         do throws(QueryError) { return try RowEraser(tombstones, streams: streams) } catch {
-            throw StorageError(.unavailable, "a deletion cannot be carried out: \(error.message)")
+            throw StorageError(.unavailable, "cannot apply a delete request: \(error.message)")
         }
     }
 }
@@ -158,7 +158,7 @@ struct TombstonedScan: LogScan {
 
     static func covered(_ eraser: inout RowEraser, _ batch: LogBatch) throws(StorageError) -> [UInt32] {
         do throws(QueryError) { return try eraser.rows(of: batch) } catch {
-            throw StorageError(.unavailable, "a deletion cannot be carried out: \(error.message)")
+            throw StorageError(.unavailable, "cannot apply a delete request: \(error.message)")
         }
     }
 }

@@ -51,7 +51,7 @@ enum MetricAnswer {
                     throw QueryError(
                         .badRequest,
                         "label_replace gives several series the labels \(series.labels): aggregate them, e.g. sum by (…) (label_replace(…)), or keep "
-                            + "a label that tells them apart")
+                            + "a label that distinguishes them")
                 }
                 results[known][point] = value
             }

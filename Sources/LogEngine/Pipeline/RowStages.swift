@@ -26,7 +26,7 @@ struct RowStages {
             if row.labels.isOverfull {
                 throw QueryError(
                     .limit,
-                    "the labels of one line take more than \(RowLabels.bytesMax) bytes: parse fewer of them, or drop some before label_format"
+                    "the labels of one line exceed \(RowLabels.bytesMax) bytes: parse fewer of them, or drop some before label_format"
                 )
             }
         }

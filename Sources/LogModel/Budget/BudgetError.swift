@@ -14,7 +14,7 @@ public enum BudgetError: Error, Equatable, Sendable, CustomStringConvertible {
         switch self {
         case .cancelled: "the request was cancelled by the client"
         case .timedOut: "the deadline has passed"
-        case .busy(let setting): "the server is short of memory (\(setting)), try again later"
+        case .busy(let setting): "the server is low on memory (\(setting)), try again later"
         case .tooLarge(let setting, let limit): "the request needs more than the \(limit) bytes of memory that \(setting) leaves for it"
         case .regexTooSlow(let bytes):
             "a regular expression is too complex for a text of \(bytes) bytes (limit: \(Regex2.stepsMax) steps per match): "

@@ -23,12 +23,12 @@ public struct FormatError: Error, Equatable, Sendable, CustomStringConvertible {
     public var description: String {
         let what =
             switch problem {
-            case .truncated(let needed, let left): "needs \(needed) bytes, \(left) are left"
+            case .truncated(let needed, let left): "truncated: needs \(needed) bytes, \(left) are left"
             case .badChecksum(let stored, let computed):
-                "checksum is \(String(stored, radix: 16)), computed \(String(computed, radix: 16))"
-            case .overlongVarint: "a varint runs past ten bytes"
-            case .badMagic: "this is no file of ours: the magic number differs"
-            case .unknownVersion(let version): "version \(version) is not known to this program"
+                "checksum mismatch: stored \(String(stored, radix: 16)), computed \(String(computed, radix: 16))"
+            case .overlongVarint: "a varint exceeds ten bytes"
+            case .badMagic: "invalid magic number: the file is corrupt, or not a Sigyn file"
+            case .unknownVersion(let version): "unsupported format version \(version)"
             case .invalid(let reason), .unread(let reason): reason
             }
         return "byte \(offset): \(what)"

@@ -16,11 +16,11 @@ public enum SavedText {
         } else {
             let rest = bytes.dropFirst(bytes.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0)
             text = String(validating: rest, as: UTF8.self)
-            if text == nil { throw Fault(description: "line \(badLine(rest)) is no UTF-8 text: save the file as UTF-8") }
+            if text == nil { throw Fault(description: "line \(badLine(rest)) is not valid UTF-8: save the file as UTF-8") }
         }
-        guard let text else { throw Fault(description: "is damaged UTF-16: save the file as UTF-8") }
+        guard let text else { throw Fault(description: "is invalid UTF-16: save the file as UTF-8") }
         if text.utf8.contains(0) {
-            throw Fault(description: "has zero bytes: it is no text, or UTF-16 without a byte order mark; save the file as UTF-8")
+            throw Fault(description: "contains NUL bytes: it is binary, or UTF-16 without a byte order mark; save the file as UTF-8")
         }
         return text
     }

@@ -9,7 +9,7 @@ public final class Unpacker {
         public var packing: Packing
         public var reason: String
 
-        public var description: String { "\(packing.rawValue) is damaged behind \(offset) bytes: \(reason)" }
+        public var description: String { "\(packing.rawValue) data is corrupt after \(offset) bytes: \(reason)" }
     }
 
     public let packing: Packing
@@ -38,7 +38,7 @@ public final class Unpacker {
             var count = 0
             let code = shim_unpacker_step(
                 handle, bytes.baseAddress.map { $0 + at }, bytes.count - at, &out, out.count, &used, &count, &isBetweenMembers)
-            guard code == 0 else { throw damage("bad data or checksum (\(code))") }
+            guard code == 0 else { throw damage("invalid data or checksum (\(code))") }
             at += used
             made += Int64(count)
             if count > 0, !out.withUnsafeBytes({ part(UnsafeRawBufferPointer(rebasing: $0[..<count])) }) { return false }
@@ -46,7 +46,7 @@ public final class Unpacker {
         }
     }
     /// - Throws: when the last member has not ended.
-    public func end() throws(Damage) { if !isBetweenMembers { throw damage("it ends early") } }
+    public func end() throws(Damage) { if !isBetweenMembers { throw damage("it is truncated") } }
 
     private func damage(_ reason: String) -> Damage { Damage(offset: made, packing: packing, reason: reason) }
 }

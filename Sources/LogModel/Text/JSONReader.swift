@@ -35,7 +35,7 @@ public struct JSONReader {
     public mutating func nextKey() throws(FormatError) -> String? {
         guard try moves(to: UInt8(ascii: "}")) else { return nil }
         let key = try string()
-        guard peek() == UInt8(ascii: ":") else { throw failure("expected `:` behind a key") }
+        guard peek() == UInt8(ascii: ":") else { throw failure("expected `:` after a key") }
         offset += 1
         return key
     }
@@ -54,7 +54,7 @@ public struct JSONReader {
             let end = bytes.withUnsafeBytes { shim_json_string_end($0.baseAddress, $0.count, offset) }
             out += bytes[offset..<end]
             offset = end
-            guard offset < bytes.count else { throw failure("the text ends inside a string") }
+            guard offset < bytes.count else { throw failure("unterminated string") }
             switch bytes[offset] {
             case UInt8(ascii: "\""):
                 offset += 1
@@ -62,7 +62,7 @@ public struct JSONReader {
             case UInt8(ascii: "\\"):
                 offset += 1
                 try escape(&out)
-            default: throw failure("a control character stands bare in a string")
+            default: throw failure("unescaped control character in a string")
             }
         }
     }
@@ -83,7 +83,7 @@ public struct JSONReader {
         if offset < bytes.count, bytes[offset] == UInt8(ascii: ".") {
             offset += 1
             let fraction = digits()
-            guard fraction > 0 else { throw failure("expected digits behind the point") }
+            guard fraction > 0 else { throw failure("expected digits after the decimal point") }
             offset += fraction
         }
         if offset < bytes.count, bytes[offset] | 0x20 == UInt8(ascii: "e") {
@@ -98,13 +98,13 @@ public struct JSONReader {
 
     public mutating func double() throws(FormatError) -> Double {
         let text = try numberText()
-        guard let value = Double(text) else { throw failure("\(text) is no number") }
+        guard let value = Double(text) else { throw failure("invalid number \(text)") }
         return value
     }
 
     public mutating func int() throws(FormatError) -> Int {
         let text = try numberText()
-        guard let value = Int(text) else { throw failure("\(text) is no whole number of 64 bits") }
+        guard let value = Int(text) else { throw failure("invalid number \(text): expected a 64-bit integer") }
         return value
     }
 
@@ -146,7 +146,7 @@ public struct JSONReader {
 
     /// Nothing but space may follow.
     public mutating func end() throws(FormatError) {
-        if peek() != nil { throw failure("there is more behind the value") }
+        if peek() != nil { throw failure("unexpected data after the value") }
     }
 
     public func failure(_ reason: String) -> FormatError { FormatError(.invalid(reason), at: offset) }
@@ -159,8 +159,8 @@ public struct JSONReader {
     }
 
     private mutating func moves(to close: UInt8) throws(FormatError) -> Bool {
-        guard let first = isFirst.last else { throw failure("nothing is open") }
-        guard let byte = peek() else { throw failure("the text ends too early") }
+        guard let first = isFirst.last else { throw failure("no object or array is open") }
+        guard let byte = peek() else { throw failure("unexpected end of input") }
         if byte == close {
             offset += 1
             isFirst.removeLast()
@@ -170,7 +170,7 @@ public struct JSONReader {
             guard byte == UInt8(ascii: ",") else { throw failure("expected `,` or `\(UnicodeScalar(close))`") }
             offset += 1
             // `[1,]` is no JSON.
-            if peek() == close { throw failure("expected a value behind `,`") }
+            if peek() == close { throw failure("expected a value after `,`") }
         }
         isFirst[isFirst.count - 1] = false
         return true
@@ -195,7 +195,7 @@ public struct JSONReader {
     }
 
     private mutating func escape(_ out: inout [UInt8]) throws(FormatError) {
-        guard offset < bytes.count else { throw failure("the text ends inside a string") }
+        guard offset < bytes.count else { throw failure("unterminated string") }
         let byte = bytes[offset]
         offset += 1
         switch byte {
@@ -221,7 +221,7 @@ public struct JSONReader {
     }
 
     private mutating func fourHex() throws(FormatError) -> UInt32 {
-        guard bytes.count - offset >= 4 else { throw failure("the text ends inside a string") }
+        guard bytes.count - offset >= 4 else { throw failure("unterminated string") }
         var value: UInt32 = 0
         for index in offset..<offset + 4 {
             guard let digit = Hex.value(bytes[index]) else { throw failure("expected four hexadecimal digits") }

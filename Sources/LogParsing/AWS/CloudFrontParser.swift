@@ -56,7 +56,7 @@ struct CloudFrontParser: Sendable {
             } else if Self.looksPlain(line), ranges.count >= 12, ranges.count <= CloudFrontNames.standard.count {
                 setNames(CloudFrontNames.standard)
             } else {
-                return unparsed(line, "no #Fields line came before: set `fields` to the columns of these records", &record)
+                return unparsed(line, "missing #Fields header: set `fields` to the columns of these records", &record)
             }
         }
         if isRealtime && !hasHeader && options.fields.isEmpty && ranges.count > names.count {
@@ -205,7 +205,7 @@ struct CloudFrontParser: Sendable {
         }
         guard members.isComplete else {
             record.metadata.removeAll()
-            return unparsed(line, "not one JSON object", &record)
+            return unparsed(line, "expected one JSON object", &record)
         }
         guard let own = time ?? dateTime() else {
             record.metadata.removeAll()
@@ -223,7 +223,7 @@ struct CloudFrontParser: Sendable {
     }
 
     private func timeless(_ line: UnsafeRawBufferPointer, _ record: inout Record) -> LineOutcome {
-        unparsed(line, "no time can be read: it needs date and time, timestamp or timestamp(ms)", &record)
+        unparsed(line, "missing or invalid time: expected date and time, timestamp or timestamp(ms)", &record)
     }
 
     private func unparsed(_ line: UnsafeRawBufferPointer, _ reason: String, _ record: inout Record) -> LineOutcome {

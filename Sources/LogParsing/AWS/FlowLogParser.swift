@@ -82,7 +82,7 @@ struct FlowLogParser: Sendable {
         record.line.append(contentsOf: line)
         let (count, time) = read(Self.unwrapped(line), into: &record.metadata)
         guard count == columns.count, let time = time ?? (columns.contains { $0.role == .time } ? nil : record.time) else {
-            let reason = count == columns.count ? "invalid start time" : "\(count) columns, \(columns.count) were named"
+            let reason = count == columns.count ? "invalid start time" : "\(count) columns, expected \(columns.count)"
             record.metadata.removeAll()
             record.metadata.append("parse_error", reason)
             return .unparsed(reason: reason)

@@ -7,7 +7,7 @@ extension LoadBalancerParser {
         var members = JSONFields(line)
         var pairs: [(name: String, value: [UInt8])] = []
         while let member = members.next() { if let text = member.text { pairs.append((Self.name(member.key), text)) } }
-        guard members.isComplete else { return unparsed(line, "not one JSON object", &record) }
+        guard members.isComplete else { return unparsed(line, "expected one JSON object", &record) }
         return named(pairs, line, into: &record)
     }
 
@@ -23,10 +23,10 @@ extension LoadBalancerParser {
             values = line.split(separator: 0x09, omittingEmptySubsequences: false)
         } else {
             var columns = SpacedColumns()
-            guard columns.split(line) else { return unparsed(line, "a quote does not end", &record) }
+            guard columns.split(line) else { return unparsed(line, "unterminated quoted string", &record) }
             values = columns.ranges.map { line[$0] }
         }
-        if values.count != header.count { return unparsed(line, "\(values.count) columns, \(header.count) were named", &record) }
+        if values.count != header.count { return unparsed(line, "\(values.count) columns, expected \(header.count)", &record) }
         return named(zip(header, values).map { ($0, Array($1)) }, line, into: &record)
     }
 
@@ -49,7 +49,7 @@ extension LoadBalancerParser {
             if let index = layout.names.firstIndex(where: { $0.description == name }) { columns[index] = value }
         }
         guard let time = columns[layout.timeColumn].withUnsafeBytes({ TimeText.iso($0) }) else {
-            return unparsed(line, "no time can be read: it needs `\(layout.names[layout.timeColumn])`", &record)
+            return unparsed(line, "missing or invalid time: expected `\(layout.names[layout.timeColumn])`", &record)
         }
         var text: [UInt8] = []
         var ranges: [Range<Int>] = []

@@ -35,14 +35,14 @@ struct LoadBalancerParser: Sendable {
         if !header.isEmpty { return underHeader(line, into: &record) }
         let labels = record.labels
         if lastLabels.map({ $0.before == labels }) != true, labels.index(of: "job") == nil { record.labels.append("job", "aws_alb") }
-        guard columns.split(line) else { return unparsed(line, "a quote does not end", &record) }
+        guard columns.split(line) else { return unparsed(line, "unterminated quoted string", &record) }
         guard let layout = Self.layout(line, columns) else {
-            return unparsed(line, "no record of a load balancer: the first columns do not fit", &record)
+            return unparsed(line, "not a load balancer record: the first columns do not match", &record)
         }
         guard columns.count >= layout.countMin else {
-            return unparsed(line, "\(columns.count) columns, at least \(layout.countMin) are needed", &record)
+            return unparsed(line, "\(columns.count) columns, expected at least \(layout.countMin)", &record)
         }
-        guard let time = TimeText.iso(part(line, layout.timeColumn)) else { return unparsed(line, "the time cannot be read", &record) }
+        guard let time = TimeText.iso(part(line, layout.timeColumn)) else { return unparsed(line, "invalid timestamp", &record) }
         record.time = time
         label(layout, line, labels, &record)
         fill(layout, line, &record)

@@ -48,7 +48,7 @@ struct ServiceRecords: Sendable {
     private func access(_ line: UnsafeRawBufferPointer, _ record: inout Record) -> String? {
         let columns = Self.accessColumns(line)
         guard columns.count >= 10, let time = Self.bracketTime(UnsafeRawBufferPointer(rebasing: line[columns[2]])) else {
-            return "no access log of S3: owner, bucket, time in brackets and so on"
+            return "not an S3 access log: expected owner, bucket and a time in brackets"
         }
         record.time = time
         label(&record, "job", "aws_s3_access".utf8)
@@ -142,7 +142,7 @@ struct ServiceRecords: Sendable {
             }
         }
         label(&record, "job", job.utf8)
-        guard members.isComplete, let own else { return "no record of \(job): an object with `\(time)`" }
+        guard members.isComplete, let own else { return "invalid \(job) record: expected an object with `\(time)`" }
         record.time = own
         return nil
     }

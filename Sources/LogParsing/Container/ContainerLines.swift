@@ -55,11 +55,13 @@ public struct ContainerLines: Sendable {
     public mutating func cri(_ line: UnsafeRawBufferPointer, into record: inout Record) -> LineOutcome {
         guard let first = line.firstIndex(of: 0x20), let second = line[(first + 1)...].firstIndex(of: 0x20),
             let time = TimeText.iso(UnsafeRawBufferPointer(rebasing: line[..<first]))
-        else { return unparsed(line, "not CRI: time, stream, tags and text apart by spaces", &record) }
+        else { return unparsed(line, "not CRI: expected time, stream, tags and message separated by spaces", &record) }
         let stream = UnsafeRawBufferPointer(rebasing: line[first + 1..<second])
         let rest = line[(second + 1)...]
         let tagsEnd = rest.firstIndex(of: 0x20) ?? line.count
-        guard Self.isStream(stream), tagsEnd > second + 1 else { return unparsed(line, "not CRI: the stream is stdout or stderr", &record) }
+        guard Self.isStream(stream), tagsEnd > second + 1 else {
+            return unparsed(line, "not CRI: expected the stream stdout or stderr", &record)
+        }
         let isPart = line[second + 1] == UInt8(ascii: "P")
         // Older runtimes write no tags, so this may be the first word of the message.
         guard isPart || line[second + 1] == UInt8(ascii: "F"), tagsEnd == second + 2 || line[second + 2] == UInt8(ascii: ":") else {
@@ -93,7 +95,7 @@ public struct ContainerLines: Sendable {
             }
         }
         guard members.isComplete, let log, stream.withUnsafeBytes({ Self.isStream($0) }) else {
-            return unparsed(line, "not Docker's json-file: an object with log, stream and time", &record)
+            return unparsed(line, "not Docker's json-file: expected an object with log, stream and time", &record)
         }
         if isStage {
             record.extracted.set("stream", stream)

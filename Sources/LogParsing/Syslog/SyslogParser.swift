@@ -54,7 +54,8 @@ public struct SyslogParser: Sendable {
             guard ietf(text, from: at + 2, into: &record) else {
                 record.line.removeAll(keepingCapacity: true)
                 record.line.append(contentsOf: text)
-                record.metadata.set("parse_error", "not RFC 5424: time, host, app, process, id and data apart by spaces")
+                record.metadata.set(
+                    "parse_error", "not RFC 5424: expected time, host, app, process, ID and structured data separated by spaces")
                 return .unparsed(reason: "not RFC 5424")
             }
             return .record

@@ -45,7 +45,7 @@ public struct JSONFields {
         }
         let end = reader.offset
         // At the end of a text that was cut off the value may be cut off, too.
-        guard reader.peek() != nil else { throw reader.failure("the text ends too early") }
+        guard reader.peek() != nil else { throw reader.failure("unexpected end of input") }
         return Member(key: key, range: start..<end, text: text)
     }
 }

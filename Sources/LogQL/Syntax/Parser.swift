@@ -37,7 +37,7 @@ struct Parser {
             note(LogQueryCheck.fault(in: log))
         }
         if case .metric(.literal(let value)) = query, !value.isFinite {
-            note(.meaning("the query is a constant that is no finite number: \(GoNumber.plain(value))"))
+            note(.meaning("the query is a constant that is not finite: \(GoNumber.plain(value))"))
         }
         note(RegexCount.fault(in: query))
         if let fault { throw fault }

@@ -44,7 +44,8 @@ public final class Agent: Sendable {
             self.delivery = delivery
             sources = try config.sources.map { [control] source in
                 if show != nil && !source.kind.isReadOnly {
-                    throw ConfigError("source \(source.name): a dry run needs sources whose reading changes nothing, such as files")
+                    throw ConfigError(
+                        "source \(source.name): --dry-run only supports sources that can be read without side effects, such as files")
                 }
                 var flow = SourceFlow(
                     source, delivery: delivery, limits: config.batch, lineBytesMax: config.lineBytesMax,

@@ -62,13 +62,13 @@ public final class Backfill {
                 }
                 progress(reader.lines.counts.bytes, Int64(info.st_size))
                 if !goesOn {
-                    report.failure = "stopped before its end"
+                    report.failure = "interrupted before the end of the file"
                     break
                 }
                 reader.lines.flow.tick()
             }
             if report.failure == nil { try reader.end() }
-            if report.failure == nil && reader.lines.flow.isOver { report.failure = "stopped before its end" }
+            if report.failure == nil && reader.lines.flow.isOver { report.failure = "interrupted before the end of the file" }
         } catch { report.failure = "\(error)" }
         let counts = reader.lines.counts
         (report.lines, report.records, report.unparsed, report.dropped) = (counts.lines, counts.records, counts.unparsed, counts.dropped)

@@ -31,7 +31,7 @@ enum Sockets {
     /// - Returns: the socket and its port.
     static func listen(_ address: String, type: Int32) throws(ConfigError) -> (descriptor: Int32, port: UInt16) {
         guard let colon = address.lastIndex(of: ":"), let port = UInt16(address[address.index(after: colon)...]) else {
-            throw ConfigError("`\(address)` is no address to listen on; write host:port, e.g. 127.0.0.1:9080")
+            throw ConfigError("invalid listen address `\(address)`: expected host:port, e.g. 127.0.0.1:9080")
         }
         var host = String(address[..<colon])
         if host.hasPrefix("["), host.hasSuffix("]") { host = String(host.dropFirst().dropLast()) }

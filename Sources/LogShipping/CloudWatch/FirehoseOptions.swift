@@ -9,16 +9,18 @@ struct FirehoseOptions: SourceType {
 
     static let type = "firehose"
     static let meaning =
-        "An HTTP endpoint for Amazon Data Firehose: subscriptions of CloudWatch Logs, or lines. Firehose speaks HTTPS only: put a load balancer or proxy with a certificate before it. A delivery is answered when its lines are stored."
+        "An HTTP endpoint for Amazon Data Firehose, for CloudWatch Logs subscriptions or plain lines. Firehose requires HTTPS on port 443, so put a load balancer or proxy in front of it. A request is acknowledged once its lines are stored."
     static let settings: [Setting<FirehoseOptions>] =
         [
             Setting("listen", .text, \.listen, isRequired: true, "`host:port`."),
-            Setting("access_key", as: "text, or `access_key_file`", "The access key of the delivery stream; others are refused.") {
+            Setting(
+                "access_key", as: "string, or `access_key_file`", "Access key of the Firehose stream; requests without it are rejected."
+            ) {
                 (section, options) throws(ConfigError) in options.accessKey = try section.secret("access_key")?.text
             },
         ] + FormatOptions.settings.map { $0.at(\.format) }
 
-    var summary: String { "deliveries of Firehose on \(listen)" }
+    var summary: String { "Firehose requests on \(listen)" }
 
     func open(_ place: SourcePlace) throws -> any Source { try FirehoseSource(self, place) }
 }

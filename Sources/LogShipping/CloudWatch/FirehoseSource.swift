@@ -92,7 +92,7 @@ final class FirehoseSource: Source {
 
     private func read(_ request: Request) -> Response {
         if let key = options.accessKey, !Self.isEqual(request.headers["x-amz-firehose-access-key"] ?? "", key) {
-            return Self.response(401, request, "the access key is wrong")
+            return Self.response(401, request, "invalid access key")
         }
         let body: [UInt8]?
         do { body = try Decompression.whole(request.body, bytesMax: 256 << 20) } catch { return Self.response(400, request, "\(error)") }

@@ -12,16 +12,16 @@ struct LogGroupOptions: SourceType {
 
     static let type = "cloudwatch"
     static let meaning =
-        "Log groups of CloudWatch Logs that are asked again and again: needs nothing but the right to read them. For groups with more than some MB a minute a subscription is better."
+        "Polls CloudWatch Logs log groups, which needs only read permission. Above a few MB per minute, prefer a subscription."
     static let settings: [Setting<LogGroupOptions>] =
         [
             Setting(
                 "groups", .texts, \.groups, isRequired: true,
-                "Their names, or resource names (`arn:…`) of groups in other accounts; `/aws/lambda/*` is all that begin so."),
-            Setting("filter", .text, \.pattern, "A filter pattern of CloudWatch Logs; events that do not match stay there."),
-            Setting("poll", .seconds, \.pollSeconds, "How often they are asked."),
-            Setting("look_back", .seconds, \.lookBackSeconds, "Events that reach CloudWatch so long after their own time are still found."),
-            Setting("start_from", .seconds, \.startSeconds, "At the first start: events since so long ago."),
+                "Log group names, or ARNs for other accounts. `/aws/lambda/*` matches a prefix."),
+            Setting("filter", .text, \.pattern, "CloudWatch Logs filter pattern; only matching events are shipped."),
+            Setting("poll", .seconds, \.pollSeconds, "Interval between polls of each log group."),
+            Setting("look_back", .seconds, \.lookBackSeconds, "Maximum delay between an event's timestamp and its arrival in CloudWatch."),
+            Setting("start_from", .seconds, \.startSeconds, "Maximum age of events to ship on the first start."),
             Setting("aws", AWSPlace.settings, \.aws),
         ] + FormatOptions.settings.map { $0.at(\.format) }
 

@@ -4,12 +4,12 @@ import HTTPTransport
 public enum ConfigPage {
     public static var markdown: String {
         var text = """
-            # Configuration of logship
+            # logship configuration
 
-            One YAML file: `logship run --config FILE`. `logship check --config FILE` says what it means, or what is wrong and where;
-            `logship check --markdown` prints this page. [config/logship.yaml](../config/logship.yaml) is an example.
+            logship reads one YAML file: `logship run --config FILE`. `logship check --config FILE` validates it, and
+            `logship check --markdown` generates this page. [config/logship.yaml](../config/logship.yaml) is an example.
 
-            - `${NAME}` and `${NAME:-default}` are variables of the environment; `$${` is a plain `${`.
+            - `${NAME}` and `${NAME:-default}` expand environment variables; `$${` is a literal `${`.
             - Durations: `500ms`, `3s`, `1h30m`, `7d`. Sizes: `256KiB`, `1MB`; KB, MB and GB are multiples of 1024, like KiB, MiB and GiB.
             - Booleans are `true`, `yes`, `on` and their opposites, in any case. Merge keys (`<<: *common`) work. Unknown keys are errors.
 
@@ -18,14 +18,14 @@ public enum ConfigPage {
 
             """
         text += table(ShipConfig.general.rows(in: ShipConfig()))
-        text += "\n## targets\n\nWhere lines go: each gets all of them.\n\n"
+        text += "\n## targets\n\nThe servers to push to. Each target receives every line.\n\n"
         text += tableWithLinks(TargetOptions.settings.rows(in: TargetOptions(name: "main", url: "")))
-        text += "\n## sources\n\nWhere lines come from. Every source has `type` and\n\n"
+        text += "\n## sources\n\nThe inputs. Every source has a `type` and these settings:\n\n"
         text += table(SourceOptions.settings.rows(in: SourceOptions(name: "", kind: StdinOptions())))
         for type in SourceTypes.all { text += source(type) }
         for group in shared { text += "\n### \(group.title)\n\n" + table(group.rows) }
         text +=
-            "\n## Stages\n\nIn the list `stages` of a source each element has one key, the stage's name: `- json: {expressions: {level: }}`.\n"
+            "\n## Stages\n\nEach element of a source's `stages` has one key, the stage name: `- json: {expressions: {level: }}`.\n"
         for stage in StageTypes.all {
             text += "\n### \(stage.name)\n\n\(stage.meaning)\n"
             if !stage.rows.isEmpty { text += "\n" + table(stage.rows) }
@@ -36,14 +36,21 @@ public enum ConfigPage {
     /// Settings that several types of source have.
     private static let shared: [(title: String, rows: [SettingRow])] = [
         ("Following files", FileOptions.following.rows(in: FileOptions()).dropLast(formatRows.count)),
-        ("Formats", formatRows.filter { $0.name != "format" }),
+        ("Formats", formatRows.map(withoutFormatDefault)),
         ("AWS access", [Setting("aws", AWSPlace.settings, \AWSPlace.self)].rows(in: AWSPlace())),
         ("TLS", [Setting("tls", TargetOptions.tls, \TLSOptions.self)].rows(in: TLSOptions())),
     ]
     private static let formatRows = FormatOptions.settings.rows(in: FormatOptions())
 
+    /// Each source type states its own default format, so that the row is the same for all.
+    private static func withoutFormatDefault(_ row: SettingRow) -> SettingRow {
+        row.name == "format" ? SettingRow(name: row.name, form: row.form, standard: "", meaning: row.meaning) : row
+    }
+
     private static func source<Options: SourceType>(_ type: Options.Type) -> String {
-        "\n### type: \(Options.type)\n\n\(Options.meaning)\n\n" + tableWithLinks(Options.settings.rows(in: Options()))
+        let rows = Options.settings.rows(in: Options())
+        let format = rows.first { $0.name == "format" }.map { " The default `format` is `\($0.standard)`." } ?? ""
+        return "\n### type: \(Options.type)\n\n\(Options.meaning)\(format)\n\n" + tableWithLinks(rows.map(withoutFormatDefault))
     }
 
     /// Links to shared settings instead of repeating them.
@@ -55,7 +62,7 @@ public enum ConfigPage {
     }
 
     private static func table(_ rows: [SettingRow]) -> String {
-        rows.reduce(into: "| key | default | form | meaning |\n|---|---|---|---|\n") { text, row in
+        rows.reduce(into: rows.isEmpty ? "" : "| key | default | type | description |\n|---|---|---|---|\n") { text, row in
             let standard = row.standard.isEmpty || row.standard.contains("required") ? row.standard : "`\(row.standard)`"
             text += "| `\(row.name)` | \(escaped(standard)) | \(escaped(row.form)) | \(escaped(row.meaning)) |\n"
         }

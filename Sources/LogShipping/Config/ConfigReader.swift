@@ -21,7 +21,7 @@ public struct ConfigReader {
         do { root = try YAMLInput.settings(text) } catch { throw ConfigError(error.description) }
         guard let root else { throw ConfigError("the file is empty; it needs `targets` and `sources`") }
         if root.mapping?["scrape_configs"] != nil {
-            throw ConfigError("this is a configuration of Promtail; make ours of it: logship convert FILE > logship.yaml")
+            throw ConfigError("this is a Promtail configuration; convert it first: logship convert FILE > logship.yaml")
         }
         let section = try Section(root, path: "", surroundings)
         if section.names.contains("unresolved"), let unresolved = try section.strings("unresolved"), !unresolved.isEmpty {

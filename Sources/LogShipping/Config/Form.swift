@@ -14,7 +14,7 @@ private func durationText(_ seconds: Double) -> String { seconds == 0 ? "0" : Du
 
 extension Form where Value == String {
     static var text: Form {
-        Form(name: "text", read: { (section, key) throws(ConfigError) in try section.string(key) }, show: { $0 })
+        Form(name: "string", read: { (section, key) throws(ConfigError) in try section.string(key) }, show: { $0 })
     }
 }
 
@@ -22,7 +22,7 @@ extension Form where Value == [String] {
     /// One text counts as a list of one.
     static var texts: Form {
         Form(
-            name: "list of texts", read: { (section, key) throws(ConfigError) in try section.strings(key) },
+            name: "list of strings", read: { (section, key) throws(ConfigError) in try section.strings(key) },
             show: { $0 == [""] ? "" : $0.joined(separator: ", ") })
     }
 }
@@ -30,7 +30,7 @@ extension Form where Value == [String] {
 extension Form where Value == Bool {
     static var flag: Form {
         Form(
-            name: "true or false", read: { (section, key) throws(ConfigError) in try section.bool(key) }, show: { $0 ? "true" : "false" })
+            name: "boolean", read: { (section, key) throws(ConfigError) in try section.bool(key) }, show: { $0 ? "true" : "false" })
     }
 }
 
@@ -54,7 +54,7 @@ extension Form where Value == Int64 {
 
 extension Form where Value == Int {
     static var count: Form {
-        Form(name: "number", read: { (section, key) throws(ConfigError) in try section.integer(key) }, show: { "\($0)" })
+        Form(name: "integer", read: { (section, key) throws(ConfigError) in try section.integer(key) }, show: { "\($0)" })
     }
 
     static var size: Form {
@@ -74,7 +74,7 @@ extension Form where Value == Regex2 {
             name: "RE2 pattern",
             read: { (section, key) throws(ConfigError) in
                 guard let pattern = try section.string(key) else { return nil }
-                do throws(RegexError) { return try Regex2(pattern) } catch { throw section.error(key, "cannot be read: \(error)") }
+                do throws(RegexError) { return try Regex2(pattern) } catch { throw section.error(key, "is invalid: \(error)") }
             }, show: { _ in "" })
     }
 }
@@ -87,7 +87,7 @@ extension Form where Value: RawRepresentable & CaseIterable & Sendable, Value.Ra
             read: { (section, key) throws(ConfigError) in
                 guard let text = try section.string(key) else { return nil }
                 guard let value = Value(rawValue: text) else {
-                    throw section.error(key, "is one of \(names), not `\(text)`")
+                    throw section.error(key, "must be one of \(names), not `\(text)`")
                 }
                 return value
             }, show: \.rawValue)

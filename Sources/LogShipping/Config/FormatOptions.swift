@@ -29,15 +29,15 @@ public struct FormatOptions: Sendable {
     }()
 
     static let settings: [Setting<FormatOptions>] = [
-        Setting("format", .choice, \.format, "The format of lines; `auto` detects AWS formats by name and content."),
-        Setting("encoding", .encoding, \.encoding, "Of the text; without it a byte order mark says, else it is UTF-8."),
+        Setting("format", .choice, \.format, "Log format; `auto` detects AWS formats by file name and content."),
+        Setting("encoding", .encoding, \.encoding, "Character encoding. By default a byte order mark decides, or else UTF-8."),
         Setting(
             "origin", .choice, \.origin,
-            "Lines of objects and of `logship once` have the metadata `object` or `filename`, so that equal lines of two stay two; `auto`: not records of AWS."
+            "Adds the metadata `object` or `filename` to lines from S3 and `logship once`, so that equal lines of different files are not deduplicated. `auto` omits it for AWS formats."
         ),
         Setting(
             "log_stream_label", .flag, \.labelsLogStream,
-            "Events of CloudWatch Logs have the label `log_stream` instead of metadata: often a stream for each container."),
+            "Makes CloudWatch's `log_stream` a label instead of metadata. This often creates a stream per container."),
         Setting(
             "aws_labels", .flag, \.hasAWSLabels,
             "Adds lambda-promtail's `__aws_*` labels. Without it, stages have them as extracted values."),
@@ -54,7 +54,7 @@ extension Form where Value == TextEncoding {
                 guard let encoding = TextEncoding(name) else {
                     throw section.error(
                         key,
-                        "is utf-8, utf-16le, utf-16be, latin1, or a code page that this system has (`iconv -l`), such as windows-1252, cp932, gbk, big5 or euc-kr, not `\(name)`"
+                        "must be utf-8, utf-16le, utf-16be, latin1, or a code page of `iconv -l` such as windows-1252, cp932, gbk, big5 or euc-kr, not `\(name)`"
                     )
                 }
                 return encoding
@@ -64,10 +64,10 @@ extension Form where Value == TextEncoding {
 
 extension RecordOptions {
     static let settings: [Setting<RecordOptions>] = [
-        Setting("line", .choice, \.line, "What of an AWS record becomes the line: AWS' own, or an object or pairs with AWS' names."),
+        Setting("line", .choice, \.line, "Line format for AWS records: unchanged, or JSON or logfmt with AWS's field names."),
         Setting(
             "client_ip", as: "keep, truncate, hash",
-            "Addresses of clients, in the line, too: `truncate` takes the last byte (of IPv6 the last 10), `hash` leaves 16 digits of an HMAC with `hash_key`.",
+            "Anonymizes client IP addresses, also in the line. `truncate` removes the last byte (IPv6: 10 bytes); `hash` substitutes 16 digits of an HMAC with `hash_key`.",
             standard: "keep"
         ) { (section, options) throws(ConfigError) in
             let key = try section.string("hash_key")
@@ -76,24 +76,28 @@ extension RecordOptions {
             case "truncate": options.clientIP = .truncate
             case "hash":
                 guard let key, !key.isEmpty else {
-                    throw section.error("hash_key", "is missing: without a secret, hashes of addresses can be undone")
+                    throw section.error("hash_key", "is missing: without a secret key, hashed IP addresses can be reversed")
                 }
                 options.clientIP = .hash(key: key)
-            case let other?: throw section.error("client_ip", "is keep, truncate or hash, not `\(other)`")
+            case let other?: throw section.error("client_ip", "must be keep, truncate or hash, not `\(other)`")
             }
         },
-        Setting("hash_key", as: "text", "The secret of `client_ip: hash`.") { (_, _) throws(ConfigError) in },
-        Setting("fields", .texts, \.fields, "Columns of CloudFront and flow log records that come without a header."),
-        Setting("delimiter", as: "one character", "What stands between them.", standard: "tab") { (section, options) throws(ConfigError) in
+        Setting("hash_key", as: "string", "Secret key for `client_ip: hash`.") { (_, _) throws(ConfigError) in },
+        Setting("fields", .texts, \.fields, "Column names for CloudFront and flow log records without a header."),
+        Setting("delimiter", as: "one character", "Column separator for `fields`.", standard: "tab") {
+            (section, options) throws(ConfigError) in
             guard let delimiter = try section.string("delimiter") else { return }
             let text = delimiter == "\\t" ? "\t" : delimiter
             guard text.utf8.count == 1, let byte = text.utf8.first else {
-                throw section.error("delimiter", "is one character, e.g. \"\\t\"")
+                throw section.error("delimiter", "must be one character, e.g. \"\\t\"")
             }
             options.delimiter = byte
         },
-        Setting("cookies", .flag, \.keepsCookies, "Whether lines that are JSON or logfmt hold cookies."),
-        Setting("text_bytes_max", .size, \.textBytesMax, "User agents and referrers are cut in the metadata."),
-        Setting("status_class_label", .flag, \.labelsStatusClass, "A label `status_class`, e.g. `2xx`: five times the streams."),
+        Setting("cookies", .flag, \.keepsCookies, "Includes cookies in JSON and logfmt lines."),
+        Setting(
+            "text_bytes_max", .size, \.textBytesMax, "Maximum size of user agents and referrers in metadata; longer ones are truncated."),
+        Setting(
+            "status_class_label", .flag, \.labelsStatusClass,
+            "Adds the label `status_class`, such as `2xx`. This creates up to five times as many streams."),
     ]
 }

@@ -26,7 +26,7 @@ final class Section {
         self.node = node
         self.surroundings = surroundings
         for (key, value) in mapping {
-            guard let name = key.scalar?.string else { throw Self.error(key, path, "a key must be a plain word") }
+            guard let name = key.scalar?.string else { throw Self.error(key, path, "a key must be a string") }
             left[name] = value
         }
     }
@@ -69,7 +69,7 @@ final class Section {
 
     func integer(_ key: String) throws(ConfigError) -> Int? {
         guard let text = try string(key) else { return nil }
-        guard let number = Int(text), number >= 0 else { throw error(key, "must be a whole number, not `\(text)`") }
+        guard let number = Int(text), number >= 0 else { throw error(key, "must be an integer, not `\(text)`") }
         return number
     }
 
@@ -102,7 +102,7 @@ final class Section {
     func secret(_ key: String) throws(ConfigError) -> (text: String, path: String?)? {
         let text = try string(key)
         guard let path = try string("\(key)_file") else { return text.map { ($0, nil) } }
-        if text != nil { throw error(key, "and \(key)_file exclude each other") }
+        if text != nil { throw error(key, "and \(key)_file are mutually exclusive") }
         guard let bytes = surroundings.file(path) else { throw error("\(key)_file", "cannot be read: \(path)") }
         return (CredentialFile.secret(in: bytes), path)
     }
@@ -119,7 +119,9 @@ final class Section {
     func labels(_ key: String) throws(ConfigError) -> [Label] {
         var labels: [Label] = []
         for (name, value) in try pairs(key) ?? [] {
-            guard LabelName.isValid(name) else { throw error("\(key).\(name)", "is no name of a label: letters, digits and `_`") }
+            guard LabelName.isValid(name) else {
+                throw error("\(key).\(name)", "is not a valid label name: expected letters, digits and `_`")
+            }
             if let value { labels.append(Label(name, value)) }
         }
         return labels
@@ -183,7 +185,9 @@ final class Section {
             guard let name = name.scalar?.string, let scalar = value.scalar else {
                 throw Self.error(value, join(key), "must be a mapping of names and sources")
             }
-            guard LabelName.isValid(name) else { throw Self.error(value, "\(join(key)).\(name)", "is no name of a label") }
+            guard LabelName.isValid(name) else {
+                throw Self.error(value, "\(join(key)).\(name)", "is not a valid label name: expected letters, digits and `_`")
+            }
             let text = value.isNull ? "" : try expanded(scalar.string, value, "\(join(key)).\(name)")
             // `level: ''` is what templates and writers of YAML make of `level:`.
             mapping.append((name, text.isEmpty && standsForItself ? name : text))

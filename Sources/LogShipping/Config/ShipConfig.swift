@@ -20,25 +20,25 @@ public struct ShipConfig: Sendable {
 
     static let settings: [Setting<ShipConfig>] =
         general + [
-            Setting("targets", as: "list", "Where lines go: all of them to each.") { (section, config) throws(ConfigError) in
+            Setting("targets", as: "list", "The [servers to push to](#targets).") { (section, config) throws(ConfigError) in
                 var names: Set<String> = []
                 for (index, target) in try section.sections("targets").enumerated() {
                     let options = try TargetOptions(target, index, stateFolder: config.stateFolder)
                     guard names.insert(options.name).inserted else {
-                        throw target.error("name", "is taken by another target: \(options.name)")
+                        throw target.error("name", "is already used by another target: \(options.name)")
                     }
                     config.targets.append(options)
                 }
                 if config.targets.isEmpty {
-                    throw section.error("targets", "is missing: where lines go, e.g. `- url: http://127.0.0.1:3100`")
+                    throw section.error("targets", "is missing: list the servers to push to, e.g. `- url: http://127.0.0.1:3100`")
                 }
             },
-            Setting("sources", as: "list", "Where lines come from.") { (section, config) throws(ConfigError) in
+            Setting("sources", as: "list", "The [inputs](#sources).") { (section, config) throws(ConfigError) in
                 var names: Set<String> = []
                 for (index, source) in try section.sections("sources").enumerated() {
                     let options = try SourceOptions(source, index, labels: config.labels)
                     guard names.insert(options.name).inserted else {
-                        throw source.error("name", "is taken by another source: \(options.name)")
+                        throw source.error("name", "is already used by another source: \(options.name)")
                     }
                     config.sources.append(options)
                 }
@@ -46,15 +46,16 @@ public struct ShipConfig: Sendable {
         ]
 
     static let general: [Setting<ShipConfig>] = [
-        Setting("state_dir", .text, \.stateFolder, "Folder with positions, and with batches that wait."),
+        Setting("state_dir", .text, \.stateFolder, "Directory for read positions and disk buffers."),
         Setting(
             "line_bytes_max", .size, \.lineBytesMax,
-            "Longer lines are cut, with the metadata `truncated=\"true\"`. Stages see the first 16 MiB."),
-        Setting("shutdown_timeout", .seconds, \.shutdownSeconds, "What is waited for delivery after SIGTERM."),
+            "Maximum line size. Longer lines are truncated and get the metadata `truncated=\"true\"`. Stages see the first 16 MiB."),
+        Setting("shutdown_timeout", .seconds, \.shutdownSeconds, "Timeout for delivering pending batches after SIGTERM."),
         Setting(
-            "server", [Setting("listen", .text, \.listen, "`host:port` of `/metrics` and `/ready`; without it there are none.")], \.self),
+            "server",
+            [Setting("listen", .text, \.listen, "Listen address (`host:port`) for `/metrics` and `/ready`; unset disables them.")], \.self),
         Setting("batch", BatchLimits.settings, \.batch),
-        Setting("labels", as: "names and texts", "Labels of every line.") { (section, config) throws(ConfigError) in
+        Setting("labels", as: "map of strings", "Labels added to every line.") { (section, config) throws(ConfigError) in
             config.labels = try section.labels("labels")
         },
     ]
@@ -62,7 +63,7 @@ public struct ShipConfig: Sendable {
 
 extension BatchLimits {
     static let settings: [Setting<BatchLimits>] = [
-        Setting("bytes", .size, \.bytes, "A batch is sent when it has so many bytes before compression,"),
-        Setting("age", .nanoseconds, \.ageNanoseconds, "or when its first line is so old."),
+        Setting("bytes", .size, \.bytes, "Maximum batch size before compression."),
+        Setting("age", .nanoseconds, \.ageNanoseconds, "Maximum time that a line waits for its batch to fill."),
     ]
 }

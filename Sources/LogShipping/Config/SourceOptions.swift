@@ -18,7 +18,7 @@ public struct SourceOptions: Sendable {
     init(_ section: Section, _ index: Int, labels: [Label]) throws(ConfigError) {
         let type = try section.required("type")
         guard let found = SourceTypes.all.first(where: { $0.type == type }) else {
-            throw section.error("type", "is one of \(SourceTypes.all.map { $0.type }.joined(separator: ", ")), not `\(type)`")
+            throw section.error("type", "must be one of \(SourceTypes.all.map { $0.type }.joined(separator: ", ")), not `\(type)`")
         }
         self.init(name: index == 0 ? type : "\(type)\(index)", kind: try SourceTypes.read(found, section))
         self.labels = labels
@@ -28,21 +28,21 @@ public struct SourceOptions: Sendable {
 
     /// What every type of source has.
     static let settings: [Setting<SourceOptions>] = [
-        Setting("name", as: "word", "For messages, metrics and the file with its positions.", standard: "its type") {
+        Setting("name", as: "string", "Source name in log messages, metrics and its state file.", standard: "its type") {
             (section, source) throws(ConfigError) in
             source.name = try section.string("name") ?? source.name
             guard ShipName.isValid(source.name) else {
-                throw section.error("name", "also names a file: letters, digits and `-`, not `\(source.name)`")
+                throw section.error("name", "must contain only letters, digits and `-`, not `\(source.name)`")
             }
         },
-        Setting("labels", as: "names and texts", "Labels of its lines.") { (section, source) throws(ConfigError) in
+        Setting("labels", as: "map of strings", "Labels added to this source's lines.") { (section, source) throws(ConfigError) in
             source.labels = Labels(source.labels + (try section.labels("labels"))).pairs
         },
-        Setting("stages", as: "list of [stages](#stages)", "What is done with each line, in their order.") {
+        Setting("stages", as: "list of [stages](#stages)", "Pipeline stages, applied in order.") {
             (section, source) throws(ConfigError) in
             source.stages = try StageTypes.read(section, "stages")
         },
-        Setting("multiline", as: "as the stage", "Joins lines before all stages.") { (section, source) throws(ConfigError) in
+        Setting("multiline", as: "see [multiline](#multiline)", "Joins lines before all stages.") { (section, source) throws(ConfigError) in
             if let multiline = section.take("multiline") {
                 source.stages.insert(try MultilineStage.type.read(section, multiline), at: 0)
             }

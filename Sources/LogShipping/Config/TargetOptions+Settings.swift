@@ -13,23 +13,23 @@ extension TargetOptions {
 
     static let settings: [Setting<TargetOptions>] = [
         Setting(
-            "url", as: "address", "`http://host:3100`; a path is left as it is, without one it is `/loki/api/v1/push`.",
+            "url", as: "URL", "Push URL, such as `http://host:3100`. The default path is `/loki/api/v1/push`.",
             standard: "required"
         ) {
             (section, target) throws(ConfigError) in
             target.url = Secret(url: pushURL(try section.required("url")))
             guard target.url.revealed.hasPrefix("http://") || target.url.revealed.hasPrefix("https://") else {
-                throw section.error("url", "must begin with http:// or https://, not be `\(target.url)`")
+                throw section.error("url", "must be an http:// or https:// URL, not `\(target.url)`")
             }
         },
-        Setting("name", as: "word", "For messages, metrics and the folder of the buffer.", standard: "main, target1, …") {
+        Setting("name", as: "string", "Target name in log messages, metrics and its buffer directory.", standard: "main, target1, …") {
             (section, target) throws(ConfigError) in
             target.name = try section.string("name") ?? target.name
             guard ShipName.isValid(target.name) else {
-                throw section.error("name", "also names a folder: letters, digits and `-`, not `\(target.name)`")
+                throw section.error("name", "must contain only letters, digits and `-`, not `\(target.name)`")
             }
         },
-        Setting("tenant", as: "text", "The header `X-Scope-OrgID`.") { (section, target) throws(ConfigError) in
+        Setting("tenant", as: "string", "Tenant ID, sent as `X-Scope-OrgID`.") { (section, target) throws(ConfigError) in
             if let tenant = try section.string("tenant"), !tenant.isEmpty { target.headers.append(HTTPHeader("X-Scope-OrgID", tenant)) }
         },
         Setting("basic_auth", as: "`username`, `password` or `password_file`", "HTTP Basic authentication.") {
@@ -41,25 +41,25 @@ extension TargetOptions {
             target.credentialFile = password.path.map { CredentialFile(path: $0, user: user) }
             try basic.finish()
         },
-        Setting("bearer_token", as: "text, or `bearer_token_file`", "The header `Authorization: Bearer …`.") {
+        Setting("bearer_token", as: "string, or `bearer_token_file`", "Token sent as `Authorization: Bearer …`.") {
             (section, target) throws(ConfigError) in
             guard let token = try section.secret("bearer_token") else { return }
             if target.headers.contains(where: { $0.name == "Authorization" }) {
-                throw section.error("bearer_token", "and basic_auth exclude each other")
+                throw section.error("bearer_token", "and basic_auth are mutually exclusive")
             }
             let header = CredentialFile.header(user: nil, secret: CredentialFile.secret(in: Array(token.text.utf8)))
             guard header.isSendable else { throw section.error("bearer_token", "has characters that are invalid in a header") }
             target.headers.append(header)
             target.credentialFile = token.path.map { CredentialFile(path: $0) }
         },
-        Setting("headers", as: "names and texts", "Further headers.") { (section, target) throws(ConfigError) in
+        Setting("headers", as: "map of strings", "Additional HTTP headers.") { (section, target) throws(ConfigError) in
             for (name, value) in try section.pairs("headers") ?? [] {
                 let header = HTTPHeader(name, value ?? "")
-                guard header.isSendable else { throw section.error("headers.\(name)", "holds bytes that no header may have") }
+                guard header.isSendable else { throw section.error("headers.\(name)", "has characters that are invalid in a header") }
                 target.headers.append(header)
             }
         },
-        Setting("external_labels", as: "names and texts", "Labels added after all stages, for this target only. A stream's own label wins.")
+        Setting("external_labels", as: "map of strings", "Labels added after all stages, for this target only. A stream's own label wins.")
         {
             (section, target) throws(ConfigError) in target.externalLabels = try section.labels("external_labels")
         },
@@ -67,11 +67,11 @@ extension TargetOptions {
             target.proxy = try section.string("proxy_url").map { Secret(url: $0) }
         },
         Setting("tls", tls, \.tls),
-        Setting("timeout", .seconds, \.timeoutSeconds, "Of one push."),
+        Setting("timeout", .seconds, \.timeoutSeconds, "Timeout for one push request."),
         Setting("backoff", backoff, \.backoff),
-        Setting("memory", .size, \.memoryBytes, "Batches that wait in memory; when there are more, sources wait."),
+        Setting("memory", .size, \.memoryBytes, "Maximum size of the in-memory queue. When it is full, sources pause (backpressure)."),
         Setting(
-            "buffer", as: "`dir`, `bytes`", "Batches wait on disk instead: what syslog and stdin need, since they cannot be read again.",
+            "buffer", as: "`dir`, `bytes`", "Queues batches on disk instead. Use it for syslog and stdin, which cannot be read again.",
             standard: "in memory"
         ) {
             (section, target) throws(ConfigError) in
@@ -85,15 +85,17 @@ extension TargetOptions {
     static let tls: [Setting<TLSOptions>] = [
         Setting(
             "ca_file", .text, \.caFile,
-            "PEM file with the authorities that a server's certificate may be signed by, instead of the system's."),
-        Setting("cert_file", .text, \.certificateFile, "PEM file with our certificate,"),
-        Setting("key_file", .text, \.keyFile, "and its key."),
-        Setting("insecure_skip_verify", .flag, \.skipsVerification, "Takes any certificate."),
+            "PEM file with the CA certificates to trust instead of the system's."),
+        Setting("cert_file", .text, \.certificateFile, "PEM file with the client certificate, for mTLS."),
+        Setting("key_file", .text, \.keyFile, "PEM file with the client certificate's private key."),
+        Setting(
+            "insecure_skip_verify", .flag, \.skipsVerification,
+            "Disables verification of the server's certificate. Insecure: allows man-in-the-middle attacks."),
     ]
 
     private static let backoff: [Setting<RetryPolicy>] = [
-        Setting("min", .seconds, \.baseSeconds, "The pause before a batch is tried again; it doubles"),
-        Setting("max", .seconds, \.capSeconds, "up to this."),
+        Setting("min", .seconds, \.baseSeconds, "Initial delay before a retry; it doubles after each failure."),
+        Setting("max", .seconds, \.capSeconds, "Maximum delay between retries."),
     ]
 }
 

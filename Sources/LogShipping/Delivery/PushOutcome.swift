@@ -25,10 +25,10 @@ enum PushOutcome: Equatable {
         case (.tooLarge, _): self = .tooLarge(reason: reason)
         case (.rejected, _): self = .rejected(reason: reason, entries: Rejection.entries(text, of: batch))
         case (.failed, 200..<300) where ResponseClass.isPage(text):
-            self = .later(reason: "\(answer.status) with a web page: is this the address of a Loki?", retryAfterSeconds: pause)
+            self = .later(reason: "\(answer.status) with a web page: check that `url` is a Loki push endpoint", retryAfterSeconds: pause)
         case (.failed, 300..<400):
             self = .later(
-                reason: "\(answer.status) to \(Secret(url: answer.headers["location"] ?? "elsewhere")): write that into `url`",
+                reason: "\(answer.status) redirect to \(Secret(url: answer.headers["location"] ?? "elsewhere")): set `url` to it",
                 retryAfterSeconds: pause)
         case (.failed, _): self = .later(reason: reason, retryAfterSeconds: pause)
         }

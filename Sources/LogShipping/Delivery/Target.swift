@@ -50,7 +50,7 @@ final class Target: Sendable {
                 return true
             } catch {
                 metrics.add("logship_buffer_failures_total", [("target", options.name)])
-                world.say("target \(options.name): \(error); trying again in a second")
+                world.say("target \(options.name): \(error); retrying in a second")
                 guard hasRoom else { break }
                 queue.waitUntilFinished(nanoseconds: .nanosecondsPerSecond)
             }
@@ -106,7 +106,9 @@ final class Target: Sendable {
         case .limited(let reason, let retryAfter):
             metrics.add("logship_batch_retries_total", labels)
             if failures == 0 {
-                world.say("target \(options.name) takes no more\(batch.lane.isEmpty ? "" : " of source \(batch.lane)") for now: \(reason)")
+                world.say(
+                    "target \(options.name) is throttling lines\(batch.lane.isEmpty ? "" : " of source \(batch.lane)"), retrying: \(reason)"
+                )
             }
             return .retry(.lane, afterSeconds: retryAfter)
         case .later(let reason, let retryAfter):
@@ -166,7 +168,7 @@ final class Target: Sendable {
     private func tell(isUp: Bool, _ reason: String = "") {
         let was = wasUp.exchange(isUp, ordering: .relaxed)
         metrics.set("logship_target_up", [("target", options.name)], isUp ? 1 : 0)
-        if was && !isUp { world.say("target \(options.name) does not take lines, trying again: \(reason)") }
-        if !was && isUp { world.say("target \(options.name) takes lines again") }
+        if was && !isUp { world.say("target \(options.name) is unavailable, retrying: \(reason)") }
+        if !was && isUp { world.say("target \(options.name) is available again") }
     }
 }

@@ -14,7 +14,7 @@ final class TargetQueue: SharedResource {
             case .disk(let error): world.say("target \(options.name): \(error)")
             case .corruptFile(let number):
                 metrics.add("logship_buffer_damaged_total", [("target", options.name)])
-                world.say("target \(options.name): batch \(number) in \(files?.directory ?? "") is damaged and was set aside")
+                world.say("target \(options.name): batch \(number) in \(files?.directory ?? "") is corrupt and was quarantined")
             }
         }
     }

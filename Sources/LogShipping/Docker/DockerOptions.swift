@@ -36,7 +36,7 @@ struct DockerOptions: SourceType {
 
     mutating func check(_ section: Section) throws(ConfigError) {
         guard ["unix://", "tcp://", "http://", "https://"].contains(where: host.hasPrefix) else {
-            throw section.error("host", "must begin with unix://, tcp://, http:// or https://, not be `\(host)`")
+            throw section.error("host", "must be a unix://, tcp://, http:// or https:// URL, not `\(host)`")
         }
         refreshSeconds = max(0.05, refreshSeconds)
     }

@@ -176,7 +176,7 @@ struct FileMemory {
         } catch {
             isChanged = true
             metrics.add("logship_position_failures_total", [("source", name)])
-            world.say("source \(name): \(error); trying again in a second")
+            world.say("source \(name): \(error); retrying in a second")
             return false
         }
     }

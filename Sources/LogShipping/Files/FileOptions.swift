@@ -32,7 +32,7 @@ struct FileOptions: SourceType {
     var ignoreOlderSeconds: Double?
 
     static let type = "file"
-    static let meaning = "Files that are followed, whatever rotation does with them."
+    static let meaning = "Tails log files, and follows their rotation."
     static let settings: [Setting<FileOptions>] =
         [
             Setting("paths", .texts, \.paths, "Globs of files; `**` is any depth of directories. Required without `target_files`."),
@@ -41,27 +41,27 @@ struct FileOptions: SourceType {
             ),
             Setting(
                 "kubernetes_labels", .flag, \.labelsPods,
-                "Files of `/var/log/pods` and `/var/log/containers` have the labels `namespace`, `pod` and `container`."),
+                "Adds the labels `namespace`, `pod` and `container` to files in `/var/log/pods` and `/var/log/containers`."),
         ] + RelabelConfigs.settings("the glob as `__path__`", builtin: nil).map { $0.at(\.relabeling) } + following
 
     /// The settings of every source that follows files.
     static let following: [Setting<FileOptions>] =
         [
-            Setting("exclude", .texts, \.exclude, "Globs of files that are left out."),
+            Setting("exclude", .texts, \.exclude, "Globs of files to exclude."),
             Setting("hidden_files", .flag, \.includesHidden, "Wildcards also match names that begin with a dot."),
-            Setting("start_at", .choice, \.start, "Where files that are there at the first start are read from."),
-            Setting("poll", .seconds, \.pollSeconds, "How often a file is looked at."),
-            Setting("rescan", .seconds, \.rescanSeconds, "How often new files are looked for."),
-            Setting("rotate_wait", .seconds, \.rotateWaitSeconds, "A renamed or removed file is read until it has been quiet for so long."),
-            Setting("partial_line_wait", .seconds, \.partialLineSeconds, "A last line without a line feed is sent after so long."),
-            Setting("ignore_older", .seconds, \.ignoreOlderSeconds, "Files that have not changed for so long are left alone."),
+            Setting("start_at", .choice, \.start, "Where to start reading the files that exist on the first start."),
+            Setting("poll", .seconds, \.pollSeconds, "Interval for polling open files."),
+            Setting("rescan", .seconds, \.rescanSeconds, "Interval for discovering new files."),
+            Setting("rotate_wait", .seconds, \.rotateWaitSeconds, "Idle time after which a rotated or deleted file is closed."),
+            Setting("partial_line_wait", .seconds, \.partialLineSeconds, "Timeout after which a last line without a newline is sent."),
+            Setting("ignore_older", .seconds, \.ignoreOlderSeconds, "Skips files that were last modified longer ago than this."),
             Setting(
                 "positions_from", .text, \.positionsFrom,
-                "Promtail's `positions.yaml`: at the first start files go on where that has ended."),
+                "Promtail's `positions.yaml`: the first start resumes each file from it."),
         ] + FormatOptions.settings.map { $0.at(\.format) }
 
     mutating func check(_ section: Section) throws(ConfigError) {
-        if paths.isEmpty && targetFiles.isEmpty { throw section.error("paths", "is missing: globs of files") }
+        if paths.isEmpty && targetFiles.isEmpty { throw section.error("paths", "is missing: expected a list of file globs") }
         pollSeconds = max(0.01, pollSeconds)
     }
 

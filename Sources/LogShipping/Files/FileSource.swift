@@ -251,7 +251,7 @@ final class FileSource: Source {
                 }
             }
         } catch {
-            report(file.path, "\(error); the rest of the file is left out")
+            report(file.path, "\(error); the rest of the file is skipped")
             close(file)
         }
         return packed.count

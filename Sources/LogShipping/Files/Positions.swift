@@ -35,7 +35,7 @@ struct Positions: Equatable, Sendable {
 
     /// - Throws: ``ConfigError`` with what to do when the file is none of ours.
     init(_ bytes: [UInt8], path: String) throws(ConfigError) {
-        let broken = ConfigError("\(path) is no file of positions; remove it to read every file from its start")
+        let broken = ConfigError("\(path) is not a valid positions file; remove it to read every file from its start")
         guard let document = try? JSONValue(parsing: bytes), let files = document["files"]?.array else { throw broken }
         guard document["version"]?.integer == Int64(Self.version) else {
             throw ConfigError(

@@ -8,7 +8,7 @@ struct StdinOptions: SourceType {
     init(_ format: FormatOptions) { self.format = format }
 
     static let type = "stdin"
-    static let meaning = "Standard input up to its end: `app | logship run …`"
+    static let meaning = "Reads standard input until it ends: `app | logship run …`."
     static let settings: [Setting<StdinOptions>] = FormatOptions.settings.map { $0.at(\.format) }
 
     var comesAgain: Bool { false }

@@ -20,23 +20,23 @@ struct SyslogOptions: SourceType {
     var keepsWholeMessage = false
 
     static let type = "syslog"
-    static let meaning = "Messages of RFC 5424 and RFC 3164, and what routers make of them."
+    static let meaning = "Receives RFC 5424 and RFC 3164 messages, and common variants from network devices."
     static let settings: [Setting<SyslogOptions>] =
         [
-            Setting("udp", .text, \.udp, "`host:port` to listen on,"),
-            Setting("tcp", .text, \.tcp, "and over TCP; one of them is needed."),
-            Setting("message_bytes_max", .size, \.messageBytesMax, "Longer messages are cut."),
-            Setting("idle_timeout", .seconds, \.idleSeconds, "A connection that is silent for so long is closed."),
-            Setting("connections_max", .count, \.connectionsMax, "Further connections are closed at once."),
-            Setting("use_message_time", .flag, \.usesMessageTime, "The message's own time; else that of its receipt."),
+            Setting("udp", .text, \.udp, "UDP listen address (`host:port`)."),
+            Setting("tcp", .text, \.tcp, "TCP listen address (`host:port`). At least one of `udp` and `tcp` is required."),
+            Setting("message_bytes_max", .size, \.messageBytesMax, "Maximum message size; longer messages are truncated."),
+            Setting("idle_timeout", .seconds, \.idleSeconds, "Timeout for idle TCP connections."),
+            Setting("connections_max", .count, \.connectionsMax, "Maximum number of TCP connections; further ones are closed."),
+            Setting("use_message_time", .flag, \.usesMessageTime, "Uses the message's timestamp instead of the time of receipt."),
             Setting("whole_message", .flag, \.keepsWholeMessage, "The line includes the priority and header."),
             Setting("label_structured_data", .flag, \.labelsStructuredData, "Rules also see `__syslog_message_sd_ID_NAME`."),
-            Setting("zone", as: "`Z` or `+02:00`", "Of message times that name no zone.", standard: "Z") {
+            Setting("zone", as: "`Z` or `+02:00`", "UTC offset for timestamps without a time zone.", standard: "Z") {
                 (section, options) throws(ConfigError) in
                 guard let zone = try section.string("zone") else { return }
                 let text = Array("2000-01-01T00:00:00\(zone)".utf8)
                 guard let time = text.withUnsafeBytes({ TimeText.iso($0) }) else {
-                    throw section.error("zone", "is Z or an offset such as +02:00")
+                    throw section.error("zone", "must be Z or an offset such as +02:00")
                 }
                 options.zoneSeconds = Int((946_684_800_000_000_000 - time) / Timestamp.nanosecondsPerSecond)
             },

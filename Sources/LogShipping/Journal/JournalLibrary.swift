@@ -23,7 +23,7 @@ final class JournalLibrary: @unchecked Sendable {
     /// - Throws: ``ConfigError`` where the library is not there.
     init() throws(ConfigError) {
         guard let handle = dlopen("libsystemd.so.0", RTLD_NOW) else {
-            throw ConfigError("the journal needs libsystemd.so.0 (Debian: libsystemd0), which this machine does not have")
+            throw ConfigError("cannot load libsystemd.so.0, which the journal source needs: install it (Debian: libsystemd0)")
         }
         func find<Function>(_ name: String, as type: Function.Type) throws(ConfigError) -> Function {
             guard let symbol = dlsym(handle, "sd_journal_\(name)") else { throw ConfigError("libsystemd has no sd_journal_\(name)") }

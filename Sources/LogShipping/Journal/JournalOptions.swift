@@ -12,13 +12,17 @@ struct JournalOptions: SourceType {
     var positionsFrom: String?
 
     static let type = "journal"
-    static let meaning = "The journal of systemd: `unit` and `severity` are labels; `boot`, `host`, `proc` and `identifier` metadata."
+    static let meaning =
+        "Reads the systemd journal. `unit` and `severity` become labels; `boot`, `host`, `proc` and `identifier` become metadata."
     static let settings: [Setting<JournalOptions>] =
         [
-            Setting("path", .text, \.path, "Folder of another machine's journal."),
-            Setting("max_age", .seconds, \.maxAgeSeconds, "At the first start, how old entries may be."),
-            Setting("matches", .texts, \.matches, "Only these, e.g. `_SYSTEMD_UNIT=nginx.service`; of one field any, of several all."),
-            Setting("json", .flag, \.isJSON, "The line is an object with all fields instead of the message."),
+            Setting("path", .text, \.path, "Journal directory, instead of this machine's journal."),
+            Setting("max_age", .seconds, \.maxAgeSeconds, "Maximum age of entries to ship on the first start."),
+            Setting(
+                "matches", .texts, \.matches,
+                "Journal matches, such as `_SYSTEMD_UNIT=nginx.service`. Matches on one field are combined with OR, and different fields with AND."
+            ),
+            Setting("json", .flag, \.isJSON, "Ships all fields as a JSON object instead of only the message."),
             Setting(
                 "positions_from", .text, \.positionsFrom,
                 "Promtail's `positions.yaml`: the first start continues after the job of this name."),

@@ -39,7 +39,7 @@ final class JournalSource: Source {
         statePath = "\(place.stateFolder)/\(name).journal.json"
         if let bytes = try world.disk.readWhole(statePath) {
             guard let cursor = (try? JSONValue(parsing: bytes))?["cursor"]?.string else {
-                throw ConfigError("\(statePath) is no file of a journal's position; remove it to begin with `max_age` again")
+                throw ConfigError("\(statePath) is not a valid journal position file; remove it to start from `max_age` again")
             }
             saved = cursor
         } else if let path = options.positionsFrom {
@@ -58,7 +58,7 @@ final class JournalSource: Source {
         // 1 is SD_JOURNAL_LOCAL_ONLY.
         let code = if let path = options.path { library.openDirectory(&opened, path, 0) } else { library.open(&opened, 1) }
         guard code >= 0, let opened else {
-            throw ConfigError("source \(name): the journal cannot be opened: \(String(cString: strerror(-code)))")
+            throw ConfigError("source \(name): cannot open the journal: \(String(cString: strerror(-code)))")
         }
         // Long entries come whole; they are cut as other lines are.
         _ = library.setThreshold(opened, 0)

@@ -5,7 +5,7 @@ import LogModel
 public enum EventText {
     /// - Throws: a sentence when it is no event of S3, SNS, SQS or EventBridge.
     public static func objects(_ body: [UInt8]) throws(S3Announcement.Problem) -> [String] {
-        guard let event = try? JSONValue(parsing: body) else { throw S3Announcement.Problem(description: "the event is no JSON") }
+        guard let event = try? JSONValue(parsing: body) else { throw S3Announcement.Problem(description: "the event is not valid JSON") }
         let records = event["Records"]?.array ?? []
         // Messages of a batch stand for themselves: one that cannot be read does not spoil the others.
         guard records.first?["eventSource"]?.string == "aws:sqs" else { return try S3Announcement(event).objects.map(text) }

@@ -23,7 +23,7 @@ struct LambdaRuntime: Sendable {
         request.isDirect = true
         let answer = try http.send(request, bodyMax: 32 << 20)
         guard answer.isSuccess, let identifier = answer.headers["lambda-runtime-aws-request-id"] else {
-            throw HTTPFailure(.badRequest, "the Runtime API answered \(answer.status)")
+            throw HTTPFailure(.badRequest, "the Lambda Runtime API returned \(answer.status)")
         }
         return Invocation(
             identifier: identifier,
@@ -53,7 +53,7 @@ struct LambdaRuntime: Sendable {
         request.isDirect = true
         let answer = try http.send(request, bodyMax: 1 << 20)
         // 500: the container is broken, and the runtime has to end.
-        if answer.status >= 500 { throw HTTPFailure(.unreachable, "the Runtime API answered \(answer.status) to \(path)") }
+        if answer.status >= 500 { throw HTTPFailure(.unreachable, "the Lambda Runtime API returned \(answer.status) for \(path)") }
     }
 
     private static func error(_ message: String, _ type: String) -> String {

@@ -92,6 +92,7 @@ public final class Metrics: Sendable {
         }
         var out = ""
         for (name, series) in values.sorted(by: { $0.key < $1.key }) {
+            if let help = Self.help[name] { out += "# HELP \(name) \(help)\n" }
             out += "# TYPE \(name) \(gauges.contains(name) ? "gauge" : "counter")\n"
             for (labels, value) in series.sorted(by: { $0.key < $1.key }) {
                 let number = value == value.rounded() && value.magnitude < 1e15 ? "\(Int64(value))" : "\(value)"

@@ -14,7 +14,7 @@ struct AWSClients: Sendable {
         guard
             let region = place.region ?? queueURL.flatMap({ SQSClient.region(ofQueue: $0) }) ?? Region.findAnywhere(profile: place.profile)
         else {
-            throw ConfigError("the region is not known: set aws.region or the environment variable AWS_REGION")
+            throw ConfigError("no AWS region is configured: set aws.region or AWS_REGION")
         }
         var options = AWSOptions(region: region, endpoint: place.s3Endpoint, tls: TLSOptions(caFile: place.caFile))
         // A target that does not take lines for a while stalls the download.

@@ -10,11 +10,12 @@ public struct AWSPlace: Sendable {
     public init() {}
 
     static let settings: [Setting<AWSPlace>] = [
-        Setting("region", .text, \.region, "Else that of the queue's address, of `AWS_REGION`, of the profile, or of the machine."),
-        Setting("profile", .text, \.profile, "Of `~/.aws/config`; without it credentials are found where AWS' own tools look."),
-        Setting("s3_endpoint", .text, \.s3Endpoint, "Address of another server that speaks S3's language."),
-        Setting("sqs_endpoint", .text, \.sqsEndpoint, "The same for SQS."),
-        Setting("logs_endpoint", .text, \.logsEndpoint, "The same for CloudWatch Logs."),
-        Setting("ca_file", .text, \.caFile, "PEM file with the authorities of these."),
+        Setting(
+            "region", .text, \.region, "AWS region. The default comes from the queue URL, `AWS_REGION`, the profile or instance metadata."),
+        Setting("profile", .text, \.profile, "Profile in `~/.aws/config`. The default is the standard AWS credential chain."),
+        Setting("s3_endpoint", .text, \.s3Endpoint, "Endpoint URL for S3 or an S3-compatible server."),
+        Setting("sqs_endpoint", .text, \.sqsEndpoint, "Endpoint URL for SQS."),
+        Setting("logs_endpoint", .text, \.logsEndpoint, "Endpoint URL for CloudWatch Logs."),
+        Setting("ca_file", .text, \.caFile, "PEM file with the CA certificates for AWS endpoints."),
     ]
 }

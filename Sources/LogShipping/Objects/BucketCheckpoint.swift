@@ -17,7 +17,7 @@ struct BucketCheckpoint: Equatable {
     init(_ bytes: [UInt8], path: String) throws(ConfigError) {
         guard let document = try? JSONValue(parsing: bytes), document["version"]?.integer == 1, let start = document["starts_at"]?.integer,
             let objects = document["objects"]?.array
-        else { throw ConfigError("\(path) is no checkpoint of this version; remove it to read the look-back again") }
+        else { throw ConfigError("\(path) is corrupt or has an unsupported version; remove it to read the look-back window again") }
         startsAt = start
         for object in objects {
             if let key = object[0]?.string, let tag = object[1]?.string, let time = object[2]?.integer {

@@ -13,14 +13,15 @@ struct BucketOptions: SourceType {
     var startSeconds: Double?
 
     static let type = "s3"
-    static let meaning = "Objects of a bucket that is listed again and again: needs nothing but the right to read it."
+    static let meaning = "Polls an S3 bucket for new objects, which needs only read permission."
     static let settings: [Setting<BucketOptions>] =
         [
-            Setting("bucket", .text, \.bucket, isRequired: true, "Its name."),
-            Setting("prefixes", .texts, \.prefixes, "Beginnings of keys; `{yyyy}`, `{MM}` and `{dd}` stand for the days of the look-back."),
-            Setting("poll", .seconds, \.pollSeconds, "How often it is listed."),
-            Setting("look_back", .seconds, \.lookBackSeconds, "Objects that changed longer ago are left alone."),
-            Setting("start_from", .seconds, \.startSeconds, "The same at the first start."),
+            Setting("bucket", .text, \.bucket, isRequired: true, "Bucket name."),
+            Setting(
+                "prefixes", .texts, \.prefixes, "Key prefixes; `{yyyy}`, `{MM}` and `{dd}` expand to each day of the look-back window."),
+            Setting("poll", .seconds, \.pollSeconds, "Interval between bucket listings."),
+            Setting("look_back", .seconds, \.lookBackSeconds, "Maximum age of objects to ship."),
+            Setting("start_from", .seconds, \.startSeconds, "Maximum age of objects to ship on the first start."),
             Setting("aws", AWSPlace.settings, \.aws),
         ] + FormatOptions.settings.map { $0.at(\.format) }
 

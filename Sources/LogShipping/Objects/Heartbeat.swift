@@ -21,7 +21,7 @@ final class Heartbeat: Sendable {
                     do throws(AWSError) {
                         try queue.changeVisibility(message, seconds: visibilitySeconds)
                         metrics.add("logship_sqs_extended_total", [("source", name)])
-                    } catch { world.say("source \(name): message \(message.identifier) may come twice: \(error)") }
+                    } catch { world.say("source \(name): message \(message.identifier) may be redelivered: \(error)") }
                 }
             }
             state.change { $0.hasEnded = true }

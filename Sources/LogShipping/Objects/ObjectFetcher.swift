@@ -66,9 +66,9 @@ final class ObjectFetcher {
         // A bucket that is not there is a wrong address, and no reason to give a message up.
         case .notFound where error.code == "NoSuchKey" || error.code == "NoSuchVersion": .skipped(.notFound)
         case .denied where error.code == "AccessDenied":
-            .failed(reason: "\(error); the same is said of an object that is gone where the right s3:ListBucket is missing")
+            .failed(reason: "\(error); without the permission s3:ListBucket, S3 also returns this for a deleted object")
         case .refused where error.code == "InvalidObjectState": .skipped(.archived)
-        case .stopped: .failed(reason: "the agent stopped meanwhile")
+        case .stopped: .failed(reason: "interrupted by shutdown")
         default: .failed(reason: "\(error)")
         }
     }
@@ -89,6 +89,6 @@ final class ObjectFetcher {
         }
         do throws(ObjectReader.Unreadable) { try reader.end() } catch { return .failed(reason: "\(error)") }
         // A stop may have cut the last part short.
-        return reader.lines.flow.isOver ? .failed(reason: "the agent stopped meanwhile") : .read
+        return reader.lines.flow.isOver ? .failed(reason: "interrupted by shutdown") : .read
     }
 }

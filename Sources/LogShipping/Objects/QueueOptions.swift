@@ -12,15 +12,16 @@ struct QueueOptions: SourceType {
     var receivesMax = 10
 
     static let type = "sqs"
-    static let meaning = "Objects of S3 that the messages of a queue announce, from S3 itself, SNS or EventBridge."
+    static let meaning = "Ships S3 objects from the event notifications in an SQS queue, sent by S3, SNS or EventBridge."
     static let settings: [Setting<QueueOptions>] =
         [
-            Setting("queue_url", .text, \.queueURL, isRequired: true, "The queue's address."),
+            Setting("queue_url", .text, \.queueURL, isRequired: true, "SQS queue URL."),
             Setting(
                 "visibility_timeout", .wholeSeconds, \.visibilitySeconds,
-                "For so long nobody else gets a message; renewed while it is worked on."),
-            Setting("wait", .wholeSeconds, \.waitSeconds, "How long a call waits for messages, at most 20s."),
-            Setting("receives_max", .count, \.receivesMax, "A message that came more often is left to the queue's own rule for such."),
+                "Visibility timeout of a message; it is extended during processing."),
+            Setting("wait", .wholeSeconds, \.waitSeconds, "Long polling time, at most 20s."),
+            Setting(
+                "receives_max", .count, \.receivesMax, "Maximum receive count; beyond it a message is left to the queue's redrive policy."),
             Setting("aws", AWSPlace.settings, \.aws),
         ] + FormatOptions.settings.map { $0.at(\.format) }
 
@@ -29,7 +30,7 @@ struct QueueOptions: SourceType {
         waitSeconds = min(20, waitSeconds)
     }
 
-    var summary: String { "objects that \(queueURL) announces, as \(format.format.rawValue)" }
+    var summary: String { "S3 notifications from \(queueURL), objects as \(format.format.rawValue)" }
     var isReadOnly: Bool { false }
 
     func open(_ place: SourcePlace) throws -> any Source { try QueueSource(self, place) }

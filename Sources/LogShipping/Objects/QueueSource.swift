@@ -78,7 +78,7 @@ final class QueueSource: Source {
             do throws(AWSError) {
                 try queue.delete(message)
                 metrics.add("logship_sqs_deleted_total", [("source", name)])
-            } catch { world.say("source \(name): message \(message.identifier) comes again: \(error)") }
+            } catch { world.say("source \(name): message \(message.identifier) will be redelivered: \(error)") }
         }
     }
 
@@ -87,7 +87,7 @@ final class QueueSource: Source {
         let announcement: S3Announcement
         do throws(S3Announcement.Problem) { announcement = try S3Announcement(parsing: message.body) } catch {
             metrics.add("logship_sqs_unknown_total", [("source", name)])
-            world.say("source \(name): message \(message.identifier) is left to the queue: \(error)")
+            world.say("source \(name): message \(message.identifier) is left to the queue's redrive policy: \(error)")
             return nil
         }
         fetcher.reader.lines.flow.ignore(events: announcement.ignored)

@@ -17,7 +17,7 @@ enum PromtailPositions {
         }
         if text.allSatisfy(\.isWhitespace) { return [:] }
         guard let root = try? YAMLInput.root(text), let positions = root.mapping?["positions"]?.mapping else {
-            throw ConfigError("positions_from: \(path) is no file of positions of Promtail")
+            throw ConfigError("positions_from: \(path) is not a Promtail positions file")
         }
         return Dictionary(positions.map { ($0.key.scalar?.string ?? "", $0.value.scalar?.string ?? "") }) { $1 }
     }

@@ -2,7 +2,7 @@ import LogParsing
 
 /// `decolorize`: takes out what colours a terminal (ANSI escapes): `\u{1B}[31merror\u{1B}[0m` → `error`.
 struct DecolorizeStage: Stage {
-    static let type = StageType("decolorize", "Takes out what colours a terminal.", DecolorizeStage(), [])
+    static let type = StageType("decolorize", "Removes ANSI color codes.", DecolorizeStage(), [])
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
         if record.line.contains(0x1B) { record.line = Self.plain(record.line) }

@@ -16,22 +16,22 @@ struct DropStage: Stage {
     var separator = ";"
 
     static let type = StageType(
-        "drop", "Leaves lines out; where several conditions are given all must hold.", DropStage(),
+        "drop", "Drops lines that meet all of the given conditions.", DropStage(),
         [
             Setting(
                 "source", .texts, \.sources,
-                "Extracted values, labels or metadata; without a `value` or `expression` it is enough that they are there."),
-            Setting("separator", .text, \.separator, "Between the values of several sources."),
-            Setting("value", as: "text", "What they are.") { (section, stage) throws(ConfigError) in
+                "Names of extracted values, labels or metadata to test. Without `value` or `expression`, their presence is enough."),
+            Setting("separator", .text, \.separator, "Separator for joining the values of several sources."),
+            Setting("value", as: "string", "Drops the line if the source equals this value.") { (section, stage) throws(ConfigError) in
                 stage.value = try section.string("value").map { Array($0.utf8) }
             },
-            Setting("expression", .pattern, \.regex, "What they match, or the line where no source is given."),
-            Setting("older_than", .nanoseconds, \.olderThanNanoseconds, "Age of the line's time."),
-            Setting("longer_than", .size, \.longerThanBytes, "Of the line."),
-            Setting("drop_counter_reason", .text, \.reason, "The word under which they are counted."),
+            Setting("expression", .pattern, \.regex, "Drops the line if the source matches, or without a source the line itself."),
+            Setting("older_than", .nanoseconds, \.olderThanNanoseconds, "Drops lines with an older timestamp."),
+            Setting("longer_than", .size, \.longerThanBytes, "Drops lines above this size."),
+            Setting("drop_counter_reason", .text, \.reason, "The `reason` label under which this stage's drops are counted."),
         ]
     ) { (stage, section) throws(ConfigError) in
-        if stage.value != nil && stage.regex != nil { throw section.error("value", "and expression exclude each other") }
+        if stage.value != nil && stage.regex != nil { throw section.error("value", "and expression are mutually exclusive") }
         if stage.value != nil && stage.sources.isEmpty { throw section.error("value", "needs a source to compare with") }
         if stage.sources.isEmpty && stage.regex == nil && stage.olderThanNanoseconds == nil && stage.longerThanBytes == nil {
             throw section.error("", "needs a condition: source, expression, older_than or longer_than")

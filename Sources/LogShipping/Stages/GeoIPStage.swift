@@ -14,8 +14,8 @@ struct GeoIPStage: Stage {
     static let type = StageType(
         "geoip", "Adds Promtail's `geoip_*` labels for an IP address.", GeoIPStage(),
         [
-            Setting("source", .text, \.source, isRequired: true, "the extracted value with the address."),
-            Setting("db_type", .choice, \.kind, "The kind of database."),
+            Setting("source", .text, \.source, isRequired: true, "Extracted value with the IP address."),
+            Setting("db_type", .choice, \.kind, "Database type."),
             Setting("db", as: "path", "A MaxMind database, which is loaded into memory.", standard: "required") {
                 (section, stage) throws(ConfigError) in
                 guard let bytes = try section.file("db") else { return }

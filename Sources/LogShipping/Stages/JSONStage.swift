@@ -19,24 +19,25 @@ struct JSONStage: Stage {
     var dropsMalformed = false
 
     static let type = StageType(
-        "json", "Takes values out of a JSON object.", JSONStage(),
+        "json", "Extracts values from a JSON object.", JSONStage(),
         [
             Setting(
-                "expressions", as: "names and paths",
-                "A path is `request.user.id`, `list[0]` or `\"first.name\"`, or several such: `level || severity`; without one it is the name."
+                "expressions", as: "map of strings",
+                "Names to extract, each with a path such as `request.user.id`, `list[0]`, `\"first.name\"` or `level || severity`. The default path is the name."
             ) {
                 (section, stage) throws(ConfigError) in
                 for (name, text) in try section.pairs("expressions") ?? [] {
                     let text = text.flatMap { $0.isEmpty ? nil : $0 }
                     guard let paths = JSONPathStep.alternatives(text ?? name) else {
                         throw section.error(
-                            "expressions.\(name)", "is a path such as request.user.id, list[0] or level || severity, not `\(text ?? name)`")
+                            "expressions.\(name)",
+                            "must be a path such as request.user.id, list[0] or level || severity, not `\(text ?? name)`")
                     }
                     stage.expressions.append(Expression(name: name, paths: paths))
                 }
             },
-            Setting("source", .text, \.source, "An extracted value instead of the line."),
-            Setting("drop_malformed", .flag, \.dropsMalformed, "Drops lines that are no JSON object."),
+            Setting("source", .text, \.source, "Extracted value to parse as JSON instead of the line."),
+            Setting("drop_malformed", .flag, \.dropsMalformed, "Drops lines that are not a JSON object."),
         ])
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {

@@ -8,7 +8,7 @@ struct LabelDropStage: Stage {
     static let dropping = StageType(
         "labeldrop", "Removes labels: `[filename]`.", names: { LabelDropStage(names: Set($0), keepsThem: false) })
     static let allowing = StageType(
-        "labelallow", "Removes all other labels: `[app, level]`.", names: { LabelDropStage(names: Set($0), keepsThem: true) })
+        "labelallow", "Removes all labels except these: `[app, level]`.", names: { LabelDropStage(names: Set($0), keepsThem: true) })
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
         let all = (0..<record.labels.count).map { record.labels.name($0) }

@@ -6,7 +6,7 @@ import LogParsing
 struct LabelsStage: Stage {
     var mapping: [(name: String, source: String)]
 
-    static let type = StageType("labels", "Makes extracted values labels: `{level: , service: app_name}`.") { mapping in
+    static let type = StageType("labels", "Promotes extracted values to labels: `{level: , service: app_name}`.") { mapping in
         LabelsStage(mapping: mapping)
     }
 

@@ -32,8 +32,10 @@ enum LayoutCheck {
             }
         }
         if let (word, element) = foreign.first(where: { literals.contains($0.0) }) {
-            return "has `\(word)`, which Go's layouts do not know: write `\(element)`, as in 2006-01-02 15:04:05.000"
+            return "has `\(word)`, which is invalid in a Go time layout: write `\(element)`, as in 2006-01-02 15:04:05.000"
         }
-        return found > 0 ? nil : "is no layout of a time: write how 2006-01-02 15:04:05 looks, or RFC3339, Unix, UnixMs, UnixUs or UnixNs"
+        return found > 0
+            ? nil
+            : "is not a valid time layout: expected a Go layout such as 2006-01-02 15:04:05, or RFC3339, Unix, UnixMs, UnixUs or UnixNs"
     }
 }

@@ -20,17 +20,17 @@ struct LimitStage: Stage {
     private static let bucketsMax = 10_000
 
     static let type = StageType(
-        "limit", "Lets so many lines a second through; further ones wait, or are dropped.", LimitStage(),
+        "limit", "Limits the rate of lines, by delaying or dropping the excess.", LimitStage(),
         [
-            Setting("rate", .number, \.rate, isRequired: true, "lines a second."),
-            Setting("burst", .number, \.burst, "Lines at once; without it as the rate."),
-            Setting("drop", .flag, \.drops, "Whether further ones are dropped."),
-            Setting("by_label_name", .text, \.labelName, "Each value of this label has a limit of its own; needs `drop`."),
+            Setting("rate", .number, \.rate, isRequired: true, "Maximum lines per second."),
+            Setting("burst", .number, \.burst, "Maximum burst in lines; the default is `rate`."),
+            Setting("drop", .flag, \.drops, "Drops excess lines instead of delaying them."),
+            Setting("by_label_name", .text, \.labelName, "Applies the limit per value of this label; requires `drop`."),
         ]
     ) { (stage, section) throws(ConfigError) in
-        guard stage.rate > 0 else { throw section.error("rate", "is missing: lines a second") }
+        guard stage.rate > 0 else { throw section.error("rate", "is missing: expected lines per second") }
         if stage.labelName != nil && !stage.drops {
-            throw section.error("by_label_name", "needs drop: true: one label's lines must not make the others wait")
+            throw section.error("by_label_name", "needs drop: true, so that one label value cannot delay the others")
         }
     }
 

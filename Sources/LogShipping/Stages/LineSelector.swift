@@ -63,7 +63,7 @@ struct LineSelector: Sendable {
         func quoted() throws(ConfigError) -> String {
             skip()
             guard let quote = rest.first, quote == "\"" || quote == "`" else {
-                throw Self.bad(text, "a text in quotes is expected at `\(rest)`")
+                throw Self.bad(text, "expected a quoted string at `\(rest)`")
             }
             var out = ""
             rest = rest.dropFirst()
@@ -76,20 +76,20 @@ struct LineSelector: Sendable {
                     out.append(character)
                 }
             }
-            guard rest.first == quote else { throw Self.bad(text, "a quote does not end") }
+            guard rest.first == quote else { throw Self.bad(text, "unterminated quoted string") }
             rest = rest.dropFirst()
             return out
         }
         func regex(_ pattern: String) throws(ConfigError) -> Regex2 {
             do throws(RegexError) { return try Regex2(pattern) } catch { throw Self.bad(text, "\(error)") }
         }
-        guard take(["{"]) != nil else { throw Self.bad(text, "it begins with {") }
+        guard take(["{"]) != nil else { throw Self.bad(text, "expected a selector that begins with {") }
         while take(["}"]) == nil {
             skip()
             let name = rest.prefix { $0 == "_" || $0.isASCII && ($0.isLetter || $0.isNumber) }
             rest = rest[name.endIndex...]
             guard !name.isEmpty, let sign = take(["=~", "!~", "!=", "="]) else {
-                throw Self.bad(text, "a matcher such as app=\"shop\" is expected")
+                throw Self.bad(text, "expected a matcher such as app=\"shop\"")
             }
             let value = try quoted()
             matchers.append(

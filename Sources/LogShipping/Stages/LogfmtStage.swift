@@ -9,15 +9,15 @@ struct LogfmtStage: Stage {
     var source: String?
 
     static let type = StageType(
-        "logfmt", "Takes values out of `level=info msg=\"all well\"`.", LogfmtStage(),
+        "logfmt", "Extracts values from logfmt, such as `level=info msg=\"order paid\"`.", LogfmtStage(),
         [
-            Setting("mapping", as: "names and keys", "What to take, and under which key it stands.") {
+            Setting("mapping", as: "map of strings", "Names to extract, each with its logfmt key. The default key is the name.") {
                 (section, stage) throws(ConfigError) in
                 stage.mapping = (try section.pairs("mapping") ?? []).map {
                     (name: $0.name, key: $0.value.flatMap { $0.isEmpty ? nil : $0 } ?? $0.name)
                 }
             },
-            Setting("source", .text, \.source, "An extracted value instead of the line."),
+            Setting("source", .text, \.source, "Extracted value to parse as logfmt instead of the line."),
         ])
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {

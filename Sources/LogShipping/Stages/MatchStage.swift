@@ -17,10 +17,10 @@ struct MatchStage: Stage {
     var reason = DropReason.matchStage.rawValue
 
     static let type = StageType(
-        "match", "Runs stages for the lines that a selector takes, or leaves them out.", MatchStage(),
+        "match", "Runs nested stages on the lines that match a selector, or drops them.", MatchStage(),
         [
             Setting(
-                "selector", as: "selector", "`{app=\"shop\"} |= \"error\"`: matchers of labels, and filters on the line.",
+                "selector", as: "selector", "Stream selector with optional line filters: `{app=\"shop\"} |= \"error\"`.",
                 standard: "required"
             ) {
                 (section, stage) throws(ConfigError) in
@@ -29,14 +29,14 @@ struct MatchStage: Stage {
                     throw section.error("selector", error.description)
                 }
             },
-            Setting("action", .choice, \.action, "What becomes of them."),
-            Setting("stages", as: "list of stages", "For `keep`.") { (section, stage) throws(ConfigError) in
+            Setting("action", .choice, \.action, "Action for matching lines."),
+            Setting("stages", as: "list of stages", "Stages to run with `action: keep`.") { (section, stage) throws(ConfigError) in
                 stage.stages = Pipeline(try StageTypes.read(section, "stages"))
             },
-            Setting("drop_counter_reason", .text, \.reason, "The word under which dropped lines are counted."),
+            Setting("drop_counter_reason", .text, \.reason, "The `reason` label under which `action: drop` is counted."),
         ]
     ) { (stage, section) throws(ConfigError) in
-        if stage.action == .drop && !stage.stages.isEmpty { throw section.error("stages", "do nothing where the action is drop") }
+        if stage.action == .drop && !stage.stages.isEmpty { throw section.error("stages", "cannot be combined with action: drop") }
     }
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {

@@ -29,7 +29,22 @@ struct MetricsStage: Stage {
     var metrics: [Metric] = []
 
     static let type = StageType(
-        "metrics", "Counts lines, or values in them, on the agent's `/metrics`; settings are Promtail's.",
+        "metrics", "Exposes metrics derived from lines on the agent's `/metrics`. Each key is a metric name with these settings:",
+        rows: [
+            ("type", "Counter, Gauge, Histogram", "required", "Metric type."),
+            ("prefix", "string", "promtail_custom_", "Prefix of the metric name."),
+            ("source", "string", "", "Extracted value to read; the default is the metric name. Lines without it are skipped."),
+            ("config.value", "string", "", "Only counts lines whose source equals this value."),
+            (
+                "config.action", "inc, dec, set, add, sub", "inc",
+                "`inc` and `dec` change the metric by 1; the others use the source's number."
+            ),
+            ("config.match_all", "boolean", "false", "Counts every line, without reading a source."),
+            ("config.count_entry_bytes", "boolean", "false", "With `match_all` and `action: add`, counts bytes instead of lines."),
+            ("config.buckets", "list of numbers", "", "Upper bounds of a histogram's buckets."),
+            ("description", "string", "", "Ignored; accepted for compatibility with Promtail."),
+            ("max_idle_duration", "duration", "", "Ignored: series are kept until logship exits."),
+        ].map { SettingRow(name: $0.0, form: $0.1, standard: $0.2, meaning: $0.3) },
         sections: { (section) throws(ConfigError) in
             var stage = MetricsStage()
             for name in section.names {
@@ -43,11 +58,11 @@ struct MetricsStage: Stage {
         var metric = Metric()
         metric.name = (try section.string("prefix") ?? "promtail_custom_") + name
         guard LabelName.isValid(metric.name) else {
-            throw section.error("", "`\(metric.name)` is no name of a metric: letters, digits and `_`")
+            throw section.error("", "invalid metric name `\(metric.name)`: expected letters, digits and `_`")
         }
         let type = try section.required("type")
         guard let kind = Kind.allCases.first(where: { $0.rawValue.lowercased() == type.lowercased() }) else {
-            throw section.error("type", "is Counter, Gauge or Histogram, not `\(type)`")
+            throw section.error("type", "must be Counter, Gauge or Histogram, not `\(type)`")
         }
         metric.kind = kind
         metric.source = try section.string("source") ?? name
@@ -58,12 +73,12 @@ struct MetricsStage: Stage {
             metric.countsBytes = try config.bool("count_entry_bytes") ?? false
             if let action = try config.string("action") {
                 guard let known = Action(rawValue: action) else {
-                    throw config.error("action", "is inc, dec, set, add or sub, not `\(action)`")
+                    throw config.error("action", "must be inc, dec, set, add or sub, not `\(action)`")
                 }
                 metric.action = known
             }
             for text in try config.strings("buckets") ?? [] {
-                guard let bound = Double(text) else { throw config.error("buckets", "are numbers, not `\(text)`") }
+                guard let bound = Double(text) else { throw config.error("buckets", "must be numbers, not `\(text)`") }
                 metric.buckets.append(bound)
             }
             try config.finish()

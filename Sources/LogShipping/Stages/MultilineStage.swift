@@ -27,11 +27,12 @@ struct MultilineStage: Stage {
     var heldCount: Int { blocks.count }
 
     static let type = StageType(
-        "multiline", "Joins lines up to the next that begins a block.", MultilineStage(),
+        "multiline", "Joins continuation lines, such as a stack trace, into one entry.", MultilineStage(),
         [
-            Setting("firstline", .pattern, \.firstLine, "What the first line of a block matches; needed."),
-            Setting("max_wait_time", .nanoseconds, \.waitNanoseconds, "A block goes out when no line has come for so long."),
-            Setting("max_lines", .count, \.linesMax, "Longer blocks are cut."),
+            Setting("firstline", .pattern, \.firstLine, "Matches the first line of an entry. Required."),
+            Setting(
+                "max_wait_time", .nanoseconds, \.waitNanoseconds, "Timeout after which an entry is sent without waiting for more lines."),
+            Setting("max_lines", .count, \.linesMax, "Maximum lines per entry; longer entries are split."),
         ]
     ) { (stage, section) throws(ConfigError) in
         if stage.firstLine == nil { throw section.error("firstline", "is missing") }

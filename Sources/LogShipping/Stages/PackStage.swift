@@ -10,10 +10,10 @@ struct PackStage: Stage {
     var takesNow = false
 
     static let type = StageType(
-        "pack", "Puts the line and labels into one JSON object, which LogQL's `unpack` opens.", PackStage(),
+        "pack", "Wraps the line and labels in a JSON object, for LogQL's `unpack`.", PackStage(),
         [
-            Setting("labels", .texts, \.names, "Labels that go into it, and are none any more."),
-            Setting("ingest_timestamp", .flag, \.takesNow, "The time of sending instead of the line's."),
+            Setting("labels", .texts, \.names, "Labels to move into the object."),
+            Setting("ingest_timestamp", .flag, \.takesNow, "Replaces the timestamp with the current time."),
         ])
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {

@@ -9,16 +9,18 @@ struct PatternStage: Stage {
     var source: String?
 
     static let type = StageType(
-        "pattern", "Takes out what stands between literals: `<ip> - <_> [<time>]`.", PatternStage(),
+        "pattern", "Extracts values with a pattern: `<ip> - <_> [<time>]`.", PatternStage(),
         [
-            Setting("pattern", as: "text", "Captures `<name>` and text between them; `<_>` is not kept.", standard: "required") {
+            Setting(
+                "pattern", as: "string", "Captures such as `<name>`, separated by literal text; `<_>` is discarded.", standard: "required"
+            ) {
                 (section, stage) throws(ConfigError) in
                 stage.pattern = PatternText(parsing: Array(try section.required("pattern").utf8))
                 if stage.pattern.names.isEmpty || stage.pattern.consecutiveFault != nil {
                     throw section.error("pattern", "needs a capture such as <name>, and text between two captures")
                 }
             },
-            Setting("source", .text, \.source, "An extracted value instead of the line."),
+            Setting("source", .text, \.source, "Extracted value to match the pattern against instead of the line."),
         ])
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {

@@ -9,10 +9,10 @@ struct RegexStage: Stage {
     var source: String?
 
     static let type = StageType(
-        "regex", "Takes out what named groups `(?P<name>…)` match.", RegexStage(),
+        "regex", "Extracts the named groups `(?P<name>…)` of a regular expression.", RegexStage(),
         [
-            Setting("expression", .pattern, \.regex, "Needed."),
-            Setting("source", .text, \.source, "An extracted value instead of the line."),
+            Setting("expression", .pattern, \.regex, "Regular expression with named groups. Required."),
+            Setting("source", .text, \.source, "Extracted value to match the expression against instead of the line."),
         ]
     ) { (stage, section) throws(ConfigError) in
         if stage.regex == nil { throw section.error("expression", "is missing") }

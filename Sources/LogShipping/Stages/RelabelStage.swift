@@ -16,7 +16,7 @@ struct RelabelStage: Stage {
     init() {}
     private init(rule: Relabeling) { self.rule = rule }
 
-    static let type = StageType("relabel", "A rule of Prometheus' `relabel_configs`.", RelabelStage(), settings, check: check)
+    static let type = StageType("relabel", "One Prometheus `relabel_configs` rule.", RelabelStage(), settings, check: check)
 
     /// Reads an element of `relabel_configs`.
     static func rule(_ section: Section) throws(ConfigError) -> Relabeling {
@@ -28,17 +28,17 @@ struct RelabelStage: Stage {
     }
 
     private static let settings: [Setting<RelabelStage>] = [
-        Setting("source_labels", .texts, \.rule.sourceLabels, "Labels, metadata or extracted values."),
-        Setting("separator", .text, \.rule.separator, "Between them."),
-        Setting("regex", as: "RE2 pattern", "What all of them must match, as a whole.", standard: "(.*)") {
+        Setting("source_labels", .texts, \.rule.sourceLabels, "Names of the labels, metadata or extracted values to read."),
+        Setting("separator", .text, \.rule.separator, "Separator for joining the values of `source_labels`."),
+        Setting("regex", as: "RE2 pattern", "Must match the whole joined value.", standard: "(.*)") {
             (section, stage) throws(ConfigError) in
             guard let pattern = try section.string("regex") else { return }
-            do throws(RegexError) { try stage.rule.match(pattern) } catch { throw section.error("regex", "cannot be read: \(error)") }
+            do throws(RegexError) { try stage.rule.match(pattern) } catch { throw section.error("regex", "is invalid: \(error)") }
         },
         Setting("target_label", .text, \.rule.targetLabel, "The label that is set, or that `keepequal` and `dropequal` compare with."),
         Setting("replacement", .text, \.rule.replacement, "The new value; `$1` is the first group, `$name` a named group."),
         Setting("modulus", .count, \.rule.modulus, "The number of shards for `hashmod`."),
-        Setting("action", .choice, \.rule.action, "What is done."),
+        Setting("action", .choice, \.rule.action, "Relabeling action."),
     ]
 
     @Sendable private static func check(_ stage: inout RelabelStage, _ section: Section) throws(ConfigError) {

@@ -19,19 +19,19 @@ struct ReplaceStage: Stage {
     var source: String?
 
     static let type = StageType(
-        "replace", "Puts other text where the groups of a pattern match, or the whole match where it has none.", ReplaceStage(),
+        "replace", "Replaces the groups of a regular expression, or the whole match if it has none.", ReplaceStage(),
         [
-            Setting("expression", .pattern, \.regex, "Needed."),
+            Setting("expression", .pattern, \.regex, "Matches the text to replace. Required."),
             Setting(
-                "replace", as: "text or template",
-                "In a template `.Value` is what matched: `{{ .Value | Sha2Hash \"salt\" }}`; in a text `${1}` is what the first group matched."
+                "replace", as: "string or template",
+                "Replacement. In a template, `.Value` is the match: `{{ .Value | Sha2Hash \"salt\" }}`. In a string, `${1}` is the first group."
             ) { (section, stage) throws(ConfigError) in
                 let text = try section.string("replace") ?? ""
                 do throws(TemplateSyntaxError) { stage.replacement = try replacement(text) } catch {
-                    throw section.error("replace", "cannot be read: \(error)")
+                    throw section.error("replace", "is invalid: \(error)")
                 }
             },
-            Setting("source", .text, \.source, "An extracted value instead of the line."),
+            Setting("source", .text, \.source, "Extracted value to modify instead of the line."),
         ]
     ) { (stage, section) throws(ConfigError) in
         if stage.regex == nil { throw section.error("expression", "is missing") }

@@ -7,10 +7,10 @@ struct SamplingStage: Stage {
     var rate = 1.0
 
     static let type = StageType(
-        "sampling", "Keeps a share of the lines, at random.", SamplingStage(),
-        [Setting("rate", .number, \.rate, isRequired: true, "the share, 0 to 1.")]
+        "sampling", "Keeps a random sample of the lines.", SamplingStage(),
+        [Setting("rate", .number, \.rate, isRequired: true, "Fraction of lines to keep, 0 to 1.")]
     ) { (stage, section) throws(ConfigError) in
-        if stage.rate > 1 { throw section.error("rate", "is the share that is kept, 0 to 1") }
+        if stage.rate > 1 { throw section.error("rate", "must be the fraction of lines to keep, 0 to 1") }
     }
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {

@@ -45,8 +45,10 @@ struct StageType: Sendable {
     }
 
     /// One whose settings have names of the user's.
-    init(_ name: String, _ meaning: String, sections make: @escaping @Sendable (Section) throws(ConfigError) -> any Stage) {
-        (self.name, self.meaning, rows) = (name, meaning, [])
+    init(
+        _ name: String, _ meaning: String, rows: [SettingRow], sections make: @escaping @Sendable (Section) throws(ConfigError) -> any Stage
+    ) {
+        (self.name, self.meaning, self.rows) = (name, meaning, rows)
         self.make = { (element, name, node) throws(ConfigError) in
             let section = try element.inner(node, name)
             let stage = try make(section)
@@ -85,7 +87,7 @@ enum StageTypes {
         for element in try section.sections(key) {
             let (name, node) = try element.only()
             guard let type = byName[name] else {
-                throw element.error(name, "is no stage; there are \(all.map(\.name).joined(separator: ", "))")
+                throw element.error(name, "is an unknown stage; valid stages: \(all.map(\.name).joined(separator: ", "))")
             }
             stages.append(try type.read(element, node))
         }

@@ -6,7 +6,8 @@ import LogParsing
 struct StructuredMetadataStage: Stage {
     var mapping: [(name: String, source: String)]
 
-    static let type = StageType("structured_metadata", "Makes extracted values metadata: `{trace_id: , user: user_id}`.") { mapping in
+    static let type = StageType("structured_metadata", "Promotes extracted values to structured metadata: `{trace_id: , user: user_id}`.") {
+        mapping in
         StructuredMetadataStage(mapping: mapping)
     }
 

@@ -12,15 +12,16 @@ struct TemplateStage: Stage {
     static let type = StageType(
         "template", "Sets an extracted value to the output of a [Go template](shipping.md#templates).", TemplateStage(),
         [
-            Setting("source", .text, \.source, isRequired: true, "the extracted value; it need not be there before."),
+            Setting("source", .text, \.source, isRequired: true, "Extracted value to set or create."),
             Setting(
-                "template", as: "template", "`.Value` is the value before, `.Entry` the line, other names are extracted values or labels.",
+                "template", as: "template",
+                "Go template. `.Value` is the previous value, `.Entry` the line, and other names are extracted values or labels.",
                 standard: "required"
             ) {
                 (section, stage) throws(ConfigError) in
                 let text = try section.required("template")
                 do throws(TemplateSyntaxError) { stage.template = try StageTemplate(parsing: text) } catch {
-                    throw section.error("template", "cannot be read: \(error)")
+                    throw section.error("template", "is invalid: \(error)")
                 }
             },
         ])

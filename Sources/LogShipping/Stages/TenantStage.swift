@@ -9,10 +9,11 @@ struct TenantStage: Stage {
     var value: String?
 
     static let type = StageType(
-        "tenant", "Sends the line for another tenant than the target's; one of the three says for which.", TenantStage(),
+        "tenant", "Overrides the target's tenant for a line. Set one of these keys:", TenantStage(),
         [
-            Setting("label", .text, \.label, "A label with its name."), Setting("source", .text, \.source, "An extracted value with it."),
-            Setting("value", .text, \.value, "The name itself."),
+            Setting("label", .text, \.label, "Label that contains the tenant ID."),
+            Setting("source", .text, \.source, "Extracted value that contains the tenant ID."),
+            Setting("value", .text, \.value, "Fixed tenant ID."),
         ]
     ) { (stage, section) throws(ConfigError) in
         if [stage.label, stage.source, stage.value].compactMap({ $0 }).count != 1 {

@@ -27,28 +27,34 @@ struct TimestampStage: Stage {
     private static let slotsMax = 50_000
 
     static let type = StageType(
-        "timestamp", "Takes the line's time from an extracted value.", TimestampStage(),
+        "timestamp", "Sets the timestamp from an extracted value.", TimestampStage(),
         [
-            Setting("source", .text, \.source, isRequired: true, "the extracted value."),
+            Setting("source", .text, \.source, isRequired: true, "Extracted value that contains the timestamp."),
             Setting(
                 "format", as: "name or layout",
-                "`RFC3339`, `Unix`, `UnixMs`, `UnixUs`, `UnixNs`, another name of Go's, or a layout `02/Jan/2006:15:04:05 -0700`.",
+                "`RFC3339`, `Unix`, `UnixMs`, `UnixUs`, `UnixNs`, another Go layout name, or a layout such as `02/Jan/2006:15:04:05 -0700`.",
                 standard: "required"
             ) { (section, stage) throws(ConfigError) in
                 let location = try section.string("location")
                 for name in [try section.required("format")] + (try section.strings("fallback_formats") ?? []) {
                     if let fault = LayoutCheck.fault(name) { throw section.error("format", fault) }
                     guard let format = format(name, location: location) else {
-                        throw section.error("location", "is no time zone that this system knows: \(location ?? "")")
+                        throw section.error(
+                            "location",
+                            "is an unknown time zone: \(location ?? ""); expected a name such as Europe/Berlin, with tzdata installed")
                     }
                     stage.formats.append(format)
                 }
             },
-            Setting("fallback_formats", as: "list of the same", "Tried where the first does not fit.") { (_, _) throws(ConfigError) in },
-            Setting("location", as: "time zone", "Of times that name none, e.g. `Europe/Berlin`.", standard: "UTC") {
+            Setting("fallback_formats", as: "list of names or layouts", "Formats to try if `format` does not match.") {
                 (_, _) throws(ConfigError) in
             },
-            Setting("action_on_failure", .choice, \.failure, "`fudge`: the time before and a nanosecond; `skip`: the time of reading."),
+            Setting("location", as: "time zone", "Time zone for timestamps without one, such as `Europe/Berlin`.", standard: "UTC") {
+                (_, _) throws(ConfigError) in
+            },
+            Setting(
+                "action_on_failure", .choice, \.failure,
+                "If parsing fails, `fudge` uses the previous timestamp plus a nanosecond, and `skip` keeps the read time."),
         ])
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {

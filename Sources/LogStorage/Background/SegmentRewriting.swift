@@ -177,7 +177,7 @@ public final class SegmentRewriting {
     }
 
     private func failure(_ error: any Error) -> StorageError {
-        StorageError(.unavailable, "segment \(live.record.objectName) could not be written without deleted rows: \(error)")
+        StorageError(.unavailable, "cannot rewrite segment \(live.record.objectName) without its deleted rows: \(error)")
     }
 }
 

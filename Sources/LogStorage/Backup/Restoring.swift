@@ -72,7 +72,7 @@ public struct Restoring {
         defer { lock.unlock() }
         if try Self.isCutOff(disk, target) { for entry in ["segments", "wal"] { disk.removeTree(target + "/" + entry) } }
         if let taken = try disk.list(target).sorted().first(where: { !Self.ignoredEntries.contains($0) }) {
-            throw StorageError(.cannotOpen, "\(target) is not empty (\(taken)): restore into an empty folder, or move it away first")
+            throw StorageError(.cannotOpen, "\(target) is not empty (\(taken)): restore into an empty directory, or move it away first")
         }
         if case .directory = segments, try !hasSegments && !backup.snapshot.state.segments.isEmpty && !skipsDamaged {
             throw StorageError(.cannotOpen, "backup \(backup.name) leaves its segments in a bucket: set storage.store")

@@ -146,6 +146,6 @@ struct BucketLog: Sendable {
                 last += 1
                 if try put(seal, at: last) == .ours { return }
             }
-        } catch { throw StorageError(.unavailable, "the log of node \(node) cannot be taken over: \(error.message)") }
+        } catch { throw StorageError(.unavailable, "cannot recover the WAL of node \(node): \(error.message)") }
     }
 }

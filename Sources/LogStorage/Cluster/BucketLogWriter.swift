@@ -53,7 +53,7 @@ final class BucketLogWriter: LogWriter {
             let outcome = hedging.run { [log, object] in Result { () throws(ObjectStoreError) in try log.put(object, at: number) } }
             do throws(ObjectStoreError) { standing = try outcome.get() } catch {
                 throw LogFailure(
-                    .unknown, "the log cannot be written to the bucket (\(error.message)): send this push again, a copy counts once")
+                    .unknown, "cannot write the WAL to the bucket (\(error.message)): retry this push; duplicates are removed")
             }
             switch standing {
             case .ours:
@@ -62,7 +62,7 @@ final class BucketLogWriter: LogWriter {
                 return
             case .void: end = LogPlace(number: number, length: 0)
             case .seal, .other:
-                throw LogFailure(.takenOver, "this server was taken for dead, and another has taken its log over: it begins anew")
+                throw LogFailure(.takenOver, "this node was declared dead, and a peer has recovered its WAL: it restarts")
             }
         }
     }

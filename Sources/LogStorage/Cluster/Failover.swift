@@ -37,7 +37,7 @@ struct Failover: Sendable {
         }
         report(
             StorageEvent(
-                .warning, "the log of a server that did not answer any more was taken over", ["node": "\(node)", "entries": "\(head.rows)"])
+                .warning, "failover: recovered the WAL of a dead node", ["node": "\(node)", "entries": "\(head.rows)"])
         )
         for lost in damage { report(StorageEvent(.error, "acknowledged entries are lost", ["error": lost.message])) }
         try flusher.repair.run(recovered: [head])

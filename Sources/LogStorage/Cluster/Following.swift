@@ -48,7 +48,7 @@ final class Following: Sendable {
         }
         if isOver {
             onTakenOver()
-            throw StorageError(.unavailable, "this server was taken for dead: it begins anew")
+            throw StorageError(.unavailable, "this node was declared dead: it restarts")
         }
     }
 

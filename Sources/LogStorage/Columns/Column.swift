@@ -31,7 +31,7 @@ struct Column: Sendable {
     static func decode(_ reader: inout ByteReader, _ head: Head) throws(FormatError) -> Column {
         let at = reader.offset
         let number = Int(try reader.uint8())
-        guard head.depth <= depthMax, number < ColumnForms.all.count else { throw FormatError(.invalid("unknown kind of column"), at: at) }
+        guard head.depth <= depthMax, number < ColumnForms.all.count else { throw FormatError(.invalid("unknown column encoding"), at: at) }
         let form = ColumnForms.all[number]
         if form == ConstantForm.self { return try ConstantForm.decode(&reader, head).column(count: head.count) }
         let stamp = try ColumnStamp.decode(&reader)

@@ -124,9 +124,9 @@ final class ColumnBlock {
             let out = LineBuffer(base, capacity: capacity)
             failed = ends.withUnsafeMutableBufferPointer { write(plans, listed, countsOthers: !isSparse, to: out, ends: $0) }
         }
-        if let failed { throw FormatError(.invalid("line \(failed) cannot be put together"), at: 0) }
+        if let failed { throw FormatError(.invalid("cannot render line \(failed)"), at: 0) }
         guard wanted != nil || !projected.isEmpty || Int(ends.last ?? 0) == bytesMax else {
-            throw FormatError(.invalid("lines come to \(ends.last ?? 0) of \(bytesMax) bytes"), at: 0)
+            throw FormatError(.invalid("lines total \(ends.last ?? 0) of \(bytesMax) bytes"), at: 0)
         }
     }
 

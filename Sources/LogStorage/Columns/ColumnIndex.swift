@@ -32,7 +32,7 @@ final class ColumnIndex: Sendable {
                     places.append(count.map { ((reader.offset - $0)..<reader.offset, block.rows) })
                 }
             }
-            guard reader.atEnd else { throw FormatError(.invalid("\(reader.left) bytes behind the indexes"), at: reader.offset) }
+            guard reader.atEnd else { throw FormatError(.invalid("\(reader.left) bytes after the indexes"), at: reader.offset) }
             return places
         }
         (templates, self.heads, version, filterBytes) = (
@@ -49,7 +49,7 @@ final class ColumnIndex: Sendable {
         let index = try heads.withBytes { (bytes) throws(FormatError) in
             var reader = ByteReader(UnsafeRawBufferPointer(rebasing: bytes[range]))
             let index = try BlockIndex.decode(&reader, rows: rows, known: templates, filterBytes: filterBytes, version: version)
-            guard reader.atEnd else { throw FormatError(.invalid("\(reader.left) bytes behind an index"), at: range.upperBound) }
+            guard reader.atEnd else { throw FormatError(.invalid("\(reader.left) bytes after an index"), at: range.upperBound) }
             return index
         }
         decoded.withLock { $0[slot] = index }

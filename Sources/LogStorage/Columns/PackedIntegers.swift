@@ -161,7 +161,7 @@ struct PackedIntegers: Equatable, Sendable {
                 out[at] = UInt32(truncatingIfNeeded: end)
             }
         }
-        guard end == total else { throw FormatError(.invalid("values come to \(end) of \(total) bytes"), at: 0) }
+        guard end == total else { throw FormatError(.invalid("values total \(end) of \(total) bytes"), at: 0) }
         return ends
     }
 

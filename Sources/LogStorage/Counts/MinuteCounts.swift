@@ -91,11 +91,11 @@ struct MinuteCounts: Equatable, Sendable {
                     rows += count
                 }
                 guard rows == streams[stream] else {
-                    throw FormatError(.invalid("counts come to \(rows) of \(streams[stream]) rows"), at: reader.offset)
+                    throw FormatError(.invalid("counts total \(rows) of \(streams[stream]) rows"), at: reader.offset)
                 }
             }
             for _ in 0..<total { counts.bytes.append(try reader.wholeNumber()) }
-            guard reader.atEnd else { throw FormatError(.invalid("\(reader.left) bytes behind the counts"), at: reader.offset) }
+            guard reader.atEnd else { throw FormatError(.invalid("\(reader.left) bytes after the counts"), at: reader.offset) }
             return counts
         }
     }

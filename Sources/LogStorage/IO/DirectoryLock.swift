@@ -6,15 +6,15 @@ public final class DirectoryLock: Sendable {
 
     public init(_ directory: String, disk: any Disk) throws(StorageError) {
         do throws(DiskError) { try disk.makeDirectory(directory) } catch {
-            throw StorageError(.cannotOpen, "data directory \(directory) cannot be used: \(error)")
+            throw StorageError(.cannotOpen, "cannot use the data directory \(directory): \(error)")
         }
         let lock: FileLock?
         do throws(DiskError) { lock = try FileLock(directory + "/lock") } catch {
-            throw StorageError(.cannotOpen, "\(directory) cannot be used: \(error)")
+            throw StorageError(.cannotOpen, "cannot use \(directory): \(error)")
         }
         guard let lock else {
             throw StorageError(
-                .cannotOpen, "\(directory) is in use by another sigyn: stop it, or give this one another folder (--data)")
+                .cannotOpen, "\(directory) is in use by another sigyn: stop it, or choose another data directory (--data)")
         }
         self.lock = lock
     }

@@ -109,12 +109,12 @@ public struct DeepCheck {
             try reader.read(number, into: &batch, scratch: scratch)
             let isInBounds = batch.timestamps.allSatisfy { (block.first...max(block.first, block.last)).contains($0) }
             guard batch.timestamps.count == block.rows, isInBounds else {
-                throw .corruptSegment(reader.name, ", block \(number): its times are not those of the directory")
+                throw .corruptSegment(reader.name, ", block \(number): its timestamps differ from the segment index")
             }
             rows += block.rows
         }
         guard rows == record.rows else {
-            throw .corruptSegment(reader.name, ": its blocks have \(rows) entries, the directory says \(record.rows)")
+            throw .corruptSegment(reader.name, ": its blocks have \(rows) entries, but the segment index has \(record.rows)")
         }
         outcome.segments += 1
         outcome.blocks += directory.blocks.count

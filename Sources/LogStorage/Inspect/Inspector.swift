@@ -14,7 +14,7 @@ public enum Inspector {
             }
             let folder = LogFolder(disk: disk, folder: path, report: { _ in })
             let numbers = try folder.numbers()
-            if numbers.isEmpty { line("no log files in \(path)") }
+            if numbers.isEmpty { line("no WAL files in \(path)") }
             for (index, number) in numbers.enumerated() {
                 var limit: Int?
                 if index + 1 < numbers.count, let next = try? WALReplay.header(folder.read(numbers[index + 1])), next.previous == number {
@@ -30,8 +30,8 @@ public enum Inspector {
         let header = try WALReplay.header(bytes)
         let contents = WALReplay.read(bytes, file: name, limit: limit, isLast: isLast)
         line(
-            "\(name): number \(header.number), \(bytes.count) bytes, \(contents.records.count) records; the file before is \(header.previous), "
-                + "\(header.previousLength) bytes of it count")
+            "\(name): number \(header.number), \(bytes.count) bytes, \(contents.records.count) records; previous file \(header.previous), "
+                + "with \(header.previousLength) valid bytes")
         for record in contents.records {
             let entries = record.entries
             line(
@@ -70,8 +70,8 @@ public enum Inspector {
         line("tenant \(directory.tenant), \(directory.rows) entries of \(directory.streams.count) streams, \(directory.rawBytes) raw bytes")
         line("times \(directory.first) … \(directory.last)")
         if let origin = directory.origin {
-            let parts = origin.parts.isEmpty ? "" : ", in place of \(origin.parts.map(String.init).joined(separator: ", "))"
-            line("arrival \(origin.order), level \(origin.level), from log files up to \(origin.log)\(parts)")
+            let parts = origin.parts.isEmpty ? "" : ", replaces \(origin.parts.map(String.init).joined(separator: ", "))"
+            line("arrival \(origin.order), level \(origin.level), from WAL files up to \(origin.log)\(parts)")
         }
         for stream in (0..<directory.streams.count).lazy.map({ directory.streams[$0] }) {
             line("stream \(stream.labels): \(stream.rows) entries, \(stream.rawBytes) raw bytes, \(stream.first) … \(stream.last)")
@@ -100,7 +100,7 @@ public enum Inspector {
     }
 
     public static func catalog(_ state: CatalogState, _ line: (String) -> Void) {
-        line("log files up to \(state.flushedLog) are in segments; \(state.segments.count) segments")
+        line("WAL files up to \(state.flushedLog) are flushed; \(state.segments.count) segments")
         for segment in state.segments.inArrivalOrder {
             line(
                 "\(segment.objectName): tenant \(segment.tenant), level \(segment.level), arrival \(segment.order), \(segment.rows) entries of "

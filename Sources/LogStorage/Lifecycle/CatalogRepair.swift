@@ -105,7 +105,7 @@ final class CatalogRepair: Sendable {
         }
         let adoption =
             isNewCatalog
-            ? "there was no catalog, it was rebuilt from the segments; rule groups set over HTTP and delete requests are lost"
+            ? "there was no catalog, it was rebuilt from the segments; rule groups set over HTTP, alert state and delete requests are lost"
             : "segments were added that the catalog lacked; if it was restored, repeat later rule changes and delete requests"
         event(.warning, adoption, result.change.adding.map(\.objectID))
         event(

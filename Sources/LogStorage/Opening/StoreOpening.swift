@@ -35,7 +35,7 @@ struct StoreOpening {
             known = try catalog.load()
             state = StoreState(wal: WALState(flushedLog: known.flushedLog), segments: SegmentSet(known.segments, now: clock.monotonic()))
         } catch {
-            throw StorageError(.cannotOpen, "data directory \(directory) cannot be used: \(error)")
+            throw StorageError(.cannotOpen, "cannot use the data directory \(directory): \(error)")
         }
     }
 
@@ -65,7 +65,7 @@ struct StoreOpening {
         if let first = left.first {
             throw StorageError(
                 .cannotOpen,
-                "\(logs.path(first)) has lines that are in no segment: start once with `wal.ack: disk`, and stop the server, before the log goes to the "
+                "\(logs.path(first)) has unflushed entries: start and stop the server once with `wal.ack: disk` before moving the WAL to the "
                     + "bucket")
         }
         return LogPlace(number: known.flushedLog, length: 0)
@@ -99,7 +99,7 @@ struct StoreOpening {
             return tail
         } catch {
             if let error = error as? StorageError { throw error }
-            throw StorageError(.cannotOpen, "the write-ahead log in \(logs.folder) cannot be read: \(error)")
+            throw StorageError(.cannotOpen, "cannot read the WAL in \(logs.folder): \(error)")
         }
     }
 
@@ -111,13 +111,14 @@ struct StoreOpening {
     private mutating func header(_ bytes: [UInt8], number: UInt64, isLast: Bool, _ logs: LogFolder) throws -> WALReplay.Header? {
         do throws(FormatError) { return try WALReplay.header(bytes) } catch {
             if case .unknownVersion = error.problem {
-                throw StorageError(.cannotOpen, "log file \(logs.path(number)) \(error): use the sigyn that wrote it")
+                throw StorageError(.cannotOpen, "WAL file \(logs.path(number)) \(error): use the sigyn that wrote it")
             }
             if isLast && bytes.count <= WALFormat.headerBytes { return nil }
             state.metrics.walDamagedRanges += 1
             report(
                 StorageEvent(
-                    .error, "log file header damaged, its records are read without it", ["file": logs.path(number), "error": "\(error)"]))
+                    .error, "a WAL file header is corrupt, its records are replayed without it",
+                    ["file": logs.path(number), "error": "\(error)"]))
             // The header is synced before any record, so a crash does not explain this.
             if WALReplay.read(bytes, file: "", limit: nil, isLast: isLast, take: { _, _ in }).end < bytes.count { noteDamage(number) }
             return WALReplay.Header(number: number, previous: 0, previousLength: 0)
@@ -145,7 +146,7 @@ struct StoreOpening {
             if damage.isTornTail {
                 report(
                     StorageEvent(
-                        .info, "torn end of the log dropped, nothing of it was acknowledged",
+                        .info, "discarded an incomplete, unacknowledged write at the end of the WAL",
                         ["file": name, "offset": "\(damage.range.lowerBound)", "bytes": "\(damage.range.count)"]))
             } else {
                 state.metrics.walDamagedRanges += 1
@@ -153,7 +154,7 @@ struct StoreOpening {
                 let kept = try logs.setAside(file.bytes[damage.range], of: name, at: damage.range.lowerBound)
                 report(
                     StorageEvent(
-                        .error, "damaged range of the log set aside",
+                        .error, "quarantined a corrupt WAL range",
                         [
                             "file": name, "offset": "\(damage.range.lowerBound)", "bytes": "\(damage.range.count)", "reason": damage.reason,
                             "kept": kept,

@@ -149,7 +149,7 @@ final class PeerReader: Sendable {
                 taken.insert(peer.node)
             }
         }
-        throw StorageError(.unavailable, "the logs of other servers change faster than they can be read: send this query again")
+        throw StorageError(.unavailable, "the WALs of peers change faster than they can be read: retry this query")
     }
 
     /// Has nil for a peer that does not answer, or cannot.

@@ -51,7 +51,7 @@ final class WholeLogs: Sendable {
         if peer.keepsLog {
             throw StorageError(
                 .unavailable,
-                "\(peer.address) does not answer, and only it has the lines that it took last: start it, or, if its disk is lost, `sigyn catalog "
+                "\(peer.address) does not respond, and only it has its unflushed entries: start it, or if its disk is lost, run `sigyn catalog "
                     + "forget \(peer.node)`")
         }
         let contents = try BucketLog(objects: failover.walObjects, node: peer.node).contents(after: max(place.number, peer.flushedLog))
@@ -80,7 +80,7 @@ final class WholeLogs: Sendable {
 extension LogPiece {
     func records(ofNode node: UInt64) throws(StorageError) -> [WALRecord] {
         do throws(FormatError) { return try WALReplay.records(records) } catch {
-            throw StorageError(.corrupt, "file \(end.number) of the log of node \(node) is damaged: \(error)")
+            throw StorageError(.corrupt, "WAL file \(end.number) of node \(node) is corrupt: \(error)")
         }
     }
 }

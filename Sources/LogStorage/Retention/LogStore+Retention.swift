@@ -55,7 +55,7 @@ extension LogStore {
         try following.follow()
         let (expired, isEarly) = try selectExpired()
         if isEarly && !expired.isEmpty {
-            let message = "disk space is short, expired segments are deleted before retention.grace_period ends"
+            let message = "disk space is low, expired segments are deleted before retention.grace_period ends"
             report(StorageEvent(.warning, message, ["segments": "\(expired.count)"]))
         }
         // On a full disk only a small transaction fits, and each one makes room for the next.

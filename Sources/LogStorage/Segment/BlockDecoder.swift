@@ -29,7 +29,7 @@ enum BlockDecoder {
                     }
                 }
             }
-            guard reader.atEnd else { throw FormatError(.invalid("bytes behind the times"), at: reader.offset) }
+            guard reader.atEnd else { throw FormatError(.invalid("unexpected bytes after the timestamps"), at: reader.offset) }
         }
     }
 
@@ -47,7 +47,7 @@ enum BlockDecoder {
                     out[row] = UInt32(end)
                 }
                 guard end == lineBytes && reader.atEnd else {
-                    throw FormatError(.invalid("lengths come to \(end) of \(lineBytes) bytes"), at: reader.offset)
+                    throw FormatError(.invalid("lengths total \(end) of \(lineBytes) bytes"), at: reader.offset)
                 }
             }
         }

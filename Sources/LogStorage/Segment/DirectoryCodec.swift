@@ -88,7 +88,7 @@ enum DirectoryCodec {
                 let ranges = try (0..<pages).map { _ throws(FormatError) in try decodeRange(&reader) }
                 directory.idGroups.append(IDIndex.Group(blocks: first..<first + count, pages: ranges))
             }
-            guard reader.atEnd else { throw FormatError(.invalid("\(reader.left) bytes behind the directory"), at: reader.offset) }
+            guard reader.atEnd else { throw FormatError(.invalid("\(reader.left) bytes after the segment index"), at: reader.offset) }
             return directory
         }
     }

@@ -66,7 +66,7 @@ struct SegmentOrigin: Equatable, Sendable {
         for _ in 0..<(try reader.elementCount()) {
             let at = reader.offset
             let (id, overflow) = (ids.last ?? 0).addingReportingOverflow(try reader.varint())
-            guard !overflow && id > ids.last ?? 0 else { throw FormatError(.invalid("numbers of segments do not ascend"), at: at) }
+            guard !overflow && id > ids.last ?? 0 else { throw FormatError(.invalid("segment IDs are not ascending"), at: at) }
             ids.append(id)
         }
         return ids

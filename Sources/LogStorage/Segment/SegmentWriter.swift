@@ -81,7 +81,7 @@ final class SegmentWriter {
     }
 
     private static func unreadable(_ error: FormatError) -> ObjectStoreError {
-        ObjectStoreError(.unavailable, "lines of another segment cannot be read: \(error); sigyn check --deep names it")
+        ObjectStoreError(.unavailable, "cannot read a source segment: \(error); run `sigyn check --deep` to identify it")
     }
 
     private func note(rows: Int, bytes: Int, first: Timestamp, last: Timestamp) {

@@ -126,7 +126,9 @@ enum StreamTableCodec {
         if bytes > table.values.bytes.count { table.values.reserveCapacity(texts: 0, bytes: table.values.bytes.count + bytes + 4096) }
         var value: [UInt8] = []
         for index in 0..<count {
-            guard shared[index] <= value.count else { throw FormatError(.invalid("a value shares more than there is"), at: reader.offset) }
+            guard shared[index] <= value.count else {
+                throw FormatError(.invalid("a shared prefix is longer than its value"), at: reader.offset)
+            }
             value.removeLast(value.count - shared[index])
             value.append(contentsOf: try reader.bytes(count: lengths[index]))
             table.values.append(value)

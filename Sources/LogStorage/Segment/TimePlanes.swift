@@ -92,7 +92,9 @@ struct TimePlanes {
                     step += run.rows - 1
                 }
             }
-            guard reader.atEnd else { throw FormatError(.invalid("bytes behind the times"), at: count * width + reader.offset) }
+            guard reader.atEnd else {
+                throw FormatError(.invalid("unexpected bytes after the timestamps"), at: count * width + reader.offset)
+            }
         }
     }
 }

@@ -44,7 +44,7 @@ final class DiskLogWriter: LogWriter {
             file = nil
             unsyncedSince = nil
             throw LogFailure(
-                .refused, "the write-ahead log cannot be written (\(error)): nothing of this push was stored; free or repair the disk")
+                .refused, "cannot write the WAL (\(error)): this push was not stored; free disk space or repair the disk")
         }
     }
 
@@ -95,7 +95,7 @@ final class DiskLogWriter: LogWriter {
         guard let file, unsyncedSince != nil else { return }
         unsyncedSince = nil
         do throws(DiskError) { try file.sync() } catch {
-            report(StorageEvent(.error, "write-ahead log failed", ["error": "\(error)"]))
+            report(StorageEvent(.error, "WAL write failed", ["error": "\(error)"]))
             self.file = nil
         }
     }

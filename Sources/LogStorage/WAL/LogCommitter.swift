@@ -80,7 +80,7 @@ final class LogCommitter: Sendable {
             if queue.stopping { return StorageError(.unavailable, "the server is stopping") }
             guard queue.appends.isEmpty || queue.bytes + append.record.count <= options.queueBytesMax else {
                 return StorageError(
-                    .overloaded, "\(queue.bytes) bytes wait for the write-ahead log already: slow down, or raise storage.push_queue_max")
+                    .overloaded, "the WAL queue is full (\(queue.bytes) bytes): retry later, or raise storage.push_queue_max")
             }
             queue.bytes += append.record.count
             queue.rawBytes += append.entries.byteCount
@@ -181,7 +181,7 @@ final class LogCommitter: Sendable {
     private func refuse(_ appends: [Append], _ failure: LogFailure) {
         health.withLock { $0.fail(at: clock.monotonic()) }
         state.withLock { $0.metrics.walFailures += 1 }
-        report(StorageEvent(.error, "write-ahead log failed", ["error": failure.message]))
+        report(StorageEvent(.error, "WAL write failed", ["error": failure.message]))
         for append in appends { append.done(StorageError(.unavailable, failure.message)) }
         if failure.kind == .takenOver { onTakenOver() }
     }
@@ -240,14 +240,14 @@ final class LogCommitter: Sendable {
                 return .some(
                     StorageError(
                         .unavailable,
-                        "segments cannot be written (\(failure)) and no more lines are held without them: repair what is named, then send this push again"
+                        "cannot flush segments (\(failure)), and the flush queue is full: fix the cause, then retry this push"
                     ))
             }
             return nil
         }
             ?? StorageError(
                 .unavailable,
-                "segments are written more slowly than pushes come: storage.heads_waiting_max heads wait; send this push again later")
+                "pushes arrive faster than they can be flushed (storage.heads_waiting_max): retry later")
     }
 
     private func sealHead(_ log: any LogWriter) {

@@ -35,7 +35,7 @@ struct SentLines {
         for row in entries.lineEnds.indices {
             let (gap, count) = (try gaps.varintCount(), entries.lineRange(row).count)
             guard gap <= bytes.count - end - count else {
-                throw FormatError(.invalid("a line behind the end of its block"), at: gaps.offset)
+                throw FormatError(.invalid("a line extends past the end of its block"), at: gaps.offset)
             }
             entries.lines += bytes[(end + gap)..<(end + gap + count)]
             end += gap + count

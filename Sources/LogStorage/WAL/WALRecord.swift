@@ -160,7 +160,7 @@ struct WALRecord: Equatable {
             }
             record.entries.append(Labels(pairs), entries, rows: 0..<rows)
         }
-        guard reader.atEnd else { throw FormatError(.invalid("\(reader.left) bytes behind the record"), at: reader.offset) }
+        guard reader.atEnd else { throw FormatError(.invalid("\(reader.left) bytes after the record"), at: reader.offset) }
         return record
     }
 

@@ -103,7 +103,7 @@ enum DrilldownReader {
         guard try reader.nextElement() else { throw reader.failure("a sample needs a time and a count") }
         let seconds = try reader.int()
         let (time, overflow) = Int64(seconds).multipliedReportingOverflow(by: Timestamp.nanosecondsPerSecond)
-        if overflow { throw reader.failure("\(seconds) is no time that nanoseconds can hold") }
+        if overflow { throw reader.failure("timestamp \(seconds) is out of range") }
         guard try reader.nextElement() else { throw reader.failure("a sample needs a count") }
         out.times.append(time)
         out.counts.append(try reader.int())

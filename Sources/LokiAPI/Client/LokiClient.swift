@@ -39,13 +39,15 @@ public final class LokiClient {
         let scheme = address.prefix { $0 != ":" }.lowercased()
         guard scheme == "http" || scheme == "https", address.utf8.count > scheme.utf8.count + 3,
             address.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }), !address.contains(where: { "?#".contains($0) })
-        else { throw LokiClientError(.badAddress, "`\(Secret(url: address))` is no address of a server, e.g. http://127.0.0.1:3100") }
+        else {
+            throw LokiClientError(.badAddress, "invalid server URL `\(Secret(url: address))`: expected one such as http://127.0.0.1:3100")
+        }
         var lines = headers
         if let tenant { lines.append("X-Scope-OrgID: " + tenant) }
         // A line break would smuggle in a second header.
         if let bad = lines.first(where: { $0.utf8.contains { $0 < 0x20 && $0 != 0x09 } || !$0.contains(":") }) {
             let shown = bad.firstIndex(of: ":").map { bad[...$0] + " " + Secret.mask } ?? bad
-            throw LokiClientError(.badAddress, "`\(shown)` is no header, e.g. `X-Scope-OrgID: team`")
+            throw LokiClientError(.badAddress, "invalid header `\(shown)`: expected NAME: VALUE, such as `X-Scope-OrgID: team`")
         }
         self.address = Secret(url: address)
         self.headers = lines
@@ -142,7 +144,7 @@ public final class LokiClient {
     }
 
     func badAnswer(_ error: FormatError) -> LokiClientError {
-        LokiClientError(.badAnswer, "\(address) gave an answer that is none of Loki's (\(error)); is it the right address?")
+        LokiClientError(.badAnswer, "\(address) did not return a Loki API response (\(error)): check the URL")
     }
 
     /// Any call of the API, tried again as the policy says.
@@ -180,13 +182,13 @@ public final class LokiClient {
         let answer: HTTPResponse
         do throws(HTTPFailure) { answer = try client.send(request, bodyMax: .max) } catch {
             if error.kind == .timedOut {
-                throw LokiClientError(.timedOut, "\(address) did not answer within \(seconds) s: \(error.message)")
+                throw LokiClientError(.timedOut, "\(address) did not respond within \(seconds) s: \(error.message)")
             }
             throw LokiClientError(.unreachable, "cannot reach \(address): \(error.message)")
         }
         if answer.isSuccess { return answer }
         let told = String(decoding: answer.body.prefix(4096), as: UTF8.self)
         let sentence = told.split(whereSeparator: \.isNewline).first.map(String.init) ?? "no reason given"
-        throw LokiClientError(.refused(status: answer.status), "\(address) answered \(answer.status): \(sentence)")
+        throw LokiClientError(.refused(status: answer.status), "\(address) returned \(answer.status): \(sentence)")
     }
 }

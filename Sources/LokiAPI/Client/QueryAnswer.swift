@@ -34,7 +34,7 @@ public struct QueryAnswer: Sendable {
             }
         }
         try reader.end()
-        if !hasData { throw reader.failure("the answer has no data") }
+        if !hasData { throw reader.failure("the response has no data") }
         return answer
     }
 
@@ -61,7 +61,7 @@ public struct QueryAnswer: Sendable {
                 case "matrix": result = .matrix(try SamplesReader.matrix(&reader))
                 case "vector": result = .vector(try SamplesReader.vector(&reader))
                 case "scalar": result = try SamplesReader.scalar(&reader)
-                case let type?: throw reader.failure("result type \(type) is not known")
+                case let type?: throw reader.failure("unknown result type \(type)")
                 case nil: throw reader.failure("resultType must come before result")
                 }
             case "stats": try readStatistics(&reader)
@@ -124,7 +124,7 @@ enum StreamsReader {
         try reader.openArray()
         guard try reader.nextElement() else { throw reader.failure("an entry needs a time and a line") }
         let text = try reader.string()
-        guard let time = Timestamp(text) else { throw reader.failure("\(text) is no time in nanoseconds") }
+        guard let time = Timestamp(text) else { throw reader.failure("invalid timestamp \(text): expected Unix nanoseconds") }
         guard try reader.nextElement() else { throw reader.failure("an entry needs a line") }
         var entry = ResultEntry(time: time, line: try reader.stringBytes())
         if try reader.nextElement() {
@@ -202,10 +202,10 @@ enum SamplesReader {
         guard try reader.nextElement() else { throw reader.failure("a sample needs a value") }
         let text = try reader.string()
         guard let value = Double(text == "+Inf" ? "inf" : text == "-Inf" ? "-inf" : text) else {
-            throw reader.failure("\(text) is no number")
+            throw reader.failure("invalid number \(text)")
         }
         if try reader.nextElement() { throw reader.failure("a sample has two elements") }
-        guard abs(seconds) < 9.2e9 else { throw reader.failure("\(seconds) is no time that nanoseconds can hold") }
+        guard abs(seconds) < 9.2e9 else { throw reader.failure("timestamp \(seconds) is out of range") }
         let milliseconds = Int64((seconds * 1000).rounded())
         return (milliseconds * 1_000_000, value)
     }

@@ -39,7 +39,7 @@ public final class TailStream {
         case .closed(let code, let reason): throw .closed(code: code, reason: reason)
         case .message(let bytes):
             do throws(FormatError) { return try TailResponse.decode(bytes) } catch {
-                throw .badMessage("a message is none of Loki's (\(error))")
+                throw .badMessage("invalid tail message (\(error))")
             }
         }
     }
@@ -70,8 +70,9 @@ extension LokiClient {
             switch error {
             case .broken(let reason): throw LokiClientError(.unreachable, "cannot reach \(address): \(reason)")
             case .refused(let status, let sentence):
-                throw LokiClientError(.refused(status: status), "\(address) answered \(status): \(sentence)")
-            case .notSpoken(let reason): throw LokiClientError(.badAnswer, "\(address) does not tail: \(reason); is it the right address?")
+                throw LokiClientError(.refused(status: status), "\(address) returned \(status): \(sentence)")
+            case .notSpoken(let reason):
+                throw LokiClientError(.badAnswer, "cannot tail \(address): \(reason); check the URL, and that any proxy allows WebSockets")
             }
         }
     }

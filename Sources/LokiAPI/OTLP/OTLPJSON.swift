@@ -16,7 +16,7 @@ struct OTLPJSON {
             try writer.message(.request)
             try writer.reader.end()
         } catch {
-            throw APIError(400, "the body is no OTLP JSON: \(error)")
+            throw APIError(400, "invalid OTLP JSON: \(error)")
         }
         return writer.out
     }
@@ -87,7 +87,7 @@ struct OTLPJSON {
             out.append(uint64: try double().bitPattern)
         case .hexadecimal: bytes(number, try hexadecimal())
         case .base64:
-            guard let decoded = Base64.decoded(try reader.stringBytes()) else { throw reader.failure("this is no base64") }
+            guard let decoded = Base64.decoded(try reader.stringBytes()) else { throw reader.failure("invalid base64") }
             bytes(number, decoded)
         case .message, .list: break
         }
@@ -110,13 +110,13 @@ struct OTLPJSON {
         let text = try numberText()
         // `1e3` and `5.0` are whole numbers too.
         if let value = Int64(text) ?? Double(text).flatMap({ Int64(exactly: $0) }) { return value }
-        throw reader.failure("\(text) is no whole number of 64 bits")
+        throw reader.failure("invalid number \(text): expected a 64-bit integer")
     }
 
     private mutating func unsigned() throws(FormatError) -> UInt64 {
         let text = try numberText()
         if let value = UInt64(text) ?? Double(text).flatMap({ UInt64(exactly: $0) }) { return value }
-        throw reader.failure("\(text) is no whole number from 0 on")
+        throw reader.failure("invalid number \(text): expected a non-negative integer")
     }
 
     private mutating func double() throws(FormatError) -> Double {
@@ -126,7 +126,7 @@ struct OTLPJSON {
         case "-Infinity": return -.infinity
         case "NaN": return .nan
         default:
-            guard let value = Double(text) else { throw reader.failure("\(text) is no number") }
+            guard let value = Double(text) else { throw reader.failure("invalid number \(text)") }
             return value
         }
     }
@@ -152,10 +152,10 @@ struct OTLPJSON {
     private mutating func hexadecimal() throws(FormatError) -> [UInt8] {
         let text = try reader.stringBytes()
         var out: [UInt8] = []
-        guard text.count.isMultiple(of: 2) else { throw reader.failure("an id is an even number of hexadecimal digits") }
+        guard text.count.isMultiple(of: 2) else { throw reader.failure("invalid ID: expected an even number of hexadecimal digits") }
         for at in stride(from: 0, to: text.count, by: 2) {
             guard let high = Hex.value(text[at]), let low = Hex.value(text[at + 1]) else {
-                throw reader.failure("an id is an even number of hexadecimal digits")
+                throw reader.failure("invalid ID: expected an even number of hexadecimal digits")
             }
             out.append(high << 4 | low)
         }

@@ -118,7 +118,7 @@ struct PushBuilder {
     static func expandsTooFar(_ limit: Int) -> APIError {
         APIError(
             413,
-            "the attributes of resources and scopes make more than \(limit) bytes of labels or structured metadata; send smaller batches")
+            "resource and scope attributes expand to more than \(limit) bytes of labels or structured metadata; send smaller batches")
     }
 
     @inline(__always)

@@ -29,7 +29,7 @@ extension PushJSON {
                 skipSpace()
                 if isEqual(key, "ts") || isEqual(key, "timestamp") {
                     let value = try stringValue()
-                    guard let read = TimeText.rfc3339(text(value)) else { throw .inStream("timestamp is no RFC 3339 time") }
+                    guard let read = TimeText.rfc3339(text(value)) else { throw .inStream("invalid timestamp: expected RFC 3339") }
                     time = read
                 } else if isEqual(key, "line") {
                     line = try stringValue()

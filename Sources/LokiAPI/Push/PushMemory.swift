@@ -20,7 +20,7 @@ extension APIError {
     public init(push error: BudgetError) {
         Budget.current?.stop(error)
         switch error {
-        case .busy(let setting): self.init(429, "too many pushes are under way (\(setting)), try again later")
+        case .busy(let setting): self.init(429, "too many pushes are in flight (\(setting)), try again later")
         case .tooLarge(let setting, let limit):
             self.init(
                 413,

@@ -50,7 +50,7 @@ public struct PushDecodeOptions: Sendable, Equatable {
         }
         return APIError(
             413,
-            "push body too large: \(compressed) bytes would become more than \(limit), which is more than \(decompressionRatioMax) times as much (server.decompression_ratio_max); send smaller batches"
+            "push body too large: \(compressed) bytes decompress to more than \(limit), a ratio above \(decompressionRatioMax) (server.decompression_ratio_max); send smaller batches"
         )
     }
 }

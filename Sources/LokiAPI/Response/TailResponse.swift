@@ -97,7 +97,7 @@ public struct TailResponse: Sendable {
                 switch key {
                 case "timestamp":
                     let text = try reader.string()
-                    guard let time = Timestamp(text) else { throw reader.failure("\(text) is no time in nanoseconds") }
+                    guard let time = Timestamp(text) else { throw reader.failure("invalid timestamp \(text): expected Unix nanoseconds") }
                     entry.time = time
                 case "labels": entry.labels = try StreamsReader.labels(&reader)
                 default: try reader.skip()

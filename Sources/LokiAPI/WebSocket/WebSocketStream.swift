@@ -37,7 +37,7 @@ final class WebSocketStream {
         address: String, target: String, headers: [String], transport: Transport = Transport(), timeoutMilliseconds: Int, messageMax: Int,
         random: any RandomNumberGenerator = SystemRandomNumberGenerator()
     ) throws(Failure) {
-        guard let stream = shim_stream_new() else { throw .broken("libcurl could not be started") }
+        guard let stream = shim_stream_new() else { throw .broken("cannot initialize libcurl") }
         self.stream = stream
         self.random = random
         messages = WebSocketMessages(messageMax: messageMax)
@@ -57,7 +57,7 @@ final class WebSocketStream {
         while true {
             let event: WebSocketMessages.Event?
             do throws(WebSocketFrame.Fault) { event = try messages.next() } catch {
-                throw .notSpoken("what came is no websocket: \(error)")
+                throw .notSpoken("invalid WebSocket frame: \(error)")
             }
             switch event {
             case .message(let bytes): return .message(bytes)
@@ -84,12 +84,12 @@ final class WebSocketStream {
             if let head = HandshakeAnswer(answer) {
                 if head.status != 101 { throw .refused(status: head.status, sentence: sentence(of: head, timeoutMilliseconds)) }
                 guard head.headers["sec-websocket-accept"] == WebSocketKey.accept(key) else {
-                    throw .notSpoken("the handshake was answered with a wrong key")
+                    throw .notSpoken("the WebSocket handshake returned an invalid accept key")
                 }
                 messages.receive(head.rest)
                 return
             }
-            if answer.count > Self.headMax { throw .notSpoken("the handshake was answered with no head of HTTP") }
+            if answer.count > Self.headMax { throw .notSpoken("the WebSocket handshake returned an invalid HTTP response") }
             answer += try receive(timeoutMilliseconds)
         }
     }
@@ -119,7 +119,7 @@ final class WebSocketStream {
             guard let start = bytes.baseAddress else { return Self.timedOut }
             return shim_stream_receive(stream, start, bytes.count, Int32(clamping: timeoutMilliseconds), &count)
         }
-        if code == Self.timedOut { throw .broken("nothing came for \(timeoutMilliseconds / 1000) s") }
+        if code == Self.timedOut { throw .broken("no data received for \(timeoutMilliseconds / 1000) s") }
         if code != 0 { throw failure(code) }
         if count == 0 { throw .broken("the server closed the connection") }
         return buffer[..<count]

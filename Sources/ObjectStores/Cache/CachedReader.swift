@@ -71,7 +71,7 @@ final class CachedReader: ObjectReader {
             // Somebody else has fetched them meanwhile: look again.
             guard cache.claim(keys) else {
                 if Budget.current?.nanosecondsLeft == 0 {
-                    throw ObjectStoreError(.unavailable, "\(name) did not come within the time of its reader")
+                    throw ObjectStoreError(.unavailable, "timed out reading \(name)")
                 }
                 continue
             }

@@ -18,7 +18,7 @@ public struct S3Location: Equatable, Sendable, CustomStringConvertible {
         let bucket = rest.prefix { $0 != "/" }
         let isName = (1...63).contains(bucket.utf8.count) && bucket.utf8.allSatisfy { Self.isNameByte($0) }
         guard text.hasPrefix(scheme), isName, !rest.utf8.contains(where: { $0 < 0x21 || $0 == 0x7F }) else {
-            throw ObjectStoreError(.unavailable, "`\(text)` is no place for objects: expected s3://bucket or s3://bucket/prefix")
+            throw ObjectStoreError(.unavailable, "invalid location `\(text)`: expected s3://bucket or s3://bucket/prefix")
         }
         self.init(bucket: String(bucket), prefix: String(rest.dropFirst(bucket.count)))
     }

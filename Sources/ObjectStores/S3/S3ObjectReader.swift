@@ -25,7 +25,7 @@ final class S3ObjectReader: ObjectReader {
         }
         let object = try store.get(name, offset..<offset + buffer.count, entityTag.withLock { $0 })
         guard object.head.size == Int64(knownSize), object.bytes.count == buffer.count else {
-            throw ObjectStoreError(.notFound, "\(name) has \(object.head.size) bytes, where \(knownSize) were written")
+            throw ObjectStoreError(.notFound, "\(name) has \(object.head.size) bytes, but \(knownSize) were written")
         }
         if !object.head.entityTag.isEmpty { entityTag.withLock { $0 = $0 ?? object.head.entityTag } }
         object.bytes.withUnsafeBytes { buffer.copyMemory(from: $0) }

@@ -90,7 +90,7 @@ final class S3ObjectWriter: ObjectWriter {
             return error.kind == .notFound ? ObjectStoreError(.unavailable, error.description) : ObjectStoreError(error)
         }
         var conflict = ObjectStoreError(
-            .unavailable, "\(name) is in \(store.location) already: each server needs a bucket or a prefix of its own")
+            .unavailable, "\(name) already exists in \(store.location): each server needs its own bucket or prefix")
         conflict.isConflict = true
         return conflict
     }

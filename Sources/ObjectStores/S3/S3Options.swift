@@ -32,7 +32,7 @@ public struct S3Options: Sendable {
     public func calls(_ surroundings: Surroundings = .system) throws(ObjectStoreError) -> AWSOptions {
         let isAWS = (endpoint ?? SharedSettings(surroundings).customEndpoint(of: "s3")) == nil
         guard let region = region ?? (isAWS ? Region.findAnywhere(surroundings) : Region.find(surroundings) ?? "us-east-1") else {
-            throw ObjectStoreError(.unavailable, "no AWS region is named: set s3.region or AWS_REGION")
+            throw ObjectStoreError(.unavailable, "no AWS region is configured: set s3.region or AWS_REGION")
         }
         return AWSOptions(
             region: region, endpoint: endpoint, tls: tls, retry: retry, connectionsMax: connectionsMax, timeoutSeconds: timeoutSeconds,

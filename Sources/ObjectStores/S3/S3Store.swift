@@ -133,7 +133,7 @@ public final class S3Store: DeletableStore {
     private static func failure(_ error: AWSError, _ name: String) -> ObjectStoreError {
         if error.status == 416 { return ObjectStoreError(.notFound, "\(name) is truncated") }
         guard error.kind == .preconditionFailed else { return ObjectStoreError(error) }
-        return ObjectStoreError(.notFound, "\(name) was replaced while it was read: somebody else writes below this prefix")
+        return ObjectStoreError(.notFound, "\(name) was replaced during a read: another process writes to this prefix")
     }
 
     func note(_ change: (inout Counts) -> Void) { state.withLock { change(&$0) } }

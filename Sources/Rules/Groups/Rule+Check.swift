@@ -34,7 +34,7 @@ extension Rule {
         guard case .metric(let metric) = query else {
             return "expr must be a metric query, such as count_over_time({…} [5m])"
         }
-        if case .literal = metric { return "the query is a number: it never changes" }
+        if case .literal = metric { return "the query is a constant, so its result never changes" }
         return nil
     }
 }

@@ -21,7 +21,7 @@ public struct RuleGroupReader: Sendable {
         let isWrapped = fields.fields["groups"] != nil
         do throws(RuleMistake) { return (try group(&fields, number: 0, &warnings), warnings) } catch {
             guard isWrapped else { throw error }
-            throw RuleMistake(error.sentence + "; one group is sent at a time, without `groups:` around it", line: error.line)
+            throw RuleMistake(error.sentence + "; send one group per request, without the enclosing `groups:`", line: error.line)
         }
     }
 
@@ -30,11 +30,11 @@ public struct RuleGroupReader: Sendable {
     /// - Returns: also the namespace that the file names for itself: lokitool puts its groups there.
     public func file(_ yaml: [UInt8]) throws(RuleMistake) -> (groups: [RuleGroup], warnings: [RuleMistake], namespace: String?) {
         guard let root = try Self.root(yaml) else { throw .undecodable("the file is empty; it needs `groups:`", line: nil) }
-        var fields = try YAMLFields(root, "a file of rules")
+        var fields = try YAMLFields(root, "a rule file")
         guard let (value, line) = fields.take("groups") else { throw .undecodable("the file has no `groups:`", line: nil) }
         let namespace = try fields.text("namespace")
         guard case .sequence(let sequence) = value else { throw .undecodable("`groups` expects a list", line: line) }
-        var warnings = fields.unread.map { RuleMistake("the key `\($0.key)` is not known and has no effect", line: $0.line) }
+        var warnings = fields.unread.map { RuleMistake("unknown key `\($0.key)` has no effect", line: $0.line) }
         var groups: [RuleGroup] = []
         for (number, node) in sequence.enumerated() {
             var fields = try YAMLFields(node, "a rule group")
@@ -65,7 +65,7 @@ public struct RuleGroupReader: Sendable {
         _ yaml: [UInt8], onInvalid: ((_ namespace: String, RuleMistake) -> Void)? = nil
     ) throws(RuleMistake) -> [(namespace: String, groups: [RuleGroup])] {
         guard let root = try Self.root(yaml) else { return [] }
-        guard case .mapping(let mapping) = root else { throw .undecodable("the answer has no namespaces", line: root.mark?.line) }
+        guard case .mapping(let mapping) = root else { throw .undecodable("the response has no namespaces", line: root.mark?.line) }
         var found: [(String, [RuleGroup])] = []
         var warnings: [RuleMistake] = []
         for (key, value) in mapping {
@@ -117,7 +117,7 @@ public struct RuleGroupReader: Sendable {
             throw RuleMistake("invalid label name: \(name)", group: group.name, line: fields.line)
         }
         for (key, line) in fields.unread {
-            warnings.append(RuleMistake("the key `\(key)` is not known and has no effect", group: group.name, line: line))
+            warnings.append(RuleMistake("unknown key `\(key)` has no effect", group: group.name, line: line))
         }
         if let (value, line) = rules {
             guard case .sequence(let sequence) = value else { throw .undecodable("`rules` expects a list", line: line) }
@@ -137,7 +137,7 @@ public struct RuleGroupReader: Sendable {
                 }
                 for (key, line) in fields.unread {
                     warnings.append(
-                        RuleMistake("the key `\(key)` is not known and has no effect", group: group.name, rule: place, line: line))
+                        RuleMistake("unknown key `\(key)` has no effect", group: group.name, rule: place, line: line))
                 }
                 group.rules.append(rule)
             }

@@ -13,13 +13,13 @@ struct YAMLFields {
     /// - Parameter what: the thing that the mapping is, for the mistake.
     init(_ node: Node, _ what: String) throws(RuleMistake) {
         guard case .mapping(let mapping) = node else {
-            throw .undecodable("\(what) must be keys and values, such as `name: orders`", line: node.mark?.line)
+            throw .undecodable("\(what) must be a mapping, such as `name: orders`", line: node.mark?.line)
         }
         line = node.mark?.line
-        guard mapping.count < Self.keysMax else { throw .undecodable("there are more than \(Self.keysMax) keys in one place", line: line) }
+        guard mapping.count < Self.keysMax else { throw .undecodable("a mapping has more than \(Self.keysMax) keys", line: line) }
         for (key, value) in mapping {
-            guard case .scalar(let name) = key else { throw .undecodable("a key must be a word", line: key.mark?.line) }
-            if name.string == "<<", name.style == .plain { throw .undecodable("`<<` expects keys and values", line: value.mark?.line) }
+            guard case .scalar(let name) = key else { throw .undecodable("a key must be a string", line: key.mark?.line) }
+            if name.string == "<<", name.style == .plain { throw .undecodable("`<<` expects a mapping", line: value.mark?.line) }
             guard fields.updateValue((value, key.mark?.line), forKey: name.string) == nil else {
                 throw .undecodable("duplicate key `\(name.string)`", line: key.mark?.line)
             }
@@ -48,7 +48,7 @@ struct YAMLFields {
         let line = fields[key]?.line
         guard let text = try text(key) else { return 0 }
         guard let value = try? DurationText.parsePrometheus(text) else {
-            throw .undecodable("\(key) expects a duration such as 1m30s, in whole numbers, not `\(text)`", line: line)
+            throw .undecodable("\(key) expects a duration without fractions, such as 1m30s, not `\(text)`", line: line)
         }
         return value
     }
@@ -56,7 +56,7 @@ struct YAMLFields {
     mutating func number(_ key: String) throws(RuleMistake) -> Int {
         let line = fields[key]?.line
         guard let text = try text(key) else { return 0 }
-        guard let value = Int(text) else { throw .undecodable("\(key) expects a whole number, not `\(text)`", line: line) }
+        guard let value = Int(text) else { throw .undecodable("\(key) expects an integer, not `\(text)`", line: line) }
         return value
     }
 

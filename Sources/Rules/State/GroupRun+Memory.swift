@@ -45,7 +45,7 @@ extension GroupRun {
         try reader.openObject()
         while let key = try reader.nextKey() {
             switch key {
-            case "v": if try reader.int() != 1 { throw reader.failure("a newer sigyn has written this") }
+            case "v": if try reader.int() != 1 { throw reader.failure("unsupported format version: use a newer sigyn") }
             case "time": time = Int64(try reader.int())
             case "rules":
                 try reader.openArray()

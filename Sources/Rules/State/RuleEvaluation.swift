@@ -43,7 +43,7 @@ public struct RuleEvaluation: Sendable {
             case .needs(let text): answers[text] = await answer(text, at: data.time)
             }
         }
-        return "<error expanding template: it asks more than \(Self.queriesMax) queries>"
+        return "<error expanding template: it runs more than \(Self.queriesMax) queries>"
     }
 
     private func answer(_ text: String, at time: Timestamp) async -> AlertTemplate.Answer {

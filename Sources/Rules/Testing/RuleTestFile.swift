@@ -70,9 +70,9 @@ public struct RuleTestFile: Sendable {
 
     private mutating func read(_ yaml: [UInt8]) throws(RuleMistake) {
         guard let root = try RuleGroupReader.root(yaml) else { throw RuleMistake("the file is empty; it needs `rules` and `tests`") }
-        var fields = try YAMLFields(root, "a file of tests")
+        var fields = try YAMLFields(root, "a test file")
         rules = try Self.nodes(&fields, "rules").compactMap(\.string)
-        if rules.isEmpty { throw RuleMistake("`rules` names the files to test, such as [orders.yaml]", line: fields.line) }
+        if rules.isEmpty { throw RuleMistake("`rules` must list the files to test, such as [orders.yaml]", line: fields.line) }
         let given = try fields.duration("interval")
         if given > 0 { interval = given }
         externalLabels = Labels(try fields.pairs("external_labels"))
@@ -106,25 +106,25 @@ public struct RuleTestFile: Sendable {
         for node in try nodes(&fields, "lines") { test.lines += try lines(node, room: linesMax - test.lines.count) }
         for node in try nodes(&fields, "alerts") { test.expectations += try alerts(node) }
         for node in try nodes(&fields, "series") { test.expectations.append(try series(node)) }
-        if test.expectations.isEmpty { throw RuleMistake("the test expects nothing: it needs `alerts` or `series`", line: fields.line) }
+        if test.expectations.isEmpty { throw RuleMistake("the test has no expectations: it needs `alerts` or `series`", line: fields.line) }
         try finish(fields)
         return test
     }
 
     private static func lines(_ node: Node, room: Int) throws(RuleMistake) -> [Line] {
-        var fields = try YAMLFields(node, "lines have `stream` and `values`, and")
+        var fields = try YAMLFields(node, "an element of `lines`, with `stream` and `values`,")
         let selector = try fields.text("stream") ?? ""
         let matchers: [Matcher]
         do throws(SyntaxError) { matchers = try Query.parseMatchers(selector) } catch {
             throw RuleMistake("stream expects labels such as {app=\"orders\"}: \(error)", line: fields.line)
         }
         if matchers.contains(where: { $0.operation != .equal }) {
-            throw RuleMistake("a stream has labels with `=` only", line: fields.line)
+            throw RuleMistake("stream labels must use `=`", line: fields.line)
         }
         let labels = Labels(matchers.map { Label($0.name, $0.value) })
         let metadata = try fields.pairs("metadata")
         guard let (value, line) = fields.take("values") else {
-            throw RuleMistake("`values` is missing: times with lines", line: fields.line)
+            throw RuleMistake("`values` is missing: expected times with lines, such as `30s: text`", line: fields.line)
         }
         var lines: [Line] = []
         // A mapping, or a list of them where one time has several lines.
@@ -135,10 +135,10 @@ public struct RuleTestFile: Sendable {
             for (key, text) in mapping {
                 guard let times = TestTime.times(key.string ?? "", most: room - lines.count) else {
                     throw RuleMistake(
-                        "`\(key.string ?? "")` is no time such as 30s, or 1m..5m/20s, or there are more than \(linesMax) lines",
+                        "invalid time `\(key.string ?? "")`: expected 30s or 1m..5m/20s, with at most \(linesMax) lines in total",
                         line: key.mark?.line)
                 }
-                guard case .scalar(let scalar) = text else { throw RuleMistake("a line is a text", line: text.mark?.line) }
+                guard case .scalar(let scalar) = text else { throw RuleMistake("a line must be a string", line: text.mark?.line) }
                 lines += times.map { Line(stream: labels, metadata: metadata, offset: $0, text: scalar.string) }
             }
         }
@@ -147,17 +147,19 @@ public struct RuleTestFile: Sendable {
     }
 
     private static func at(_ fields: inout YAMLFields) throws(RuleMistake) -> Int64 {
-        if fields.fields["at"] == nil { throw RuleMistake("`at` is missing: when it is expected", line: fields.line) }
+        if fields.fields["at"] == nil { throw RuleMistake("`at` is missing: expected the evaluation time, such as 5m", line: fields.line) }
         let line = fields.fields["at"]?.line
         let at = try fields.duration("at")
-        if at > TestTime.longest { throw RuleMistake("`at` lies more than a year behind the start", line: line) }
+        if at > TestTime.longest { throw RuleMistake("`at` is more than a year after the start", line: line) }
         return at
     }
 
     private static func alerts(_ node: Node) throws(RuleMistake) -> [Expectation] {
         var fields = try YAMLFields(node, "an expected alert")
         let at = try at(&fields)
-        guard let name = try fields.text("alert") else { throw RuleMistake("`alert` is missing: the name of the rule", line: fields.line) }
+        guard let name = try fields.text("alert") else {
+            throw RuleMistake("`alert` is missing: expected the alert name", line: fields.line)
+        }
         let hasPending = fields.fields["pending"] != nil
         let firing = try elements(&fields, "firing")
         let pending = try elements(&fields, "pending")
@@ -170,7 +172,7 @@ public struct RuleTestFile: Sendable {
         var fields = try YAMLFields(node, "an expected series")
         let at = try at(&fields)
         guard let name = try fields.text("record") else {
-            throw RuleMistake("`record` is missing: the name of the series", line: fields.line)
+            throw RuleMistake("`record` is missing: expected the metric name", line: fields.line)
         }
         let elements = try elements(&fields, "values")
         try finish(fields)

@@ -60,7 +60,8 @@ public struct RuleTestRun: Sendable {
             guard let last = ours.map(\.at).max() else { continue }
             guard last / interval < Self.evaluationsMax else {
                 throw RuleMistake(
-                    "the test needs more than \(Self.evaluationsMax) evaluations: expect earlier, or less often", group: group.name)
+                    "the test needs more than \(Self.evaluationsMax) evaluations: use an earlier `at` or a longer interval",
+                    group: group.name)
             }
             var samples: [RecordedSample] = []
             var checked = Set<Int>()
@@ -121,7 +122,7 @@ public struct RuleTestRun: Sendable {
                 }
             }
         }
-        for rest in found { failures.append(Self.place(expectation) + "there is a \(what) \(rest.labels) that nobody expects") }
+        for rest in found { failures.append(Self.place(expectation) + "unexpected \(what) \(rest.labels)") }
         return failures
     }
 }

@@ -61,7 +61,7 @@ enum Checkpoint {
         var count = 0
         let bytes = Array(text.utf8)
         guard bytes.withUnsafeBytes({ shim_gzip($0.baseAddress, $0.count, 6, &out, &count) }) == 0 else {
-            throw CatalogError(.unavailable, "no memory for a checkpoint of the catalog")
+            throw CatalogError(.unavailable, "out of memory for a catalog checkpoint")
         }
         defer { free(out) }
         return Array(UnsafeBufferPointer(start: out, count: count))
@@ -79,7 +79,7 @@ enum Checkpoint {
             let sought = head.list("sought", \.unsigned)
         else { throw damaged }
         guard let format = head["v"]?.integer.flatMap({ FormatLevel(rawValue: Int($0)) }) else {
-            throw CatalogError(.incompatible, "\(name) is of a later version: run the newest program that has written to it")
+            throw CatalogError(.incompatible, "\(name) has a newer format version: upgrade sigyn")
         }
         guard isUnderstood, name == Self.name(number), let lifecycle = LifecycleChange(head["lifecycle"] ?? .null) else { throw damaged }
         state.lifecycle.apply(lifecycle)

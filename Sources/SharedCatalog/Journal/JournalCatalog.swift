@@ -52,7 +52,7 @@ public final class JournalCatalog: Catalog, RuleCatalog {
     ) throws(CatalogError) -> JournalCatalog {
         let pointer = if let known { known } else { try journal.pointer() }
         if pointer == nil {
-            guard let first else { throw CatalogError(.unavailable, "there is no shared catalog at this place") }
+            guard let first else { throw CatalogError(.unavailable, "no shared catalog exists at this location: check catalog.store") }
             let name = Checkpoint.name(first.number)
             let parts = try bytes.list(Checkpoint.prefix)
             // A start may have been cut off before it had put the pointer: then there is what it began with, or an upload that broke, and nothing else.
@@ -89,12 +89,12 @@ public final class JournalCatalog: Catalog, RuleCatalog {
         if former.isClosed { first.lifecycle.endedWALs = former.lifecycle.endedWALs }
         if first == former { return }
         guard former.isClosed else {
-            throw CatalogError(.unavailable, "there is a shared catalog already, with \(former.segments.count) segments")
+            throw CatalogError(.unavailable, "a shared catalog with \(former.segments.count) segments already exists")
         }
         first.number += 1
         _ = try bytes.put(Checkpoint.name(first.number), try Checkpoint.encode(first), .always)
         guard try journal.move(from: old, to: JournalPointer(checkpoint: first.number, removed: first.number)) else {
-            throw CatalogError(.unavailable, "somebody else has begun with this shared catalog meanwhile")
+            throw CatalogError(.unavailable, "another node has initialized this shared catalog concurrently")
         }
     }
 

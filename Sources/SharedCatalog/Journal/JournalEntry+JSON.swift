@@ -57,7 +57,7 @@ extension JournalEntry {
         guard hasNoChecksum || ChecksummedJSON.isIntact(text), let version = json["v"]?.integer else { throw corrupt }
         guard let format = FormatLevel(rawValue: Int(version)) else {
             throw CatalogError(
-                .incompatible, "the shared catalog has entries of a later version: run the newest program that has written to it")
+                .incompatible, "the shared catalog has entries of a newer format version: upgrade sigyn")
         }
         guard let entry = JournalEntry(json) else { throw corrupt }
         self = entry

@@ -62,23 +62,23 @@ public struct JournalState: Equatable, Sendable {
 
     /// Why the change does not fit; nil: it does.
     func objection(to entry: JournalEntry) -> String? {
-        if isClosed && entry.begin != nil { return "the shared catalog was exported: `sigyn catalog move` brings it back" }
+        if isClosed && entry.begin != nil { return "the shared catalog was exported: run `sigyn catalog move` to use it again" }
         if entry.format < format || (format >= .lifecycle && entry.previous != lastEntry) {
             return "the preceding entry is a different one"
         }
         if entry.format > format && !allNodesRead(entry.format) { return "a node does not read format \(entry.format.rawValue)" }
         if entry.node > 0 {
-            guard let node = nodes[entry.node], entry.node >= epoch else { return "node \(entry.node) was declared lost, or is over" }
-            if entry.sequence <= node.sequence { return "change \(entry.sequence) of node \(entry.node) is there already" }
+            guard let node = nodes[entry.node], entry.node >= epoch else { return "node \(entry.node) was declared dead, or has left" }
+            if entry.sequence <= node.sequence { return "change \(entry.sequence) of node \(entry.node) is already committed" }
         }
         if let begin = entry.begin {
-            if begin.node != nextNode { return "\(begin.node) is not the next number" }
-            if let former = begin.continues, nodes[former] == nil { return "there is no node \(former) to go on from" }
+            if begin.node != nextNode { return "\(begin.node) is not the next node ID" }
+            if let former = begin.continues, nodes[former] == nil { return "there is no node \(former) to resume from" }
         }
         if let end = entry.end, nodes[end] == nil { return "there is no node \(end)" }
-        if let log = entry.log, nodes[log.of]?.log != log.from { return "the log of node \(log.of) does not stand at \(log.from)" }
-        for id in entry.removing where !segments.contains(id: id) { return "the catalog has no segment \(id) that could be replaced" }
-        for record in entry.adding where segments.contains(id: record.id) { return "the catalog has segment \(record.id) already" }
+        if let log = entry.log, nodes[log.of]?.log != log.from { return "the WAL position of node \(log.of) is not \(log.from)" }
+        for id in entry.removing where !segments.contains(id: id) { return "cannot replace segment \(id): it is not in the catalog" }
+        for record in entry.adding where segments.contains(id: record.id) { return "the catalog already has segment \(record.id)" }
         return nil
     }
 

@@ -42,7 +42,7 @@ public struct BucketJournal: Journal {
         let name = Self.name(number)
         if try bytes.put(name, text, .ifAbsent) { return text }
         guard let (standing, _) = try bytes.get(name) else {
-            throw CatalogError(.unavailable, "\(name) was there and is gone: the catalog has gone on meanwhile")
+            throw CatalogError(.unavailable, "\(name) was removed by a concurrent checkpoint")
         }
         return standing
     }
@@ -52,7 +52,7 @@ public struct BucketJournal: Journal {
     private func found() throws(CatalogError) -> (pointer: JournalPointer, tag: String)? {
         guard let (text, tag) = try bytes.get(Self.pointerName) else { return nil }
         if text.isEmpty { return (try newest(), tag) }
-        guard let pointer = JournalPointer(parsing: text) else { throw .needsRebuild("\(Self.pointerName) is damaged") }
+        guard let pointer = JournalPointer(parsing: text) else { throw .needsRebuild("\(Self.pointerName) is corrupt") }
         return (pointer, tag)
     }
 

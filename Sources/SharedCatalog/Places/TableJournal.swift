@@ -56,7 +56,7 @@ public struct TableJournal: Journal {
         let isPut = try calling { () throws(AWSError) in try table.put(item, ifAbsent: "key") }
         if isPut { return text }
         guard let standing = try calling({ () throws(AWSError) in try table.get(key) }) else {
-            throw CatalogError(.unavailable, "entry \(number) was there and is gone: the catalog has gone on meanwhile")
+            throw CatalogError(.unavailable, "entry \(number) was removed by a concurrent checkpoint")
         }
         return Array((standing["change"] ?? "").utf8)
     }
@@ -68,7 +68,7 @@ public struct TableJournal: Journal {
 
     private func pointer(in item: [String: String]) throws(CatalogError) -> JournalPointer {
         guard let pointer = JournalPointer(parsing: Array((item["change"] ?? "").utf8)) else {
-            throw .needsRebuild("the pointer of \(cluster) in \(table.name) is damaged")
+            throw .needsRebuild("the pointer of \(cluster) in \(table.name) is corrupt")
         }
         return pointer
     }
@@ -142,7 +142,7 @@ public struct TableJournal: Journal {
             if error.kind == .notFound {
                 throw CatalogError(
                     .unavailable,
-                    "there is no table \(table.name): make it with `cluster` as partition key and `key` as sort key, both text (docs/cluster.md)"
+                    "table \(table.name) does not exist: create it with the partition key `cluster` and the sort key `key`, both strings (docs/cluster.md)"
                 )
             }
             throw CatalogError(.unavailable, "the shared catalog: \(error.message)")

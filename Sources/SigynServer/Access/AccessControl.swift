@@ -38,10 +38,10 @@ final class AccessControl: Sendable {
         guard isOn, state.withLock({ $0.watched.haveChanged() }) else { return }
         do throws(ConfigError) {
             try load()
-            log.info("credentials read", metadata: ["file": "\(config.credentialsFile)", "credentials": "\(count)"])
+            log.info("credentials loaded", metadata: ["file": "\(config.credentialsFile)", "credentials": "\(count)"])
         } catch {
             state.withLock { $0.failedReads += 1 }
-            log.error("credentials not read, the former ones stay", metadata: ["error": "\(error)"])
+            log.error("cannot reload credentials, keeping the previous ones", metadata: ["error": "\(error)"])
         }
     }
 
@@ -106,11 +106,11 @@ final class AccessControl: Sendable {
 
     func write(to page: inout MetricsPage) {
         let (refused, failedReads) = state.withLock { ($0.refused, $0.failedReads) }
-        page.family("sigyn_auth_refused_total", .counter, "Requests refused for their credentials, by reason.")
+        page.family("sigyn_auth_refused_total", .counter, "Requests rejected by authentication or authorization, by reason.")
         for reason in AccessRefusal.Reason.allCases {
             page.sample("sigyn_auth_refused_total", Double(refused[reason] ?? 0), ["reason": reason.rawValue])
         }
-        page.gauge("sigyn_auth_credentials", "Credentials known; 0 when none are asked for.", Double(count))
-        page.counter("sigyn_auth_file_failures_total", "Changes of the file of credentials that could not be read.", failedReads)
+        page.gauge("sigyn_auth_credentials", "Credentials loaded; 0 if authentication is disabled.", Double(count))
+        page.counter("sigyn_auth_file_failures_total", "Failed reloads of the credentials file.", failedReads)
     }
 }

@@ -30,6 +30,6 @@ struct AccessRefusal: Error, Equatable {
     static func serverWide(_ name: String) -> AccessRefusal {
         AccessRefusal(
             reason: .tenant,
-            error: APIError(403, "the credential `\(name)` is for some tenants only, and this route is about the whole server\n"))
+            error: APIError(403, "the credential `\(name)` is restricted to some tenants, but this route needs access to all\n"))
     }
 }

@@ -24,14 +24,14 @@ struct CredentialsFile {
         let root: Node?
         do { root = try YAMLInput.settings(yaml) } catch { throw ConfigError(name, error.description) }
         guard let list = root?.mapping?["credentials"]?.sequence, root?.mapping?.count == 1 else {
-            throw ConfigError(name, "the file must hold the key `credentials` with a list, and no other")
+            throw ConfigError(name, "expected a single key `credentials` with a list")
         }
         var all: [Credential] = []
         var users: Set<String> = []
         for node in list {
             let place = Self.place(node, name)
             let credential = try Self.credential(node, place, tenantsNeeded: tenantsNeeded)
-            if !users.insert(credential.name).inserted { throw ConfigError(place, "another credential has this name already") }
+            if !users.insert(credential.name).inserted { throw ConfigError(place, "duplicate credential name") }
             all.append(credential)
         }
         credentials = all
@@ -39,18 +39,18 @@ struct CredentialsFile {
 
     private static func credential(_ node: Node, _ place: String, tenantsNeeded: Bool) throws(ConfigError) -> Credential {
         guard let mapping = node.mapping else {
-            throw ConfigError(place, "a credential has keys: user or token, its hash, rights, tenants")
+            throw ConfigError(place, "a credential must be a mapping with user or token, its hash, rights and tenants")
         }
         let known: Set<String> = ["user", "password_bcrypt", "token", "token_sha256", "rights", "tenants"]
         for (key, _) in mapping where !known.contains(key.string ?? "") {
-            throw ConfigError(Self.place(key, place), "unknown key; there are \(known.sorted().joined(separator: ", "))")
+            throw ConfigError(Self.place(key, place), "unknown key; valid keys: \(known.sorted().joined(separator: ", "))")
         }
         let (name, secret) = try identity(mapping, place)
         var rights: Rights = []
-        let words = try texts(mapping["rights"], place, "rights wants a list of push, read, rules, metrics, admin")
+        let words = try texts(mapping["rights"], place, "invalid rights: expected a list of push, read, rules, metrics, admin")
         for word in words {
             guard let known = Rights.words.first(where: { $0.word == word }) else {
-                throw ConfigError(place, "rights wants a list of push, read, rules, metrics, admin")
+                throw ConfigError(place, "invalid rights: expected a list of push, read, rules, metrics, admin")
             }
             rights.formUnion(known.rights)
         }
@@ -61,33 +61,33 @@ struct CredentialsFile {
         let (user, token) = (mapping["user"]?.string, mapping["token"]?.string)
         switch (user, token) {
         case (.some(let user), .none):
-            guard !user.isEmpty, !user.contains(":") else { throw ConfigError(place, "user wants a name without a colon") }
+            guard !user.isEmpty, !user.contains(":") else { throw ConfigError(place, "invalid user: expected a name without a colon") }
             guard let hash = mapping["password_bcrypt"]?.string, mapping["token_sha256"] == nil, SecretHash.isBcrypt(hash) else {
                 throw ConfigError(
                     place,
-                    "user wants password_bcrypt, a bcrypt hash of 60 characters with cost 4 to 16 (htpasswd -nbB, sigyn hash-password)")
+                    "user needs password_bcrypt, a bcrypt hash of 60 characters with cost 4 to 16 (htpasswd -nbB, sigyn hash-password)")
             }
             return (user, .bcrypt(hash))
         case (.none, .some(let token)):
-            guard !token.isEmpty else { throw ConfigError(place, "token wants a name for messages") }
+            guard !token.isEmpty else { throw ConfigError(place, "invalid token: expected a name that identifies it in messages") }
             guard let digest = mapping["token_sha256"]?.string.flatMap(hexadecimal), mapping["password_bcrypt"] == nil else {
-                throw ConfigError(place, "token wants token_sha256, 64 hexadecimal digits (sigyn hash-password --new-token)")
+                throw ConfigError(place, "token needs token_sha256, 64 hexadecimal digits (sigyn hash-password --new-token)")
             }
             return (token, .sha256(digest))
-        default: throw ConfigError(place, "a credential has either user or token")
+        default: throw ConfigError(place, "a credential needs exactly one of user and token")
         }
     }
 
     private static func tenants(_ mapping: Node.Mapping, _ place: String, areNeeded: Bool) throws(ConfigError) -> Credential.Tenants {
         guard let node = mapping["tenants"] else {
-            if areNeeded { throw ConfigError(place, "tenants is missing: a list of tenants, or [\"*\"] for every one") }
+            if areNeeded { throw ConfigError(place, "tenants is missing: expected a list of tenant IDs, or [\"*\"] for all") }
             return .every
         }
-        let names = try texts(node, place, "tenants wants a list of names, or [\"*\"] for every one")
+        let names = try texts(node, place, "invalid tenants: expected a list of tenant IDs, or [\"*\"] for all")
         if names == ["*"] { return .every }
         if !areNeeded { throw ConfigError(place, "tenants without `auth_enabled: true` would have no effect") }
         do { for name in names { _ = try TenantHeader.tenants(name, authEnabled: true, severalAllowed: false) } } catch {
-            throw ConfigError(place, "tenants wants names of tenants")
+            throw ConfigError(place, "invalid tenants: expected tenant IDs")
         }
         return .only(names)
     }

@@ -19,7 +19,7 @@ struct ForeignPages: Sendable {
         if let page = WebOrigin(origin), allowed.contains(page) { return nil }
         return APIError(
             403,
-            "this request comes from a page of another site (Origin: \(origin)); pages that may send it are listed in server.origins_allowed\n"
+            "cross-origin request rejected (Origin: \(origin)): to allow it, add the origin to server.origins_allowed\n"
         )
     }
 

@@ -75,7 +75,7 @@ final class Cluster: Sendable {
         do {
             for (peer, error) in try detector.step() {
                 log.warning(
-                    "a server does not answer, and its log cannot be taken over yet",
+                    "cannot recover the WAL of an unresponsive node, retrying",
                     metadata: ["node": "\(peer.node)", "address": "\(peer.address)", "error": "\(error)"])
             }
             try session.upgradeFormat()
@@ -93,9 +93,9 @@ final class Cluster: Sendable {
 
     /// - Parameter cluster: nil: the server is alone.
     static func write(_ cluster: Cluster?, _ store: LogStore, to page: inout MetricsPage) {
-        page.gauge("sigyn_nodes", "Servers over the catalog, this one included.", Double(store.neighbours.count + 1))
+        page.gauge("sigyn_nodes", "Nodes in the cluster, including this one.", Double(store.neighbours.count + 1))
         let asked = cluster?.client.asked ?? (answered: 0, fromBucket: 0)
-        page.family("sigyn_head_requests_total", .counter, "Logs of other servers that were asked for, by who told them.")
+        page.family("sigyn_head_requests_total", .counter, "Requests for the unflushed entries of peers, by result.")
         page.sample("sigyn_head_requests_total", Double(asked.answered), ["result": "answered"])
         page.sample("sigyn_head_requests_total", Double(asked.fromBucket), ["result": "from_bucket"])
         let shares = cluster?.shares.withLock { $0 } ?? (onPeer: 0, takenBack: 0)
@@ -103,7 +103,7 @@ final class Cluster: Sendable {
         page.sample("sigyn_query_shares_total", Double(shares.onPeer), ["result": "on_peer"])
         page.sample("sigyn_query_shares_total", Double(shares.takenBack), ["result": "taken_back"])
         page.counter(
-            "sigyn_logs_taken_over_total", "Logs of servers that did not answer any more.", store.metrics.logsTakenOver)
+            "sigyn_logs_taken_over_total", "Failovers: WALs of dead nodes that this node has recovered.", store.metrics.logsTakenOver)
         page.counter(
             "sigyn_checkpoint_failures_total", "Failed checkpoints of the shared catalog.", cluster?.session.failedCheckpoints ?? 0)
     }
@@ -121,7 +121,7 @@ enum Restart {
     static func now(_ log: Logger) {
         // Several threads may learn of it at once.
         if isUnderWay.exchange(true, ordering: .relaxed) { return }
-        log.error("this server was taken for dead, and another has taken its log over: it begins anew")
+        log.error("this node was declared dead, and a peer has recovered its WAL: it restarts")
         var signals = sigset_t()
         sigemptyset(&signals)
         pthread_sigmask(SIG_SETMASK, &signals, nil)

@@ -34,7 +34,8 @@ struct ClusterKey: Sendable {
         var random = SystemRandomNumberGenerator()
         _ = try place.put(Self.name, (0..<32).map { _ in UInt8.random(in: .min ... .max, using: &random) }, .ifAbsent)
         guard let (made, _) = try place.get(Self.name), made.count == 32 else {
-            throw CatalogError(.unavailable, "\(Self.name) in the bucket is no key: delete it, and the next start makes a new one")
+            throw CatalogError(
+                .unavailable, "the cluster key \(Self.name) in the bucket is corrupt: delete it, and the next start creates a new one")
         }
         try self.init(bytes: made)
     }

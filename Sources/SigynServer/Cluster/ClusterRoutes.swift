@@ -19,14 +19,15 @@ struct ClusterRoutes: Sendable {
         let isSigned = key.accepts(
             request.header("Authorization"), request.method.rawValue, target, at: services.clock.now())
         guard isSigned else {
-            return Reply(APIError(401, "servers of this cluster only: its key lies in the bucket, and clocks may be five minutes apart"))
+            return Reply(
+                APIError(401, "peer authentication failed: nodes need the key from the same bucket, and clocks within five minutes"))
         }
         guard isEncrypted || request.path.hasPrefix("/cluster/v1/") && services.store.mayHaveOlderPeers else {
             return Reply(APIError(403, "requests between nodes need TLS"))
         }
         guard let form = try? FormValues(query: request.query, body: nil), let node = form["node"].flatMap({ UInt64($0) }),
             node == services.store.node
-        else { return Reply(APIError(410, "another server runs here by now")) }
+        else { return Reply(APIError(410, "a different node now runs at this address")) }
         if request.method == .post && request.path == "/cluster/v2/rows" {
             return await respond(to: request) { try await rows($0, services) }
         }
@@ -75,7 +76,7 @@ struct ClusterRoutes: Sendable {
         case (.get, "/cluster/v1/log"):
             guard let number = form["file"].flatMap({ UInt64($0) }), let length = form["length"].flatMap({ Int($0) }),
                 let excerpt = services.store.excerpt(behind: LogPlace(number: number, length: length), of: node)
-            else { return Reply(APIError(400, "file and length say where to begin")) }
+            else { return Reply(APIError(400, "the parameters file and length are required")) }
             return Reply(.ok, contentType: "application/octet-stream", body: .bytes(excerpt.bytes))
         case (.post, "/cluster/v1/flush"):
             do throws(StorageError) { try await services.store.flush() } catch { return Reply(Services.refusal(error)) }

@@ -8,31 +8,31 @@ import SharedCatalog
 extension SettingsTable {
     static let catalog = [
         Setting(
-            key: "catalog.store", kind: .optionalPath(\.catalog.store),
+            key: "catalog.store", kind: .optionalText(\.catalog.store, type: "location"),
             meaning:
-                "Where the catalog lies: nothing: in the data directory; `s3`: in the bucket of `storage.store`; `dynamodb://TABLE/CLUSTER`. All "
-                + "servers that name the same place are one store. See docs/cluster.md."),
+                "Catalog location: empty for the data directory, `s3` for the bucket of `storage.store`, or `dynamodb://TABLE/CLUSTER`. All "
+                + "nodes with the same location form one cluster. See docs/cluster.md."),
         Setting(
-            key: "catalog.endpoint", kind: .optionalPath(\.catalog.endpoint),
-            meaning: "Address of the table's server, where it is not AWS' own."),
+            key: "catalog.endpoint", kind: .optionalText(\.catalog.endpoint, type: "URL"),
+            meaning: "Endpoint URL for DynamoDB; empty uses AWS."),
         Setting(
-            key: "catalog.region", kind: .optionalPath(\.catalog.region),
-            meaning: "Region of the table; nothing: that of the bucket."),
+            key: "catalog.region", kind: .optionalText(\.catalog.region, type: "region"),
+            meaning: "Region of the DynamoDB table; empty uses the bucket's region."),
     ]
 
     static let cluster = [
         Setting(
             key: "cluster.listen", kind: .address(\.cluster.listen),
-            meaning: "The address for requests of other nodes, over TLS with a key from the bucket; not for clients."),
+            meaning: "Listen address for peers, over TLS with a key from the bucket; not for clients."),
         Setting(
-            key: "cluster.address", kind: .optionalPath(\.cluster.address),
-            meaning: "Under which address they find it, HOST:PORT; nothing: the one from which the bucket is reached."),
+            key: "cluster.address", kind: .optionalText(\.cluster.address, type: "HOST:PORT"),
+            meaning: "Address advertised to peers; empty uses the local address that routes to the bucket."),
         Setting(
             key: "cluster.head_timeout", kind: .duration(\.cluster.headTimeout, in: 10_000_000...(60 * .nanosecondsPerSecond)),
-            meaning: "Who does not answer a query for so long has its log read from the bucket."),
+            meaning: "Timeout for fetching unflushed entries from a peer. After it, the peer's WAL is read from the bucket."),
         Setting(
             key: "cluster.dead_after", kind: .duration(\.cluster.deadAfter, in: .nanosecondsPerSecond...(3600 * .nanosecondsPerSecond)),
-            meaning: "Who has given no sign of life for so long is dead: another server takes over what it had."),
+            meaning: "Time without a heartbeat after which a node is declared dead, and a peer recovers its WAL (failover)."),
         Setting(
             key: "cluster.heads_max", kind: .size(\.cluster.headsMax, in: (1 << 20)...Int.max),
             meaning: "Cache for the unflushed entries of other nodes that recent queries have needed. What does not fit counts as memory "
@@ -44,8 +44,8 @@ extension SettingsTable {
         ),
         Setting(
             key: "cluster.partial_answers", kind: .flag(\.cluster.partialAnswers),
-            meaning: "When lines of other servers cannot be had, answer without them, with a warning, instead of 503. Grafana's log "
-                + "explorer is always answered so."),
+            meaning: "Returns partial results with a warning instead of 503 when a peer's unflushed entries are unavailable. Always on "
+                + "for Grafana Logs Drilldown."),
     ]
 }
 
@@ -61,10 +61,10 @@ extension Config {
     /// Why `catalog.store` cannot be used; nil: it can.
     var catalogProblem: String? {
         if catalog.store.isEmpty {
-            return wal.ack == "object" ? "`wal.ack: object` needs a catalog outside the data directory, too: set catalog.store" : nil
+            return wal.ack == "object" ? "`wal.ack: object` needs a shared catalog: set catalog.store" : nil
         }
         if catalog.store != "s3" && catalogTable == nil { return "expected s3 or dynamodb://TABLE/CLUSTER, not `\(catalog.store)`" }
-        return storage.store.isEmpty ? "a catalog outside the data directory needs segments outside it: set storage.store" : nil
+        return storage.store.isEmpty ? "a shared catalog needs object storage: set storage.store" : nil
     }
 
     /// The write-ahead log lies in the data directory.

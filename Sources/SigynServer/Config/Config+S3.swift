@@ -20,7 +20,7 @@ extension Config {
         let folder = s3.cacheDirectory.isEmpty ? storage.directory + "/cache" : s3.cacheDirectory
         do throws(DiskError) {
             return CachedStore(store, cache: try PageCache(disk: SystemDisk(), folder: folder, bytesMax: s3.cacheSize))
-        } catch { throw ObjectStoreError(.unavailable, "the cache of objects cannot be used: \(error)") }
+        } catch { throw ObjectStoreError(.unavailable, "cannot use the object cache (s3.cache_directory): \(error)") }
     }
 
     /// Returns the bucket without its cache, or the data directory.

@@ -28,14 +28,14 @@ struct ConfigFile {
         }
         guard let root else { return nil }
         guard case .mapping(let mapping) = root else {
-            throw ConfigError(place(root, in: name), "the file must hold keys and values, such as `\(example)`")
+            throw ConfigError(place(root, in: name), "the file must be a YAML mapping, such as `\(example)`")
         }
         return mapping
     }
 
     private mutating func read(_ mapping: Node.Mapping, prefix: String) throws(ConfigError) {
         for (keyNode, node) in mapping {
-            guard case .scalar(let scalar) = keyNode else { throw ConfigError(place(keyNode), "a key must be a word") }
+            guard case .scalar(let scalar) = keyNode else { throw ConfigError(place(keyNode), "a key must be a string") }
             let key = prefix + scalar.string
             let isSection = SettingsTable.all.contains { $0.key.hasPrefix(key + ".") }
             let isSetting = SettingsTable.byKey[key] != nil
@@ -44,7 +44,9 @@ struct ConfigFile {
             if let setting = SettingsTable.byKey[key] {
                 entries.append(Entry(setting: key, value: try Self.value(node, of: setting, in: name), place: place(node)))
             } else if isSection {
-                guard case .mapping(let inner) = node else { throw ConfigError(place(node), "\(key) is a section, its keys go below it") }
+                guard case .mapping(let inner) = node else {
+                    throw ConfigError(place(node), "\(key) is a section: indent its keys below it")
+                }
                 try read(inner, prefix: key + ".")
             } else if let colon = key.firstIndex(of: ":") {
                 // The value may be a secret.
@@ -61,17 +63,17 @@ struct ConfigFile {
         case .scalar(let scalar): return scalar.string
         case .sequence(let sequence):
             guard setting.isList else {
-                throw ConfigError(place(node, in: name), "\(setting.key) wants \(setting.type), not a list")
+                throw ConfigError(place(node, in: name), "invalid \(setting.key): expected \(setting.type), not a list")
             }
             var items: [String] = []
             for item in sequence {
                 guard case .scalar(let scalar) = item, !scalar.string.contains(",") else {
-                    throw ConfigError(place(item, in: name), "\(setting.key) wants a \(setting.type)")
+                    throw ConfigError(place(item, in: name), "invalid \(setting.key): expected a \(setting.type)")
                 }
                 items.append(scalar.string)
             }
             return items.joined(separator: ",")
-        default: throw ConfigError(place(node, in: name), "\(setting.key) wants \(setting.type), not keys of its own")
+        default: throw ConfigError(place(node, in: name), "invalid \(setting.key): expected \(setting.type), not a mapping")
         }
     }
 
@@ -90,6 +92,6 @@ struct ConfigFile {
         if let known = SettingsTable.all.first(where: { $0.key.split(separator: ".").last.map(String.init) == word }) {
             return ", did you mean `\(known.key)`?"
         }
-        return "; `sigyn check` lists the keys there are"
+        return "; `sigyn check --template` lists the valid keys"
     }
 }

@@ -23,7 +23,7 @@ extension LoadedConfig {
     /// A YAML file with every key, its default and what it means: config/sigyn.yaml.
     public static func template() -> String {
         let defaults = Config()
-        var text = "# Every setting with its default, commented out: take away the # in front of what you change.\n"
+        var text = "# Every setting with its default. Uncomment the ones that you change.\n"
         text +=
             "# Sizes: 256KiB, 4MB (1 MB = 1024 KB, as in Loki). Durations: 500ms, 1h, 30d. `sigyn check --config FILE` shows the result.\n\n"
         return text
@@ -36,20 +36,20 @@ extension LoadedConfig {
     public static func markdown() -> String {
         let defaults = Config()
         var text = """
-            # Configuration
+            # Server configuration
 
-            Every setting stands in a YAML file (`sigyn serve --config FILE`), in an environment variable, or in both; a few have a flag.
-            The later wins: default, file, environment variable, flag. Unknown keys are errors, with their line.
+            Settings come from the defaults, a YAML file (`sigyn serve --config FILE`), environment variables and flags; later ones take
+            precedence. Unknown keys are errors.
 
-            - Sizes are bytes with a unit: `256KiB`, `4MB`. As in Loki's settings, KB, MB and GB are multiples of 1024, like KiB, MiB and GiB.
+            - Sizes have a unit: `256KiB`, `4MB`. As in Loki, KB, MB and GB are multiples of 1024, like KiB, MiB and GiB.
             - Durations: `500ms`, `1h`, `1h30m`, `30d`.
-            - `sigyn check [--config FILE]` prints the effective configuration and where each value comes from; `GET /config` prints that of
-              a running server. `sigyn check --template` prints a file with every key, `sigyn check --markdown` this page.
-            - Flags: `--config FILE`, `--listen HOST:PORT` (`server.listen`), `--data DIR` (`storage.directory`), `--store PLACE`
+            - `sigyn check [--config FILE]` validates the configuration and prints each value with its origin; `GET /config` does so for
+              a running server. `sigyn check --template` prints a file with every key, and `sigyn check --markdown` generates this page.
+            - Flags: `--config FILE`, `--listen HOST:PORT` (`server.listen`), `--data DIR` (`storage.directory`), `--store LOCATION`
               (`storage.store`).
 
-            Defaults are Loki's, except where the table gives a reason. A push that a limit refuses says which setting raises it.
-            With less than about 3 GiB of memory, the defaults of sizes are [scaled down](operating.md#memory).
+            Defaults are Loki's, except where the table gives a reason. The error of a rejected push names the limit to raise.
+            With less than about 3 GiB of memory, default sizes are [scaled down](operating.md#memory).
 
 
             """
@@ -58,7 +58,7 @@ extension LoadedConfig {
             if index == 0 || section != setting.section {
                 section = setting.section
                 text += section.map { "\n## \($0)\n\n" } ?? "## General\n\n"
-                text += "| key | default | unit or form | environment variable | meaning |\n|---|---|---|---|---|\n"
+                text += "| key | default | type | environment variable | description |\n|---|---|---|---|---|\n"
             }
             let value = setting.text(in: defaults)
             let shown = value.isEmpty ? "" : "`\(value.split(separator: ",").joined(separator: ", "))`"
@@ -97,7 +97,7 @@ extension Setting {
         // Their colons and brackets mean something in YAML.
         case .list(let path, _): "[" + config[keyPath: path].map { "\"\($0)\"" }.joined(separator: ", ") + "]"
         case .moment: "\"\(text(in: config))\""
-        case .text, .optionalPath, .url: Self.quoted(text(in: config))
+        case .text, .optionalText, .url: Self.quoted(text(in: config))
         case .urls(let path): "[" + config[keyPath: path].map { Self.quoted($0.description) }.joined(separator: ", ") + "]"
         case .address(let path): "\"\(config[keyPath: path])\""
         case .choice(let path, _): "\"\(config[keyPath: path])\""

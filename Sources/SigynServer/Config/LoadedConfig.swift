@@ -83,7 +83,7 @@ public struct LoadedConfig: Sendable {
         if config.s3.orphanGrace <= config.limits.queryTimeout {
             throw ConfigError(
                 origins["s3.orphan_grace"] ?? "s3.orphan_grace",
-                "s3.orphan_grace must be longer than limits.query_timeout: a query that runs may still read what was merged away")
+                "s3.orphan_grace must be longer than limits.query_timeout, because a running query may still read merged segments")
         }
     }
 
@@ -92,7 +92,7 @@ public struct LoadedConfig: Sendable {
         let tls = config.tls
         if tls.certificateFile.isEmpty != tls.keyFile.isEmpty {
             throw refuse(
-                tls.keyFile.isEmpty ? "tls.certificate_file" : "tls.key_file", "tls.certificate_file and tls.key_file need each other")
+                tls.keyFile.isEmpty ? "tls.certificate_file" : "tls.key_file", "tls.certificate_file and tls.key_file must be set together")
         }
         if !tls.clientCAFile.isEmpty && !tls.isOn { throw refuse("tls.client_ca_file", "tls.client_ca_file needs tls.certificate_file") }
     }

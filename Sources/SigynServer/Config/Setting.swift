@@ -6,8 +6,8 @@ struct Setting: Sendable {
     enum Kind: Sendable {
         case flag(any WritableKeyPath<Config, Bool> & Sendable)
         case text(any WritableKeyPath<Config, String> & Sendable)
-        /// A path that may be empty.
-        case optionalPath(any WritableKeyPath<Config, String> & Sendable)
+        /// A string that may be empty; `type` describes it to users.
+        case optionalText(any WritableKeyPath<Config, String> & Sendable, type: String = "path")
         /// A time of RFC 3339 or nothing, which is `.min`.
         case moment(any WritableKeyPath<Config, Timestamp> & Sendable)
         case address(any WritableKeyPath<Config, String> & Sendable)
@@ -58,17 +58,17 @@ struct Setting: Sendable {
     var type: String {
         switch kind {
         case .flag: "true or false"
-        case .text: "text"
-        case .optionalPath: "path, or nothing"
+        case .text: "string"
+        case .optionalText(_, let type): type + ", or empty"
         case .moment: "time, e.g. 2026-08-20T10:00:00Z"
         case .address: "address, HOST:PORT"
         case .choice(_, let choices): choices.joined(separator: ", ")
         case .list(_, let items): "list of \(items.rawValue)"
-        case .count(_, let range): range.upperBound == Int.max ? "number" : "number, \(range.lowerBound) to \(range.upperBound)"
+        case .count(_, let range): range.upperBound == Int.max ? "integer" : "integer, \(range.lowerBound) to \(range.upperBound)"
         case .url: "URL, or empty"
         case .urls: "list of URLs, e.g. http://127.0.0.1:9093"
         case .memoryMax: "size, or auto"
-        case .mebibytes: "MiB (a second where it is a rate)"
+        case .mebibytes: "number of MiB"
         case .size: "size, e.g. 256KiB"
         case .duration: "duration, e.g. 1h"
         }

@@ -14,7 +14,7 @@ extension Setting {
         case .text(let path):
             if text.isEmpty { return wants("text", text) }
             config[keyPath: path] = text
-        case .optionalPath(let path): config[keyPath: path] = text
+        case .optionalText(let path, _): config[keyPath: path] = text
         case .moment(let path):
             // Loki also accepts 0, a date, and a time without seconds.
             let parsed = ["", ":00Z", "T00:00:00Z"].lazy.compactMap { TimeText.rfc3339(text + $0) }.first
@@ -54,7 +54,7 @@ extension Setting {
             let urls = text.split(separator: ",").map(Self.trimmed).filter { !$0.isEmpty }
             // A comma in a password splits its URL, so no item can be shown.
             guard urls.allSatisfy({ $0.hasPrefix("http://") || $0.hasPrefix("https://") }) else {
-                return wants("addresses such as http://127.0.0.1:9093", Secret(url: text).description)
+                return wants("URLs such as http://127.0.0.1:9093", Secret(url: text).description)
             }
             config[keyPath: path] = urls.map { Secret(url: $0) }
         case .memoryMax:
@@ -65,7 +65,7 @@ extension Setting {
         case .count(let path, let range):
             // YAML's other spellings; Helm writes a million as 1e+06.
             let digits = text.filter { $0 != "_" }
-            guard let value = Int(digits) ?? Double(digits).flatMap(Int.init(exactly:)) else { return wants("a whole number", text) }
+            guard let value = Int(digits) ?? Double(digits).flatMap(Int.init(exactly:)) else { return wants("an integer", text) }
             guard range.contains(value) else {
                 return outside(text, "\(range.lowerBound)", "\(range.upperBound)", isOpen: range.upperBound == .max)
             }
@@ -101,9 +101,9 @@ extension Setting {
         case .flag(let path): "\(config[keyPath: path])"
         case .moment(let path): config[keyPath: path] == .min ? "" : TimeText.seconds(config[keyPath: path])
         // Endpoints take no credentials, but an operator may have tried.
-        case .optionalPath(let path) where config[keyPath: path].contains("://") && config[keyPath: path].contains("@"):
+        case .optionalText(let path, _) where config[keyPath: path].contains("://") && config[keyPath: path].contains("@"):
             Secret(url: config[keyPath: path]).description
-        case .text(let path), .optionalPath(let path), .address(let path), .choice(let path, _): config[keyPath: path]
+        case .text(let path), .optionalText(let path, _), .address(let path), .choice(let path, _): config[keyPath: path]
         case .list(let path, _): config[keyPath: path].joined(separator: ",")
         case .url(let path, _): config[keyPath: path].description
         case .urls(let path): config[keyPath: path].map(\.description).joined(separator: ",")
@@ -126,7 +126,7 @@ extension Setting {
     private var redacted: String { "\(key) contains `\(Secret.mask)`, as `sigyn check` and /config print it: put the secret in its place" }
 
     private func wants(_ what: String, _ text: String) -> String {
-        "\(key) wants \(what), not `\(text)`"
+        "invalid \(key) `\(text)`: expected \(what)"
     }
 
     private func outside(_ text: String, _ low: String, _ high: String, isOpen: Bool) -> String {

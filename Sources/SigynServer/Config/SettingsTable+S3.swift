@@ -1,23 +1,23 @@
 extension SettingsTable {
     static let s3 = [
         Setting(
-            key: "s3.region", kind: .optionalPath(\.s3.region),
-            meaning: "Region of the bucket; nothing: AWS_REGION, the profile, the machine's metadata, and us-east-1 with `s3.endpoint`."),
+            key: "s3.region", kind: .optionalText(\.s3.region, type: "region"),
+            meaning: "Region of the bucket. Empty uses AWS_REGION, the profile or instance metadata, and us-east-1 with `s3.endpoint`."),
         Setting(
-            key: "s3.endpoint", kind: .optionalPath(\.s3.endpoint),
-            meaning: "Address of another server than AWS, such as http://127.0.0.1:8333. Credentials are found as AWS' own tools find them."
+            key: "s3.endpoint", kind: .optionalText(\.s3.endpoint, type: "URL"),
+            meaning: "Endpoint URL of an S3-compatible server, such as http://127.0.0.1:8333. Credentials come from the standard AWS chain."
         ),
         Setting(
             key: "s3.addressing", kind: .choice(\.s3.addressing, of: ["auto", "path", "virtual_host"]),
-            meaning: "Where the bucket stands in the address; auto: in the path with `s3.endpoint`, else before the host."),
+            meaning: "Path-style or virtual-hosted bucket addressing. `auto` uses path style only with a custom endpoint."),
         Setting(
-            key: "s3.ca_file", kind: .optionalPath(\.s3.caFile),
-            meaning: "Authorities to trust instead of the system's, PEM."),
+            key: "s3.ca_file", kind: .optionalText(\.s3.caFile),
+            meaning: "PEM file with the CA certificates to trust instead of the system's."),
         Setting(
             key: "s3.encryption", kind: .choice(\.s3.encryption, of: ["bucket", "AES256", "aws:kms"]),
             meaning: "Server-side encryption to request; `bucket` uses the bucket's default."),
         Setting(
-            key: "s3.kms_key_id", kind: .optionalPath(\.s3.kmsKeyID),
+            key: "s3.kms_key_id", kind: .optionalText(\.s3.kmsKeyID, type: "ID or ARN"),
             meaning: "ID or ARN of the key for SSE-KMS; it implies `aws:kms`."),
         Setting(
             key: "s3.storage_class",
@@ -28,30 +28,30 @@ extension SettingsTable {
             meaning: "Send `Content-MD5` with uploads, which a bucket with Object Lock requires."),
         Setting(
             key: "s3.connections_max", kind: .count(\.s3.connectionsMax, in: 1...1000),
-            meaning: "Requests at one time; further ones wait for their turn."),
+            meaning: "Maximum concurrent S3 requests; further ones are queued."),
         Setting(
             key: "s3.timeout", kind: .duration(\.s3.timeout, in: 100_000_000...3_600_000_000_000),
-            meaning: "Time for one attempt as a whole; a part of `s3.part_size` must go up within it."),
+            meaning: "Timeout for one attempt of an S3 request. It must allow the upload of one `s3.part_size`."),
         Setting(
             key: "s3.stall_timeout", kind: .duration(\.s3.stallTimeout, in: 1_000_000_000...3_600_000_000_000),
-            meaning: "An attempt in which no byte moves for so long is given up; whole seconds."),
+            meaning: "Timeout for an S3 request that transfers no data, in whole seconds."),
         Setting(
             key: "s3.attempts_max", kind: .count(\.s3.attemptsMax, in: 1...20),
-            meaning: "Attempts of a request that fails for a while: no connection, 5xx, SlowDown."),
+            meaning: "Maximum attempts of an S3 request after connection errors, 5xx or SlowDown."),
         Setting(
             key: "s3.hedge_after", kind: .duration(\.s3.hedgeAfter, in: 0...Int64.max),
             meaning:
-                "A read without an answer for so long is asked for once more, at most one read in ten; likewise the write of a WAL object, after at most 500ms. 0: never."
+                "Latency after which a read is hedged with a second request, for at most one read in ten. WAL writes are hedged after at most 500ms. 0 disables hedging."
         ),
         Setting(
             key: "s3.part_size", kind: .size(\.s3.partSize, in: (5 << 20)...(1 << 30)),
-            meaning: "Segments of more than two such parts are uploaded part by part."),
+            meaning: "Part size of multipart uploads, which are used for segments above twice this size."),
         Setting(
-            key: "s3.cache_directory", kind: .optionalPath(\.s3.cacheDirectory),
-            meaning: "Folder for what was read from the bucket; nothing: `cache` in the data directory. One server each."),
+            key: "s3.cache_directory", kind: .optionalText(\.s3.cacheDirectory),
+            meaning: "Directory for the cache of bucket reads, one per server. Empty uses `cache` in the data directory."),
         Setting(
             key: "s3.cache_size", kind: .size(\.s3.cacheSize, in: 0...Int.max),
-            meaning: "Most bytes in that folder; 0: nothing is kept."),
+            meaning: "Maximum size of the disk cache of bucket reads; 0 disables it."),
         Setting(
             key: "s3.orphan_grace", kind: .duration(\.s3.orphanGrace, in: 1_000_000_000...Int64.max),
             meaning: "Delay before a merged, expired or erased segment is deleted from the bucket; longer than `limits.query_timeout`."),

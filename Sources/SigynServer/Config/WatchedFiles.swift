@@ -45,7 +45,7 @@ struct WatchedFiles: Sendable {
             if count == 0 { return bytes }
             guard count > 0 else { throw ConfigError(path, "cannot be read: \(String(cString: strerror(errno)))") }
             bytes += chunk[..<count]
-            if bytes.count > 16 << 20 { throw ConfigError(path, "is larger than 16 MiB: is it the right file?") }
+            if bytes.count > 16 << 20 { throw ConfigError(path, "is larger than the maximum of 16 MiB: check the path") }
         }
     }
 }

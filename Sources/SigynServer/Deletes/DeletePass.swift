@@ -27,7 +27,7 @@ struct DeletePass: Sendable {
         do { try body() } catch {
             var metadata: Logger.Metadata = ["error": "\(error)"]
             metadata["tenant"] = tenant.map { "\($0)" }
-            log.error("deleting entries failed, it is tried again", metadata: metadata)
+            log.error("cannot process delete requests, retrying", metadata: metadata)
         }
     }
 
@@ -64,7 +64,7 @@ struct DeletePass: Sendable {
         // A peer may have joined since the catalog was last read.
         try store.readCatalog()
         if let other = flushOthers().first {
-            throw StorageError(.unavailable, "\(other.address) does not answer, and may have lines that are to go")
+            throw StorageError(.unavailable, "\(other.address) does not respond, and may have unflushed entries to delete")
         }
         if let fault = store.fault { throw fault }
         try store.readCatalog()

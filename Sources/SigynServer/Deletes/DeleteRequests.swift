@@ -69,7 +69,7 @@ final class DeleteRequests: Sendable {
         if record.state == .received {
             // It must take effect whatever becomes of the work during which it is read.
             do { tombstone = try Budget.$current.withValue(nil) { try Self.tombstone(record.query, record.start, record.end) } } catch {
-                log.error("a request to delete cannot be read, it has no effect", metadata: ["id": "\(record.id)", "error": "\(error)"])
+                log.error("a stored delete request is invalid, and has no effect", metadata: ["id": "\(record.id)", "error": "\(error)"])
             }
         }
         return Known(record: record, tombstone: tombstone, seen: clock.monotonic())
@@ -123,7 +123,7 @@ final class DeleteRequests: Sendable {
             end: parameters.end, created: store.latestTime)
         let waiting = known.withLock { known in (known[tenant] ?? []).count { $0.record.state == .received } }
         guard waiting < Self.waitingMax else {
-            throw APIError(400, "too many delete requests: \(Self.waitingMax) wait to be processed")
+            throw APIError(400, "too many delete requests: \(Self.waitingMax) are pending; wait until some are processed")
         }
         try await blocking { [store] () throws(StorageError) in try store.put(record) }
         known.withLock { known in
@@ -161,13 +161,13 @@ final class DeleteRequests: Sendable {
             throw APIError(404, "could not find delete request with given id")
         }
         if found.record.state == .processed {
-            throw APIError(400, "the delete request is processed, its entries are gone")
+            throw APIError(400, "cannot cancel the delete request: it is already processed")
         }
         guard parameters.isForced || !isDue(found) else {
             throw APIError(
                 400,
                 "the delete request is being processed: it can be cancelled for \(DurationText.prometheus(cancelPeriod)) after its "
-                    + "creation (deletes.cancel_period); with force=true what is left of its entries is kept")
+                    + "creation (deletes.cancel_period); force=true keeps its remaining entries")
         }
         try await blocking { [store] () throws(StorageError) in try store.removeDelete(parameters.id) }
         known.withLock { $0[tenant]?.removeAll { $0.record.id == parameters.id } }

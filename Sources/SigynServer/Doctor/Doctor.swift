@@ -56,13 +56,13 @@ public struct Doctor {
         let (loaded, config) = (loaded, config)
         let log = Logger(label: "doctor") { _ in SwiftLogNoOpLogHandler() }
         if !config.limits.perTenantOverrideConfig.isEmpty {
-            check("limits of tenants, \(config.limits.perTenantOverrideConfig)") { () throws(ConfigError) in try loaded.checkOverrides() }
+            check("tenant overrides, \(config.limits.perTenantOverrideConfig)") { () throws(ConfigError) in try loaded.checkOverrides() }
         }
         if !config.auth.credentialsFile.isEmpty {
             check("credentials, \(config.auth.credentialsFile)") { () throws(ConfigError) in _ = try AccessControl(config, log: log) }
         }
         if !config.ruler.receiversFile.isEmpty {
-            check("receivers of alerts, \(config.ruler.receiversFile)") { () throws(ConfigError) in _ = try [Receiver](config.ruler) }
+            check("alert receivers, \(config.ruler.receiversFile)") { () throws(ConfigError) in _ = try [Receiver](config.ruler) }
         }
     }
 
@@ -72,9 +72,9 @@ public struct Doctor {
             let days = (try ServerTLS.notAfter(config.tls) - Int(clock.now() / .nanosecondsPerSecond)) / 86_400
             let text = "the certificate, \(config.tls.certificateFile)"
             if days < 0 {
-                add(.wrong, "\(text), has ended: clients refuse it; put a new one in its place")
+                add(.wrong, "\(text), has expired: clients reject it; renew it")
             } else {
-                add(days < 14 ? .warning : .fine, "\(text), ends in \(days) days")
+                add(days < 14 ? .warning : .fine, "\(text), expires in \(days) days")
             }
         } catch { add(.wrong, error.description) }
     }
@@ -82,7 +82,7 @@ public struct Doctor {
     private mutating func doors() {
         guard let address = ListenAddress(config.server.listen) else { return }
         if !address.isLoopback && config.auth.credentialsFile.isEmpty {
-            add(.warning, "\(config.server.listen) is open to whoever reaches it: set auth.credentials_file, or listen on 127.0.0.1")
+            add(.warning, "\(config.server.listen) has no authentication: set auth.credentials_file, or listen on 127.0.0.1")
         }
     }
 
@@ -90,17 +90,17 @@ public struct Doctor {
         let path = config.storage.directory
         guard access(path, F_OK) == 0 else {
             let parent = path.lastIndex(of: "/").map { $0 == path.startIndex ? "/" : String(path[..<$0]) } ?? "."
-            if access(parent, W_OK) == 0 { return add(.fine, "the data directory, \(path), will be made") }
-            return add(.wrong, "the data directory, \(path), is not there, and cannot be made by this user: \(reason())")
+            if access(parent, W_OK) == 0 { return add(.fine, "the data directory, \(path), will be created") }
+            return add(.wrong, "the data directory, \(path), does not exist, and this user cannot create it: \(reason())")
         }
         guard access(path, R_OK | W_OK | X_OK) == 0 else {
-            return add(.wrong, "the data directory, \(path), cannot be written to by this user: \(reason()); run this as the server's user")
+            return add(.wrong, "the data directory, \(path), is not writable by this user: \(reason()); run this as the server's user")
         }
         do throws(DiskError) {
             let free = try SystemDisk().freeBytes(path)
-            let text = "the data directory, \(path), has \(MemoryPlan.text(free)) left"
+            let text = "the data directory, \(path), has \(MemoryPlan.text(free)) free"
             if free < config.storage.diskReserve {
-                add(.wrong, "\(text), less than storage.disk_reserve: pushes are refused; make room, or set retention.period")
+                add(.wrong, "\(text), less than storage.disk_reserve: pushes are rejected; free disk space, or set retention.period")
             } else {
                 add(free < 4 * config.storage.diskReserve ? .warning : .fine, text)
             }
@@ -108,20 +108,20 @@ public struct Doctor {
         if let damaged = try? SystemDisk().list(path + "/wal-damaged"), !damaged.isEmpty {
             add(
                 .warning,
-                "\(path)/wal-damaged holds \(damaged.count) ranges of the log that did not check out: the disk lost bytes; look at its health"
+                "\(path)/wal-damaged has \(damaged.count) corrupt WAL ranges: check the disk's health"
             )
         }
     }
 
     private mutating func descriptors() {
         let plan = DescriptorPlan(config, limit: Resources.raiseOpenFileLimit(), threads: loaded.memoryPlan.queryThreads)
-        if let warning = plan.warning { add(.warning, warning) } else { add(.fine, "\(plan.limit) files may be open") }
+        if let warning = plan.warning { add(.warning, warning) } else { add(.fine, "the open file limit is \(plan.limit)") }
     }
 
     private mutating func memory() {
         if let warning = loaded.memoryWarning { return add(.warning, warning) }
         let (available, wanted) = (loaded.resources.memoryBytes, config.memory.max > 0 ? config.memory.max : loaded.memoryPlan.bytes)
-        let text = "\(MemoryPlan.text(available)) of memory is available, and the server may take \(MemoryPlan.text(wanted))"
+        let text = "\(MemoryPlan.text(available)) of memory is available, and the server may use \(MemoryPlan.text(wanted))"
         if wanted <= available { add(.fine, text) } else { add(.warning, "\(text): set memory.max to auto") }
     }
 

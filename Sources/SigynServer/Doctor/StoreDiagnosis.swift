@@ -27,7 +27,7 @@ struct StoreDiagnosis {
         let store = try SingleNodeStore(loaded.config)
         let (catalog, count) = (try store.verifiedCatalog(), try store.objects.list("segments/").count)
         if let prefix = store.prefix {
-            add(.fine, "\(store.location) answers, and lists \(count) objects")
+            add(.fine, "\(store.location) is reachable, and has \(count) objects")
             if let problem = try ConditionProbe.problem(of: prefix, needsIfMatch: false) {
                 add(.warning, "\(problem): a second server on this prefix could overwrite segments")
             }
@@ -40,7 +40,7 @@ struct StoreDiagnosis {
         let store = try SharedStore(loaded.config, clock: clock)
         let condition = try store.examine().condition
         try store.probe()
-        add(.fine, "\(store.location) answers, and enforces conditional writes")
+        add(.fine, "\(store.location) is reachable, and enforces conditional writes")
         if case .lost = condition { add(.warning, "the shared catalog is missing: the next start rebuilds it from the bucket") }
         guard case .present(let catalog) = condition else { return nil }
         let survey = try ClusterSurvey(store.objects, after: catalog.load())
@@ -62,7 +62,7 @@ struct StoreDiagnosis {
     private mutating func examine(_ admin: StoreAdmin) throws {
         let (known, found) = try admin.reconcile()
         if found.missing.isEmpty {
-            add(.fine, "all \(known.segments.count) segments of the catalog are there")
+            add(.fine, "all \(known.segments.count) segments of the catalog exist")
         } else {
             let place = loaded.config.storage.store.isEmpty ? loaded.config.storage.directory : loaded.config.storage.store
             add(.wrong, "\(found.missing.count) segments of the catalog are not in \(place)")
@@ -77,7 +77,7 @@ struct StoreDiagnosis {
             )
         }
         if let newest = known.segments.map(\.lastTime).max(), newest > clock.now().saturatingAdd(loaded.config.limits.creationGracePeriod) {
-            add(.warning, "the newest line lies in the future: a clock is wrong, here or where lines come from")
+            add(.warning, "the newest entry is in the future: check the clocks of this server and the agents")
         }
         let status = try admin.retentionStatus(loaded.retentionPolicy())
         if let summary = status.summary { add(.warning, "retention: " + summary) }

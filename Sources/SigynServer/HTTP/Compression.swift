@@ -60,7 +60,7 @@ final class Compression: @unchecked Sendable {
                 let part = UnsafeRawBufferPointer(rebasing: all[start..<end])
                 return shim_gzip_stream_write(stream, part.baseAddress, part.count, isLast && end == bytes.count, &out, &count)
             }
-            guard status == 0 else { throw APIError(500, "the answer could not be compressed: zlib \(status)") }
+            guard status == 0 else { throw APIError(500, "cannot compress the response: zlib \(status)") }
             packed.append(contentsOf: UnsafeBufferPointer(start: out, count: count))
             free(out)
             start = end

@@ -108,12 +108,13 @@ final class ConnectionGuard: ChannelDuplexHandler, RemovableChannelHandler {
         case nil: keepLooking(context)
         case .head:
             bounds.refused(.headerTimeout)
-            end(context, status: .requestTimeout, "the request's head did not come in time (server.header_timeout)\n")
+            end(context, status: .requestTimeout, "timed out reading the request headers (server.header_timeout)\n")
         case .body:
             bounds.refused(.bodyRate)
             end(
                 context, status: .requestTimeout,
-                "the request's body came slower than \(config.bodyRateMin) bytes a second (server.body_rate_min): send smaller batches\n")
+                "the request body arrived at less than \(config.bodyRateMin) bytes per second (server.body_rate_min): send smaller batches\n"
+            )
         case .answer:
             bounds.refused(.writeTimeout)
             isOver = true

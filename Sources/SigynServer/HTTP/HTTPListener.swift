@@ -17,7 +17,9 @@ final class HTTPListener: Sendable {
         connections: ConnectionCounts? = nil, bounds: BoundMetrics = BoundMetrics(),
         log: Logger, front: HTTPFront
     ) throws {
-        guard let address = ListenAddress(config.listen) else { throw ServerError("server.listen: \(config.listen) is no HOST:PORT") }
+        guard let address = ListenAddress(config.listen) else {
+            throw ServerError("invalid server.listen \(config.listen): expected HOST:PORT")
+        }
         self.address = address
         self.log = log
         let counts =
@@ -58,7 +60,7 @@ final class HTTPListener: Sendable {
                     for try await opened in inbound { group.addTask { await self.connections.serve(opened) } }
                 }
             } catch  where !Task.isCancelled {
-                log.error("no more connections are taken", metadata: ["error": "\(error)"])
+                log.error("cannot accept connections", metadata: ["error": "\(error)"])
             } catch {}
         }
     }
@@ -67,10 +69,10 @@ final class HTTPListener: Sendable {
         switch error {
         case let error as IOError where error.errnoCode == EADDRINUSE:
             "the address is already in use; is another server running? Choose another with --listen"
-        case let error as IOError where error.errnoCode == EACCES: "permission denied; ports below 1024 are root's"
+        case let error as IOError where error.errnoCode == EACCES: "permission denied; ports below 1024 need root or CAP_NET_BIND_SERVICE"
         case let error as IOError where error.errnoCode == EADDRNOTAVAIL: "this machine has no such address"
         case let error as IOError: String(cString: strerror(error.errnoCode))
-        default: "the host name is not known"
+        default: "cannot resolve the host name"
         }
     }
 
@@ -93,7 +95,7 @@ final class HTTPListener: Sendable {
         }
         let patience = Task {
             try await Task.sleep(for: .seconds(seconds))
-            log.warning("requests cut off", metadata: ["seconds": "\(seconds)"])
+            log.warning("requests aborted after server.stop_timeout", metadata: ["seconds": "\(seconds)"])
             task.cancel()
             // A request that does not end even now must not hold up the flush.
             try await Task.sleep(for: .seconds(1))

@@ -76,7 +76,7 @@ struct RouteRequest: Sendable {
         } catch let error as APIError {
             throw error
         } catch let error as HTTPParserError where error != .invalidEOFState {
-            throw APIError(400, "the request's body is no HTTP: \(error)")
+            throw APIError(400, "invalid HTTP request body: \(error)")
         } catch { throw Self.cutOff(collected, announced) }
         // A body that was cut off may end like a whole one.
         if let announced, announced != collected.readableBytes { throw Self.cutOff(collected, announced) }
@@ -86,7 +86,7 @@ struct RouteRequest: Sendable {
     /// Nobody reads it: it is for the metrics and the log.
     private static func cutOff(_ collected: ByteBuffer, _ announced: Int?) -> APIError {
         let all = announced.map { " of \($0)" } ?? ""
-        return APIError(499, "the client went away after \(collected.readableBytes)\(all) bytes of the request's body")
+        return APIError(499, "the client disconnected after \(collected.readableBytes)\(all) bytes of the request body")
     }
 
     private static func tooLarge(_ limit: Int, _ setting: BoundMetrics.Bound, _ bounds: BoundMetrics?) -> APIError {

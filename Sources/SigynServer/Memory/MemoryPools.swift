@@ -26,7 +26,7 @@ struct MemoryPools: Sendable {
 
     func write(to page: inout MetricsPage) {
         page.gauge(
-            "sigyn_query_memory_bytes", "Memory of queries and of answers that are being sent, as counted.", Double(queries.usedBytes))
+            "sigyn_query_memory_bytes", "Memory reserved for queries and responses in flight.", Double(queries.usedBytes))
         let roots = [("reads", reads), ("ingestion", ingestion), ("maintenance", maintenance)]
         page.family("sigyn_memory_reserved_bytes", .gauge, "Reserved memory, by pool.")
         for (name, pool) in roots { page.sample("sigyn_memory_reserved_bytes", Double(pool.usedBytes), ["pool": name]) }

@@ -72,14 +72,17 @@ final class MemoryWatch: Sendable {
     func admit() throws(APIError) {
         guard isShort.load(ordering: .relaxed) else { return }
         bounds.refused(.memory)
-        throw APIError(429, "the server is short of memory (memory.max), try again later")
+        throw APIError(429, "the server is low on memory (memory.max), try again later")
     }
 
     func write(to page: inout MetricsPage) {
-        page.gauge("sigyn_memory_max_bytes", "The bound memory.max; 0 is none.", Double(max))
+        page.gauge("sigyn_memory_max_bytes", "The effective memory.max; 0 if disabled.", Double(max))
         page.gauge(
-            "sigyn_memory_peak_bytes", "The most that was seen resident; 0 without memory.max.", Double(peak.load(ordering: .relaxed)))
-        page.gauge("sigyn_memory_short", "1 while pushes and queries are refused for memory.", isShort.load(ordering: .relaxed) ? 1 : 0)
-        page.counter("sigyn_memory_trims_total", "Times the allocator was told to give memory back.", trimmed.load(ordering: .relaxed))
+            "sigyn_memory_peak_bytes", "Peak resident memory; 0 if memory.max is disabled.", Double(peak.load(ordering: .relaxed)))
+        page.gauge(
+            "sigyn_memory_short", "1 while pushes and queries are rejected because memory is low.", isShort.load(ordering: .relaxed) ? 1 : 0
+        )
+        page.counter(
+            "sigyn_memory_trims_total", "Times that free memory was returned to the operating system.", trimmed.load(ordering: .relaxed))
     }
 }

@@ -30,7 +30,7 @@ final class BoundMetrics: Sendable {
 
     func write(to page: inout MetricsPage) {
         let counts = counts.withLock { $0 }
-        page.family("sigyn_bound_refusals_total", .counter, "Connections and requests refused at a bound, by the setting that moves it.")
+        page.family("sigyn_bound_refusals_total", .counter, "Connections and requests rejected by a server limit, by setting.")
         for bound in Bound.allCases {
             page.sample("sigyn_bound_refusals_total", Double(counts[bound] ?? 0), ["setting": bound.rawValue])
         }

@@ -64,38 +64,42 @@ final class ServerMetrics: Sendable {
 
     func write(to page: inout MetricsPage) {
         let state = state.withLock { $0 }
-        page.family("sigyn_requests_total", .counter, "Requests answered, by route, method and status.")
+        page.family("sigyn_requests_total", .counter, "HTTP requests, by route, method and status.")
         for (key, count) in state.requests.sorted(by: {
             ($0.key.route, $0.key.method, $0.key.status) < ($1.key.route, $1.key.method, $1.key.status)
         }) {
             page.sample("sigyn_requests_total", Double(count), ["route": key.route, "method": key.method, "status": "\(key.status)"])
         }
-        page.family("sigyn_request_seconds", .histogram, "Time from the request's head to the end of the answer's head, by route.")
+        page.family("sigyn_request_seconds", .histogram, "Request latency until the response headers are sent, by route.")
         for (route, histogram) in state.seconds.sorted(by: { $0.key < $1.key }) {
             histogram.write("sigyn_request_seconds", ("route", route), to: &page)
         }
         page.counter("sigyn_push_entries_total", "Entries stored.", state.pushedEntries)
         page.counter("sigyn_push_bytes_total", "Bytes of lines and metadata stored.", state.pushedBytes)
         page.counter("sigyn_push_body_bytes_total", "Bytes of push bodies as received.", state.bodyBytes)
-        page.family("sigyn_push_refused_entries_total", .counter, "Entries not stored, by reason.")
+        page.family("sigyn_push_refused_entries_total", .counter, "Entries rejected, by reason.")
         for (reason, count) in state.refused.sorted(by: { $0.key < $1.key }) {
             page.sample("sigyn_push_refused_entries_total", Double(count), ["reason": reason])
         }
         page.counter("sigyn_query_lines_total", "Lines read by queries.", state.queries.linesProcessed)
         page.counter("sigyn_query_bytes_total", "Bytes of lines read by queries.", state.queries.bytesProcessed)
         page.counter("sigyn_query_blocks_read_total", "Blocks read by queries.", state.queries.blocksRead)
-        page.family("sigyn_query_blocks_skipped_total", .counter, "Blocks that queries could rule out unread, by what ruled them out.")
+        page.family("sigyn_query_blocks_skipped_total", .counter, "Blocks pruned without being read, by reason.")
         for reason in BlockSkips.Reason.allCases {
             page.sample("sigyn_query_blocks_skipped_total", Double(state.queries.skips[reason]), ["reason": reason.rawValue])
         }
         page.counter(
-            "sigyn_query_rows_decided_total", "Rows whose line filters were decided without their lines.", state.queries.rowsDecided)
-        page.counter("sigyn_query_rendered_bytes_total", "Bytes of lines put together for filters or answers.", state.queries.bytesRendered)
+            "sigyn_query_rows_decided_total", "Rows whose line filters were evaluated on columns, without rendering the line.",
+            state.queries.rowsDecided)
+        page.counter(
+            "sigyn_query_rendered_bytes_total", "Bytes of lines rendered from columns for filters or responses.",
+            state.queries.bytesRendered)
         page.counter("sigyn_query_compressed_bytes_total", "Bytes read from segments by queries.", state.queries.compressedBytesRead)
         page.family("sigyn_query_seconds_total", .counter, "Time spent in queries.")
         page.sample("sigyn_query_seconds_total", state.queries.seconds)
-        page.gauge("sigyn_tails", "Tails that run.", Double(state.tails))
+        page.gauge("sigyn_tails", "Active live tails.", Double(state.tails))
         page.counter(
-            "sigyn_tail_dropped_entries_total", "Entries that the readers of ended tails were too slow for.", state.tailEntriesDropped)
+            "sigyn_tail_dropped_entries_total", "Entries dropped because a tail client was too slow, counted when the tail ends.",
+            state.tailEntriesDropped)
     }
 }

@@ -10,14 +10,16 @@ struct OTLPConfigNode {
     /// - Throws: ``ConfigError`` with the line.
     func config(_ node: Node, ignored: inout Set<String>) throws(ConfigError) -> OTLPConfig {
         var config = OTLPConfig()
-        for (keyNode, value) in try mapping(node, "otlp_config holds resource_attributes, scope_attributes and log_attributes") {
+        for (keyNode, value) in try mapping(
+            node, "otlp_config must be a mapping of resource_attributes, scope_attributes and log_attributes")
+        {
             switch keyNode.string {
             case "resource_attributes":
-                for (inner, value) in try mapping(value, "resource_attributes holds ignore_defaults and attributes_config") {
+                for (inner, value) in try mapping(value, "resource_attributes must be a mapping of ignore_defaults and attributes_config") {
                     switch inner.string {
                     case "ignore_defaults":
                         guard let flag = SettingText.flag(value.string ?? "") else {
-                            throw error(value, "ignore_defaults wants true or false")
+                            throw error(value, "invalid ignore_defaults: expected true or false")
                         }
                         config.ignoresDefaults = flag
                     case "attributes_config": config.resource = try rules(value)
@@ -45,7 +47,7 @@ struct OTLPConfigNode {
 
     private func rules(_ node: Node) throws(ConfigError) -> [OTLPConfig.Rule] {
         guard case .sequence(let sequence) = node else {
-            throw error(node, "the rules of attributes are a list of {action, attributes, regex}")
+            throw error(node, "attribute rules must be a list of {action, attributes, regex}")
         }
         var rules: [OTLPConfig.Rule] = []
         for item in sequence { rules.append(try rule(item)) }
@@ -55,25 +57,26 @@ struct OTLPConfigNode {
     private func rule(_ node: Node) throws(ConfigError) -> OTLPConfig.Rule {
         var action: OTLPConfig.Action?
         var rule = OTLPConfig.Rule(.structuredMetadata)
-        for (keyNode, value) in try mapping(node, "a rule of attributes is {action, attributes, regex}") {
+        for (keyNode, value) in try mapping(node, "an attribute rule must be {action, attributes, regex}") {
             switch keyNode.string {
             case "action":
                 action = OTLPConfig.Action(rawValue: value.string ?? "")
                 if action == nil {
-                    throw error(value, "action wants one of \(OTLPConfig.Action.allCases.map(\.rawValue).joined(separator: ", "))")
+                    throw error(
+                        value, "invalid action: expected one of \(OTLPConfig.Action.allCases.map(\.rawValue).joined(separator: ", "))")
                 }
             case "attributes":
-                guard case .sequence(let names) = value else { throw error(value, "attributes wants a list of names") }
+                guard case .sequence(let names) = value else { throw error(value, "invalid attributes: expected a list of names") }
                 for name in names {
-                    guard case .scalar(let name) = name else { throw error(value, "attributes wants a list of names") }
+                    guard case .scalar(let name) = name else { throw error(value, "invalid attributes: expected a list of names") }
                     rule.attributes.append(name.string)
                 }
             case "regex": rule.regex = value.string ?? ""
             default: throw unknown(keyNode, "action, attributes and regex")
             }
         }
-        guard let action else { throw error(node, "a rule of attributes needs an action") }
-        if rule.attributes.isEmpty && rule.regex.isEmpty { throw error(node, "a rule of attributes needs attributes or a regex") }
+        guard let action else { throw error(node, "an attribute rule needs an action") }
+        if rule.attributes.isEmpty && rule.regex.isEmpty { throw error(node, "an attribute rule needs attributes or a regex") }
         rule.action = action
         return rule
     }
@@ -84,7 +87,7 @@ struct OTLPConfigNode {
     }
 
     private func unknown(_ node: Node, _ known: String) -> ConfigError {
-        error(node, "unknown key `\(node.string ?? "")`; known are \(known)")
+        error(node, "unknown key `\(node.string ?? "")`; valid keys: \(known)")
     }
 
     private func error(_ node: Node, _ problem: String) -> ConfigError { ConfigError(ConfigFile.place(node, in: name), problem) }

@@ -46,13 +46,13 @@ struct OverridesFile {
             case "overrides": tenantsNode = node
             case "defaults": try apply(node, to: &others)
             case "configs", "multi_kv_config": others.ignored.insert(keyNode.string ?? "")
-            default: throw error(keyNode, "unknown key `\(keyNode.string ?? "")`; the file holds `overrides` and `defaults`")
+            default: throw error(keyNode, "unknown key `\(keyNode.string ?? "")`; valid keys: `overrides` and `defaults`")
             }
         }
         var overrides = Overrides(others: try finished(others, nil), ignored: others.ignored)
         if let tenantsNode, !tenantsNode.isNull {
-            for (keyNode, node) in try mapping(tenantsNode, "`overrides` holds tenants, with their settings below each") {
-                guard case .scalar(let tenant) = keyNode else { throw error(keyNode, "a tenant's name must be a word") }
+            for (keyNode, node) in try mapping(tenantsNode, "`overrides` must map tenant IDs to their limits") {
+                guard case .scalar(let tenant) = keyNode else { throw error(keyNode, "a tenant ID must be a string") }
                 var draft = others
                 try apply(node, to: &draft)
                 overrides.tenants[tenant.string] = try finished(draft, keyNode)
@@ -72,7 +72,7 @@ struct OverridesFile {
 
     private func apply(_ node: Node, to draft: inout Draft) throws(ConfigError) {
         if node.isNull { return }
-        for (keyNode, value) in try mapping(node, "the settings of a tenant are keys and values") {
+        for (keyNode, value) in try mapping(node, "a tenant's limits must be a mapping") {
             let key = keyNode.string ?? ""
             switch key {
             case "retention_period": try set("retention.period", value, &draft.config)
@@ -111,7 +111,7 @@ struct OverridesFile {
     private func stream(_ node: Node) throws(ConfigError) -> RetentionStream {
         var stream = RetentionStream(selector: "", matchers: [], priority: 0, period: 0)
         var hasPeriod = false
-        for (keyNode, value) in try mapping(node, "retention_stream is a list of {selector, priority, period}") {
+        for (keyNode, value) in try mapping(node, "retention_stream must be a list of {selector, priority, period}") {
             let text = value.string ?? ""
             switch keyNode.string {
             case "selector":
@@ -120,24 +120,24 @@ struct OverridesFile {
                 }
                 stream.selector = text
             case "priority":
-                guard let priority = Int(text) else { throw error(value, "priority wants a whole number, not `\(text)`") }
+                guard let priority = Int(text) else { throw error(value, "invalid priority `\(text)`: expected an integer") }
                 stream.priority = priority
             case "period":
                 guard let period = DurationText.parse(text), period >= 0 else {
-                    throw error(value, "period wants a duration such as 24h or 30d, not `\(text)`")
+                    throw error(value, "invalid period `\(text)`: expected a duration such as 24h or 30d")
                 }
                 stream.period = period
                 hasPeriod = true
-            default: throw error(keyNode, "unknown key `\(keyNode.string ?? "")`; a rule has selector, priority and period")
+            default: throw error(keyNode, "unknown key `\(keyNode.string ?? "")`; valid keys: selector, priority and period")
             }
         }
-        if stream.selector.isEmpty || !hasPeriod { throw error(node, "a rule of retention_stream needs a selector and a period") }
+        if stream.selector.isEmpty || !hasPeriod { throw error(node, "a retention_stream rule needs a selector and a period") }
         return stream
     }
 
     private func list(_ node: Node, _ key: String) throws(ConfigError) -> [Node] {
         if node.isNull { return [] }
-        guard case .sequence(let sequence) = node else { throw error(node, "\(key) wants a list") }
+        guard case .sequence(let sequence) = node else { throw error(node, "invalid \(key): expected a list") }
         return Array(sequence)
     }
 

@@ -84,14 +84,14 @@ final class TenantTable: Sendable {
         if now == state.withLock({ $0.seen }) { return }
         do throws(ConfigError) {
             try read(now)
-            log.info("overrides read", metadata: ["file": "\(path)", "tenants": "\(state.withLock { $0.overrides.tenants.count })"])
+            log.info("overrides loaded", metadata: ["file": "\(path)", "tenants": "\(state.withLock { $0.overrides.tenants.count })"])
         } catch {
             state.withLock { state in
                 state.seen = now
                 state.isCurrent = false
                 state.failures += 1
             }
-            log.error("overrides not taken, the old ones stay", metadata: ["error": "\(error)"])
+            log.error("cannot reload overrides, keeping the previous ones", metadata: ["error": "\(error)"])
         }
     }
 
@@ -127,9 +127,9 @@ final class TenantTable: Sendable {
         if path.isEmpty { return }
         let (tenants, isCurrent, reloads, failures) = state.withLock { ($0.overrides.tenants.count, $0.isCurrent, $0.reloads, $0.failures) }
         page.gauge(
-            "sigyn_overrides_current", "1 when the file of overrides is in effect as it is now, 0 when it is wrong.", isCurrent ? 1 : 0)
-        page.gauge("sigyn_overrides_tenants", "Tenants with limits of their own.", Double(tenants))
-        page.counter("sigyn_overrides_reads_total", "Times the file of overrides was read and taken.", reloads)
-        page.counter("sigyn_overrides_failures_total", "Times a changed file of overrides was wrong.", failures)
+            "sigyn_overrides_current", "1 if the last load of the overrides file succeeded.", isCurrent ? 1 : 0)
+        page.gauge("sigyn_overrides_tenants", "Tenants with overrides.", Double(tenants))
+        page.counter("sigyn_overrides_reads_total", "Successful loads of the overrides file.", reloads)
+        page.counter("sigyn_overrides_failures_total", "Failed reloads of the overrides file.", failures)
     }
 }

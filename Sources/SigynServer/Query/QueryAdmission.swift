@@ -137,11 +137,11 @@ final class QueryAdmission: Sendable {
 
     func write(to page: inout MetricsPage) {
         let figures = state.withLock { ($0.line.runningCount, $0.line.waitingCount, $0.admitted, $0.cancelled, $0.late) }
-        page.gauge("sigyn_queries_running", "Queries that run.", Double(figures.0))
-        page.gauge("sigyn_queries_waiting", "Queries that wait for their turn.", Double(figures.1))
-        page.counter("sigyn_queries_admitted_total", "Queries that got their turn.", figures.2)
-        page.counter("sigyn_queries_left_waiting_total", "Queries whose client went away while they waited.", figures.3)
-        page.counter("sigyn_queries_late_total", "Queries whose turn did not come within limits.query_timeout.", figures.4)
+        page.gauge("sigyn_queries_running", "Running queries.", Double(figures.0))
+        page.gauge("sigyn_queries_waiting", "Queued queries.", Double(figures.1))
+        page.counter("sigyn_queries_admitted_total", "Queries admitted to run.", figures.2)
+        page.counter("sigyn_queries_left_waiting_total", "Queries whose client disconnected while they were queued.", figures.3)
+        page.counter("sigyn_queries_late_total", "Queries that reached limits.query_timeout while they were queued.", figures.4)
     }
 }
 

@@ -55,7 +55,7 @@ struct QueryService: Sendable {
     }
 
     func write(to page: inout MetricsPage) {
-        page.gauge("sigyn_query_parts_bytes", "Memory of what aggregations came to in the past.", Double(parts.byteCount))
+        page.gauge("sigyn_query_parts_bytes", "Size of the result cache.", Double(parts.byteCount))
     }
 
     /// What the headers of a request ask of its execution.

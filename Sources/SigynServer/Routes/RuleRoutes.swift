@@ -61,7 +61,7 @@ enum RuleRoutes {
         for part in call.names.joined(separator: "/").split(separator: "/", omittingEmptySubsequences: false) {
             do throws(APIError) { names.append(try URLEscape.unescaped(path: part)) } catch { throw APIError(500, error.message + "\n") }
         }
-        if names.contains(where: { $0.utf8.contains(0) }) { throw APIError(400, "a name must not hold a zero byte\n") }
+        if names.contains(where: { $0.utf8.contains(0) }) { throw APIError(400, "a name must not contain a NUL byte\n") }
         return names.contains("") ? [] : names
     }
 

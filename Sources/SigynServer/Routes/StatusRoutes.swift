@@ -47,13 +47,13 @@ enum StatusRoutes {
 
     private static func metrics(_ call: Call) -> Reply {
         var page = MetricsPage()
-        page.family("sigyn_build_info", .gauge, "The version that runs.")
+        page.family("sigyn_build_info", .gauge, "Always 1, with the server version as a label.")
         page.sample("sigyn_build_info", 1, ["version": SigynVersion.number])
-        page.gauge("sigyn_ready", "1 when requests are answered.", call.server.notReadyReason == nil ? 1 : 0)
+        page.gauge("sigyn_ready", "1 if the server is ready.", call.server.notReadyReason == nil ? 1 : 0)
         call.server.metrics.write(to: &page)
         call.server.tenants.write(to: &page)
         call.server.bounds.write(to: &page)
-        page.gauge("sigyn_connections", "Connections that are open.", Double(call.server.connections.open))
+        page.gauge("sigyn_connections", "Open client connections.", Double(call.server.connections.open))
         call.server.memory.write(to: &page)
         call.server.access.write(to: &page)
         call.server.tls?.write(to: &page)

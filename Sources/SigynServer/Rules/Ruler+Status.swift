@@ -40,8 +40,8 @@ extension Ruler {
 
     func write(to page: inout MetricsPage) {
         let held = states(of: nil).map(\.run)
-        page.gauge("sigyn_rule_groups", "Rule groups that are evaluated.", Double(held.count))
-        page.gauge("sigyn_rules", "Rules that are evaluated.", Double(held.reduce(0) { $0 + $1.rules.count }))
+        page.gauge("sigyn_rule_groups", "Rule groups loaded.", Double(held.count))
+        page.gauge("sigyn_rules", "Rules loaded.", Double(held.reduce(0) { $0 + $1.rules.count }))
         let mistakes = fileMistakes
         if held.isEmpty && mistakes == nil && notifier.channels.isEmpty { return }
         page.gauge(
@@ -52,15 +52,15 @@ extension Ruler {
             let count = held.reduce(0) { $0 + $1.rules.reduce(0) { $0 + $1.alerts.count { $0.state == state } } }
             page.sample("sigyn_alerts", Double(count), ["state": state.rawValue])
         }
-        if let mistakes { page.gauge("sigyn_rule_files_wrong", "Files of rules that are wrong as they are now.", Double(mistakes.count)) }
+        if let mistakes { page.gauge("sigyn_rule_files_wrong", "Invalid rule files.", Double(mistakes.count)) }
         metrics.write(to: &page)
-        page.counter("sigyn_rule_state_failures_total", "Times the state of rules could not be kept.", stateWriter.failures)
+        page.counter("sigyn_rule_state_failures_total", "Failures to save alert state.", stateWriter.failures)
         writeReceivers(to: &page)
     }
 
     private func writeReceivers(to page: inout MetricsPage) {
         let all = notifier.channels.map { (name: $0.receiver.name, status: $0.status) }
-        page.family("sigyn_receiver_up", .gauge, "1 unless the last attempt to send something to the receiver has failed.")
+        page.family("sigyn_receiver_up", .gauge, "0 if the last request to the receiver failed, and otherwise 1.")
         for (name, status) in all { page.sample("sigyn_receiver_up", status.failures.isEmpty ? 1 : 0, ["receiver": name]) }
         page.family("sigyn_receiver_dropped_total", .counter, "Notifications and remote-write requests that are lost, by reason.")
         page.sample(
@@ -72,7 +72,7 @@ extension Ruler {
                     "sigyn_receiver_dropped_total", Double(status.dropped[reason] ?? 0), ["receiver": name, "reason": reason.rawValue])
             }
         }
-        page.family("sigyn_alert_requests_total", .counter, "Requests with alerts, by receiver and whether they were taken.")
+        page.family("sigyn_alert_requests_total", .counter, "Notification requests, by receiver and result.")
         for sender in notifier.senders {
             let (name, status) = (sender.channel.receiver.name, sender.channel.status)
             page.sample("sigyn_alert_requests_total", Double(status.accepted), ["receiver": name, "taken": "true"])
@@ -83,7 +83,7 @@ extension Ruler {
             page.sample("sigyn_notifications_waiting_bytes", Double(sender.queue.bytes), ["receiver": sender.channel.receiver.name])
         }
         if writers.isEmpty { return }
-        page.family("sigyn_remote_write_requests_total", .counter, "Requests of remote write, by receiver and how they went.")
+        page.family("sigyn_remote_write_requests_total", .counter, "Remote write requests, by receiver and result.")
         for writer in writers {
             let status = writer.channel.status
             let results = [
@@ -95,7 +95,7 @@ extension Ruler {
                     "sigyn_remote_write_requests_total", Double(count), ["receiver": writer.channel.receiver.name, "result": result])
             }
         }
-        page.family("sigyn_remote_write_waiting_bytes", .gauge, "Recorded series that wait on the disk, by receiver.")
+        page.family("sigyn_remote_write_waiting_bytes", .gauge, "Size of the remote write queue on disk, by receiver.")
         for writer in writers {
             page.sample("sigyn_remote_write_waiting_bytes", Double(writer.queue.bytes), ["receiver": writer.channel.receiver.name])
         }

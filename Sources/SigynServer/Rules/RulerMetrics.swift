@@ -24,10 +24,10 @@ final class RulerMetrics: Sendable {
 
     func write(to page: inout MetricsPage) {
         let state = state.withLock { $0 }
-        page.counter("sigyn_rule_evaluations_total", "Evaluations of rules.", state.evaluations)
-        page.counter("sigyn_rule_failures_total", "Evaluations of rules that failed.", state.failures)
-        page.counter("sigyn_rule_missed_total", "Evaluations of groups that were left out, as the one before took too long.", state.missed)
-        page.family("sigyn_rule_seconds_total", .counter, "Time spent in evaluations, their waits included.")
+        page.counter("sigyn_rule_evaluations_total", "Rule evaluations.", state.evaluations)
+        page.counter("sigyn_rule_failures_total", "Failed rule evaluations.", state.failures)
+        page.counter("sigyn_rule_missed_total", "Group evaluations skipped because the previous one was still running.", state.missed)
+        page.family("sigyn_rule_seconds_total", .counter, "Time spent evaluating rules, including queueing.")
         page.sample("sigyn_rule_seconds_total", state.seconds)
     }
 }

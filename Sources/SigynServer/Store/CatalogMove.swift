@@ -21,12 +21,12 @@ public struct CatalogMove {
     public func move() throws(StorageError) -> String {
         let disk = SystemDisk()
         guard ((try? disk.list(config.storage.directory)) ?? []).contains("catalog.sqlite") else {
-            throw StorageError(.cannotOpen, "\(config.storage.directory) has no catalog that could be moved")
+            throw StorageError(.cannotOpen, "\(config.storage.directory) has no catalog to move: check --data")
         }
         let local = DiskStore(disk: disk, root: config.storage.directory)
         do {
             guard !config.catalog.store.isEmpty else {
-                throw StorageError(.cannotOpen, "`catalog.store` says nothing: name in it where the catalog is to lie")
+                throw StorageError(.cannotOpen, "`catalog.store` is not set: set it to the new catalog location")
             }
             let (target, bucket) = (try SharedStore(config, clock: clock), try config.uncachedSegmentStore())
             let isLocal = try segmentsAreLocal(local)
@@ -56,8 +56,8 @@ public struct CatalogMove {
             try StoreOwner(store: id, catalog: target.catalogName).write(directory: config.storage.directory)
             try disk.rename(file, to: file + ".moved")
             try disk.syncDirectory(config.storage.directory)
-            return "the catalog with \(state.segments.count) segments lies in \(config.catalog.store) now"
-                + (isLocal ? ", the segments in \(config.storage.store); those in \(config.storage.directory)/segments can go" : "")
+            return "moved the catalog with \(state.segments.count) segments to \(config.catalog.store)"
+                + (isLocal ? ", and the segments to \(config.storage.store); you can delete \(config.storage.directory)/segments" : "")
         } catch { throw Self.failure(error) }
     }
 
@@ -87,11 +87,11 @@ public struct CatalogMove {
         let part = file + ".part"
         do {
             guard !config.catalog.store.isEmpty else {
-                throw StorageError(.cannotOpen, "`catalog.store` says nothing: the catalog lies in the data directory already")
+                throw StorageError(.cannotOpen, "`catalog.store` is not set: the catalog is already in the data directory")
             }
             try disk.makeDirectory(config.storage.directory)
             if try disk.list(config.storage.directory).contains("catalog.sqlite") {
-                throw StorageError(.cannotOpen, "\(config.storage.directory) has a catalog already")
+                throw StorageError(.cannotOpen, "\(config.storage.directory) already has a catalog: export into an empty data directory")
             }
             let store = try SharedStore(config, clock: clock)
             var catalog = try JournalCatalog.open(store.journal, store.prefix, clock: clock, first: nil)
@@ -102,7 +102,7 @@ public struct CatalogMove {
                 throw StorageError(
                     .cannotOpen,
                     "the shared catalog is in use by \(node.about): stop it first. If it was killed, start a server with this configuration, which "
-                        + "takes over what it had, and stop that one half a minute later")
+                        + "recovers its WAL, and stop that one after 30 seconds")
             }
             let state = shared.catalog(of: 0)
             let id = try StoreOwner.read(prefix: store.prefix)?.store ?? state.lifecycle.storeID ?? StoreOwner.newID()
@@ -120,7 +120,7 @@ public struct CatalogMove {
             try disk.rename(part, to: file)
             try disk.syncDirectory(config.storage.directory)
             return
-                "the catalog with \(state.segments.count) segments lies in \(config.storage.directory) now: start the server without `catalog.store`"
+                "exported the catalog with \(state.segments.count) segments to \(config.storage.directory): start the server without `catalog.store`"
         } catch { throw Self.failure(error) }
     }
 
@@ -136,7 +136,7 @@ public struct CatalogMove {
         if let known = catalog.state.nodes[node], !known.keepsLog {
             throw StorageError(
                 .cannotOpen,
-                "the log of node \(node) lies in the bucket, and nothing of it is lost: a server that runs on this catalog takes it over by itself"
+                "the WAL of node \(node) is in the bucket, so nothing is lost: any running node recovers it automatically"
             )
         }
         do throws(CatalogError) { try catalog.forget(node) } catch { throw StorageError(.unavailable, error.message) }
@@ -145,7 +145,7 @@ public struct CatalogMove {
     private func opened() throws(StorageError) -> JournalCatalog {
         do {
             guard let (journal, bytes) = try config.journal() else {
-                throw StorageError(.cannotOpen, "`catalog.store` says nothing: the catalog lies in the data directory")
+                throw StorageError(.cannotOpen, "`catalog.store` is not set: the catalog is in the data directory")
             }
             return try JournalCatalog.open(journal, bytes, clock: clock, first: nil)
         } catch { throw Self.failure(error) }

@@ -37,7 +37,7 @@ final class SharedCatalogSession: Sendable {
         if SystemDisk().exists(directory + "/catalog.sqlite") {
             throw CatalogError(
                 .unavailable,
-                "\(directory) has a catalog of its own: `sigyn catalog move` with this configuration brings it to \(config.catalog.store)")
+                "\(directory) has a local catalog: run `sigyn catalog move` with this configuration to move it to \(config.catalog.store)")
         }
         // The probe takes seven round trips, so it runs beside the examination.
         var early: (owner: StoreOwner, probe: OwnThread.Job<Void, CatalogError>)?
@@ -126,9 +126,9 @@ final class SharedCatalogSession: Sendable {
         do throws(DiskError) {
             try disk.rename(directory + "/wal", to: place)
             try disk.syncDirectory(directory)
-        } catch { throw CatalogError(.unavailable, "the log of a run that was declared lost cannot be set aside: \(error)") }
+        } catch { throw CatalogError(.unavailable, "cannot quarantine the WAL of a forgotten node: \(error)") }
         log.warning(
-            "lines of a run that was declared lost are set aside, docs/recovery.md says how to bring them back",
+            "quarantined the WAL of a forgotten node, see docs/recovery.md to import it",
             metadata: ["kept": "\(place)"])
     }
 
@@ -169,6 +169,6 @@ struct NodeFile {
     }
 
     private static func failure(_ error: DiskError) -> CatalogError {
-        CatalogError(.unavailable, "the data directory's place in the shared catalog: \(error)")
+        CatalogError(.unavailable, "cannot access the node ID in the data directory: \(error)")
     }
 }

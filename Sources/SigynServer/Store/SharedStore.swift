@@ -63,7 +63,7 @@ struct SharedStore: Sendable {
         owner.map(onOwned)
         let catalog = try JournalCatalog.open(journal, prefix, clock: clock, first: nil, pointer: pointer)
         if catalog.state.isClosed {
-            throw CatalogError(.incompatible, "the shared catalog was exported: `sigyn catalog move` brings it back")
+            throw CatalogError(.incompatible, "the shared catalog was exported: run `sigyn catalog move` to use it again")
         }
         let id = try catalog.state.lifecycle.storeID ?? journal.storeID()
         if let owner, let id, owner.store != id { throw mismatch }

@@ -40,10 +40,10 @@ final class ServerTLS: Sendable {
                 state.identity = identity
                 state.reloads += 1
             }
-            log.info("certificate read", metadata: ["file": "\(config.certificateFile)"])
+            log.info("certificate loaded", metadata: ["file": "\(config.certificateFile)"])
         } catch {
             state.withLock { $0.failedReads += 1 }
-            log.error("certificate not read, the former one stays", metadata: ["error": "\(error)"])
+            log.error("cannot reload the certificate, keeping the previous one", metadata: ["error": "\(error)"])
         }
     }
 
@@ -62,10 +62,10 @@ final class ServerTLS: Sendable {
                 onlyVersion13: config.versionMin == "1.3")
         } catch {
             switch error {
-            case .noCertificate: throw ConfigError(config.certificateFile, "holds no certificates in PEM form")
-            case .noKey: throw ConfigError(config.keyFile, "is no private key in PEM form without a passphrase")
-            case .noAuthority: throw ConfigError(config.clientCAFile, "holds no certificates in PEM form")
-            case .unusable: throw ConfigError(config.certificateFile, "does not belong to the key in \(config.keyFile), or cannot be used")
+            case .noCertificate: throw ConfigError(config.certificateFile, "contains no PEM certificates")
+            case .noKey: throw ConfigError(config.keyFile, "is not an unencrypted PEM private key")
+            case .noAuthority: throw ConfigError(config.clientCAFile, "contains no PEM certificates")
+            case .unusable: throw ConfigError(config.certificateFile, "does not match the key in \(config.keyFile), or is unusable")
             }
         }
     }
@@ -73,10 +73,10 @@ final class ServerTLS: Sendable {
     func write(to page: inout MetricsPage) {
         let state = state.withLock { $0 }
         page.gauge(
-            "sigyn_tls_certificate_expiry_timestamp_seconds", "When the certificate ends, in seconds since 1970.",
+            "sigyn_tls_certificate_expiry_timestamp_seconds", "Expiry of the server certificate, in Unix seconds.",
             Double(state.identity.notAfter))
-        page.counter("sigyn_tls_reloads_total", "Times the certificate was read again.", state.reloads)
-        page.counter("sigyn_tls_file_failures_total", "Changes of the files that could not be read.", state.failedReads)
-        page.counter("sigyn_tls_handshake_failures_total", "Connections that ended before TLS was agreed on.", state.failedHandshakes)
+        page.counter("sigyn_tls_reloads_total", "Certificate reloads.", state.reloads)
+        page.counter("sigyn_tls_file_failures_total", "Failed certificate reloads.", state.failedReads)
+        page.counter("sigyn_tls_handshake_failures_total", "Failed TLS handshakes.", state.failedHandshakes)
     }
 }

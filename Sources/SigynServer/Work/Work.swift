@@ -73,7 +73,7 @@ final class Work: Sendable {
         case (_, .busy): return APIError(429, failure.description)
         case (_, .tooLarge): return APIError(413, failure.description)
         case (_, .timedOut):
-            return APIError(504, "the request has taken longer than \(WorkScheduler.adminTimeout / .nanosecondsPerSecond) s")
+            return APIError(504, "the request timed out after \(WorkScheduler.adminTimeout / .nanosecondsPerSecond) s")
         case (_, .regexTooSlow): return APIError(400, failure.description)
         }
     }

@@ -3,12 +3,12 @@ import {postJSON} from "./api.js";
 import {isPlain, parse, quote, tokens, unquote} from "./query.js";
 
 const stages = [
-    ["json", "fields of JSON"], ["logfmt", "fields of key=value"], ["pattern", "fields by a pattern", 'pattern "<_>"'], ["regexp", "fields by an expression", 'regexp ""'],
-    ["unpack", "lines packed by an agent"], ["line_format", "rewrite the line", 'line_format "{{.}}"'], ["label_format", "rename labels"], ["decolorize", "without colours"],
-    ["drop", "without labels"], ["keep", "only these labels"], ["unwrap", "a field as number"],
+    ["json", "parse JSON"], ["logfmt", "parse key=value"], ["pattern", "parse with a pattern", 'pattern "<_>"'], ["regexp", "parse with a regex", 'regexp ""'],
+    ["unpack", "lines packed by an agent"], ["line_format", "rewrite the line", 'line_format "{{.}}"'], ["label_format", "rename labels"], ["decolorize", "remove color codes"],
+    ["drop", "remove labels"], ["keep", "only these labels"], ["unwrap", "a field as number"],
 ];
 const functions = [
-    ["count_over_time", "lines"], ["rate", "lines a second"], ["bytes_over_time", "bytes"], ["bytes_rate", "bytes a second"], ["sum_over_time", "of unwrapped numbers"],
+    ["count_over_time", "lines"], ["rate", "lines per second"], ["bytes_over_time", "bytes"], ["bytes_rate", "bytes per second"], ["sum_over_time", "of unwrapped numbers"],
     ["avg_over_time", "of unwrapped numbers"], ["max_over_time", "of unwrapped numbers"], ["min_over_time", "of unwrapped numbers"], ["quantile_over_time", "of unwrapped numbers"],
     ["absent_over_time", "1 if no logs"], ["sum", "over series"], ["avg", "over series"], ["max", "over series"], ["min", "over series"], ["count", "series"],
     ["topk", "the largest series"], ["bottomk", "the smallest series"],

@@ -17,7 +17,8 @@ struct BacktestCommand: ParsableCommand {
     @Argument(help: ArgumentHelp("Rule files.", valueName: "file"))
     var files: [String]
 
-    @Option(help: ArgumentHelp("For groups without an interval: the server's ruler.evaluation_interval.", valueName: "duration"))
+    @Option(
+        help: ArgumentHelp("Evaluation interval for groups without one, as the server's ruler.evaluation_interval.", valueName: "duration"))
     var interval = "1m"
 
     @OptionGroup var time: TimeOptions

@@ -7,30 +7,32 @@ struct CompareCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "compare", abstract: "Compare the lines of a query with a baseline.",
         discussion: """
-            Against the time before, eight times as long: '{app="shop"}' --from 14:20 --to 14:30
-            Against other lines of the same time: '{app="shop"} |= "timeout"' --with '{app="shop"}'
+            With the preceding period, eight times as long: '{app="shop"}' --from 14:20 --to 14:30
+            With other lines of the same period: '{app="shop"} |= "timeout"' --with '{app="shop"}'
             """)
 
     enum Format: String, ExpressibleByArgument, CaseIterable {
         case table, jsonl, csv
     }
 
-    @Argument(help: ArgumentHelp("LogQL for lines, e.g. '{app=\"shop\"}'.", valueName: "query"))
+    @Argument(help: ArgumentHelp("Log query, e.g. '{app=\"shop\"}'.", valueName: "query"))
     var query: String
 
-    @Option(name: .customLong("with"), help: ArgumentHelp("Lines to compare with [those of the same query, before].", valueName: "query"))
+    @Option(
+        name: .customLong("with"),
+        help: ArgumentHelp("Log query for the baseline [the same query, in the preceding period].", valueName: "query"))
     var others: String?
 
-    @Option(help: ArgumentHelp("Where the time to compare with begins, as for --from.", valueName: "time"))
+    @Option(help: ArgumentHelp("Start of the baseline, in the format of --from.", valueName: "time"))
     var baseFrom: String?
 
-    @Option(help: ArgumentHelp("Where it ends [where the lines begin].", valueName: "time"))
+    @Option(help: ArgumentHelp("End of the baseline [the start of the query].", valueName: "time"))
     var baseTo: String?
 
     @Option(help: ArgumentHelp("Maximum rows.", valueName: "count"))
     var limit = 20
 
-    @Option(name: .shortAndLong, help: "table, jsonl: one JSON object each, or csv.")
+    @Option(name: .shortAndLong, help: "Output format: table, jsonl or csv.")
     var output = Format.table
 
     @OptionGroup var times: TimeOptions
@@ -72,7 +74,7 @@ struct CompareCommand: ParsableCommand {
         out.flush()
         if found.isSampled { server.warn(["shares are estimated from a uniform sample"]) }
         if found.baseLines == 0 && found.lines > 0 {
-            throw CommandFailure(sentence: "there are no lines to compare with: choose them by --with or --base-from")
+            throw CommandFailure(sentence: "the baseline has no lines: choose another with --with or --base-from")
         }
         if found.changes.isEmpty { throw NothingFound() }
     }

@@ -15,7 +15,7 @@ struct CompletionsCommand: ParsableCommand {
     }
 
     static let configuration = CommandConfiguration(
-        commandName: "completions", abstract: "Print the script by which a shell completes logq's commands and flags.")
+        commandName: "completions", abstract: "Print a shell completion script.")
 
     @Argument(help: "bash, zsh or fish.")
     var shell: Shell

@@ -11,13 +11,14 @@ struct DeleteCommand: ParsableCommand {
 
 struct DeleteCreateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "create", abstract: "Ask for the lines of a query to be deleted; prints the id of the request.",
-        discussion: "Times are whole seconds: fractions are cut off. Line filters and label filters may narrow the query.")
+        commandName: "create", abstract: "Create a delete request for the lines of a query, and print its ID.",
+        discussion: "Times are truncated to whole seconds. The query may have line filters and label filters.")
 
     @Argument(help: ArgumentHelp("LogQL, e.g. '{app=\"shop\"} |= \"secret\"'.", valueName: "query"))
     var query: String
 
-    @Option(help: ArgumentHelp("Longest piece of time the server works on at once, e.g. 24h [its own choice].", valueName: "duration"))
+    @Option(
+        help: ArgumentHelp("Maximum time range that the server processes at once, e.g. 24h [chosen by the server].", valueName: "duration"))
     var maxInterval: String?
 
     @OptionGroup var times: TimeOptions
@@ -37,7 +38,7 @@ struct DeleteCreateCommand: ParsableCommand {
 }
 
 struct DeleteListCommand: ParsableCommand {
-    static let configuration = CommandConfiguration(commandName: "list", abstract: "List the requests and how far each is.")
+    static let configuration = CommandConfiguration(commandName: "list", abstract: "List delete requests and their status.")
 
     @OptionGroup var table: TableOptions
     @OptionGroup var zone: TimezoneOptions
@@ -56,12 +57,12 @@ struct DeleteListCommand: ParsableCommand {
 }
 
 struct DeleteCancelCommand: ParsableCommand {
-    static let configuration = CommandConfiguration(commandName: "cancel", abstract: "Take a request back, if it is not done.")
+    static let configuration = CommandConfiguration(commandName: "cancel", abstract: "Cancel a delete request that is not processed yet.")
 
-    @Argument(help: ArgumentHelp("What `logq delete list` shows.", valueName: "id"))
+    @Argument(help: ArgumentHelp("Request ID, from `logq delete list`.", valueName: "id"))
     var id: String
 
-    @Flag(help: "Also one of which a part is done: the rest stays.")
+    @Flag(help: "Also cancel a partly processed request; its remaining lines are kept.")
     var force = false
 
     @OptionGroup var server: ServerOptions

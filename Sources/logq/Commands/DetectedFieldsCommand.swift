@@ -6,7 +6,7 @@ import LokiAPI
 struct DetectedFieldsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "detected-fields",
-        abstract: "List the fields that the newest lines of a query have, or the values of one of them, a line each.")
+        abstract: "List the fields detected in the newest lines of a query, or the values of one field.")
 
     enum Format: String, ExpressibleByArgument, CaseIterable {
         case table, jsonl, csv
@@ -18,13 +18,13 @@ struct DetectedFieldsCommand: ParsableCommand {
     @Argument(help: ArgumentHelp("The field whose values are listed.", valueName: "field"))
     var field: String?
 
-    @Option(help: ArgumentHelp("Lines that are looked at, the newest.", valueName: "count"))
+    @Option(help: ArgumentHelp("Number of newest lines to sample.", valueName: "count"))
     var lineLimit = 100
 
     @Option(help: ArgumentHelp("Maximum number of fields or values.", valueName: "count"))
     var limit = 1000
 
-    @Option(name: .shortAndLong, help: "table, jsonl: one JSON object each, or csv.")
+    @Option(name: .shortAndLong, help: "Output format: table, jsonl or csv.")
     var output = Format.table
 
     @OptionGroup var times: TimeOptions

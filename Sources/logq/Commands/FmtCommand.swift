@@ -5,7 +5,7 @@ import LogQL
 /// `logq fmt 'sum(rate({app="shop"}[5m]))'`; without a query it reads stdin.
 struct FmtCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "fmt", abstract: "Print a LogQL query in its usual layout, long ones over several lines; works offline.")
+        commandName: "fmt", abstract: "Format a LogQL query; works offline.")
 
     @Argument(help: ArgumentHelp("LogQL [read from stdin].", valueName: "query"))
     var query: String?

@@ -5,18 +5,18 @@ import LokiAPI
 /// `logq instant-query 'sum by (app) (rate({env="prod"}[5m]))' --now 2026-08-20T10:00:00Z`
 struct InstantQueryCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "instant-query", abstract: "Print what a metric query answers at one time.")
+        commandName: "instant-query", abstract: "Evaluate a metric query at a single time.")
 
     @Argument(help: ArgumentHelp("LogQL, e.g. 'sum by (app) (rate({env=\"prod\"}[5m]))'.", valueName: "query"))
     var query: String
 
-    @Option(help: ArgumentHelp("The time: 14:20, now-1h, RFC 3339 or Unix time [now].", valueName: "time"))
+    @Option(help: ArgumentHelp("Evaluation time: 14:20, now-1h, RFC 3339 or Unix time [now].", valueName: "time"))
     var now: String?
 
     @Flag(help: "Run the query and print its plan, with what each step has pruned, instead of its result.")
     var explain = false
 
-    @Flag(help: "Print on stderr what the query has cost.")
+    @Flag(help: "Print query statistics to stderr.")
     var stats = false
 
     @OptionGroup var zone: TimezoneOptions

@@ -5,7 +5,7 @@ import LokiAPI
 /// `logq labels` and `logq labels app`
 struct LabelsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "labels", abstract: "List the names of stream labels, or the values of one of them, a line each.")
+        commandName: "labels", abstract: "List label names, or the values of one label.")
 
     @Argument(help: ArgumentHelp("The label whose values are listed.", valueName: "name"))
     var name: String?

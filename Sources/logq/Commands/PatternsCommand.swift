@@ -15,10 +15,10 @@ struct PatternsCommand: ParsableCommand {
     @Argument(help: ArgumentHelp("E.g. '{app=\"shop\"}'.", valueName: "query"))
     var selector: String
 
-    @Option(help: ArgumentHelp("Time over which the server counts at once [its own choice].", valueName: "duration"))
+    @Option(help: ArgumentHelp("Interval for counting patterns [chosen by the server].", valueName: "duration"))
     var step: String?
 
-    @Option(name: .shortAndLong, help: "table, jsonl: one JSON object each, or csv.")
+    @Option(name: .shortAndLong, help: "Output format: table, jsonl or csv.")
     var output = Format.table
 
     @OptionGroup var times: TimeOptions

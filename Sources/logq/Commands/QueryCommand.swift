@@ -13,52 +13,54 @@ struct QueryCommand: ParsableCommand {
 
     @OptionGroup var times: TimeOptions
 
-    @Option(help: ArgumentHelp("Maximum log lines to print; 0 for all [100; of stdin all].", valueName: "count"))
+    @Option(help: ArgumentHelp("Maximum log lines to print; 0 for all [100; all with --stdin].", valueName: "count"))
     var limit: Int?
 
-    @Option(help: ArgumentHelp("Maximum log lines of one request; more are fetched batch by batch.", valueName: "count"))
+    @Option(help: ArgumentHelp("Maximum log lines per request; larger results are paginated.", valueName: "count"))
     var batch = 1000
 
     @Option(
         help: ArgumentHelp(
-            "Time between the points of a metric query, e.g. 30s [a 250th of the range; of a chart what fits].", valueName: "duration"))
+            "Step of a metric query, e.g. 30s [1/250 of the range, or the width of a chart].", valueName: "duration"))
     var step: String?
 
-    @Flag(help: "Oldest lines first; without it the newest are printed, newest first.")
+    @Flag(help: "Print the oldest lines first, instead of the newest.")
     var forward = false
 
     @Option(
-        name: [.customShort("A"), .long], help: ArgumentHelp("Also print so many lines after each match, oldest first.", valueName: "count")
+        name: [.customShort("A"), .long],
+        help: ArgumentHelp("Number of context lines after each match; prints oldest first.", valueName: "count")
     )
     var afterContext: Int?
 
-    @Option(name: [.customShort("B"), .long], help: ArgumentHelp("The same before each match.", valueName: "count"))
+    @Option(name: [.customShort("B"), .long], help: ArgumentHelp("Number of context lines before each match.", valueName: "count"))
     var beforeContext: Int?
 
-    @Option(name: [.customShort("C"), .long], help: ArgumentHelp("Both.", valueName: "count"))
+    @Option(
+        name: [.customShort("C"), .long], help: ArgumentHelp("Number of context lines before and after each match.", valueName: "count"))
     var context: Int?
 
     @Flag(name: [.short, .long, .customShort("f"), .customLong("follow")], help: "Print lines as they arrive, as `logq tail` does.")
     var tail = false
 
-    @Option(help: ArgumentHelp("With --tail: seconds that a line waits for older ones, 0 to 5.", valueName: "seconds"))
+    @Option(help: ArgumentHelp("With --tail: seconds to delay lines so that late ones are ordered, 0 to 5.", valueName: "seconds"))
     var delayFor = 0
 
-    @Flag(help: "Print on stderr what the query has cost.")
+    @Flag(help: "Print query statistics to stderr.")
     var stats = false
 
     @Option(
         name: [.long, .customLong("parallel-max-workers")],
-        help: ArgumentHelp("Download so many pieces of the range at once; the order stays.", valueName: "count"))
+        help: ArgumentHelp("Number of time slices to download concurrently; the order is preserved.", valueName: "count"))
     var parallel = 1
 
-    @Option(help: ArgumentHelp("Length of such a piece.", valueName: "duration"))
+    @Option(help: ArgumentHelp("Length of each time slice of --parallel.", valueName: "duration"))
     var parallelDuration = "1h"
 
-    @Flag(help: "Work offline: run the query over the lines of stdin, all of them and in their order. `|= \"error\" | json` will do.")
+    @Flag(help: "Run the query offline on stdin, in input order. The selector is optional: `|= \"error\" | json`.")
     var stdin = false
 
-    @Flag(help: "Print on stderr where the server's page shows the same in a browser.")
+    @Flag(help: "Print a link to this query in the web UI to stderr.")
     var link = false
 
     @Flag(help: "Run the query and print its plan, with what each step has pruned, instead of its result.")
@@ -94,7 +96,7 @@ struct QueryCommand: ParsableCommand {
             if tail {
                 try Follower(query: query, start: range.start, limit: limit ?? 30, delaySeconds: delayFor, server: server).run(&printer)
             }
-            if parallel > 1 && isMetric { throw CommandFailure(sentence: "--parallel is for log lines; this query returns numbers") }
+            if parallel > 1 && isMetric { throw CommandFailure(sentence: "--parallel needs a log query, but this is a metric query") }
             let cost =
                 if isMetric { try printNumbers(range, step: step, &printer) } else if parallel > 1 {
                     try downloadInPieces(range, &printer)
@@ -112,7 +114,7 @@ struct QueryCommand: ParsableCommand {
     private var direction: Direction { forward ? .forward : .backward }
 
     private func printPlan(step: Int64?) throws {
-        if stdin { throw CommandFailure(sentence: "--explain needs a server: leave out --stdin") }
+        if stdin { throw CommandFailure(sentence: "--explain needs a server: remove --stdin") }
         let (range, client) = (try times.range(), try server.client(explains: true))
         let answer = try answered { () throws(LokiClientError) in
             try client.queryRange(

@@ -28,7 +28,7 @@ struct ReceiversCommand: ParsableCommand {
             commandName: "test", abstract: "Have the server send a test notification, and report the receiver's response.",
             discussion: "The alert is named SigynTest. A remote-write receiver gets a request without samples.")
 
-        @Argument(help: ArgumentHelp("As `logq receivers list` shows it.", valueName: "name"))
+        @Argument(help: ArgumentHelp("Receiver name, from `logq receivers list`.", valueName: "name"))
         var name: String
 
         @OptionGroup var server: ServerOptions

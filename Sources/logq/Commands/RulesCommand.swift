@@ -9,8 +9,8 @@ struct RulesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "rules", abstract: "Check, test and load alerting and recording rules.",
         discussion: """
-            A file of rules holds `groups:`. Its groups go into the namespace that `namespace:` names there, else into one called as the file \
-            without its ending. Exit status: 0 all is well, 1 a test failed or there are differences, 2 something is wrong.
+            A rule file has the key `groups:`. Its namespace is the value of `namespace:`, or else the file name without its extension. \
+            Exit status: 0 success, 1 a test failed or there are differences, 2 error.
             """,
         subcommands: [
             RulesCheckCommand.self, RulesTestCommand.self, BacktestCommand.self, RulesListCommand.self, RulesDiffCommand.self,
@@ -21,13 +21,13 @@ struct RulesCommand: ParsableCommand {
 
 struct RulesCheckCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "check", abstract: "Read files of rules as a server would; asks none.",
-        discussion: "Also warns of what a server takes and cannot use: log queries, numbers, keys that nobody knows.")
+        commandName: "check", abstract: "Validate rule files; works offline.",
+        discussion: "Also warns about log queries, constant expressions and unknown keys, which a server accepts but cannot use.")
 
-    @Argument(help: ArgumentHelp("Files of rules.", valueName: "file"))
+    @Argument(help: ArgumentHelp("Rule files.", valueName: "file"))
     var files: [String]
 
-    @Flag(help: "Warnings are mistakes.")
+    @Flag(help: "Treat warnings as errors.")
     var strict = false
 
     func run() throws {
@@ -47,16 +47,16 @@ struct RulesCheckCommand: ParsableCommand {
             }
         }
         out.flush()
-        if wrong > 0 { throw CommandFailure(sentence: "\(wrong) of \(files.count) \(files.count == 1 ? "file is" : "files are") wrong") }
+        if wrong > 0 { throw CommandFailure(sentence: "\(wrong) of \(files.count) \(files.count == 1 ? "file is" : "files are") invalid") }
     }
 }
 
 struct RulesTestCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "test", abstract: "Run tests of rules: lines in, alerts and series out; works offline.",
-        discussion: "docs/alerting.md shows a file of tests.")
+        commandName: "test", abstract: "Run unit tests for rules; works offline.",
+        discussion: "See docs/alerting.md for the test file format.")
 
-    @Argument(help: ArgumentHelp("Files of tests.", valueName: "file"))
+    @Argument(help: ArgumentHelp("Test files.", valueName: "file"))
     var files: [String]
 
     func run() throws {
@@ -88,7 +88,7 @@ struct RulesTestCommand: ParsableCommand {
 struct RulesListCommand: ParsableCommand {
     static let configuration = CommandConfiguration(commandName: "list", abstract: "List the rule groups of a server.")
 
-    @Flag(help: "Print them as YAML, which `load` and `sync` accept.")
+    @Flag(help: "Print the groups as YAML, which `load` and `sync` accept.")
     var yaml = false
 
     @OptionGroup var server: ServerOptions
@@ -122,7 +122,7 @@ struct RulesDiffCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "diff", abstract: "Show what `sync` would change: + new, ~ changed, - deleted.")
 
-    @Argument(help: ArgumentHelp("Files of rules: all that the server should have.", valueName: "file"))
+    @Argument(help: ArgumentHelp("Rule files with all groups that the server should have.", valueName: "file"))
     var files: [String]
 
     @OptionGroup var server: ServerOptions
@@ -135,9 +135,10 @@ struct RulesDiffCommand: ParsableCommand {
 }
 
 struct RulesLoadCommand: ParsableCommand {
-    static let configuration = CommandConfiguration(commandName: "load", abstract: "Set the groups of files; others stay.")
+    static let configuration = CommandConfiguration(
+        commandName: "load", abstract: "Create or update the groups in rule files; other groups are kept.")
 
-    @Argument(help: ArgumentHelp("Files of rules.", valueName: "file"))
+    @Argument(help: ArgumentHelp("Rule files.", valueName: "file"))
     var files: [String]
 
     @OptionGroup var server: ServerOptions
@@ -152,9 +153,9 @@ struct RulesLoadCommand: ParsableCommand {
 
 struct RulesSyncCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "sync", abstract: "Make the server have the groups of the files and NO OTHERS; `diff` shows first what that means.")
+        commandName: "sync", abstract: "Load the groups in rule files, and DELETE ALL OTHERS; `diff` previews the changes.")
 
-    @Argument(help: ArgumentHelp("Files of rules: all that the server should have.", valueName: "file"))
+    @Argument(help: ArgumentHelp("Rule files with all groups that the server should have.", valueName: "file"))
     var files: [String]
 
     @OptionGroup var server: ServerOptions
@@ -166,12 +167,12 @@ struct RulesSyncCommand: ParsableCommand {
 }
 
 struct RulesDeleteCommand: ParsableCommand {
-    static let configuration = CommandConfiguration(commandName: "delete", abstract: "Delete a group, or all of a namespace.")
+    static let configuration = CommandConfiguration(commandName: "delete", abstract: "Delete a rule group or a namespace.")
 
-    @Argument(help: ArgumentHelp("As `logq rules list` shows it.", valueName: "namespace"))
+    @Argument(help: ArgumentHelp("Namespace, from `logq rules list`.", valueName: "namespace"))
     var namespace: String
 
-    @Argument(help: ArgumentHelp("A group [all of the namespace].", valueName: "group"))
+    @Argument(help: ArgumentHelp("Group name [all groups of the namespace].", valueName: "group"))
     var group: String?
 
     @OptionGroup var server: ServerOptions

@@ -5,12 +5,12 @@ import LokiAPI
 /// `logq series '{env="prod"}' --analyze-labels`
 struct SeriesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "series", abstract: "List the streams that match any of the selectors, a line each.")
+        commandName: "series", abstract: "List the streams that match any of the selectors.")
 
-    @Argument(help: ArgumentHelp("E.g. '{env=\"prod\"}'; '{}' is every stream.", valueName: "selector"))
+    @Argument(help: ArgumentHelp("Stream selectors, e.g. '{env=\"prod\"}'; '{}' matches every stream.", valueName: "selector"))
     var selectors: [String]
 
-    @Flag(help: "Instead, count the values of each label: which one makes so many streams?")
+    @Flag(help: "Print the cardinality of each label instead.")
     var analyzeLabels = false
 
     @OptionGroup var times: TimeOptions

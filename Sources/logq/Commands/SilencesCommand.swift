@@ -5,7 +5,7 @@ import LokiAPI
 /// `logq silences add '{alertname="OrderErrors"}' --for 2h --comment 'deploying a fix'`
 struct SilencesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "silences", abstract: "Keep alerts from chats, webhooks and SNS for a while.",
+        commandName: "silences", abstract: "Silence notifications to chats, webhooks and SNS.",
         discussion: "An alert that still fires when its silence ends is sent then. Alertmanagers have silences of their own.",
         subcommands: [Add.self, List.self, Expire.self])
 
@@ -16,7 +16,7 @@ struct SilencesCommand: ParsableCommand {
             help: ArgumentHelp("The labels of the alerts, such as '{alertname=\"OrderErrors\", shop=~\"n.*\"}'.", valueName: "selector"))
         var selector: String
 
-        @Option(name: .customLong("for"), help: ArgumentHelp("How long it lasts.", valueName: "duration"))
+        @Option(name: .customLong("for"), help: ArgumentHelp("Duration of the silence.", valueName: "duration"))
         var duration = "1h"
 
         @Option(help: ArgumentHelp("Start: RFC 3339 or Unix time [now].", valueName: "time"))
@@ -25,7 +25,7 @@ struct SilencesCommand: ParsableCommand {
         @Option(help: ArgumentHelp("Why the alerts are silenced.", valueName: "text"))
         var comment: String
 
-        @Option(help: ArgumentHelp("Who has silenced them [$USER].", valueName: "name"))
+        @Option(help: ArgumentHelp("Author of the silence [$USER].", valueName: "name"))
         var author: String?
 
         @OptionGroup var zone: TimezoneOptions
@@ -48,7 +48,7 @@ struct SilencesCommand: ParsableCommand {
     struct List: ParsableCommand {
         static let configuration = CommandConfiguration(commandName: "list", abstract: "List silences, and how many alerts each matches.")
 
-        @Flag(help: "Include those that have expired in the last five days.")
+        @Flag(help: "Include silences that expired in the last five days.")
         var expired = false
 
         @OptionGroup var table: TableOptions
@@ -73,7 +73,7 @@ struct SilencesCommand: ParsableCommand {
     struct Expire: ParsableCommand {
         static let configuration = CommandConfiguration(commandName: "expire", abstract: "End silences now.")
 
-        @Argument(help: ArgumentHelp("As `logq silences list` shows it.", valueName: "id"))
+        @Argument(help: ArgumentHelp("Silence IDs, from `logq silences list`.", valueName: "id"))
         var ids: [String]
 
         @OptionGroup var server: ServerOptions

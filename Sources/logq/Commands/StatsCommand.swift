@@ -14,7 +14,7 @@ struct StatsCommand: ParsableCommand {
     @Argument(help: ArgumentHelp("E.g. '{app=\"shop\"}'.", valueName: "selector"))
     var selector: String
 
-    @Option(name: .shortAndLong, help: "table, or jsonl: one JSON object.")
+    @Option(name: .shortAndLong, help: "Output format: table or jsonl.")
     var output = Format.table
 
     @OptionGroup var times: TimeOptions

@@ -5,7 +5,7 @@ import LokiAPI
 /// `logq volume '{env="prod"}' --target-labels app --since 1d`
 struct VolumeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "volume", abstract: "Print how many bytes the streams of a selector hold, the most first.")
+        commandName: "volume", abstract: "Print the log volume of a selector's streams in bytes, largest first.")
 
     @OptionGroup var asked: VolumeOptions
     @OptionGroup var times: TimeOptions
@@ -18,10 +18,10 @@ struct VolumeCommand: ParsableCommand {
 /// `logq volume_range '{env="prod"}' --step 1h --since 1d`
 struct VolumeRangeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "volume_range", abstract: "Print how many bytes the streams of a selector hold, step by step.",
+        commandName: "volume_range", abstract: "Print the log volume of a selector's streams over time.",
         aliases: ["volume-range"])
 
-    @Option(help: ArgumentHelp("Time between the points, e.g. 1h.", valueName: "duration"))
+    @Option(help: ArgumentHelp("Query step, e.g. 1h.", valueName: "duration"))
     var step = "1h"
 
     @OptionGroup var asked: VolumeOptions
@@ -42,7 +42,7 @@ struct VolumeOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Maximum number of series.", valueName: "count"))
     var limit = 100
 
-    @Option(help: ArgumentHelp("Labels to group by, with commas [those the selector names].", valueName: "names"))
+    @Option(help: ArgumentHelp("Comma-separated labels to group by [those in the selector].", valueName: "names"))
     var targetLabels: String?
 
     @Flag(help: "One row for each label name, instead of label sets.")

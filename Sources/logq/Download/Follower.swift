@@ -35,7 +35,7 @@ struct Follower {
                 case .dropped(let reason):
                     let time = progress.connectsAgain(now: WallClock.system.now(), isUnlimited: isComplete) ?? start
                     server.warn([
-                        "the connection broke (\(reason)); connecting again; lines from before \(printer.time.nanoseconds(time)) that arrive meanwhile are not shown"
+                        "connection lost (\(reason)); reconnecting; lines older than \(printer.time.nanoseconds(time)) that arrive meanwhile are not shown"
                     ])
                     let resumed = try connectAgain(client, from: time)
                     (tail, missed) = (resumed.tail, isComplete ? nil : (resumed.limit, WallClock.system.now()))

@@ -11,7 +11,7 @@ enum TimePieces {
     static func cut(_ range: TimeRange, length: Int64, direction: Direction) throws(CommandFailure) -> [TimeRange] {
         let span = range.end.subtractingReportingOverflow(range.start)
         guard !span.overflow, span.partialValue / length < countMax else {
-            throw CommandFailure(sentence: "--parallel-duration would cut the range into more than \(countMax) pieces")
+            throw CommandFailure(sentence: "--parallel-duration would split the range into more than \(countMax) slices: raise it")
         }
         var pieces: [TimeRange] = []
         switch direction {

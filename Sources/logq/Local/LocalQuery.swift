@@ -63,7 +63,8 @@ struct LocalQuery {
             while let text = try input.next(Self.chunkBytes) {
                 bytes += text.count
                 guard bytes <= Self.textBytesMax else {
-                    throw CommandFailure(sentence: "a metric query holds all of stdin, which is more than \(Self.textBytesMax) bytes")
+                    throw CommandFailure(
+                        sentence: "stdin exceeds the maximum of \(Self.textBytesMax) bytes for a metric query: filter it first")
                 }
                 snapshot.append(lines: text)
             }

@@ -30,10 +30,10 @@ struct ResultPrinter {
         case .streams(let streams): try print(LogRow.sorted(streams, forward ? .forward : .backward))
         case .matrix(let series): print(samples: series, isRange: true)
         case .vector(let samples):
-            try refuseChart("one time")
+            try refuseChart("an instant result")
             print(samples: samples.map { ResultSeries(labels: $0.labels, times: [$0.time], values: [$0.value]) }, isRange: false)
         case .scalar(let time, let value):
-            try refuseChart("one time")
+            try refuseChart("an instant result")
             print(samples: [ResultSeries(labels: Labels(), times: [time], values: [value])], isRange: false)
         }
     }
@@ -52,7 +52,7 @@ struct ResultPrinter {
 
     private func refuseChart(_ what: String) throws(CommandFailure) {
         guard format == .chart else { return }
-        throw CommandFailure(sentence: "--output chart draws metric queries over a range of time; this query answered \(what)")
+        throw CommandFailure(sentence: "--output chart needs a metric range query, but this query returned \(what)")
     }
 
     private mutating func print(_ row: LogRow, isContext: Bool) {

@@ -37,7 +37,7 @@ struct Table {
 }
 
 struct TableOptions: ParsableArguments {
-    @Option(name: .shortAndLong, help: "table, jsonl: one JSON object each, or csv.")
+    @Option(name: .shortAndLong, help: "Output format: table, jsonl or csv.")
     var output = Table.Format.table
 
     /// - Throws: ``NothingFound`` if there are no rows.

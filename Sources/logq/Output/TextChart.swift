@@ -45,7 +45,7 @@ struct TextChart {
         let values = drawn.flatMap(\.values).filter(\.isFinite)
         let times = drawn.flatMap(\.times)
         guard let least = values.min(), let most = values.max(), let first = times.min(), let last = times.max() else {
-            return "no number that can be drawn\n" + legend
+            return "no finite values to plot\n" + legend
         }
         let low = min(least, 0)
         let high = max(most, 0) > low ? max(most, 0) : low + 1
@@ -88,10 +88,10 @@ struct TextChart {
             let finite = one.values.filter { !$0.isNaN }
             guard let last = one.values.last, let least = finite.min(), let most = finite.max() else { continue }
             text += "\(Self.letter(index))  \(Columns.left(name, nameWidth))  last \(SampleText.number(last)), "
-            text += "least \(SampleText.number(least)), most \(SampleText.number(most))\n"
+            text += "min \(SampleText.number(least)), max \(SampleText.number(most))\n"
         }
         let left = series.count - Self.seriesMax
-        if left > 0 { text += "\(left) more series are not drawn; topk(\(Self.seriesMax), …) asks for the largest\n" }
+        if left > 0 { text += "\(left) more series are not drawn; use topk(\(Self.seriesMax), …) for the largest\n" }
         return text
     }
 

@@ -17,7 +17,8 @@ struct TimeOutput {
                 // The C library takes an unknown name for UTC: whether there is such a zone has to be asked before.
                 let isName = name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "/_+-".contains($0)) } && !name.hasPrefix("/")
                 guard isName, !name.isEmpty, access("/usr/share/zoneinfo/" + name, R_OK) == 0 else {
-                    throw CommandFailure(sentence: "--timezone expects UTC, Local or a zone that this machine knows, not `\(name)`")
+                    throw CommandFailure(
+                        sentence: "--timezone expects UTC, Local or an installed time zone such as Europe/Berlin, not `\(name)`")
                 }
                 setenv("TZ", name, 1)
                 tzset()

@@ -31,7 +31,7 @@ enum RuleFiles {
                 if let known = wanted.firstIndex(where: { $0.namespace == namespace }) {
                     if let twice = groups.first(where: { group in wanted[known].groups.contains { $0.name == group.name } }) {
                         throw CommandFailure(
-                            sentence: "\(path): another file has the group `\(twice.name)` of the namespace `\(namespace)` already")
+                            sentence: "\(path): the group `\(twice.name)` of namespace `\(namespace)` is already defined in another file")
                     }
                     wanted[known].groups += groups
                 } else {
@@ -45,7 +45,7 @@ enum RuleFiles {
     static func known(_ client: LokiClient) throws(CommandFailure) -> Namespaces {
         guard let yaml = try answered({ () throws(LokiClientError) in try client.ruleGroups() }) else { return [] }
         do throws(RuleMistake) { return try RuleGroupReader().listing(yaml) } catch {
-            throw CommandFailure(sentence: "\(client.address) gave rules that cannot be read: \(error)")
+            throw CommandFailure(sentence: "\(client.address) returned invalid rules: \(error)")
         }
     }
 }

@@ -24,7 +24,7 @@ enum ProfileFile {
     static func settings(_ name: String, in profiles: Profiles) throws(CommandFailure) -> ServerSettings.Source {
         guard let settings = profiles.profiles[name] else {
             throw CommandFailure(
-                sentence: "there is no profile \(name) in \(path() ?? "the file of profiles")" + Profiles.listed(profiles.names))
+                sentence: "there is no profile \(name) in \(path() ?? "the profiles file")" + Profiles.listed(profiles.names))
         }
         return settings
     }

@@ -35,30 +35,31 @@ struct Profiles {
             if line.isEmpty || line.hasPrefix("#") { continue }
             if line.hasPrefix("[") {
                 guard line.hasSuffix("]"), line.count > 2 else {
-                    throw Fault(line: number, reason: "`\(line)` is no name of a profile, e.g. [prod]")
+                    throw Fault(line: number, reason: "invalid profile header `\(line)`: expected a name such as [prod]")
                 }
                 let name = String(Self.trimmed(line.dropFirst().dropLast()))
-                guard profiles[name] == nil else { throw Fault(line: number, reason: "there is a profile \(name) already") }
+                guard profiles[name] == nil else { throw Fault(line: number, reason: "duplicate profile \(name)") }
                 profiles[name] = [:]
                 names.append(name)
                 current = name
                 continue
             }
             guard let equals = line.firstIndex(of: "=") else {
-                throw Fault(line: number, reason: "`\(line)` is no setting, e.g. addr = http://127.0.0.1:3100")
+                throw Fault(line: number, reason: "invalid setting `\(line)`: expected key = value, e.g. addr = http://127.0.0.1:3100")
             }
             let key = Self.trimmed(line[..<equals]).lowercased()
             let value = String(Self.trimmed(line[line.index(after: equals)...]))
             guard let current else {
                 guard key == "default" else {
-                    throw Fault(line: number, reason: "`\(key)` stands before the first [profile]; only `default` may")
+                    throw Fault(line: number, reason: "`\(key)` must be in a [profile]; only `default` may precede the first one")
                 }
                 fallback = value
                 fallbackLine = number
                 continue
             }
             guard ServerSettings.keys.contains(key) else {
-                throw Fault(line: number, reason: "`\(key)` is no setting; there are \(ServerSettings.keys.joined(separator: ", "))")
+                throw Fault(
+                    line: number, reason: "unknown setting `\(key)`; valid settings: \(ServerSettings.keys.joined(separator: ", "))")
             }
             guard !value.isEmpty else { throw Fault(line: number, reason: "`\(key)` has no value") }
             guard profiles[current]?[key] == nil else { throw Fault(line: number, reason: "`\(key)` is set twice in \(current)") }
@@ -70,7 +71,7 @@ struct Profiles {
     }
 
     /// `; there are prod, local`
-    static func listed(_ names: [String]) -> String { names.isEmpty ? "" : "; there are " + names.joined(separator: ", ") }
+    static func listed(_ names: [String]) -> String { names.isEmpty ? "" : "; available profiles: " + names.joined(separator: ", ") }
 
     private static func trimmed(_ text: some StringProtocol) -> Substring {
         var rest = Substring(text)

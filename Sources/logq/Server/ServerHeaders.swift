@@ -18,7 +18,7 @@ enum ServerHeaders {
     private static func authorization(_ settings: ServerSettings.Source) throws(CommandFailure) -> String? {
         let given = ["username", "bearer-token", "bearer-token-file"].compactMap { settings[$0] }
         guard given.count <= 1 else {
-            throw CommandFailure(sentence: "give one of \(given.map(\.place).joined(separator: ", ")), not several")
+            throw CommandFailure(sentence: "\(given.map(\.place).joined(separator: ", ")) are mutually exclusive")
         }
         if let username = settings["username"] {
             return Authorization.basic(username: username.text, password: settings["password"]?.text ?? "")
@@ -29,7 +29,7 @@ enum ServerHeaders {
             throw CommandFailure(sentence: "cannot read the token file \(path): \(String(cString: strerror(errno)))")
         }
         let words = text.split(whereSeparator: \.isWhitespace)
-        guard words.count == 1 else { throw CommandFailure(sentence: "the token file \(path) must hold one token and nothing else") }
+        guard words.count == 1 else { throw CommandFailure(sentence: "the token file \(path) must contain only the token") }
         return Authorization.bearer(String(words[0]))
     }
 }

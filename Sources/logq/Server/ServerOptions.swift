@@ -4,68 +4,71 @@ import LokiAPI
 /// Which server a command asks, and as whom. A flag wins over the profile that is named, that over the environment, that over the
 /// file's default profile.
 struct ServerOptions: ParsableArguments {
-    @Option(help: ArgumentHelp("Address of the server [$LOKI_ADDR, or http://127.0.0.1:3100].", valueName: "url"))
+    @Option(help: ArgumentHelp("Server URL [$LOKI_ADDR, or http://127.0.0.1:3100].", valueName: "url"))
     var addr: String?
 
-    @Option(help: ArgumentHelp("A named server of the file of profiles (logq help, PROFILES) [$LOGQ_PROFILE].", valueName: "name"))
+    @Option(help: ArgumentHelp("Profile to use; see PROFILES in `logq help` [$LOGQ_PROFILE].", valueName: "name"))
     var profile: String?
 
-    @Option(help: ArgumentHelp("Tenant, the header X-Scope-OrgID [$LOKI_ORG_ID].", valueName: "name"))
+    @Option(help: ArgumentHelp("Tenant ID, sent as X-Scope-OrgID [$LOKI_ORG_ID].", valueName: "name"))
     var orgId: String?
 
     @Option(help: ArgumentHelp("User for basic authentication [$LOKI_USERNAME].", valueName: "name"))
     var username: String?
 
-    @Option(help: ArgumentHelp("Password for basic authentication [$LOKI_PASSWORD, which other users cannot list].", valueName: "text"))
+    @Option(
+        help: ArgumentHelp(
+            "Password for basic authentication; visible in the process list, unlike the variable [$LOKI_PASSWORD].", valueName: "text"))
     var password: String?
 
     @Option(help: ArgumentHelp("Token for bearer authentication [$LOKI_BEARER_TOKEN].", valueName: "text"))
     var bearerToken: String?
 
-    @Option(help: ArgumentHelp("File that holds the token [$LOKI_BEARER_TOKEN_FILE].", valueName: "file"))
+    @Option(help: ArgumentHelp("File with the bearer token [$LOKI_BEARER_TOKEN_FILE].", valueName: "file"))
     var bearerTokenFile: String?
 
     @Option(help: ArgumentHelp("Authentication header, instead of Authorization [$LOKI_AUTH_HEADER].", valueName: "name"))
     var authHeader: String?
 
-    @Option(help: ArgumentHelp("Certificates that sign servers, in PEM, instead of the system's [$LOKI_CA_CERT_PATH].", valueName: "file"))
+    @Option(
+        help: ArgumentHelp("PEM file with the CA certificates to trust instead of the system's [$LOKI_CA_CERT_PATH].", valueName: "file"))
     var caCert: String?
 
-    @Option(help: ArgumentHelp("Certificate of this client, in PEM [$LOKI_CLIENT_CERT_PATH].", valueName: "file"))
+    @Option(help: ArgumentHelp("PEM file with the client certificate, for mTLS [$LOKI_CLIENT_CERT_PATH].", valueName: "file"))
     var cert: String?
 
-    @Option(help: ArgumentHelp("Key of that certificate, in PEM [$LOKI_CLIENT_KEY_PATH].", valueName: "file"))
+    @Option(help: ArgumentHelp("PEM file with the client's private key [$LOKI_CLIENT_KEY_PATH].", valueName: "file"))
     var key: String?
 
-    @Flag(help: "Accept any certificate of the server; insecure [$LOKI_TLS_SKIP_VERIFY].")
+    @Flag(help: "Do not verify the server's certificate. Insecure: allows man-in-the-middle attacks [$LOKI_TLS_SKIP_VERIFY].")
     var tlsSkipVerify = false
 
-    @Option(help: ArgumentHelp("Proxy to go through [$LOKI_HTTP_PROXY_URL, or as http_proxy says].", valueName: "url"))
+    @Option(help: ArgumentHelp("HTTP proxy [$LOKI_HTTP_PROXY_URL, or the standard proxy variables].", valueName: "url"))
     var proxyUrl: String?
 
-    @Option(help: ArgumentHelp("Tags for the server's own records, the header X-Query-Tags [$LOKI_QUERY_TAGS].", valueName: "k=v,…"))
+    @Option(help: ArgumentHelp("Value of the header X-Query-Tags [$LOKI_QUERY_TAGS].", valueName: "k=v,…"))
     var queryTags: String?
 
-    @Flag(help: "Ask the server not to answer from a cache [$LOKI_NO_CACHE].")
+    @Flag(help: "Send Cache-Control: no-cache, which bypasses Loki's result cache [$LOKI_NO_CACHE].")
     var nocache = false
 
     @Option(
         help: ArgumentHelp(
-            "Further attempts when a request fails temporarily: no connection, 429, 5xx [$LOKI_CLIENT_RETRIES, or 0].", valueName: "count"))
+            "Maximum retries after connection errors, 429 and 5xx [$LOKI_CLIENT_RETRIES, or 0].", valueName: "count"))
     var retries: Int?
 
     @Option(
         help: ArgumentHelp(
-            "Pause before the second attempt; each next one doubles it [$LOKI_CLIENT_MIN_BACKOFF, or 500ms].", valueName: "duration"))
+            "Initial delay before a retry; it doubles each time [$LOKI_CLIENT_MIN_BACKOFF, or 500ms].", valueName: "duration"))
     var minBackoff: String?
 
-    @Option(help: ArgumentHelp("Longest pause between attempts [$LOKI_CLIENT_MAX_BACKOFF, or 5s].", valueName: "duration"))
+    @Option(help: ArgumentHelp("Maximum delay between retries [$LOKI_CLIENT_MAX_BACKOFF, or 5s].", valueName: "duration"))
     var maxBackoff: String?
 
-    @Option(help: ArgumentHelp("Longest wait for one answer [1m].", valueName: "duration"))
+    @Option(help: ArgumentHelp("Timeout for one request [1m].", valueName: "duration"))
     var timeout: String?
 
-    @Flag(name: .shortAndLong, help: "No warnings and no progress on stderr; errors only.")
+    @Flag(name: .shortAndLong, help: "Suppress warnings and progress on stderr.")
     var quiet = false
 
     func client(explains: Bool = false) throws(CommandFailure) -> LokiClient {

@@ -3,10 +3,11 @@ import LogModel
 import LogShipping
 
 struct CheckCommand: ParsableCommand {
-    static let configuration = CommandConfiguration(commandName: "check", abstract: "Reads the configuration and says what it means.")
+    static let configuration = CommandConfiguration(
+        commandName: "check", abstract: "Validate the configuration, and list its targets and sources.")
 
     @OptionGroup var file: ConfigFile
-    @Flag(help: "Prints the table of all settings as Markdown instead (docs/logship-configuration.md).") var markdown = false
+    @Flag(help: "Print the settings reference as Markdown instead (docs/logship-configuration.md).") var markdown = false
 
     func run() throws {
         if markdown { return print(ConfigPage.markdown, terminator: "") }
@@ -15,6 +16,6 @@ struct CheckCommand: ParsableCommand {
             print("target \(target.name): \(target.url)\(target.bufferFolder.map { ", buffer in \($0)" } ?? "")")
         }
         for source in config.sources { print("source \(source.name): \(source.summary)") }
-        print("\(file.config) is fine")
+        print("\(file.config) is valid")
     }
 }

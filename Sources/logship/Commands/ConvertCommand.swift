@@ -3,7 +3,7 @@ import LogShipping
 
 struct ConvertCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "convert", abstract: "Makes a configuration out of one of Promtail: logship convert promtail.yaml > logship.yaml",
+        commandName: "convert", abstract: "Convert a Promtail configuration: logship convert promtail.yaml > logship.yaml",
         discussion: "Every key is carried over or reported. If leaving one out could ship more data, or unmasked data, the result has "
             + "the key `unresolved`, and does not run until you delete it.")
 

@@ -4,9 +4,9 @@ import LogShipping
 
 struct LambdaCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "lambda", abstract: "Works as a custom runtime of AWS Lambda (docs/aws.md).",
-        discussion: "The configuration is logship.yaml of the package, or the one LOGSHIP_CONFIG names; without one, WRITE_ADDRESS and the "
-            + "other variables that lambda-promtail has.")
+        commandName: "lambda", abstract: "Run as an AWS Lambda custom runtime (docs/aws.md).",
+        discussion: "Reads logship.yaml in the package, or the file in LOGSHIP_CONFIG. Without a file, it uses WRITE_ADDRESS and "
+            + "lambda-promtail's other variables.")
 
     func run() throws {
         guard let api = Self.variable("AWS_LAMBDA_RUNTIME_API") else {

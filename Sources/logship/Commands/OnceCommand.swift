@@ -6,17 +6,19 @@ import LogShipping
 
 struct OnceCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "once", abstract: "Ships files from start to end, and ends when all is stored.",
-        discussion: "gzip or not; load balancer and CloudFront logs are known by name and content. - is stdin.")
+        commandName: "once", abstract: "Ship whole files, and exit once they are stored.",
+        discussion: "Files may be compressed. AWS log formats are detected by name and content. Use - for stdin.")
 
     @Argument(help: "Files to ship.") var files: [String]
-    @Option(name: .shortAndLong, help: "The YAML file. [LOGSHIP_CONFIG]") var config: String?
-    @Option(help: "A source of the YAML file whose labels, stages and format are used.") var source: String?
-    @Option(help: "Where to, instead of a YAML file: http://host:3100") var target: String?
-    @Option(help: "A label of every line: name=value.") var label: [String] = []
-    @Option(help: "What lines are: raw, cri, docker, elb, cloudfront, cloudfront_realtime, auto.") var format: LineFormat?
-    @Flag(help: "Prints records as JSON instead of sending them.") var dryRun = false
-    @Flag(help: "Prints a line of JSON per file: records, parsed, dropped by reason.") var report = false
+    @Option(name: .shortAndLong, help: "Configuration file [$LOGSHIP_CONFIG].") var config: String?
+    @Option(help: "Configured source whose labels, stages and format to use.") var source: String?
+    @Option(help: "Server URL, instead of a configuration file: http://host:3100") var target: String?
+    @Option(help: "Label to add to every line, as name=value; repeatable.") var label: [String] = []
+    @Option(
+        help: "Log format: raw, cri, docker, syslog, elb, cloudfront, cloudfront_realtime, vpc_flow, s3_access, waf, cloudtrail or auto.")
+    var format: LineFormat?
+    @Flag(help: "Print records as JSON instead of sending them.") var dryRun = false
+    @Flag(help: "Print one JSON line per file, with the counts of parsed and dropped records.") var report = false
 
     func run() throws {
         Signals.block()
@@ -40,7 +42,7 @@ struct OnceCommand: ParsableCommand {
         let rejected = delivery.metrics.series("logship_dropped_entries_total").filter { $0.labels.contains("reason=\"rejected\"") }
             .reduce(0) { $0 + Int($1.value) }
         if rejected > 0 { StandardError.say("\(rejected) lines were rejected by a target") }
-        if !isStored || left > 0 { throw CommandFailure("not everything was delivered") }
+        if !isStored || left > 0 { throw CommandFailure("some lines were not delivered") }
         if hasFailed || rejected > 0 { throw ExitCode(2) }
     }
 }

@@ -9,10 +9,10 @@ struct RunCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "run",
         abstract:
-            "Ships until SIGTERM; what was read is delivered first. A second signal ends at once; SIGHUP reads the configuration again.")
+            "Run the agent. SIGTERM delivers pending lines and exits, a second signal exits immediately, and SIGHUP reloads.")
 
     @OptionGroup var file: ConfigFile
-    @Flag(help: "Prints records as JSON instead of sending them; positions stay as they are.") var dryRun = false
+    @Flag(help: "Print records as JSON instead of sending them; positions are not saved.") var dryRun = false
 
     /// The running agent, and the signals that it has not acted on.
     private final class Running: Sendable {
@@ -54,7 +54,7 @@ struct RunCommand: ParsableCommand {
             case .failure(let error): (agent, error)
             }
         agent.delivery.metrics.set("logship_config_last_reload_successful", [], failure == nil ? 1 : 0)
-        StandardError.say(failure.map { "SIGHUP: \($0); the configuration stays as it was" } ?? "SIGHUP: reloaded \(file.config)")
+        StandardError.say(failure.map { "SIGHUP: \($0); keeping the previous configuration" } ?? "SIGHUP: reloaded \(file.config)")
         return running
     }
 
@@ -73,7 +73,7 @@ struct RunCommand: ParsableCommand {
         let server = try StatusServer(address) { path in
             switch path {
             case "/metrics": (200, metrics.text)
-            case "/ready": running.agent.withLock { $0 }?.isReady == true ? (200, "ready\n") : (503, "a target does not take lines\n")
+            case "/ready": running.agent.withLock { $0 }?.isReady == true ? (200, "ready\n") : (503, "a target is unavailable\n")
             default: (404, "see /metrics and /ready\n")
             }
         }

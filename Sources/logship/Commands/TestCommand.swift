@@ -4,15 +4,15 @@ import LogShipping
 
 struct TestCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "test", abstract: "Shows what a source's pipeline makes of sample lines; sends nothing.",
+        commandName: "test", abstract: "Run sample lines through a source's pipeline and print the result; sends nothing.",
         discussion: "Reads stdin, or files:  echo '{\"level\":\"info\"}' | logship test --config logship.yaml --source app")
 
-    @Argument(help: "Files with sample lines; none: stdin.") var files: [String] = []
-    @Option(name: .shortAndLong, help: "The YAML file. [LOGSHIP_CONFIG]") var config: String?
-    @Option(help: "The source whose labels, stages and format are used.") var source: String?
-    @Option(help: "What lines are, instead of what the source says.") var format: LineFormat?
-    @Flag(help: "Prints JSON instead of text.") var json = false
-    @Flag(help: "The files are messages of a queue or events of Lambda: prints the objects they announce.") var event = false
+    @Argument(help: "Files with sample lines [stdin].") var files: [String] = []
+    @Option(name: .shortAndLong, help: "Configuration file [$LOGSHIP_CONFIG].") var config: String?
+    @Option(help: "Configured source whose labels, stages and format to use.") var source: String?
+    @Option(help: "Log format, instead of the source's.") var format: LineFormat?
+    @Flag(help: "Print JSON instead of text.") var json = false
+    @Flag(help: "Treat the files as SQS messages or Lambda events, and print the S3 objects that they name.") var event = false
 
     func run() throws {
         if event { return try files.forEach(Self.announce) }

@@ -6,23 +6,23 @@ import LokiAPI
 /// `sigyn demo`: feeds a server made-up logs over HTTP, like any client.
 struct DemoCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "demo", abstract: "Push made-up logs of a small web shop: the last hour, then live until stopped.",
-        discussion: "Its services log JSON, logfmt and plain text; its load balancer and its CDN log as AWS's do.")
+        commandName: "demo", abstract: "Push synthetic logs of a web shop: the last hour, then live until stopped.",
+        discussion: "Generates JSON, logfmt and plain text, and ALB and CloudFront access logs.")
 
-    @Option(help: ArgumentHelp("Address of the server.", valueName: "url"))
+    @Option(help: ArgumentHelp("Server URL.", valueName: "url"))
     var addr = "http://127.0.0.1:3100"
 
-    @Option(help: ArgumentHelp("The same seed composes the same lines for the same times [random].", valueName: "n"))
+    @Option(help: ArgumentHelp("Random seed, for reproducible lines [random].", valueName: "n"))
     var seed: UInt64?
 
-    @Option(help: ArgumentHelp("About so many lines for each second.", valueName: "lines-per-second"))
+    @Option(help: ArgumentHelp("Approximate lines per second.", valueName: "lines-per-second"))
     var rate = 10.0
 
-    @Flag(help: "End after the last hour.")
+    @Flag(help: "Exit after pushing the last hour.")
     var once = false
 
     func validate() throws {
-        guard rate > 0, rate <= 10_000 else { throw ValidationError("--rate is a number of lines a second above 0 and up to 10000") }
+        guard rate > 0, rate <= 10_000 else { throw ValidationError("--rate expects lines per second, above 0 and up to 10000") }
     }
 
     func run() throws {

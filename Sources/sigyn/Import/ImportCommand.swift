@@ -15,10 +15,10 @@ struct ImportCommand: ParsableCommand {
             interruption, the same command continues. At the end the counts of both servers are compared: exit status 1 if lines are missing.
             """)
 
-    @Option(help: ArgumentHelp("The source, such as http://old-loki:3100.", valueName: "url"))
+    @Option(help: ArgumentHelp("Source URL, such as http://old-loki:3100.", valueName: "url"))
     var from: String
 
-    @Option(help: ArgumentHelp("The target.", valueName: "url"))
+    @Option(help: ArgumentHelp("Target URL.", valueName: "url"))
     var to = "http://127.0.0.1:3100"
 
     @Option(help: ArgumentHelp("The tenant on both servers (X-Scope-OrgID).", valueName: "name"))
@@ -39,10 +39,10 @@ struct ImportCommand: ParsableCommand {
     @Option(help: ArgumentHelp("The file that records the progress [./sigyn-import-HOST.state].", valueName: "file"))
     var state: String?
 
-    @Option(help: ArgumentHelp("Headers for the source, one per line, such as Authorization: Bearer …", valueName: "file"))
+    @Option(help: ArgumentHelp("File with headers for the source, one per line, such as Authorization: Bearer …", valueName: "file"))
     var fromHeaders: String?
 
-    @Option(help: ArgumentHelp("Headers for the target.", valueName: "file"))
+    @Option(help: ArgumentHelp("File with headers for the target.", valueName: "file"))
     var toHeaders: String?
 
     @Flag(help: "Do not copy rule groups.")
@@ -70,7 +70,7 @@ struct ImportCommand: ParsableCommand {
         var (reader, progress) = (ImportSource(source, batch: batch), try ImportProgress.read(path, journey))
         let flags = "\(since) \(until ?? "now")".filter { !$0.isNewline }
         if let earlier = progress?.flags, earlier != flags {
-            StandardError.print("starting over, because \(path) is of an import with a different --since or --until")
+            StandardError.print("starting over, because \(path) belongs to an import with a different --since or --until")
             progress = nil
         }
         if let progress {
@@ -123,7 +123,8 @@ struct ImportCommand: ParsableCommand {
         var transport = Transport()
         transport.caFile = getenv("SSL_CERT_FILE").map { String(cString: $0) }
         do throws(LokiClientError) {
-            let client = try LokiClient(address, tenant: tenant, headers: lines, timeoutSeconds: 120, transport: transport, retries: retries)
+            let client = try LokiClient(
+                address, tenant: tenant, headers: lines, timeoutSeconds: 120, transport: transport, retries: retries)
             client.onRetry = { StandardError.print("\($0.message); retrying") }
             return client
         } catch { throw CommandFailure(sentence: error.message, isUsage: error.kind == .badAddress) }

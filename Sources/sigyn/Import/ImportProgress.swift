@@ -83,7 +83,8 @@ struct ImportProgress: Equatable {
         do { try text.write(toFile: path, atomically: true, encoding: .utf8) } catch {
             let reason = (error as? CocoaError)?.underlying as? POSIXError
             throw CommandFailure(
-                sentence: "cannot write the state file \(path): \(reason.map { String(cString: strerror($0.code.rawValue)) } ?? "\(error)")")
+                sentence: "cannot write the state file \(path): \(reason.map { String(cString: strerror($0.code.rawValue)) } ?? "\(error)")"
+            )
         }
     }
 }

@@ -9,14 +9,14 @@ import SigynServer
 struct ExplainCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "explain", abstract: "Run a query on the segments and print its plan, with what each step has pruned.",
-        discussion: "Works beside a running server, but does not see its unflushed entries: use `logq query --explain` for that.")
+        discussion: "The server may keep running, but its unflushed entries are not included: use `logq query --explain` for those.")
 
     @Argument(help: "A LogQL query.") var query: String
     @OptionGroup var options: StoreOptions
-    @Option(help: "The tenant.") var tenant = "fake"
-    @Option(help: "The start, in nanoseconds since 1970. Without it a metric query is evaluated once, at the end.") var from: Int64?
-    @Option(help: "The end, in nanoseconds since 1970; exclusive for a log query.") var to: Int64?
-    @Option(help: "The maximum number of entries of a log query.") var limit = 1000
+    @Option(help: "Tenant ID.") var tenant = "fake"
+    @Option(help: "Start of the time range, in Unix nanoseconds. Without it, a metric query is an instant query at --to.") var from: Int64?
+    @Option(help: "End of the time range (exclusive for a log query), in Unix nanoseconds.") var to: Int64?
+    @Option(help: "Maximum entries of a log query.") var limit = 1000
 
     func run() async throws {
         let parsed: Query

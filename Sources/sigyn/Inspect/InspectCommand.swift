@@ -9,8 +9,8 @@ struct InspectCommand: ParsableCommand {
         subcommands: [WAL.self, Segment.self, Catalog.self, ExplainCommand.self])
 
     struct WAL: ParsableCommand {
-        static let configuration = CommandConfiguration(commandName: "wal", abstract: "Records of the write-ahead log.")
-        @Argument(help: "A WAL directory or file; of a cluster, the start of object names, e.g. wal/00000012 [the store's whole WAL].")
+        static let configuration = CommandConfiguration(commandName: "wal", abstract: "List the records of the WAL.")
+        @Argument(help: "WAL directory or file, or in a cluster an object prefix such as wal/00000012 [the whole WAL].")
         var path: String?
         @OptionGroup var options: StoreOptions
 
@@ -28,9 +28,9 @@ struct InspectCommand: ParsableCommand {
 
     struct Segment: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "segment", abstract: "Streams and blocks of a segment, data/segments/*.seg.",
-            discussion: "Of a bucket: sigyn inspect segment segments/0000000000000001.seg --store s3://bucket/prefix")
-        @Argument(help: "The segment file; of a bucket, the name that `inspect catalog` shows.") var path: String
+            commandName: "segment", abstract: "List the streams and blocks of a segment, data/segments/*.seg.",
+            discussion: "In a bucket: sigyn inspect segment segments/0000000000000001.seg --store s3://bucket/prefix")
+        @Argument(help: "Segment file, or in a bucket the object name from `inspect catalog`.") var path: String
         @OptionGroup var options: StoreOptions
 
         func run() throws {
@@ -42,7 +42,7 @@ struct InspectCommand: ParsableCommand {
     }
 
     struct Catalog: ParsableCommand {
-        static let configuration = CommandConfiguration(commandName: "catalog", abstract: "Segments that the catalog knows.")
+        static let configuration = CommandConfiguration(commandName: "catalog", abstract: "List the segments in the catalog.")
         @Argument(help: "A data directory or catalog.sqlite [the catalog of the configured store].") var path: String?
         @OptionGroup var options: StoreOptions
 

@@ -20,7 +20,7 @@ enum DashboardLogs: CaseIterable {
     /// Panels that have nothing to show, and why.
     var empty: Set<String> {
         // The demo has no logs of yesterday.
-        self == .demo ? ["errors.json, Against the day before"] : []
+        self == .demo ? ["errors.json, Errors compared with the previous day"] : []
     }
 
     func fill(_ server: ServerProcess, _ folder: TemporaryFolder) throws {

@@ -102,7 +102,8 @@ extension EndToEnd {
 
         @Test(arguments: [
             (["labels", "--username", "a", "--bearer-token", "b"], "--username"),
-            (["labels", "--bearer-token-file", "/nowhere"], "/nowhere"), (["labels", "--bearer-token-file", "/dev/null"], "one token"),
+            (["labels", "--bearer-token-file", "/nowhere"], "/nowhere"),
+            (["labels", "--bearer-token-file", "/dev/null"], "only the token"),
             (["query", "{}", "--batch", "0"], "--batch"), (["query", "{}", "--limit", "-1"], "--limit"),
             (["instant-query", "1", "--now", "noon"], "--now"), (["series"], "selector"), (["stats", "{}", "--output", "csv"], "--output"),
             (["query", "{}", "--timezone", "Mars"], "--timezone"), (["labels", "--from", "9999999999", "--to", "1"], "--from"),

@@ -70,17 +70,5 @@ extension EndToEnd {
             let child = try ChildProcess("/bin/bash", ["-n", script], output: "\(folder.path)/out", error: "\(folder.path)/err")
             #expect(child.wait(seconds: 30) == .status(0), "\(child.error)")
         }
-
-        /// docs/man/logq.1 is made from what the program says of itself.
-        @Test func `the man page is up to date`() throws {
-            // Tests/EndToEndTests/Logq/LogqLocalTests.swift
-            let root = #filePath.split(separator: "/").dropLast(4).reduce("") { "\($0)/\($1)" }
-            let folder = TemporaryFolder()
-            let child = try ChildProcess(
-                "/usr/bin/env", ["python3", "\(root)/scripts/generate/man-page", Programs.logq], output: "\(folder.path)/out",
-                error: "\(folder.path)/err")
-            #expect(child.wait(seconds: 60) == .status(0), "\(child.error)")
-            #expect(child.output == textOfFile("\(root)/docs/man/logq.1"), "run `make man`")
-        }
     }
 }

@@ -79,7 +79,7 @@ extension EndToEnd {
         }
 
         @Test(arguments: [
-            (#"[{"metric":{},"values":[[1,"NaN"]]}]"#, "no number that can be drawn\n"),
+            (#"[{"metric":{},"values":[[1,"NaN"]]}]"#, "no finite values to plot\n"),
             (#"[{"metric":{},"values":[[1,"1e308"],[2,"-1e308"],[3,"+Inf"]]}]"#, " 1e+308 |a"),
             (#"[{"metric":{},"values":[[9000000000,"-3"]]}]"#, " 0 |"),
         ])

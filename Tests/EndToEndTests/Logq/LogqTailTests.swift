@@ -49,7 +49,7 @@ extension EndToEnd {
             try server.start()
             try push(server, [(base + 3, "three again"), (base + 4, "four")])
             #expect(output(of: child, until: "four\n") == "one\ntwo\nthree\nthree too\nthree again\nfour\n", "\(child.error)")
-            #expect(child.error.contains("the connection broke"), "\(child.error)")
+            #expect(child.error.contains("connection lost"), "\(child.error)")
             #expect(child.poll() == nil)
             child.send(SIGINT)
             _ = child.wait(seconds: 10)
@@ -65,7 +65,7 @@ extension EndToEnd {
                 output(of: child, until: "\n")
                     == #"{"timestamp":"2026-08-17T20:53:20.000000002Z","labels":{"app":"shop"},"line":"two"}"# + "\n")
             for (arguments, sentence) in [
-                (["tail", "{app="], "answered 400: parse error"), (["tail", "rate({a=\"b\"}[1m])"], "only log selector is supported"),
+                (["tail", "{app="], "returned 400: parse error"), (["tail", "rate({a=\"b\"}[1m])"], "only log selector is supported"),
                 (["tail", "{a=\"b\"}", "--delay-for", "9"], "--delay-for expects 0 to 5 seconds, not 9"),
                 (["tail", "{a=\"b\"}", "--limit", "0"], "--limit expects a number above 0, not 0"),
                 (["tail", "{a=\"b\"}", "--addr", "http://127.0.0.1:1"], "cannot reach http://127.0.0.1:1"),

@@ -56,10 +56,10 @@ extension EndToEnd {
                 "credentials: [{user: planted, password_bcrypt: \(password), rights: [admin]}]", "credentials: [{\(password)",
                 "\(password): x",
             ] {
-                let before = server.log.split(separator: "\n").filter { $0.contains("credentials not read") }.count
+                let before = server.log.split(separator: "\n").filter { $0.contains("cannot reload credentials") }.count
                 folder.write("credentials.yaml", broken)
                 let deadline = monotonicSeconds() + 30
-                while server.log.split(separator: "\n").filter({ $0.contains("credentials not read") }).count == before {
+                while server.log.split(separator: "\n").filter({ $0.contains("cannot reload credentials") }).count == before {
                     try #require(monotonicSeconds() < deadline, "\(server.log)")
                 }
             }

@@ -56,7 +56,7 @@ extension EndToEnd {
 
             // Files that do not belong together leave the former certificate in place.
             folder.write("server.key", "nonsense")
-            while !server.log.contains("certificate not read") { try #require(monotonicSeconds() < deadline, "\(server.log)") }
+            while !server.log.contains("cannot reload the certificate") { try #require(monotonicSeconds() < deadline, "\(server.log)") }
             #expect(try Tool.succeed("curl", trust + ["-sSf", "\(url)/ready"]) == "ready\n")
             let metrics = try Tool.succeed("curl", trust + ["-sSf", "\(url)/metrics"])
             #expect(metrics.contains("sigyn_tls_reloads_total 1\n") || metrics.contains("sigyn_tls_reloads_total 2\n"))
@@ -137,9 +137,9 @@ extension EndToEnd {
             let (certificate, key) = (certificates.certificate("server"), certificates.key("server"))
             for (tls, word) in [
                 ("certificate_file: \(certificate)", "tls.key_file"), ("certificate_file: /none, key_file: \(key)", "/none"),
-                ("certificate_file: \(key), key_file: \(key)", "certificates in PEM"),
+                ("certificate_file: \(key), key_file: \(key)", "no PEM certificates"),
                 ("certificate_file: \(certificate), key_file: \(certificate)", "private key"),
-                ("certificate_file: \(certificate), key_file: \(certificates.key("authority"))", "does not belong"),
+                ("certificate_file: \(certificate), key_file: \(certificates.key("authority"))", "does not match"),
                 ("client_ca_file: \(certificate)", "tls.certificate_file"),
             ] {
                 let config = folder.write("wrong.yaml", "tls: {\(tls)}\n")

@@ -78,7 +78,7 @@ extension EndToEnd {
             #expect(try run(["restore", backup, "--data", server.dataFolder]).error.contains("in use"))
             try server.killNow()
             let taken = try run(["restore", backup, "--data", server.dataFolder])
-            #expect(taken.exit == .status(1) && taken.error.contains("empty folder"))
+            #expect(taken.exit == .status(1) && taken.error.contains("empty directory"))
             let other = ServerProcess(in: folder, data: "restored")
             let restored = try run(["restore", backup, "--data", other.dataFolder])
             #expect(restored.exit == .status(0), "\(restored)")

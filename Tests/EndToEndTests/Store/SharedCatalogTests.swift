@@ -158,7 +158,7 @@ extension EndToEnd {
             let line = #"{"streams":[{"stream":{"app":"x"},"values":[["6000000000","after"]]}]}"#
             while (try? first.push(line).status) != 204, monotonicSeconds() < deadline { usleep(100_000) }
             for server in [first, second] { #expect(try lines(server) == ["after", "before"]) }
-            #expect(first.log.contains("it begins anew"), "\(first.log)")
+            #expect(first.log.contains("it restarts"), "\(first.log)")
             try first.stop()
             try second.stop()
         }
@@ -187,7 +187,7 @@ extension EndToEnd {
             // The disk turns up after all: its lines are kept beside.
             try first.start()
             #expect(try lines(first).isEmpty)
-            #expect(first.log.contains("set aside"), "\(first.log)")
+            #expect(first.log.contains("quarantined"), "\(first.log)")
             let kept = try #require(TemporaryFolder.entries(first.dataFolder).first { $0.hasPrefix("wal-forgotten-") })
             try first.stop()
             try second.stop()
@@ -214,7 +214,7 @@ extension EndToEnd {
             try shared.start()
             #expect(try count(shared) == 120)
             let health = try sigyn(["doctor"], place, data: "new")
-            #expect(health.exit == .status(0) && health.text.contains("segments of the catalog are there"), "\(health.text)")
+            #expect(health.exit == .status(0) && health.text.contains("segments of the catalog exist"), "\(health.text)")
             try shared.stop()
             let back = try catalog(["export"], place, data: "alone")
             #expect(back.exit == .status(0), "\(back.text)")

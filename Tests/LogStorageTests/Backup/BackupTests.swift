@@ -92,7 +92,7 @@ import Testing
         #expect(used?.message.contains("in use") == true)
         try store.close()
         let taken = #expect(throws: StorageError.self) { try Restoring.run(from: target, to: data) }
-        #expect(taken?.message.contains("empty folder") == true)
+        #expect(taken?.message.contains("empty directory") == true)
         #expect(try StoreTests.open(folder).snapshot(tenant: "t").rows().count == 5)
     }
 

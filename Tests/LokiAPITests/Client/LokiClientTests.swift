@@ -47,7 +47,7 @@ import Testing
         let client = try LokiClient("http://127.0.0.1:\(server.port)", timeoutSeconds: 600)
         #expect { try client.push([]) } throws: { error in
             guard let error = error as? LokiClientError else { return false }
-            return error.kind == .refused(status: 400) && error.message.hasSuffix("answered 400: limit must be a positive value")
+            return error.kind == .refused(status: 400) && error.message.hasSuffix("returned 400: limit must be a positive value")
                 && !error.isTransient
         }
         #expect { try client.push([]) } throws: { ($0 as? LokiClientError)?.isTransient == true }

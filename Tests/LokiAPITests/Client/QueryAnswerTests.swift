@@ -21,12 +21,12 @@ import Testing
     @Test(arguments: [
         (#"{"status":"error","data":{}}"#, "status is error"),
         (#"{"data":{"result":[],"resultType":"streams"}}"#, "resultType must come before result"),
-        (#"{"data":{"resultType":"tree","result":[]}}"#, "result type tree is not known"),
-        (#"{"status":"success"}"#, "the answer has no data"),
+        (#"{"data":{"resultType":"tree","result":[]}}"#, "unknown result type tree"),
+        (#"{"status":"success"}"#, "the response has no data"),
         (#"{"data":{"resultType":"streams"}}"#, "data has no result"),
-        (#"{"data":{"resultType":"streams","result":[{"stream":{},"values":[["x","y"]]}]}}"#, "x is no time in nanoseconds"),
-        (#"{"data":{"resultType":"vector","result":[{"metric":{},"value":[1,"x"]}]}}"#, "x is no number"),
-        (#"{"data":{"resultType":"vector","result":[{"metric":{},"value":[1e30,"1"]}]}}"#, "no time that nanoseconds can hold"),
+        (#"{"data":{"resultType":"streams","result":[{"stream":{},"values":[["x","y"]]}]}}"#, "invalid timestamp x"),
+        (#"{"data":{"resultType":"vector","result":[{"metric":{},"value":[1,"x"]}]}}"#, "invalid number x"),
+        (#"{"data":{"resultType":"vector","result":[{"metric":{},"value":[1e30,"1"]}]}}"#, "is out of range"),
     ])
     func `an answer of the wrong shape says where`(text: String, reason: String) {
         #expect { try QueryAnswer.decode(Array(text.utf8)) } throws: { "\($0)".contains(reason) }

@@ -51,7 +51,7 @@ import Testing
         try put("segments/a", mine, in: store)
         let error = #expect(throws: ObjectStoreError.self) { try put("segments/a", Self.bytes(count, seed: 2), in: store) }
         #expect(error?.kind == .unavailable)
-        #expect(error?.message.contains("prefix of its own") == true)
+        #expect(error?.message.contains("its own bucket or prefix") == true)
         #expect(try store.open("segments/a").read(0..<count) == mine)
     }
 

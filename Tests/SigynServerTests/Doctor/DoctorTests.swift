@@ -20,7 +20,7 @@ import Testing
         let folder = TemporaryFolder()
         let found = try findings("storage: {directory: '\(folder.path)/data'}")
         #expect(texts(found, .wrong) == "")
-        #expect(texts(found, .fine).contains("will be made"))
+        #expect(texts(found, .fine).contains("will be created"))
         #expect(access(folder.path + "/data", F_OK) != 0)
     }
 
@@ -42,7 +42,7 @@ import Testing
     @Test func `a disk without room, an open door and a missing place are named`() throws {
         let folder = TemporaryFolder()
         #expect(texts(try findings("storage: {directory: '\(folder.path)', disk_reserve: 1000000GB}"), .wrong).contains("disk_reserve"))
-        #expect(texts(try findings("storage: {directory: '\(folder.path)/a/b/c'}"), .wrong).contains("is not there"))
+        #expect(texts(try findings("storage: {directory: '\(folder.path)/a/b/c'}"), .wrong).contains("does not exist"))
         #expect(
             texts(try findings("server: {listen: ':3100'}\nstorage: {directory: '\(folder.path)'}"), .warning).contains("credentials_file"))
     }

@@ -76,12 +76,12 @@ import Testing
         ("overrides:\n  a:\n    retention_stream: [{selector: '{x', period: 1h}]", "o.yaml:3:35", "parse error"),
         ("overrides:\n  a:\n    retention_stream: [{selector: '{x=\"y\"}'}]", "o.yaml:3:24", "needs a selector and a period"),
         ("overrides:\n  a:\n    retention_stream: [{selector: '{x=\"y\"}', period: 1h, prio: 1}]", "o.yaml:3:", "unknown key `prio`"),
-        ("overrides:\n  a:\n    retention_stream: 5", "o.yaml:3:23", "wants a list"),
+        ("overrides:\n  a:\n    retention_stream: 5", "o.yaml:3:23", "expected a list"),
         ("overrides:\n  a:\n    otlp_config: {log_attributes: [{action: keep, attributes: [x]}]}", "o.yaml:3:45", "one of index_label"),
         ("overrides:\n  a:\n    otlp_config: {log_attributes: [{action: drop}]}", "o.yaml:3:", "attributes or a regex"),
         ("overrides:\n  a:\n    otlp_config: {log_attributes: [{action: drop, regex: '('}]}", "o.yaml:2:3", "missing closing )"),
         ("overrides:\n  a: {}\n  a: {}", "o.yaml:", "duplicate key"),
-        ("overrides:\n  a: [x]", "o.yaml:2:6", "keys and values"),
+        ("overrides:\n  a: [x]", "o.yaml:2:6", "mapping"),
     ])
     func `what is wrong is said with its line`(yaml: String, place: String, problem: String) {
         let error = #expect(throws: ConfigError.self) { try parse(yaml) }

@@ -66,7 +66,7 @@ import Testing
             #expect(table.limits(of: "a").limits.maxQuerySeries == 2)
             #expect(page(table).contains("sigyn_overrides_current 0\n") && page(table).contains("sigyn_overrides_failures_total 1\n"))
             let lines = kept.lines.withLock { $0 }
-            #expect(lines.count == 2 && lines[1].contains("error overrides not taken") && lines[1].contains("o.yaml:2:"), "\(lines)")
+            #expect(lines.count == 2 && lines[1].contains("error cannot reload overrides") && lines[1].contains("o.yaml:2:"), "\(lines)")
             remove(folder.path + "/o.yaml")
             table.poll()
             #expect(table.limits(of: "a").limits.maxQuerySeries == 2)

@@ -60,7 +60,7 @@ import Testing
             #"count_over_time({app="a"} | json | label_format "#
                 + (0..<13).map { #"b\#($0 + 1)="{{.b\#($0)}}{{.b\#($0)}}{{.text}}""# }.joined(separator: " | label_format ")
                 + (0..<60).map { #" | label_format c\#($0)="{{.b13}}""# }.joined() + " [1s])", "",
-            "the labels of one line take more than 16777216 bytes"
+            "the labels of one line exceed 16777216 bytes"
         ),
         (#"count_over_time({app="a"} | json [1s])"#, "max_query_series: 3", "maximum number of series (3) reached for a single query"),
         (#"sum(count_over_time({app="a"} |= "x" [1s]))"#, "max_query_bytes_read: 1KiB", "the query would read too many bytes (query: "),

@@ -104,7 +104,7 @@ struct OpenFields {
         bytes = min(bytesMax, max(4 << 20, 2 * choice.longest))
         while true {
             if let written = write(choice, starts, texts, ops, capacity: bytes) { return written }
-            guard bytes < bytesMax else { throw FormatError(.invalid("a value that cannot be written"), at: 0) }
+            guard bytes < bytesMax else { throw FormatError(.invalid("cannot render a value"), at: 0) }
             bytes = min(bytesMax, 4 * bytes)
         }
     }

@@ -50,7 +50,7 @@ struct BlobsForm: ColumnForm {
     func encode(_ out: inout [UInt8]) { strings.encode(&out) }
 
     static func decode(_ reader: inout ByteReader, _ head: Column.Head) throws(FormatError) -> BlobsForm {
-        guard head.version >= SegmentFormat.fieldsVersion else { throw FormatError(.invalid("unknown kind of column"), at: reader.offset) }
+        guard head.version >= SegmentFormat.fieldsVersion else { throw FormatError(.invalid("unknown column encoding"), at: reader.offset) }
         return BlobsForm(strings: try StringsForm.decode(&reader, head))
     }
 

@@ -82,13 +82,13 @@ struct DictionaryForm: ColumnForm {
         }
         let values = try Column.decode(&reader, head.inner(distinct))
         guard values.form is StringsForm || values.form is HexForm && head.version >= 4 else {
-            throw FormatError(.invalid("a dictionary of no strings"), at: at)
+            throw FormatError(.invalid("invalid dictionary encoding"), at: at)
         }
         return DictionaryForm(values: values, codes: try PackedIntegers.decode(&reader, count: head.count))
     }
 
     func open(_ choice: ValueChoice, into column: OpenColumn) throws(FormatError) {
-        guard let texts = values.form.dictionaryTexts else { throw FormatError(.invalid("a dictionary of no strings"), at: 0) }
+        guard let texts = values.form.dictionaryTexts else { throw FormatError(.invalid("invalid dictionary encoding"), at: 0) }
         var cursor = ColumnCursor(.dictionary)
         cursor.texts = try texts.texts(choice.frames, count: values.count)
         cursor.codes = try codes.codes(choice.frames, below: values.count, only: choice.picks)

@@ -52,7 +52,7 @@ final class OpenColumn {
             if let texts = writer.texts { return texts }
             capacity *= 4
         }
-        throw FormatError(.invalid("a value that cannot be written"), at: 0)
+        throw FormatError(.invalid("cannot render a value"), at: 0)
     }
 
 }

@@ -97,7 +97,7 @@ struct StringsForm: DictionaryTexts {
         let all = try frames.bytes(bytes, count: byteCount)
         let ranges = try lengths.ranges(frames, of: picks, below: byteCount)
         let total = ranges.reduce(0) { $0 + $1.count }
-        guard total <= byteCount else { throw FormatError(.invalid("values come to \(total) of \(byteCount) bytes"), at: 0) }
+        guard total <= byteCount else { throw FormatError(.invalid("values total \(total) of \(byteCount) bytes"), at: 0) }
         var ends: [UInt32] = []
         ends.reserveCapacity(picks.count)
         let copy = frames.memory.make(UInt8.self, total) { out in

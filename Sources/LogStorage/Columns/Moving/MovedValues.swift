@@ -92,7 +92,7 @@ struct MovedValues {
         let cursors = sources.map { memory.copy(Array($0.cursors)) }
         var writer = ValueWriter(count: count, capacity: min(bytesMax, count * min(bytesMax, stamp.longest)), memory)
         for (source, values) in slices { writer.write(values, of: cursors[source], around: around[source], time: time) }
-        guard let texts = writer.texts else { throw FormatError(.invalid("a value that cannot be written"), at: 0) }
+        guard let texts = writer.texts else { throw FormatError(.invalid("cannot render a value"), at: 0) }
         return texts
     }
 }

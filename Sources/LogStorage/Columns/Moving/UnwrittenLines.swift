@@ -37,14 +37,14 @@ final class UnwrittenLines {
             return UInt32(truncatingIfNeeded: end)
         }
         self.block = block
-        guard end == lineBytes else { throw FormatError(.invalid("lines come to \(end) of \(lineBytes) bytes"), at: 0) }
+        guard end == lineBytes else { throw FormatError(.invalid("lines total \(end) of \(lineBytes) bytes"), at: 0) }
     }
 
     func bytes(_ range: Range<Int>) throws(FormatError) -> ArraySlice<UInt8> {
         if let written { return written[range] }
         var (lines, found): ([UInt8], [UInt32]) = ([], [])
         try block.render(nil, bytesMax: Int(ends.last ?? 0), into: &lines, ends: &found)
-        guard found == ends else { throw FormatError(.invalid("lines of other lengths than their columns say"), at: 0) }
+        guard found == ends else { throw FormatError(.invalid("line lengths differ from their columns"), at: 0) }
         written = lines
         return lines[range]
     }

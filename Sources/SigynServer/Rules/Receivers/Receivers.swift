@@ -30,10 +30,10 @@ extension [Receiver] {
         for (place, receiver) in enumerated() {
             let url = try receiver.url.read()
             guard url.hasPrefix("http://") || url.hasPrefix("https://") else {
-                throw ConfigError("ruler", "the address of `\(receiver.name)` must begin with http:// or https://")
+                throw ConfigError("ruler", "the URL of `\(receiver.name)` must begin with http:// or https://")
             }
             if self[..<place].contains(where: { $0.name == receiver.name }) {
-                throw ConfigError("ruler", "two receivers are called `\(receiver.name)`: each needs a name of its own")
+                throw ConfigError("ruler", "duplicate receiver name `\(receiver.name)`: rename one of them")
             }
             if receiver.kind == .alertmanager { self[place].relabeling = alertRelabeling }
         }

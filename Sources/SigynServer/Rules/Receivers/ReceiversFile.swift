@@ -34,7 +34,7 @@ struct ReceiversFile {
                 continue
             }
             guard let (prefix, kind) = sections[key.string ?? ""] else {
-                throw error(key, "unknown key; the file holds alertmanagers, remote_write, chats, sns and alert_relabel_configs")
+                throw error(key, "unknown key; valid keys: alertmanagers, remote_write, chats, sns and alert_relabel_configs")
             }
             for (index, node) in try list(node).enumerated() { receivers.append(try receiver(node, "\(prefix)-\(index + 1)", kind)) }
         }
@@ -42,7 +42,7 @@ struct ReceiversFile {
     }
 
     private func receiver(_ node: Node, _ standardName: String, _ kind: Receiver.Kind) throws(ConfigError) -> Receiver {
-        let keys = try mapping(node, "a receiver has keys, such as url")
+        let keys = try mapping(node, "a receiver must be a mapping with keys such as url")
         var receiver = Receiver(name: standardName, kind: kind, url: .text(Secret("")))
         if case .sns = kind {
             guard let topic = keys["topic_arn"]?.string.flatMap({ Receiver(name: standardName, topic: $0) }) else {
@@ -60,13 +60,13 @@ struct ReceiversFile {
             case "name":
                 receiver.name = try text(value)
                 let isFolder = !receiver.name.isEmpty && receiver.name.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "/") }
-                guard isFolder, !receiver.name.hasPrefix(".") else { throw error(value, "name also names a folder: letters, digits and -") }
+                guard isFolder, !receiver.name.hasPrefix(".") else { throw error(value, "invalid name: expected letters, digits and -") }
             case "url": receiver.url = .text(Secret(url: try text(value), isWebhook: true))
             case "url_file": receiver.url = try secretFile(value)
             case "tenants": for item in try list(value) { receiver.tenants.append(try text(item)) }
             case "timeout":
                 guard let duration = DurationText.parse(try text(value)), duration > 0 else {
-                    throw error(value, "timeout wants a duration such as 10s")
+                    throw error(value, "invalid timeout: expected a duration such as 10s")
                 }
                 receiver.timeoutSeconds = Double(duration) / 1e9
             case "basic_auth": receiver.authorization = try basic(value)
@@ -74,7 +74,7 @@ struct ReceiversFile {
             case "bearer_token_file": receiver.authorization = .bearer(try secretFile(value))
             case "sigv4": receiver.authorization = try signature(value, receiver.authorization)
             case "headers":
-                for (name, value) in try mapping(value, "headers are names with texts") {
+                for (name, value) in try mapping(value, "headers must map names to strings") {
                     receiver.headers.append(HTTPHeader(try text(name), try text(value)))
                 }
             case "tls": receiver.tls = try tls(value)
@@ -104,7 +104,7 @@ struct ReceiversFile {
             receiver.authorization = .signatureV4(service: service, region: region, profile: profile)
         }
         if let wrong = receiver.headers.first(where: { !$0.isSendable }) {
-            throw error(node, "the header `\(wrong.name)` holds bytes that cannot be sent")
+            throw error(node, "the header `\(wrong.name)` contains invalid characters")
         }
         return receiver
     }
@@ -113,12 +113,18 @@ struct ReceiversFile {
     private func signature(_ node: Node, _ known: Receiver.Authorization?) throws(ConfigError) -> Receiver.Authorization {
         var (service, region, profile) = ("aps", "", String?.none)
         if case .signatureV4(let topicService, let topicRegion, _) = known { (service, region) = (topicService, topicRegion) }
-        for (key, value) in node.isNull ? Node.Mapping([]) : try mapping(node, "sigv4 has region, profile and service") {
+        for (key, value) in node.isNull
+            ? Node.Mapping([]) : try mapping(node, "invalid sigv4: expected the keys region, profile and service")
+        {
             switch key.string {
             case "region": region = try text(value)
             case "profile": profile = try text(value)
             case "service": service = try text(value)
-            default: throw error(key, "sigv4 has region, profile and service; credentials come from the AWS default chain or the profile")
+            default:
+                throw error(
+                    key,
+                    "invalid sigv4: expected the keys region, profile and service; credentials come from the AWS default chain or the profile"
+                )
             }
         }
         return .signatureV4(service: service, region: region, profile: profile)
@@ -126,12 +132,12 @@ struct ReceiversFile {
 
     private func basic(_ node: Node) throws(ConfigError) -> Receiver.Authorization {
         var (user, password) = ("", SecretSource.text(Secret("")))
-        for (key, value) in try mapping(node, "basic_auth has username, and password or password_file") {
+        for (key, value) in try mapping(node, "invalid basic_auth: expected username, and password or password_file") {
             switch key.string {
             case "username": user = try text(value)
             case "password": password = .text(Secret(try text(value)))
             case "password_file": password = try secretFile(value)
-            default: throw error(key, "basic_auth has username, and password or password_file")
+            default: throw error(key, "invalid basic_auth: expected username, and password or password_file")
             }
         }
         return .basic(user: user, password: password)
@@ -139,13 +145,13 @@ struct ReceiversFile {
 
     private func tls(_ node: Node) throws(ConfigError) -> TLSOptions {
         var options = TLSOptions()
-        for (key, value) in try mapping(node, "tls has ca_file, cert_file, key_file, insecure_skip_verify") {
+        for (key, value) in try mapping(node, "invalid tls: expected the keys ca_file, cert_file, key_file, insecure_skip_verify") {
             switch key.string {
             case "ca_file": options.caFile = try text(value)
             case "cert_file": options.certificateFile = try text(value)
             case "key_file": options.keyFile = try text(value)
             case "insecure_skip_verify": options.skipsVerification = try flag(value)
-            default: throw error(key, "tls has ca_file, cert_file, key_file, insecure_skip_verify")
+            default: throw error(key, "invalid tls: expected the keys ca_file, cert_file, key_file, insecure_skip_verify")
             }
         }
         return options
@@ -156,7 +162,7 @@ struct ReceiversFile {
         var rules: [Relabeling] = []
         for item in try list(node) {
             var rule = Relabeling()
-            for (key, value) in try mapping(item, "a rule of relabeling has keys, such as action") {
+            for (key, value) in try mapping(item, "a relabeling rule must be a mapping with keys such as action") {
                 switch key.string {
                 case "source_labels": for label in try list(value) { rule.sourceLabels.append(try text(label)) }
                 case "separator": rule.separator = try text(value)
@@ -168,10 +174,11 @@ struct ReceiversFile {
                     do throws(RegexError) { try rule.match(pattern) } catch { throw self.error(value, error.description) }
                 case "action":
                     guard let action = Relabeling.Action(rawValue: try text(value).lowercased()) else {
-                        throw error(value, "action is one of " + Relabeling.Action.allCases.map(\.rawValue).joined(separator: ", "))
+                        throw error(
+                            value, "invalid action: expected one of " + Relabeling.Action.allCases.map(\.rawValue).joined(separator: ", "))
                     }
                     rule.action = action
-                default: throw error(key, "unknown key `\(key.string ?? "")` of a rule of relabeling")
+                default: throw error(key, "unknown key `\(key.string ?? "")` in a relabeling rule")
                 }
             }
             if rule.action == .hashmod, rule.modulus < 1 { throw error(item, "invalid modulus for hashmod: expected a positive integer") }
@@ -188,18 +195,18 @@ struct ReceiversFile {
     }
 
     private func flag(_ node: Node) throws(ConfigError) -> Bool {
-        guard let flag = SettingText.flag(try text(node)) else { throw error(node, "this is true or false") }
+        guard let flag = SettingText.flag(try text(node)) else { throw error(node, "expected true or false") }
         return flag
     }
 
     private func text(_ node: Node) throws(ConfigError) -> String {
-        guard case .scalar(let scalar) = node else { throw error(node, "this wants a text") }
+        guard case .scalar(let scalar) = node else { throw error(node, "expected a string") }
         return scalar.string
     }
 
     private func list(_ node: Node) throws(ConfigError) -> [Node] {
         if node.isNull { return [] }
-        guard case .sequence(let sequence) = node else { throw error(node, "this wants a list") }
+        guard case .sequence(let sequence) = node else { throw error(node, "expected a list") }
         return Array(sequence)
     }
 

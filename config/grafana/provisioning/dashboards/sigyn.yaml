@@ -1,4 +1,4 @@
-# Dashboards of Grafana: copied to /etc/grafana/provisioning/dashboards; the files of dashboards/ lie in `path`.
+# Copy this file to /etc/grafana/provisioning/dashboards, and the files of dashboards/ to `path`.
 apiVersion: 1
 providers:
   - name: sigyn

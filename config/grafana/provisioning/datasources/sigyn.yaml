@@ -1,4 +1,4 @@
-# Data sources of Grafana: copied to /etc/grafana/provisioning/datasources, or mounted there.
+# Copy or mount this file into /etc/grafana/provisioning/datasources.
 apiVersion: 1
 datasources:
   - name: Sigyn
@@ -30,7 +30,7 @@ datasources:
     access: proxy
     url: http://127.0.0.1:9090
 
-  # For dashboards/cloudwatch.json: credentials come from where the AWS SDK finds them.
+  # For dashboards/cloudwatch.json: credentials come from the standard AWS chain.
   - name: CloudWatch
     uid: cloudwatch
     type: cloudwatch

@@ -39,7 +39,7 @@ enum SettingsTable {
         Setting(
             key: "server.decompression_ratio_max", kind: .count(\.server.decompressionRatioMax, in: 0...Int.max),
             meaning:
-                "Maximum compression ratio of a push above 16 MiB; beyond it 413. Real logs reach 50. 0 disables the limit."
+                "Maximum compression ratio of a push above 16 MiB; beyond it 413. Real logs reach 50, and Snappy at most 32. 0 disables the limit."
         ),
         Setting(
             key: "server.header_bytes_max", kind: .size(\.server.headerBytesMax, in: 1024...(16 << 20)),

@@ -84,7 +84,9 @@ final class ServerMetrics: Sendable {
         page.counter("sigyn_query_lines_total", "Lines read by queries.", state.queries.linesProcessed)
         page.counter("sigyn_query_bytes_total", "Bytes of lines read by queries.", state.queries.bytesProcessed)
         page.counter("sigyn_query_blocks_read_total", "Blocks read by queries.", state.queries.blocksRead)
-        page.family("sigyn_query_blocks_skipped_total", .counter, "Blocks pruned without being read, by reason.")
+        page.family(
+            "sigyn_query_blocks_skipped_total", .counter,
+            "Blocks pruned without being read, by reason: time, stream, template, dictionary, filter, column, counted or limit.")
         for reason in BlockSkips.Reason.allCases {
             page.sample("sigyn_query_blocks_skipped_total", Double(state.queries.skips[reason]), ["reason": reason.rawValue])
         }

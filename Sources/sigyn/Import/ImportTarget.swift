@@ -39,7 +39,9 @@ struct ImportTarget {
             for selector in Self.selectors(for: matching.streams) {
                 let range = TimeRange(start: first.entry.time, end: last.entry.time + 1)
                 var download = LogDownload(client, query: selector, range: range, limit: nil, batch: batch, direction: .forward)
-                while let page = try download.next() { page.forEach { matching.add(stored: ImportedRow.pushed($0)) } }
+                while let page = try download.next() {
+                    for row in page { matching.add(stored: ImportedRow.pushed(row)) }
+                }
             }
         } catch {
             if let lower = ImportSource.limit(below: batch, after: error) {

@@ -171,7 +171,8 @@ class ImportTest(ProgramTest):
                      "multi_kv_config": {"primary": "consul"}}
         config = {"limits": {"per_tenant_override_config": self.write("overrides.yaml", overrides)}}
         server = self.serve(config)
-        self.assertIn("max_query_parallelism,multi_kv_config,otlp_config.index_label_outside_resource_attributes,per_tenant_override_config,shard_streams", server.log.read_text())
+        self.assertIn("max_query_parallelism,multi_kv_config,otlp_config.index_label_outside_resource_attributes,"
+                      "per_tenant_override_config,shard_streams", server.log.read_text())
         self.assertEqual(push(server.url, [(time.time_ns(), {"app": "a"}, "more than ten bytes", {})]).status, 400)
         self.assertEqual(self.run_program("sigyn", "check", SIGYN_SERVER_LOG_LEVEL="warn").returncode, 0)
         self.write("overrides.yaml", {"overrides": {"fake": {"retention": "90d"}}})

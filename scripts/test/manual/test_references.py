@@ -1,0 +1,59 @@
+"""The generated references are current, and the other pages name only what exists."""
+import re
+import sys
+from collections import Counter
+
+from manual.pages import FENCE, PAGES, ROOT, anchors
+from migration.harness import ProgramTest
+from server_process import request
+from shipping.harness import BINARIES
+
+sys.path.append(str(ROOT / "scripts/generate"))
+import references
+
+
+def reference(name):
+    return (ROOT / "docs" / name).read_text()
+
+
+class ReferenceTests(ProgramTest):
+    def test_generated_files_are_current(self):
+        stale = [path for path, content in references.generate(BINARIES).items() if (ROOT / path).read_text() != content]
+        self.assertEqual(stale, [], "run `make references`")
+
+    def test_every_row_is_described_once(self):
+        for name in ["configuration.md", "logship-configuration.md", "commands.md", "metrics.md"]:
+            rows = Counter(re.findall(r"(?m)^\| `.*", reference(name)))
+            self.assertGreater(len(rows), 100)
+            self.assertEqual([row for row, count in rows.items() if count > 1 or row.endswith("|  |")], [], name)
+
+    def test_a_scrape_has_only_documented_metrics_and_labels(self):
+        text = request(self.serve().url, "GET", "/metrics").checked("the scrape").decode()
+        families = re.findall(r"# TYPE (\w+) (\w+)\n([^#]*)", text)
+        self.assertGreater(len(families), 80)
+        for name, kind, samples in families:
+            labels = ", ".join(f"`{label}`" for label in dict.fromkeys(re.findall(r'[{,](\w+)="', samples)) if label != "le")
+            self.assertTrue(f"| `{name}` | {kind} | {labels}" in reference("metrics.md"), name)
+
+    def test_links_lead_to_headings(self):
+        links = [(page, path, anchor) for page in PAGES for path, anchor in re.findall(r"\]\(([^):#]*)#([^)]+)\)", page.read_text())]
+        self.assertGreater(len(links), 100)
+        broken = [f"{page.name}: {path}#{anchor}" for page, path, anchor in links
+                  if anchor not in anchors(page.parent / path if path else page)]
+        self.assertEqual(broken, [])
+
+    def test_pages_name_only_existing_settings_and_metrics(self):
+        known = set(re.findall(r"(?m)^\| `([\w.]+)`", reference("configuration.md") + reference("logship-configuration.md")
+                               + reference("metrics.md"))) | {"catalog.sqlite", "tls.c", "memory.c"}
+        sections = "|".join(re.findall(r"(?m)^## ([a-z3]+)$", reference("configuration.md")))
+        # The migration page names Loki's settings.
+        named = {name for page in PAGES if page.name != "from-loki.md"
+                 for name in re.findall(rf"`((?:{sections})\.\w+|(?:sigyn|logship)_\w+)[`:{{]", FENCE.sub("", page.read_text()))}
+        self.assertGreater(len(named), 100)
+        self.assertEqual(named - known, set())
+
+    def test_troubleshooting_quotes_real_log_messages(self):
+        code = "".join(path.read_text() for path in ROOT.glob("Sources/**/*.swift"))
+        cells = re.findall(r"(?m)^\| (.*?) \|", reference("troubleshooting.md").partition("| message | meaning |")[2])
+        self.assertGreater(len(cells), 10)
+        self.assertEqual([text for cell in cells for text in cell.split("; ") if text.strip("… ") not in code], [])

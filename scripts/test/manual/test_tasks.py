@@ -1,0 +1,188 @@
+"""The manual's tasks, run from its own code blocks. Only paths, addresses and secrets are replaced."""
+import json
+import re
+import shutil
+import subprocess
+import time
+
+from fake_aws import FakeAWS
+from listener import Listener
+from manual.pages import ROOT, block, blocks
+from migration.harness import ENVIRONMENT, ProgramTest, push
+from server_process import LOOPBACK, ServerProcess, request, wait_for
+from servers import free_port
+from shipping.harness import BINARIES, Handler
+from shipping.test_docker import Engine
+
+
+class TaskTests(ProgramTest):
+    def setUp(self):
+        super().setUp()
+        address = f"{LOOPBACK}:{free_port()}"
+        self.url, self.data = f"http://{address}", self.directory / "var/lib/sigyn"
+        self.environment = ENVIRONMENT | {"PATH": f"{BINARIES}:{ENVIRONMENT['PATH']}", "LOKI_ADDR": self.url,
+                                          "SIGYN_SERVER_LISTEN": address}
+
+    def local(self, text):
+        text = re.sub(r"/(var|mnt)/", rf"{self.directory}/\1/", text)
+        return text.replace("/etc/sigyn", str(self.directory)).replace("http://127.0.0.1:3100", self.url)
+
+    def attempt(self, commands):
+        return subprocess.run(["bash", "-ec", self.local(commands)], env=self.environment, cwd=self.directory, stdin=subprocess.DEVNULL,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=120, check=False)
+
+    def shell(self, commands, status=0):
+        result = self.attempt(commands)
+        self.assertEqual(result.returncode, status, result.stdout)
+        return result.stdout
+
+    def background(self, command):
+        process = ServerProcess(["bash", "-c", "exec " + self.local(command)], self.url, self.directory / f"{command.split()[0]}.log",
+                                self.environment, self.directory)
+        self.addCleanup(process.stop, kill=True)
+        return process
+
+    def start(self, config="{}", is_plain_http=True):
+        self.write("sigyn.yaml", self.local(config))
+        check, serve = block("operating.md", "sh").splitlines()
+        self.shell(check)
+        server = self.background(serve)
+        if is_plain_http:
+            server.await_ready(60)
+        return server
+
+    def push_lines(self, count=10, line="level=warn method=GET error", **labels):
+        now = time.time_ns() - 5 * 10**9
+        return push(self.url, [(now + index, labels or {"app": "shop"}, f"{line} n={index}", {}) for index in range(count)])
+
+    def expect_output(self, command, text):
+        wait_for(lambda: text in self.attempt(command).stdout, 60, 0.2)
+        self.assertIn(text, self.attempt(command).stdout)
+
+    def ship(self, config):
+        self.write("logship.yaml", self.local(config))
+        self.background("logship run --config logship.yaml")
+
+    def test_quick_start_and_inspection(self):
+        self.start()
+        self.assertIn("hello, error 42", self.shell(block("../README.md", "sh", "curl")))
+        self.push_lines().checked("the push")
+        for page, expected in [("labels.md", "LABEL"), ("monitoring.md", "sigyn_ready 1"), ("troubleshooting.md", "the data directory")]:
+            self.assertIn(expected, self.shell(block(page, "sh")))
+        self.assertIn("error n=9", self.shell(block("logq.md", "sh").splitlines()[0]))
+
+    def test_ship_files(self):
+        self.start()
+        self.shell("mkdir -p /var/log/apps; echo paid > /var/log/apps/shop.log")
+        self.ship(block("shipping.md", "yaml"))
+        self.expect_output("logq query '{job=\"apps\"}'", "paid")
+
+    def test_source_examples_are_valid(self):
+        examples = [text for page in ["sources.md", "containers.md", "aws.md"] for text in blocks(page, "yaml")
+                    if text.startswith("sources")]
+        self.assertGreater(len(examples), 6)
+        for text in examples:
+            self.write("logship.yaml", f"targets: [url: '{self.url}']\n" + text.replace("/etc/logship/firehose", self.write("key", "k")))
+            self.shell("NODE_NAME=n logship check --config logship.yaml")
+
+    def test_ship_docker_logs(self):
+        self.start()
+        self.shell("mkdir -p /var/run")
+        engine = Engine(self.local("/var/run/docker.sock"))
+        for cleanup in [engine.server_close, engine.shutdown, engine.cut_connections]:
+            self.addCleanup(cleanup)
+        engine.run("web", labels={"team": "shop"}).log("paid")
+        self.ship(block("containers.md", "yaml", "unix:///var/run/docker.sock"))
+        self.expect_output("logq query '{job=\"containers\", container=\"web\", team=\"shop\"}'", "paid")
+
+    def test_set_one_tenants_retention(self):
+        self.write("overrides.yaml", block("multi-tenancy.md", "yaml", "overrides:"))
+        self.start(block("multi-tenancy.md", "yaml") + block("retention.md", "yaml"))
+        self.write("overrides.yaml", block("retention.md", "yaml", "overrides:"))
+        command = block("retention.md", "sh", "curl")
+        self.expect_output(command, "retention_period: 90d")
+        self.assertIn("retention_period: 30d", self.shell(command.replace("team-a", "team-b")))
+
+    def test_enable_authentication_and_tls(self):
+        password, token = self.shell("echo secret | sigyn hash-password"), self.shell("sigyn hash-password --new-token")
+        self.write("credentials.yaml", block("security.md", "yaml").replace("password_bcrypt: $2y$10$…", password.strip())
+                   .replace("token_sha256: 9f86d081…", re.search("token_sha256: .*", token)[0]))
+        self.shell("openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -subj /CN=test"
+                   f" -addext subjectAltName=IP:{LOOPBACK}")
+        self.start(block("security.md", "yaml", "tls:"), is_plain_http=False)
+        query = f"logq instant-query 'vector(42)' --addr {self.url.replace('http', 'https')} --ca-cert cert.pem"
+        self.expect_output(query, "returned 401")
+        self.assertIn("42", self.shell(f"LOKI_BEARER_TOKEN={re.search('client: (.*)', token)[1]} {query} --retries 5"))
+        self.assertIn("`read` permission", self.shell(f"{query} --username shipper --password secret", 2))
+
+    def test_send_an_alert_to_a_chat(self):
+        messages = []
+
+        class Chat(Handler):
+            def do_POST(self):
+                messages.append(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["text"])
+                self.reply(200)
+
+        chat = Listener(LOOPBACK, Chat)
+        self.addCleanup(chat.close)
+        self.environment["SIGYN_RULER_EVALUATION_INTERVAL"] = "1s"
+        self.start(block("alerting.md", "yaml").replace("https://hooks.example/…", f"http://{chat.address}/hook"))
+        rules = block("alerting.md", "yaml", "groups:")
+        self.write("orders.yaml", rules)
+        self.write("orders.test.yaml", block("alerting.md", "yaml", "tests:"))
+        self.shell("logq rules test orders.test.yaml; logq receivers test chat")
+        self.write("orders.yaml", rules.replace("for: 2m", "for: 1s"))
+        self.push_lines(app="orders", shop="north").checked("the push")
+        self.shell("logq rules load orders.yaml")
+        self.assertTrue(wait_for(lambda: any("north: 10 errors" in text for text in messages), 60, 0.2), messages)
+
+    def test_explain_a_429(self):
+        self.start("limits: {ingestion_rate_mb: 0.001, ingestion_burst_size_mb: 0.001}")
+        response = self.push_lines(1000)
+        self.assertEqual(response.status, 429)
+        self.assertIn(b"limits.ingestion_rate_mb", response.body)
+        self.assertIn('{reason="rate_limited"} 1000', self.shell(block("limits.md", "sh")))
+
+    def test_explain_a_query(self):
+        self.start()
+        self.push_lines(1500).checked("the push")
+        request(self.url, "POST", "/flush").checked("the flush")
+        plan = self.shell(block("query-tuning.md", "sh"))
+        for line in block("query-tuning.md", "text").splitlines():
+            self.assertIn(line.split(":")[0].strip(), plan)
+
+    def test_repair_a_segment_and_restore_a_backup(self):
+        server, query = self.start(), "logq query '{app=\"shop\"}'"
+        self.push_lines().checked("the push")
+        request(self.url, "POST", "/flush").checked("the flush")
+        lines = self.shell(query)
+        backup, _, restore = block("backup.md", "sh").splitlines()
+        self.shell(backup)
+        # A new file, because the backup is a hard link to the old one.
+        segment, = self.data.glob("segments/*.seg")
+        content = bytearray(segment.read_bytes())
+        content[20] ^= 1
+        segment.unlink()
+        segment.write_bytes(content)
+        check = block("recovery.md", "sh", "--deep")
+        self.assertIn(segment.name, self.shell(check, 1))
+        self.shell(block("backup.md", "sh", "--repair") + check)
+        server.stop()
+        shutil.rmtree(self.data)
+        self.shell(restore)
+        self.start()
+        self.assertEqual(self.shell(query), lines)
+
+    def test_use_a_bucket_and_convert_to_a_cluster(self):
+        aws = FakeAWS(LOOPBACK)
+        self.addCleanup(aws.close)
+        self.environment |= {"AWS_ENDPOINT_URL": f"http://{aws.address}", "AWS_ACCESS_KEY_ID": "k", "AWS_SECRET_ACCESS_KEY": "s",
+                             "SIGYN_CLUSTER_LISTEN": f"{LOOPBACK}:{free_port()}"}
+        server = self.background(block("object-storage.md", "sh"))
+        server.await_ready(60)
+        self.push_lines().checked("the push")
+        server.stop()
+        shutil.copy(ROOT / "config/sigyn.cluster.yaml", self.directory)
+        self.shell(block("cluster.md", "sh", "catalog move"))
+        self.background("sigyn serve --config sigyn.cluster.yaml").await_ready(60)
+        self.assertEqual(len(self.shell("logq query '{app=\"shop\"}'").splitlines()), 10)

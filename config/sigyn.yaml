@@ -1,211 +1,211 @@
-# Every setting with its default, commented out: take away the # in front of what you change.
+# Every setting with its default. Uncomment the ones that you change.
 # Sizes: 256KiB, 4MB (1 MB = 1024 KB, as in Loki). Durations: 500ms, 1h, 30d. `sigyn check --config FILE` shows the result.
 
-# Every request names its tenant in the header X-Scope-OrgID; off, all data belongs to the tenant `fake`. [true or false]
+# Enables multi-tenancy: requests must have the header X-Scope-OrgID. If disabled, all data belongs to the tenant `fake`. For authentication see `auth.credentials_file`. [true or false]
 # auth_enabled: false
 
 server:
-  # Where the server listens; port 0 takes a free one. [address, HOST:PORT]
+  # HTTP listen address; port 0 selects a free port. [address, HOST:PORT]
   # listen: "127.0.0.1:3100"
-  # The least grave of the log lines written to stderr. [trace, debug, info, notice, warning, error, critical]
+  # Minimum level of the server's log on stderr. [trace, debug, info, notice, warning, error, critical]
   # log_level: "info"
-  # Largest push as sent; above it 413. [size, e.g. 256KiB]
+  # Maximum size of a push body before decompression; larger ones get 413. [size, e.g. 256KiB]
   # push_body_max: 100MiB
-  # Largest push after decompression; above it 413. Loki's 5000 MiB would let one small gzip body take all memory. [size, e.g. 256KiB]
+  # Maximum size of a push after decompression; larger ones get 413. Loki's 5000 MiB would let one small gzip body exhaust memory. [size, e.g. 256KiB]
   # push_decoded_max: 256MiB
-  # Bodies of pushes being received and stored at one time; beyond it pushes get 429 with Retry-After. [size, e.g. 256KiB]
+  # Maximum total size of the push bodies in flight; beyond it pushes get 429 with Retry-After. [size, e.g. 256KiB]
   # push_in_flight_max: 256MiB
-  # Largest form of a query sent by POST; above it 413. [size, e.g. 256KiB]
+  # Maximum size of a query's POST body; larger ones get 413. [size, e.g. 256KiB]
   # form_body_max: 10MiB
-  # A push of more than 16 MiB may not be more than so many times as large as what was sent, above it 413; 0 is no limit. Real logs reach 50. [number]
+  # Maximum compression ratio of a push above 16 MiB; beyond it 413. Real logs reach 50, and Snappy at most 32. 0 disables the limit. [integer]
   # decompression_ratio_max: 250
-  # Largest URL and headers of a request together; above it 431. [size, e.g. 256KiB]
+  # Maximum size of a request's URL and headers; larger ones get 431. [size, e.g. 256KiB]
   # header_bytes_max: 64KiB
-  # From the first byte of a request (with TLS: of the connection) to the end of its headers; then 408. 0 waits for ever. [duration, e.g. 1h]
+  # Timeout for reading request headers, including the TLS handshake; then 408. 0 disables it. [duration, e.g. 1h]
   # header_timeout: 30s
-  # Bodies that come slower than this a second, over `server.body_rate_window`, are refused with 408; 0 takes any. [size, e.g. 256KiB]
+  # Minimum upload rate per second, measured over `server.body_rate_window`; slower requests get 408. 0 disables the limit. [size, e.g. 256KiB]
   # body_rate_min: 1KiB
-  # The time over which the rate of a body is measured. [duration, e.g. 1h]
+  # Window over which `server.body_rate_min` is measured. [duration, e.g. 1h]
   # body_rate_window: 10s
-  # Connections that take nothing of their answer for so long are closed; 0 keeps them. [duration, e.g. 1h]
+  # Timeout for a client that stops reading its response; 0 disables it. [duration, e.g. 1h]
   # write_timeout: 1m
-  # Maximum number of connections, lowered to fit the limit of open files; further ones get 429 and are closed. 0 leaves only that limit. [number]
+  # Maximum number of connections, lowered to fit the limit of open files; further ones get 429 and are closed. 0 leaves only that limit. [integer]
   # connections_max: 10000
-  # Connections at one time from one address; 0 is no limit, as all agents behind a proxy share its address. [number]
+  # Maximum connections per client IP address. 0 disables the limit, because agents behind a proxy share an address. [integer]
   # connections_per_address_max: 0
-  # Sites whose pages may push, delete and tail here; the browser of a page of any other is refused with 403. Programs need no entry. [list of origins, e.g. https://logs.example:3000]
+  # Origins from which browsers may push, delete and tail; others get 403 (CSRF protection). Other clients are not affected. [list of origins, e.g. https://logs.example:3000]
   # origins_allowed: []
   # Host names under which browsers may reach a loopback server without credentials, besides localhost, IP addresses and the machine's name; others get 403 (DNS rebinding protection). `*` allows all. [list of host names, e.g. logs.example or *.example]
   # hosts_allowed: []
-  # A page for reading logs at `/`, for browsers; it asks for credentials where there are any. Off, it is 404. [true or false]
+  # Enables the web UI at `/`. [true or false]
   # page: true
-  # Largest read from a connection: large pushes cost fewer system calls with more. [size, e.g. 256KiB]
+  # Maximum size of one socket read. A larger buffer saves system calls for large pushes. [size, e.g. 256KiB]
   # read_buffer: 256KiB
-  # Connections without a request for so long are closed; 0 keeps them. [duration, e.g. 1h]
+  # Timeout for idle keep-alive connections; 0 disables it. [duration, e.g. 1h]
   # idle_timeout: 5m
-  # After SIGTERM requests under way have so long to finish before they are cut off; the flush comes after them. [duration, e.g. 1h]
+  # Timeout for requests in flight after SIGTERM. The final flush follows it. [duration, e.g. 1h]
   # stop_timeout: 5s
-  # How often certificates and credentials are looked at for changes. [duration, e.g. 1h]
+  # Interval for checking the certificate and credentials files for changes. [duration, e.g. 1h]
   # reload_interval: 5s
 
 tls:
-  # The server's certificate and those between it and its authority, PEM. With it the server speaks TLS and nothing else. [path, or nothing]
+  # PEM file with the server certificate and its intermediates. It enables TLS, and disables plain HTTP. [path, or empty]
   # certificate_file: ""
-  # Its private key, PEM without a passphrase. Both files are read again when they change; connections go on. [path, or nothing]
+  # PEM file with the unencrypted private key. The certificate and key are reloaded when they change. [path, or empty]
   # key_file: ""
-  # Clients must show a certificate that one of these authorities has signed, PEM. [path, or nothing]
+  # PEM file with the CAs for client certificates; it enables mTLS. [path, or empty]
   # client_ca_file: ""
-  # With `tls.client_ca_file`; optional: a client without a certificate may come too, one with a wrong one may not. [required, optional]
+  # Whether mTLS requires a client certificate. An invalid certificate is always rejected. [required, optional]
   # client_certificate: "required"
-  # The oldest version of TLS that is spoken. [1.2, 1.3]
+  # Minimum TLS version. [1.2, 1.3]
   # version_min: "1.2"
 
 auth:
-  # Credentials and permissions, see docs/security.md; reloaded when it changes. Empty disables authentication. [path, or nothing]
+  # Credentials and permissions, see docs/security.md; reloaded when it changes. Empty disables authentication. [path, or empty]
   # credentials_file: ""
-  # `/ready` needs no credential, for probes. [true or false]
+  # Allows `/ready` without authentication, for probes. [true or false]
   # ready_open: true
-  # `/metrics` needs no credential; else one with the right `metrics`. [true or false]
+  # Allows `/metrics` without authentication. Otherwise it needs the `metrics` permission. [true or false]
   # metrics_open: false
 
 storage:
-  # Data directory: catalog, segments and the write-ahead log (folder `wal`), as far as they do not lie elsewhere. One server at a time. [text]
+  # Data directory, for the catalog, segments and WAL unless they are in object storage. Only one server can use it at a time. [string]
   # directory: "data"
-  # Where segments are stored: s3://bucket/prefix, or empty for the data directory. [path, or nothing]
+  # Object storage for segments; empty uses the data directory. [s3://bucket/prefix, or empty]
   # store: ""
-  # The head in memory is flushed to segments when its entries and labels take this much memory. [size, e.g. 256KiB]
+  # Maximum size of the head (unflushed entries and labels in memory) before it is flushed. [size, e.g. 256KiB]
   # head_max: 64MiB
-  # … or when its oldest entry arrived so long ago. [duration, e.g. 1h]
+  # Maximum time that an entry stays in the head before it is flushed. [duration, e.g. 1h]
   # head_age_max: 15m
-  # Full heads that may wait for their flush, all that is held when segments cannot be written; behind them pushes get 503. [number, 1 to 64]
+  # Maximum number of full heads waiting to be flushed; beyond it pushes get 503 (backpressure). [integer, 1 to 64]
   # heads_waiting_max: 2
-  # Pushes that may wait for the write-ahead log; beyond it they get 429 with Retry-After. [size, e.g. 256KiB]
+  # Maximum size of the pushes queued for the WAL; beyond it they get 429 with Retry-After. [size, e.g. 256KiB]
   # push_queue_max: 64MiB
-  # Raw bytes of a block, the unit of compression and of reading. [size, e.g. 256KiB]
+  # Uncompressed size of a block, the unit of compression and reading. [size, e.g. 256KiB]
   # block_size: 2MiB
-  # zstd level of segments. [number, 1 to 19]
+  # zstd compression level of segments. [integer, 1 to 19]
   # compression_level: 1
-  # So many neighbouring segments of one level are merged into one of the next. [number, 2 to 1000]
+  # Number of adjacent segments of one level that compaction merges into one. [integer, 2 to 1000]
   # merge_segments_min: 8
-  # Most raw bytes in a merged segment. [size, e.g. 256KiB]
+  # Maximum uncompressed size of a merged segment. [size, e.g. 256KiB]
   # merge_max: 2GiB
-  # When a UTC day is over and has had no new segment for so long, its small segments are merged and its labels summarized. [duration, e.g. 1h]
+  # Time without a new segment after which a past UTC day is compacted and its labels are summarized. [duration, e.g. 1h]
   # day_settle_time: 10m
-  # How often merging, retention and the age of the head are looked at. [duration, e.g. 1h]
+  # Interval for checking compaction, retention and the head's age. [duration, e.g. 1h]
   # maintenance_interval: 5s
-  # Memory for the directories of open segments. [size, e.g. 256KiB]
+  # Size of the memory cache for segment indexes. [size, e.g. 256KiB]
   # directory_cache: 64MiB
-  # Memory for unpacked pieces of blocks, kept for the next query; 0 keeps none. [size, e.g. 256KiB]
+  # Size of the memory cache for decompressed blocks; 0 disables it. [size, e.g. 256KiB]
   # block_cache: 128MiB
-  # Pushes get 503 with Retry-After when the disk has less than this left. [size, e.g. 256KiB]
+  # Minimum free disk space; below it pushes get 503 with Retry-After. [size, e.g. 256KiB]
   # disk_reserve: 256MiB
 
 s3:
-  # Region of the bucket; nothing: AWS_REGION, the profile, the machine's metadata, and us-east-1 with `s3.endpoint`. [path, or nothing]
+  # Region of the bucket. Empty uses AWS_REGION, the profile or instance metadata, and us-east-1 with `s3.endpoint`. [region, or empty]
   # region: ""
-  # Address of another server than AWS, such as http://127.0.0.1:8333. Credentials are found as AWS' own tools find them. [path, or nothing]
+  # Endpoint URL of an S3-compatible server, such as http://127.0.0.1:8333. Credentials come from the standard AWS chain. [URL, or empty]
   # endpoint: ""
-  # Where the bucket stands in the address; auto: in the path with `s3.endpoint`, else before the host. [auto, path, virtual_host]
+  # Path-style or virtual-hosted bucket addressing. `auto` uses path style only with a custom endpoint. [auto, path, virtual_host]
   # addressing: "auto"
-  # Authorities to trust instead of the system's, PEM. [path, or nothing]
+  # PEM file with the CA certificates to trust instead of the system's. [path, or empty]
   # ca_file: ""
   # Server-side encryption to request; `bucket` uses the bucket's default. [bucket, AES256, aws:kms]
   # encryption: "bucket"
-  # ID or ARN of the key for SSE-KMS; it implies `aws:kms`. [path, or nothing]
+  # ID or ARN of the key for SSE-KMS; it implies `aws:kms`. [ID or ARN, or empty]
   # kms_key_id: ""
   # Storage class of segments. New segments are soon merged, so classes with a minimum duration cost extra. [STANDARD, INTELLIGENT_TIERING, STANDARD_IA, ONEZONE_IA, GLACIER_IR]
   # storage_class: "STANDARD"
   # Send `Content-MD5` with uploads, which a bucket with Object Lock requires. [true or false]
   # content_md5: false
-  # Requests at one time; further ones wait for their turn. [number, 1 to 1000]
+  # Maximum concurrent S3 requests; further ones are queued. [integer, 1 to 1000]
   # connections_max: 96
-  # Time for one attempt as a whole; a part of `s3.part_size` must go up within it. [duration, e.g. 1h]
+  # Timeout for one attempt of an S3 request. It must allow the upload of one `s3.part_size`. [duration, e.g. 1h]
   # timeout: 30s
-  # An attempt in which no byte moves for so long is given up; whole seconds. [duration, e.g. 1h]
+  # Timeout for an S3 request that transfers no data, in whole seconds. [duration, e.g. 1h]
   # stall_timeout: 10s
-  # Attempts of a request that fails for a while: no connection, 5xx, SlowDown. [number, 1 to 20]
+  # Maximum attempts of an S3 request after connection errors, 5xx or SlowDown. [integer, 1 to 20]
   # attempts_max: 4
-  # A read without an answer for so long is asked for once more, at most one read in ten; likewise the write of a WAL object, after at most 500ms. 0: never. [duration, e.g. 1h]
+  # Latency after which a read is hedged with a second request, for at most one read in ten. WAL writes are hedged after at most 500ms. 0 disables hedging. [duration, e.g. 1h]
   # hedge_after: 1s
-  # Segments of more than two such parts are uploaded part by part. [size, e.g. 256KiB]
+  # Part size of multipart uploads, which are used for segments above twice this size. [size, e.g. 256KiB]
   # part_size: 16MiB
-  # Folder for what was read from the bucket; nothing: `cache` in the data directory. One server each. [path, or nothing]
+  # Directory for the cache of bucket reads, one per server. Empty uses `cache` in the data directory. [path, or empty]
   # cache_directory: ""
-  # Most bytes in that folder; 0: nothing is kept. [size, e.g. 256KiB]
+  # Maximum size of the disk cache of bucket reads; 0 disables it. [size, e.g. 256KiB]
   # cache_size: 10GiB
   # Delay before a merged, expired or erased segment is deleted from the bucket; longer than `limits.query_timeout`. [duration, e.g. 1h]
   # orphan_grace: 1h
 
 catalog:
-  # Where the catalog lies: nothing: in the data directory; `s3`: in the bucket of `storage.store`; `dynamodb://TABLE/CLUSTER`. All servers that name the same place are one store. See docs/cluster.md. [path, or nothing]
+  # Catalog location: empty for the data directory, `s3` for the bucket of `storage.store`, or `dynamodb://TABLE/CLUSTER`. All nodes with the same location form one cluster. See docs/cluster.md. [location, or empty]
   # store: ""
-  # Address of the table's server, where it is not AWS' own. [path, or nothing]
+  # Endpoint URL for DynamoDB; empty uses AWS. [URL, or empty]
   # endpoint: ""
-  # Region of the table; nothing: that of the bucket. [path, or nothing]
+  # Region of the DynamoDB table; empty uses the bucket's region. [region, or empty]
   # region: ""
 
 cluster:
-  # The address for requests of other nodes, over TLS with a key from the bucket; not for clients. [address, HOST:PORT]
+  # Listen address for peers, over TLS with a key from the bucket; not for clients. [address, HOST:PORT]
   # listen: "0.0.0.0:3101"
-  # Under which address they find it, HOST:PORT; nothing: the one from which the bucket is reached. [path, or nothing]
+  # Address advertised to peers; empty uses the local address that routes to the bucket. [HOST:PORT, or empty]
   # address: ""
-  # Who does not answer a query for so long has its log read from the bucket. [duration, e.g. 1h]
+  # Timeout for fetching unflushed entries from a peer. After it, the peer's WAL is read from the bucket. [duration, e.g. 1h]
   # head_timeout: 1s
-  # Who has given no sign of life for so long is dead: another server takes over what it had. [duration, e.g. 1h]
+  # Time without a heartbeat after which a node is declared dead, and a peer recovers its WAL (failover). [duration, e.g. 1h]
   # dead_after: 30s
   # Cache for the unflushed entries of other nodes that recent queries have needed. What does not fit counts as memory of its query, and the fullest node is told to flush. [size, e.g. 256KiB]
   # heads_max: 512MiB
   # A query over more raw bytes of segments, or a quarter as many if it parses lines, runs on all nodes; 0 distributes every query. [size, e.g. 256KiB]
   # distribute_above: 256MiB
-  # When lines of other servers cannot be had, answer without them, with a warning, instead of 503. Grafana's log explorer is always answered so. [true or false]
+  # Returns partial results with a warning instead of 503 when a peer's unflushed entries are unavailable. Always on for Grafana Logs Drilldown. [true or false]
   # partial_answers: false
 
 wal:
-  # Where a push lies before its 204: `disk`: in the data directory; `object`: in the bucket, so that no machine is missed; `auto`: in the bucket if the catalog is outside the data directory, too. [auto, disk, object]
+  # Where a push is stored before it is acknowledged. `disk` is the data directory. `object` is the bucket, which survives the loss of a node. `auto` is `object` if `catalog.store` is set. [auto, disk, object]
   # ack: "auto"
-  # always: fdatasync before each answer (group commit), survives power loss; interval: power loss may take the last `wal.sync_interval`; off: survives only the end of the process. [always, interval, off]
+  # WAL durability. `always` syncs before each acknowledgement (group commit). With `interval`, a power loss can lose the last `wal.sync_interval`. `off` only survives a process crash. [always, interval, off]
   # sync: "always"
-  # Longest time between two fdatasyncs with `wal.sync: interval`. [duration, e.g. 1h]
+  # Maximum time between syncs with `wal.sync: interval`. [duration, e.g. 1h]
   # sync_interval: 1s
-  # A log in the bucket gets an object at most so often: pushes wait for company. Each is a request that costs money. [duration, e.g. 1h]
+  # Interval for batching pushes into one WAL object. A shorter one lowers push latency, and costs more S3 requests. [duration, e.g. 1h]
   # object_interval: 250ms
-  # A WAL object is written at once when so many bytes of entries are waiting. Smaller values cost more requests. [size, e.g. 256KiB]
+  # Batch size at which a WAL object is written without waiting for the interval. Smaller values cost more requests. [size, e.g. 256KiB]
   # object_full: 768KiB
   # Maximum size of a WAL object with several pushes. [size, e.g. 256KiB]
   # object_max: 8MiB
 
 retention:
-  # Segments whose newest entry is older are deleted; 0 keeps all. [duration, e.g. 1h]
+  # Retention period: segments whose newest entry is older are deleted. 0 keeps logs forever. [duration, e.g. 1h]
   # period: 0s
-  # When all segments together take more, the oldest are deleted; 0 keeps all. [size, e.g. 256KiB]
+  # Maximum total size of segments; beyond it the oldest are deleted. 0 disables the limit. [size, e.g. 256KiB]
   # size_max: 0B
   # Delay before a shorter retention or a clock jump deletes anything; 0 disables it. See docs/recovery.md. [duration, e.g. 1h]
   # grace_period: 1d
 
 deletes:
-  # Entries can be deleted over `/loki/api/v1/delete`; off, it answers 400 `Retention is not enabled`. [true or false]
+  # Enables delete requests at `/loki/api/v1/delete`. If disabled, the route returns 400 `Retention is not enabled`. [true or false]
   # enabled: true
-  # Deleted entries are hidden at once, and stay in the segments for so long: a request can be cancelled meanwhile. [duration, e.g. 1h]
+  # Time during which a delete request can be cancelled. Its entries are hidden immediately, and erased afterwards. [duration, e.g. 1h]
   # cancel_period: 1d
 
 query:
-  # Threads that read and search blocks; 0 takes one for each available core, at most one for each 64 MiB of `memory.max`. [number, 0 to 1024]
+  # Number of query threads; 0 uses one per available core, and at most one per 64 MiB of `memory.max`. [integer, 0 to 1024]
   # threads: 0
-  # Queries that run at one time; more of them wait. Heavy ones, by what they would read, leave half of the places to light ones. [number, 1 to 100000]
+  # Maximum concurrent queries; further ones are queued. Half of the slots are reserved for light queries. [integer, 1 to 100000]
   # concurrent_max: 16
-  # Bytes of lines that the heavy queries which run may be about to read, each counted for at most a quarter; heavy is what would read more than a 64th. [size, e.g. 256KiB]
+  # Maximum estimated bytes to read for all running heavy queries. A query is heavy above 1/64 of this, and counts as at most a quarter. [size, e.g. 256KiB]
   # bytes_in_flight_max: 4GiB
-  # Light queries of one tenant that may wait, and as many heavy ones; further ones get 429, `too many outstanding requests`. [number, 0 to 1000000]
+  # Maximum queued queries per tenant, for light and heavy ones each; further ones get 429 `too many outstanding requests`. [integer, 0 to 1000000]
   # queue_max: 200
-  # Memory of all queries together and of answers that are being sent; beyond it they get 429, and 400 where one alone needs more. 0 is no limit. One query's: `limits.max_query_memory`. [size, e.g. 256KiB]
+  # Maximum memory for all queries and their responses; beyond it 429, or 400 if one query alone exceeds it. 0 disables the limit. [size, e.g. 256KiB]
   # memory_max: 1GiB
-  # Memory for what aggregations came to in the past, minute by minute, kept for the next refresh of a dashboard and the next evaluation of a rule; 0 keeps none. [size, e.g. 256KiB]
+  # Size of the result cache, which has per-minute aggregates for dashboard refreshes and rule evaluations; 0 disables it. [size, e.g. 256KiB]
   # parts_cache: 16MiB
-  # A query may name several tenants, `X-Scope-OrgID: a|b`. [true or false]
+  # Allows queries across tenants, with `X-Scope-OrgID: a|b`. [true or false]
   # multi_tenant_queries_enabled: false
-  # A tail that has run for so long is closed with 1011; 0 is no limit. [duration, e.g. 1h]
+  # Maximum duration of a live tail, which is then closed with code 1011. 0 disables the limit. [duration, e.g. 1h]
   # tail_max_duration: 1h
-  # Lines that may wait for a tail; what comes on top is dropped and named in `dropped_entries`. [size, e.g. 256KiB]
+  # Maximum size of the lines buffered for a live tail; further ones are reported in `dropped_entries`. [size, e.g. 256KiB]
   # tail_buffer: 8MiB
 
 memory:
@@ -213,113 +213,113 @@ memory:
   # max: auto
 
 ruler:
-  # Rules can be listed and changed over HTTP; off, these routes are 404, and rules come from `ruler.directory`. [true or false]
+  # Enables the HTTP API for rule groups. If disabled, its routes return 404, and rules come from `ruler.directory`. [true or false]
   # enable_api: true
-  # How often groups without an `interval` are evaluated. [duration, e.g. 1h]
+  # Evaluation interval for rule groups without an `interval`. [duration, e.g. 1h]
   # evaluation_interval: 1m
-  # Folder with files of rules in a folder for each tenant, `DIR/TENANT/FILE`; without `auth_enabled` also `DIR/FILE`. [path, or nothing]
+  # Directory with rule files, as `DIR/TENANT/FILE`; without `auth_enabled` also `DIR/FILE`. [path, or empty]
   # directory: ""
-  # How often that folder is looked at. Rules set over HTTP count at once, which takes Loki up to its 1m. [duration, e.g. 1h]
+  # Interval for polling `ruler.directory`. Rules set over HTTP take effect immediately; Loki takes up to 1m. [duration, e.g. 1h]
   # poll_interval: 10s
   # Webhook of Slack, Discord, Mattermost, Teams or a compatible chat that gets alerts. See docs/alerting.md. [URL, or empty]
   # chat_url: ""
-  # ARN of an Amazon SNS topic that gets alerts, for e-mail and SMS. [path, or nothing]
+  # ARN of an Amazon SNS topic that gets alerts, for e-mail and SMS. [ARN, or empty]
   # sns_topic_arn: ""
   # Interval at which a firing alert is repeated to chats, webhooks and SNS. [duration, e.g. 1h]
   # chat_resend_delay: 4h
-  # Alertmanagers: each gets every alert, at `/api/v2/alerts` below its address. [list of URLs, e.g. http://127.0.0.1:9093]
+  # Alertmanager base URLs. Each receives every alert at `/api/v2/alerts`. [list of URLs, e.g. http://127.0.0.1:9093]
   # alertmanager_url: []
-  # Alertmanagers hear again of an alert after so long. [duration, e.g. 1h]
+  # Interval at which a firing alert is resent to Alertmanagers. [duration, e.g. 1h]
   # resend_delay: 1m
-  # Address that links in alerts begin with: Grafana's, or this server's. [path, or nothing]
+  # Base URL for links in alerts: Grafana's, or this server's. [URL, or empty]
   # external_url: ""
-  # Labels that alerts get on their way out, where they have none of the name. [list of labels, e.g. site=lab]
+  # Labels added to outgoing alerts that do not already have them. [list of labels, e.g. site=lab]
   # external_labels: []
-  # Grafana's data source for these links. [path, or nothing]
+  # UID of the Grafana data source for links in alerts. [string, or empty]
   # datasource_uid: ""
-  # Where recorded series go by Prometheus' remote write, e.g. http://127.0.0.1:9090/api/v1/write. [URL, or empty]
+  # Prometheus remote write URL for recording rules, e.g. http://127.0.0.1:9090/api/v1/write. [URL, or empty]
   # remote_write_url: ""
-  # Recorded series wait so long for company; the state of alerts is kept as often. [duration, e.g. 1h]
+  # Maximum time that recorded samples are batched; also the interval for saving alert state. [duration, e.g. 1h]
   # batch_send_deadline: 5s
-  # Recorded series wait on the disk while nobody takes them; beyond this the oldest are dropped. [size, e.g. 256KiB]
+  # Maximum size of the remote write queue on disk; beyond it the oldest samples are dropped. [size, e.g. 256KiB]
   # queue_max: 1GiB
-  # Evaluations that were missed while the server was down are made afterwards, of the last so long; 0 leaves holes. [duration, e.g. 1h]
+  # Maximum downtime for which missed evaluations are backfilled; 0 disables backfill. [duration, e.g. 1h]
   # catch_up_max: 1h
-  # They begin so long after the start: agents first bring the lines that they have held. [duration, e.g. 1h]
+  # Delay between startup and backfill, so that agents can first deliver their buffered lines. [duration, e.g. 1h]
   # catch_up_delay: 10s
-  # File with further receivers, credentials, TLS and relabeling; see docs/alerting.md. [path, or nothing]
+  # File with further receivers, credentials, TLS and relabeling; see docs/alerting.md. [path, or empty]
   # receivers_file: ""
 
 limits:
-  # Pushed bytes a second for each tenant, above it 429; 0 is no limit. Loki's 4 would refuse the first gigabyte of a new user. [MiB (a second where it is a rate)]
+  # Maximum ingestion rate per tenant and second, divided among the nodes; beyond it 429. 0 disables the limit; Loki's 4 would throttle a first import. [number of MiB]
   # ingestion_rate_mb: 512
-  # Pushed bytes that may come at once. Loki's 6 would refuse the first gigabyte of a new user. [MiB (a second where it is a rate)]
+  # Maximum burst size per tenant. Loki's 6 would throttle a first import. [number of MiB]
   # ingestion_burst_size_mb: 1024
-  # Pushed bytes a second for each stream, above it 429; 0 is no limit. Loki's 3MB protects a chunk per stream, which is not kept here. [size, e.g. 256KiB]
+  # Maximum ingestion rate per stream and node, per second; beyond it 429. 0 disables the limit; Loki's 3MB protects per-stream chunks, which Sigyn does not have. [size, e.g. 256KiB]
   # per_stream_rate_limit: 512MiB
-  # Pushed bytes of one stream that may come at once. Loki: 15MB, see above. [size, e.g. 256KiB]
+  # Maximum burst size per stream. Loki's default is 15MB. [size, e.g. 256KiB]
   # per_stream_rate_limit_burst: 1GiB
-  # Streams in memory for each tenant, above it 429; 0 is no limit. Loki's 5000 protects a chunk per stream, which is not kept here. [number]
+  # Maximum active streams (cardinality) per tenant and node; beyond it 429. 0 disables the limit; Loki's 5000 protects per-stream chunks, which Sigyn does not have. [integer]
   # max_global_streams_per_user: 100000
-  # Longest line, above it 400; 0 is no limit. [size, e.g. 256KiB]
+  # Maximum line size; longer lines get 400. 0 disables the limit. [size, e.g. 256KiB]
   # max_line_size: 256KiB
-  # Cut longer lines instead of refusing them. [true or false]
+  # Truncates lines above `limits.max_line_size` instead of rejecting them. [true or false]
   # max_line_size_truncate: false
-  # Longest label name. [size, e.g. 256KiB]
+  # Maximum length of a label name. [size, e.g. 256KiB]
   # max_label_name_length: 1KiB
-  # Longest label value. [size, e.g. 256KiB]
+  # Maximum length of a label value. [size, e.g. 256KiB]
   # max_label_value_length: 2KiB
-  # Most labels of a stream, a discovered service_name not counted. [number]
+  # Maximum labels per stream, excluding a discovered service_name. [integer]
   # max_label_names_per_series: 15
-  # Refuse entries older than the next setting. [true or false]
+  # Rejects entries older than `limits.reject_old_samples_max_age`. [true or false]
   # reject_old_samples: true
-  # Oldest age of an entry that is pushed. [duration, e.g. 1h]
+  # Maximum age of a pushed entry. [duration, e.g. 1h]
   # reject_old_samples_max_age: 1w
-  # How far in the future an entry may lie. [duration, e.g. 1h]
+  # Maximum time that an entry's timestamp may be in the future. [duration, e.g. 1h]
   # creation_grace_period: 10m
-  # Entries may bring structured metadata. [true or false]
+  # Allows structured metadata in pushes. [true or false]
   # allow_structured_metadata: true
-  # Most structured metadata of an entry; 0 is no limit. [size, e.g. 256KiB]
+  # Maximum size of an entry's structured metadata; 0 disables the limit. [size, e.g. 256KiB]
   # max_structured_metadata_size: 64KiB
-  # Most structured metadata names of an entry; 0 is no limit. [number]
+  # Maximum number of structured metadata pairs per entry; 0 disables the limit. [integer]
   # max_structured_metadata_entries_count: 128
-  # The first of these labels that a stream has becomes its label service_name; an empty list switches it off. [list of names]
+  # Labels from which service_name is derived; the first one present is used. An empty list disables discovery. [list of names]
   # discover_service_name: [service, app, application, app_name, name, app_kubernetes_io_name, container, container_name, k8s_container_name, component, workload, job, k8s_job_name]
-  # Entries without a level get detected_level as structured metadata. [true or false]
+  # Adds the structured metadata detected_level to entries. [true or false]
   # discover_log_levels: true
-  # Pushes are refused up to this time; nothing: never. [time, e.g. 2026-08-20T10:00:00Z]
+  # Rejects pushes until this time; empty disables blocking. [time, e.g. 2026-08-20T10:00:00Z]
   # block_ingestion_until: ""
-  # What blocked pushes are answered with; with 200 they are dropped without a word. [number, 200 to 599]
+  # HTTP status for blocked pushes; 200 discards them silently. [integer, 200 to 599]
   # block_ingestion_status_code: 260
-  # Per-tenant limits, retention and OTLP rules, see docs/multi-tenancy.md; reloaded when it changes. [path, or nothing]
+  # Per-tenant limits, retention and OTLP rules, see docs/multi-tenancy.md; reloaded when it changes. [path, or empty]
   # per_tenant_override_config: ""
-  # How often that file is looked at. [duration, e.g. 1h]
+  # Interval for checking the overrides file for changes. [duration, e.g. 1h]
   # per_tenant_override_period: 10s
-  # Largest `limit` of a log query; 0 is no limit. [number]
+  # Maximum `limit` of a log query; 0 disables the limit. [integer]
   # max_entries_limit_per_query: 5000
-  # Longest time from start to end of a query; 0 is no limit. [duration, e.g. 1h]
+  # Maximum time range of a query; 0 disables the limit. [duration, e.g. 1h]
   # max_query_length: 30d1h
-  # Longest range in brackets, `[1h]`; 0 is no limit. [duration, e.g. 1h]
+  # Maximum range of a range aggregation, such as `[1h]`; 0 disables the limit. [duration, e.g. 1h]
   # max_query_range: 0s
-  # Data older than this is not queried; 0 is no limit. [duration, e.g. 1h]
+  # Maximum age of the data that queries return; 0 disables the limit. [duration, e.g. 1h]
   # max_query_lookback: 0s
-  # Most series of a metric query; 0 is no limit. [number]
+  # Maximum series in the result of a metric query; 0 disables the limit. [integer]
   # max_query_series: 500
-  # Most bytes a query may read; 0 is no limit. [size, e.g. 256KiB]
+  # Maximum bytes that a query may read; 0 disables the limit. [size, e.g. 256KiB]
   # max_query_bytes_read: 0B
-  # Most memory that the parts of one answer may take, above it 400; 0 is no limit. Not a setting of Loki's. [size, e.g. 256KiB]
+  # Maximum memory per query; beyond it 400. 0 disables the limit. Loki has no such setting. [size, e.g. 256KiB]
   # max_query_memory: 256MiB
-  # Most matchers of a query; 0 is no limit. [number]
+  # Maximum label matchers per query; 0 disables the limit. [integer]
   # max_streams_matchers_per_query: 1000
-  # Tails at one time for each tenant, above it 429; 0 is no limit. [number]
+  # Maximum concurrent live tails per tenant; beyond it 429. 0 disables the limit. [integer]
   # max_concurrent_tail_requests: 10
-  # Answer index/volume and index/volume_range; switched off they are 404. [true or false]
+  # Enables index/volume and index/volume_range. If disabled, they return 404. [true or false]
   # volume_enabled: true
-  # Most groups in an answer of volumes, the largest ones; 0 is no limit. Loki refuses to answer where there are more. [number]
+  # Maximum series in a volume response. The largest are returned, whereas Loki fails. 0 disables the limit. [integer]
   # volume_max_series: 1000
-  # A query that takes longer ends with 504; 0 is no limit. [duration, e.g. 1h]
+  # Query timeout; then 504. 0 disables it. [duration, e.g. 1h]
   # query_timeout: 1m
-  # Most rules of a group; 0 is no limit. [number]
+  # Maximum rules per rule group; 0 disables the limit. [integer]
   # ruler_max_rules_per_rule_group: 0
-  # Most rule groups of a tenant; 0 is no limit. [number]
+  # Maximum rule groups per tenant; 0 disables the limit. [integer]
   # ruler_max_rule_groups_per_tenant: 0

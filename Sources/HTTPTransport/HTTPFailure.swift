@@ -38,7 +38,11 @@ public struct HTTPFailure: Error, Equatable, Sendable, CustomStringConvertible {
             case 35, 51, 53, 54, 58, 59, 60, 64, 66, 77, 80, 82, 83, 90, 91: .untrusted
             default: .unreachable
             }
+        let hint =
+            code == 52
+            ? " (if the server uses TLS, use https://)"
+            : reason.contains("wrong version number") ? " (if the server has no TLS, use http://)" : ""
         // A handshake that the other side cut off is a connection that broke, not a matter of trust.
-        self.init(code == 35 && !reason.contains("certificate") ? .unreachable : kind, Secret.redactingURLs(in: reason))
+        self.init(code == 35 && !reason.contains("certificate") ? .unreachable : kind, Secret.redactingURLs(in: reason) + hint)
     }
 }

@@ -49,7 +49,10 @@ extension StorageError {
     /// - Parameter name: the object, or `ID in OBJECT`.
     static func corruptSegment(_ name: String, _ detail: String) -> StorageError {
         let object = name.split(separator: " ").last ?? ""
-        return StorageError(.corrupt, "segment \(name)\(detail); restore it, or accept the loss with `sigyn catalog drop \(object)`")
+        return StorageError(
+            .corrupt,
+            "segment \(name)\(detail); restore it (`sigyn restore BACKUP --repair`), or accept the loss with `sigyn catalog drop \(object)`"
+        )
     }
 
     /// Repeats `body` when its commit was based on a catalog state that another process has changed.

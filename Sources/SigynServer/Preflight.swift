@@ -9,6 +9,14 @@ enum Preflight {
         let config = context.loaded.config
         try context.tenants.load()
         _ = try [Receiver](config.ruler)
+        // These are only warnings, because earlier releases start with them.
+        if !config.ruler.directory.isEmpty, access(config.ruler.directory, F_OK) != 0 {
+            context.log.warning(
+                "ruler.directory does not exist, so no rule files are loaded", metadata: ["path": "\(config.ruler.directory)"])
+        }
+        if !config.ruler.externalURL.isEmpty, !config.ruler.externalURL.contains("://") {
+            context.log.warning("ruler.external_url lacks http:// or https://, so links in alerts will not work")
+        }
         try checkAddress(config.server.listen, key: "server.listen")
         try checkDirectory(config.storage.directory, key: "storage.directory")
         guard !config.storage.store.isEmpty else { return }
@@ -46,6 +54,7 @@ enum Preflight {
         while stat(existing, &status) != 0 {
             // Another user's directory cannot be judged.
             guard errno == ENOENT || errno == ENOTDIR, existing != "." else { return }
+            if lstat(existing, &status) == 0 { throw ConfigError(key, "cannot use \(path): \(existing) is a broken symbolic link") }
             existing = existing.lastIndex(of: "/").map { $0 == existing.startIndex ? "/" : String(existing[..<$0]) } ?? "."
         }
         guard status.st_mode & S_IFMT == S_IFDIR else { throw ConfigError(key, "cannot use \(path): \(existing) is not a directory") }

@@ -33,7 +33,10 @@ public enum SettingText {
     /// Bytes of `256KiB`, `4MB` or `1024`. As in Loki, KB is 1,024 bytes. Returns nil if it is invalid or exceeds 63 bits.
     public static func size(_ text: String) -> Int? {
         let number = text.prefix(while: isNumeral)
-        guard let shift = shifts[text[number.endIndex...].drop { $0 == " " }.lowercased()] else { return nil }
+        let unit = text[number.endIndex...].drop { $0 == " " }.lowercased()
+        // Loki also accepts `10megabytes`.
+        let spelledOut = ["byte", "kilobyte", "megabyte", "gigabyte", "terabyte"].firstIndex { unit == $0 || unit == $0 + "s" }
+        guard let shift = shifts[unit] ?? spelledOut.map({ 10 * $0 }) else { return nil }
         if let whole = Int(number) {
             let product = whole.multipliedReportingOverflow(by: 1 << shift)
             return product.overflow ? nil : product.partialValue

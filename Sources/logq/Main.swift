@@ -30,6 +30,12 @@ struct Logq: ParsableCommand {
 
 @main
 enum Main {
+    /// The flags that fix errors whose text comes from the server or libcurl.
+    private static let hints: KeyValuePairs = [
+        "no org id": "; pass --org-id", "SSL certificate problem": "; for a private CA, pass --ca-cert",
+        "404 page not found": "; check that --addr is the server's base URL",
+    ]
+
     static func main() {
         do {
             var command = try Logq.parseAsRoot(commandFirst(Array(CommandLine.arguments.dropFirst())))
@@ -37,7 +43,7 @@ enum Main {
         } catch let nothing as NothingFound {
             exit(nothing.status)
         } catch let failure as CommandFailure {
-            StandardError.print("logq: \(failure.sentence)")
+            StandardError.print("logq: \(failure.sentence)\(hints.first { failure.sentence.contains($0.key) }?.value ?? "")")
             exit(2)
         } catch {
             // Help and version are no failures.

@@ -4,7 +4,7 @@ import LogShipping
 
 /// The option that names the configuration.
 struct ConfigFile: ParsableArguments {
-    @Option(name: .shortAndLong, help: "Configuration file [$LOGSHIP_CONFIG].")
+    @Option(name: .shortAndLong, help: "Configuration file; LOGSHIP_CONFIG changes the default.")
     var config: String = getenv("LOGSHIP_CONFIG").map { String(cString: $0) } ?? "logship.yaml"
 
     /// - Throws: a sentence with file and line.

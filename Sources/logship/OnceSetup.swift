@@ -16,7 +16,11 @@ struct OnceSetup {
             option.config = path
             config = try option.read()
         }
-        if let target { config.targets = [TargetOptions(name: "main", url: TargetOptions.pushURL(target))] }
+        if let target {
+            // libcurl defaults to HTTP, but the default path is only added to a complete URL.
+            let url = target.contains("://") ? target : "http://" + target
+            config.targets = [TargetOptions(name: "main", url: TargetOptions.pushURL(url))]
+        }
         if config.targets.isEmpty && !isDry { throw CommandFailure("no target: pass --target http://host:3100 or --config FILE") }
         if let name {
             guard let named = config.sources.first(where: { $0.name == name }) else {

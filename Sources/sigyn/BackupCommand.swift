@@ -1,4 +1,5 @@
 import ArgumentParser
+import LogModel
 import LogStorage
 import SigynServer
 
@@ -30,7 +31,7 @@ struct BackupCommand: ParsableCommand {
     @OptionGroup var store: StoreOptions
     @OptionGroup var target: BackupLocation
 
-    @Option(help: ArgumentHelp("Number of backups to keep, including the new one [1].", valueName: "number"))
+    @Option(help: ArgumentHelp("Number of backups to keep, including the new one.", valueName: "number"))
     var keep = 1
 
     @Flag(help: "Copy the segments of a single node from its bucket into a directory, too.")
@@ -47,9 +48,13 @@ struct BackupCommand: ParsableCommand {
         }
         let content =
             outcome.includesSegments
-            ? "\(outcome.segments) segments (\(outcome.added) new, \(outcome.copied) of them copied)"
-            : "the names of \(outcome.segments) segments, which stay in \(config.storage.store)"
-        print("backup \(name): \(content) and \(outcome.logFiles) WAL files are in \(location)")
+            ? "\(plural(outcome.segments, "segment")) (\(outcome.added) new, \(outcome.copied) of them copied)"
+            : "the names of \(plural(outcome.segments, "segment")), which stay in \(config.storage.store)"
+        print("backup \(name): \(content) and \(plural(outcome.logFiles, "WAL file")) are in \(location)")
+        if outcome.added > outcome.copied {
+            StandardError.print(
+                "warning: the segments are hard links to the store's; to survive corruption, back up to another file system")
+        }
         for older in outcome.retained {
             StandardError.print(
                 "warning: backup \(older) is kept despite --keep, because it may hold data that this store lacks; "
@@ -94,7 +99,9 @@ struct RestoreCommand: ParsableCommand {
         let (backup, skipped) = try CommandFailure.wrapping { try source.open(config).restore(name: at, skipsDamaged: skipDamaged) }
         for line in skipped { StandardError.print("warning: \(line)") }
         let place = config.catalog.store.isEmpty ? config.storage.directory : config.storage.store
-        print("restored backup \(backup.name) to \(place): \(backup.segmentCount) segments and \(backup.walFiles.count) WAL files")
+        print(
+            "restored backup \(backup.name) to \(place): \(plural(backup.segmentCount, "segment")) and \(plural(backup.walFiles.count, "WAL file"))"
+        )
     }
 
     private func repairSegments(_ config: Config) throws(CommandFailure) {
@@ -104,7 +111,9 @@ struct RestoreCommand: ParsableCommand {
         if repaired.isEmpty && unrepaired.isEmpty { print("no segment is damaged") }
         if !unrepaired.isEmpty {
             throw CommandFailure(
-                sentence: "\(unrepaired.count) objects are still damaged: accept their loss with `sigyn catalog drop --damaged`")
+                sentence:
+                    "cannot repair \(plural(unrepaired.count, "object")): try another backup location or a scratch server (docs/backup.md) "
+                    + "before you accept the loss with `sigyn catalog drop --damaged`")
         }
     }
 }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import LogModel
 import LogStorage
 import SigynServer
 
@@ -30,9 +31,10 @@ struct CheckCommand: ParsableCommand {
     private func checkSegments(_ config: Config) throws(CommandFailure) {
         let outcome = try CommandFailure.wrapping { try StoreAdmin(config).check { print($0) } }
         print(
-            "\(outcome.segments) segments are intact: \(outcome.blocks) blocks, \(outcome.rows) entries, \(outcome.storedBytes) bytes")
+            "verified \(plural(outcome.segments, "segment")): \(plural(outcome.blocks, "block")), \(plural(outcome.rows, "line")), \(outcome.storedBytes) bytes"
+        )
         if outcome.damaged > 0 {
-            throw CommandFailure(sentence: "\(outcome.damaged) segments or WAL objects are damaged: see docs/recovery.md")
+            throw CommandFailure(sentence: "found \(plural(outcome.damaged, "damaged object")): see docs/recovery.md")
         }
     }
 }

@@ -5,7 +5,7 @@ import SigynServer
 struct DoctorCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "doctor", abstract: "Diagnose problems with the configuration, certificates, storage and machine.",
-        discussion: "Changes no data, so the server may keep running. Exit status: 0 a server can run, 1 problems were found.")
+        discussion: "Changes no data, so the server may keep running. Exit status: 1 if a problem was found, and otherwise 0.")
 
     @OptionGroup var options: ConfigOptions
 

@@ -11,7 +11,7 @@ struct HashPasswordCommand: ParsableCommand {
     @Option(help: ArgumentHelp("bcrypt's cost, 4 to 16: each step doubles the time of a check.", valueName: "number"))
     var cost = SecretHash.costDefault
 
-    @Flag(help: "Generate a random bearer token instead; it is shown only once.")
+    @Flag(help: "Generate a random bearer token instead; it is printed once to stderr, and its hash to stdout.")
     var newToken = false
 
     func run() throws {

@@ -1,4 +1,5 @@
 import ArgumentParser
+import LogModel
 import LogStorage
 import SigynServer
 
@@ -33,7 +34,10 @@ struct RetentionCommand: ParsableCommand {
             let loaded = try store.load()
             let status = try CommandFailure.wrapping { try StoreAdmin(loaded.config).confirmRetention(loaded.retentionPolicy()) }
             for line in status.heldByTenant { print(line) }
-            print("confirmed: the grace period no longer keeps \(status.held.count) segments")
+            print(
+                status.held.isEmpty
+                    ? "confirmed; no deletion was waiting for the grace period"
+                    : "confirmed: the grace period no longer keeps \(plural(status.held.count, "segment"))")
             if status.nodesDisagree {
                 print("retention settings differ between nodes, or from this configuration: the longest period applies")
             }

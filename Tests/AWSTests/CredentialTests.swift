@@ -116,7 +116,7 @@ import Testing
         chain.invalidate(keys)
         let error = #expect(throws: AWSError.self) { try chain.credentials() }
         #expect(
-            error?.message.contains("The session has expired; sign in with `\(login) --profile \(profile)`") == true,
+            error?.message.contains("The session has expired; run `\(login) --profile \(profile)`") == true,
             "\(error?.message ?? "")")
     }
 

@@ -87,7 +87,7 @@ import Testing
         ("", "empty"), ("rules: [a]\ntests: []", "`tests` is empty"), ("rules: [a]\ntests: [{name: x}]", "no expectations"),
         ("rules: [a]\nfoo: 1\ntests: [{alerts: [{at: 1m, alert: A}]}]", "unknown key `foo`"),
         ("rules: [a]\ntests: [{alerts: [{alert: A}]}]", "`at` is missing"),
-        ("rules: [a]\ntests: [{lines: [{stream: '{a=~\"b\"}', values: {}}], alerts: [{at: 1m, alert: A}]}]", "`=` only"),
+        ("rules: [a]\ntests: [{lines: [{stream: '{a=~\"b\"}', values: {}}], alerts: [{at: 1m, alert: A}]}]", "must use `=`"),
         ("rules: [a]\ntests: [{lines: [{stream: '{a=\"b\"}', values: {5: x}}], alerts: [{at: 1m, alert: A}]}]", "invalid time"),
         ("rules: [a]\ntests: [{lines: [{stream: '{a=\"b\"}', values: {0s..10y/1ms: x}}], alerts: [{at: 1m, alert: A}]}]", "lines"),
     ])

@@ -2,11 +2,13 @@
 
 import json
 import re
-from collections import Counter
 from collections.abc import Iterator
 from typing import Any
 
 Node = dict[str, Any]
+
+# Large groups of shared flags are named after one of their members.
+GROUPS = {"--addr": "connection flags", "--color": "output flags"}
 
 INTRODUCTION = """# Commands
 
@@ -60,7 +62,7 @@ def program(root: Node) -> list[str]:
     for path, command in everything:
         for argument in arguments(command):
             users[row(argument)] = (*users.get(row(argument), ()), path)
-    sizes = Counter(users.values())
+    titles = {paths: title for text, paths in users.items() for flag, title in GROUPS.items() if text.startswith(f"| `{flag} ")}
     blocks = []
     for path, command in everything:
         blocks += [f"{'#' * (2 + path.count(' '))} {path}", escaped(command["abstract"])]
@@ -68,15 +70,13 @@ def program(root: Node) -> list[str]:
         if positional := [name(argument) for argument in arguments(command) if argument["kind"] == "positional"]:
             blocks.append(f"Usage: `{path} {' '.join(positional)}`")
         blocks += table([text for text, paths in users.items() if paths == (path,)])
-        shared: dict[tuple[str, ...], str] = {}
-        for argument in arguments(command):
-            if len(paths := users[row(argument)]) > 1:
-                shared.setdefault(paths, f"`{name(argument)}`" + (f" and {sizes[paths] - 1} more" if sizes[paths] > 1 else ""))
-        if shared:
-            blocks.append(f"[Shared arguments](#shared-arguments-of-{root['commandName']}): {'; '.join(shared.values())}.")
+        shared = [(users[row(argument)], f"`{name(argument)}`") for argument in arguments(command) if len(users[row(argument)]) > 1]
+        if names := dict.fromkeys(titles.get(paths, text) for paths, text in shared):
+            blocks.append(f"[Shared arguments](#shared-arguments-of-{root['commandName']}): {'; '.join(names)}.")
     blocks.append(f"### Shared arguments of {root['commandName']}")
-    for group in sorted((group for group in sizes if len(group) > 1), key=len, reverse=True):
-        blocks.append("For " + ", ".join(f"`{path.partition(' ')[2]}`" for path in group) + ":")
+    for group in sorted((group for group in dict.fromkeys(users.values()) if len(group) > 1), key=len, reverse=True):
+        blocks.append(f"{titles.get(group, '')} for ".strip().capitalize() + " "
+                      + ", ".join(f"`{path.partition(' ')[2]}`" for path in group) + ":")
         blocks += table([text for text, paths in users.items() if paths == group])
     return blocks
 

@@ -27,7 +27,7 @@ struct PlanText {
         let passes = PlanPass.allCases.filter(plan.passes.contains).map(\.rawValue)
         add("passes: " + (passes.isEmpty ? "none" : passes.joined(separator: ", ")), 0)
         add(
-            "total: \(total.blocksRead) blocks read, \(total.blocksSkipped) skipped, \(total.compressedBytesRead) stored bytes read, "
+            "total: \(plural(total.blocksRead, "block")) read, \(total.blocksSkipped) skipped, \(total.compressedBytesRead) stored bytes read, "
                 + "\(total.bytesRendered) bytes rendered", 0)
     }
 
@@ -63,9 +63,11 @@ struct PlanText {
     private mutating func add(_ plan: PipelinePlan, _ depth: Int) {
         let trace = traces.popFirst() ?? PipelineTrace()
         let (statistics, pruned) = (trace.statistics, trace.statistics.pruned)
-        add("scan \(Query.log(LogQuery(matchers: plan.matching.matchers))) in \(trace.slices) time slices", depth)
+        add("scan \(Query.log(LogQuery(matchers: plan.matching.matchers))) in \(plural(trace.slices, "time slice"))", depth)
         let skipped = BlockSkips.Reason.allCases.filter { statistics.skips[$0] > 0 }.map { "\(statistics.skips[$0]) by \($0.rawValue)" }
-        add("blocks: \(statistics.blocksRead) read, \(skipped.isEmpty ? "none" : skipped.joined(separator: ", ")) skipped", depth + 1)
+        add(
+            "blocks: \(statistics.blocksRead) read, \(skipped.isEmpty ? "none skipped" : "skipped " + skipped.joined(separator: ", "))",
+            depth + 1)
         add("rows: \(statistics.linesProcessed), \(statistics.headLines) of them unflushed", depth + 1)
         let filters = [
             ("metadata filters", plan.metadataFilters.map(\.name), pruned.byMetadata),
@@ -80,7 +82,7 @@ struct PlanText {
         add("reads \(lines), \(labels): \(statistics.bytesRendered) bytes rendered", depth + 1)
         if !plan.steps.isEmpty {
             let isPerValue = plan.isPerValue || plan.leeway.projection != nil
-            add("stages, once per \(isPerValue ? "distinct value" : "row"): \(trace.stages.evaluations) evaluations", depth)
+            add("stages, once per \(isPerValue ? "distinct value" : "row"): \(plural(trace.stages.evaluations, "evaluation"))", depth)
         }
         for (index, step) in plan.steps.enumerated() {
             let rejected = trace.stages.rejected.indices.contains(index) ? trace.stages.rejected[index] : 0

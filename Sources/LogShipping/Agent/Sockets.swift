@@ -27,14 +27,18 @@ enum Sockets {
         return String(decoding: text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
     }
 
+    static func parse(_ address: String) -> (host: String, port: UInt16)? {
+        guard let colon = address.lastIndex(of: ":"), let port = UInt16(address[address.index(after: colon)...]) else { return nil }
+        let host = address[..<colon]
+        return (String(host.hasPrefix("[") && host.hasSuffix("]") ? host.dropFirst().dropLast() : host), port)
+    }
+
     /// - Parameter address: `127.0.0.1:1514`, `[::]:1514`, `:1514` for all of IPv4.
     /// - Returns: the socket and its port.
     static func listen(_ address: String, type: Int32) throws(ConfigError) -> (descriptor: Int32, port: UInt16) {
-        guard let colon = address.lastIndex(of: ":"), let port = UInt16(address[address.index(after: colon)...]) else {
+        guard let (host, port) = parse(address) else {
             throw ConfigError("invalid listen address `\(address)`: expected host:port, e.g. 127.0.0.1:9080")
         }
-        var host = String(address[..<colon])
-        if host.hasPrefix("["), host.hasSuffix("]") { host = String(host.dropFirst().dropLast()) }
         var hints = addrinfo()
         hints.ai_socktype = type
         hints.ai_flags = AI_PASSIVE

@@ -12,7 +12,7 @@ struct FirehoseOptions: SourceType {
         "An HTTP endpoint for Amazon Data Firehose, for CloudWatch Logs subscriptions or plain lines. Firehose requires HTTPS on port 443, so put a load balancer or proxy in front of it. A request is acknowledged once its lines are stored."
     static let settings: [Setting<FirehoseOptions>] =
         [
-            Setting("listen", .text, \.listen, isRequired: true, "`host:port`."),
+            Setting("listen", .listenAddress, \.listen, isRequired: true, "HTTP listen address."),
             Setting(
                 "access_key", as: "string, or `access_key_file`", "Access key of the Firehose stream; requests without it are rejected."
             ) {

@@ -13,6 +13,20 @@ struct Form<Value>: Sendable {
 private func durationText(_ seconds: Double) -> String { seconds == 0 ? "0" : DurationText.prometheus(Int64((seconds * 1e9).rounded())) }
 
 extension Form where Value == String {
+    static var listenAddress: Form { checked("host:port", "host:port, such as 127.0.0.1:9080") { Sockets.parse($0) != nil } }
+
+    static var bucket: Form { checked("string", "a bucket name, without s3:// or a prefix") { !$0.contains("/") } }
+
+    private static func checked(_ name: String, _ expected: String, _ isValid: @escaping @Sendable (String) -> Bool) -> Form {
+        Form(
+            name: name,
+            read: { (section, key) throws(ConfigError) in
+                guard let text = try section.string(key) else { return nil }
+                guard isValid(text) else { throw section.error(key, "must be \(expected), not `\(text)`") }
+                return text
+            }, show: { $0 })
+    }
+
     static var text: Form {
         Form(name: "string", read: { (section, key) throws(ConfigError) in try section.string(key) }, show: { $0 })
     }

@@ -53,7 +53,7 @@ public struct ShipConfig: Sendable {
         Setting("shutdown_timeout", .seconds, \.shutdownSeconds, "Timeout for delivering pending batches after SIGTERM."),
         Setting(
             "server",
-            [Setting("listen", .text, \.listen, "Listen address (`host:port`) for `/metrics` and `/ready`; unset disables them.")], \.self),
+            [Setting("listen", .listenAddress, \.listen, "Listen address for `/metrics` and `/ready`; unset disables them.")], \.self),
         Setting("batch", BatchLimits.settings, \.batch),
         Setting("labels", as: "map of strings", "Labels added to every line.") { (section, config) throws(ConfigError) in
             config.labels = try section.labels("labels")

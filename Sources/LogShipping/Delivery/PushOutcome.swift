@@ -30,6 +30,10 @@ enum PushOutcome: Equatable {
             self = .later(
                 reason: "\(answer.status) redirect to \(Secret(url: answer.headers["location"] ?? "elsewhere")): set `url` to it",
                 retryAfterSeconds: pause)
+        case (.failed, 401), (.failed, 403):
+            self = .later(reason: reason + "; check the target's credentials and tenant", retryAfterSeconds: pause)
+        case (.failed, 404), (.failed, 405):
+            self = .later(reason: reason + "; expected the path /loki/api/v1/push", retryAfterSeconds: pause)
         case (.failed, _): self = .later(reason: reason, retryAfterSeconds: pause)
         }
     }

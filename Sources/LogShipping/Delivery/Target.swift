@@ -168,7 +168,7 @@ final class Target: Sendable {
     private func tell(isUp: Bool, _ reason: String = "") {
         let was = wasUp.exchange(isUp, ordering: .relaxed)
         metrics.set("logship_target_up", [("target", options.name)], isUp ? 1 : 0)
-        if was && !isUp { world.say("target \(options.name) is unavailable, retrying: \(reason)") }
+        if was && !isUp { world.say("cannot push to target \(options.name) (\(options.url)), retrying: \(reason)") }
         if !was && isUp { world.say("target \(options.name) is available again") }
     }
 }

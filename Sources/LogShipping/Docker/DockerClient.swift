@@ -1,4 +1,5 @@
 import AWS
+import Glibc
 import HTTPTransport
 import LogModel
 
@@ -48,6 +49,11 @@ struct DockerClient: Sendable {
         throws
     {
         let socket = options.host.hasPrefix("unix://") ? String(options.host.dropFirst(7)) : nil
+        // libcurl would report a failure to connect to localhost.
+        if let socket, access(socket, W_OK) != 0 {
+            let reason = String(cString: strerror(errno))
+            throw HTTPFailure(.unreachable, "\(reason); check that Docker is running, and that this user is in the group docker")
+        }
         let base =
             socket != nil
             ? "http://localhost" : options.host.replacing("tcp://", with: options.tls == TLSOptions() ? "http://" : "https://")

@@ -23,8 +23,8 @@ struct SyslogOptions: SourceType {
     static let meaning = "Receives RFC 5424 and RFC 3164 messages, and common variants from network devices."
     static let settings: [Setting<SyslogOptions>] =
         [
-            Setting("udp", .text, \.udp, "UDP listen address (`host:port`)."),
-            Setting("tcp", .text, \.tcp, "TCP listen address (`host:port`). At least one of `udp` and `tcp` is required."),
+            Setting("udp", .listenAddress, \.udp, "UDP listen address."),
+            Setting("tcp", .listenAddress, \.tcp, "TCP listen address. At least one of `udp` and `tcp` is required."),
             Setting("message_bytes_max", .size, \.messageBytesMax, "Maximum message size; longer messages are truncated."),
             Setting("idle_timeout", .seconds, \.idleSeconds, "Timeout for idle TCP connections."),
             Setting("connections_max", .count, \.connectionsMax, "Maximum number of TCP connections; further ones are closed."),

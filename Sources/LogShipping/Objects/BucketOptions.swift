@@ -16,7 +16,7 @@ struct BucketOptions: SourceType {
     static let meaning = "Polls an S3 bucket for new objects, which needs only read permission."
     static let settings: [Setting<BucketOptions>] =
         [
-            Setting("bucket", .text, \.bucket, isRequired: true, "Bucket name."),
+            Setting("bucket", .bucket, \.bucket, isRequired: true, "Bucket name."),
             Setting(
                 "prefixes", .texts, \.prefixes, "Key prefixes; `{yyyy}`, `{MM}` and `{dd}` expand to each day of the look-back window."),
             Setting("poll", .seconds, \.pollSeconds, "Interval between bucket listings."),

@@ -26,6 +26,9 @@ struct QueueOptions: SourceType {
         ] + FormatOptions.settings.map { $0.at(\.format) }
 
     mutating func check(_ section: Section) throws(ConfigError) {
+        guard queueURL.contains("://") || aws.sqsEndpoint != nil else {
+            throw section.error("queue_url", "must be an https:// URL, as `aws sqs get-queue-url` prints it, not `\(queueURL)`")
+        }
         visibilitySeconds = max(2, visibilitySeconds)
         waitSeconds = min(20, waitSeconds)
     }

@@ -106,5 +106,5 @@ struct LineSelector: Sendable {
         if !rest.isEmpty { throw Self.bad(text, "only line filters may follow the labels, not `\(rest)`") }
     }
 
-    private static func bad(_ text: String, _ reason: String) -> ConfigError { ConfigError("selector `\(text)`: \(reason)") }
+    private static func bad(_ text: String, _ reason: String) -> ConfigError { ConfigError("`\(text)` is invalid: \(reason)") }
 }

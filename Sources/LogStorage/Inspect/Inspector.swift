@@ -104,7 +104,7 @@ public enum Inspector {
         for segment in state.segments.inArrivalOrder {
             line(
                 "\(segment.objectName): tenant \(segment.tenant), level \(segment.level), arrival \(segment.order), \(segment.rows) entries of "
-                    + "\(segment.streams) streams, \(segment.rawBytes) raw bytes in \(segment.storedBytes), \(segment.firstTime) … \(segment.lastTime)"
+                    + "\(segment.streams) streams, \(segment.rawBytes) raw bytes, \(segment.storedBytes) stored, \(segment.firstTime) … \(segment.lastTime)"
             )
         }
         for node in state.others { line("node \(node.node): WAL flushed up to \(node.flushedLog)") }

@@ -61,15 +61,14 @@ public struct JournalEntry: Equatable, Sendable {
 
     /// `flush: 1 segment, 812345 lines`, for whoever looks into the table.
     static func describe(_ change: CatalogChange) -> String {
-        func count(_ number: Int, _ word: String) -> String { "\(number) \(word)\(number == 1 ? "" : "s")" }
         let lines = change.adding.reduce(0) { $0 + $1.rows }
-        if let taken = change.takenLog { return "take over node \(taken.of): \(count(lines, "line"))" }
-        if change.flushedLog != nil { return "flush: \(count(change.adding.count, "segment")), \(count(lines, "line"))" }
+        if let taken = change.takenLog { return "take over node \(taken.of): \(plural(lines, "line"))" }
+        if change.flushedLog != nil { return "flush: \(plural(change.adding.count, "segment")), \(plural(lines, "line"))" }
         if !change.adding.isEmpty && !change.removing.isEmpty {
-            return "rewrite: \(count(change.removing.count, "segment")) to \(change.adding.count), \(count(lines, "line"))"
+            return "rewrite: \(plural(change.removing.count, "segment")) to \(change.adding.count), \(plural(lines, "line"))"
         }
-        if !change.removing.isEmpty { return "drop: \(count(change.removing.count, "segment"))" }
-        if !change.adding.isEmpty { return "take in: \(count(change.adding.count, "segment"))" }
+        if !change.removing.isEmpty { return "drop: \(plural(change.removing.count, "segment"))" }
+        if !change.adding.isEmpty { return "take in: \(plural(change.adding.count, "segment"))" }
         if change.lifecycle.retention != nil { return "retention history" }
         return change.lifecycle.isEmpty ? "requests to delete lines" : "garbage collection"
     }

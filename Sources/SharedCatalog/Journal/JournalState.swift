@@ -75,7 +75,7 @@ public struct JournalState: Equatable, Sendable {
             if begin.node != nextNode { return "\(begin.node) is not the next node ID" }
             if let former = begin.continues, nodes[former] == nil { return "there is no node \(former) to resume from" }
         }
-        if let end = entry.end, nodes[end] == nil { return "there is no node \(end)" }
+        if let end = entry.end, nodes[end] == nil { return "there is no node \(end); `sigyn catalog show` lists the nodes" }
         if let log = entry.log, nodes[log.of]?.log != log.from { return "the WAL position of node \(log.of) is not \(log.from)" }
         for id in entry.removing where !segments.contains(id: id) { return "cannot replace segment \(id): it is not in the catalog" }
         for record in entry.adding where segments.contains(id: record.id) { return "the catalog already has segment \(record.id)" }

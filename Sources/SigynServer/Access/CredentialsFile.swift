@@ -30,24 +30,25 @@ struct CredentialsFile {
         var users: Set<String> = []
         for node in list {
             let place = Self.place(node, name)
-            let credential = try Self.credential(node, place, tenantsNeeded: tenantsNeeded)
+            let credential = try Self.credential(node, in: name, tenantsNeeded: tenantsNeeded)
             if !users.insert(credential.name).inserted { throw ConfigError(place, "duplicate credential name") }
             all.append(credential)
         }
         credentials = all
     }
 
-    private static func credential(_ node: Node, _ place: String, tenantsNeeded: Bool) throws(ConfigError) -> Credential {
+    private static func credential(_ node: Node, in file: String, tenantsNeeded: Bool) throws(ConfigError) -> Credential {
+        let place = Self.place(node, file)
         guard let mapping = node.mapping else {
             throw ConfigError(place, "a credential must be a mapping with user or token, its hash, rights and tenants")
         }
         let known: Set<String> = ["user", "password_bcrypt", "token", "token_sha256", "rights", "tenants"]
         for (key, _) in mapping where !known.contains(key.string ?? "") {
-            throw ConfigError(Self.place(key, place), "unknown key; valid keys: \(known.sorted().joined(separator: ", "))")
+            throw ConfigError(Self.place(key, file), "unknown key; valid keys: \(known.sorted().joined(separator: ", "))")
         }
         let (name, secret) = try identity(mapping, place)
         var rights: Rights = []
-        let words = try texts(mapping["rights"], place, "invalid rights: expected a list of push, read, rules, metrics, admin")
+        let words = try texts(mapping["rights"], place, "missing or invalid rights: expected a list of push, read, rules, metrics, admin")
         for word in words {
             guard let known = Rights.words.first(where: { $0.word == word }) else {
                 throw ConfigError(place, "invalid rights: expected a list of push, read, rules, metrics, admin")

@@ -40,7 +40,7 @@ extension SettingsTable {
         Setting(
             key: "cluster.distribute_above", kind: .size(\.cluster.distributeAbove, in: 0...Int.max),
             meaning:
-                "A query over more raw bytes of segments, or a quarter as many if it parses lines, runs on all nodes; 0 distributes every query."
+                "Uncompressed size of the tenant's segments in a query's range above which it runs on all nodes; a quarter of this with a parser. 0 distributes every query."
         ),
         Setting(
             key: "cluster.partial_answers", kind: .flag(\.cluster.partialAnswers),

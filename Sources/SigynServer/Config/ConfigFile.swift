@@ -86,7 +86,12 @@ struct ConfigFile {
 
     /// `, did you mean …?` when a known key is near.
     static func suggestion(_ key: String) -> String {
-        if let near = SettingText.nearest(to: key, in: SettingsTable.all.map(\.key)) { return ", did you mean `\(near)`?" }
+        let fromLoki = [
+            "limits_config": "limits", "limits.retention_period": "retention.period", "server.http_listen_port": "server.listen",
+            "server.http_listen_address": "server.listen", "runtime_config": "limits.per_tenant_override_config",
+            "storage_config": "storage",
+        ]
+        if let near = fromLoki[key] ?? SettingText.nearest(to: key, in: SettingsTable.all.map(\.key)) { return ", did you mean `\(near)`?" }
         // The right word in the wrong section.
         let word = key.split(separator: ".").last.map(String.init) ?? key
         if let known = SettingsTable.all.first(where: { $0.key.split(separator: ".").last.map(String.init) == word }) {

@@ -68,7 +68,7 @@ public struct LoadedConfig: Sendable {
         }
         throw ConfigError(
             origins["memory.max"] ?? "memory.max",
-            "memory.max is \(MemoryPlan.text(config.memory.max)), and the limits add up to \(MemoryPlan.text(plan.bytes)): \(plan.description)"
+            "memory.max is \(MemoryPlan.text(config.memory.max)), and the limits add up to \(MemoryPlan.text(plan.bytes)): \(plan.description); lower one, or raise memory.max"
         )
     }
 

@@ -71,10 +71,11 @@ extension Setting {
             }
             config[keyPath: path] = value
         case .mebibytes(let path):
-            guard let value = Double(text), value.isFinite, value >= 0, value <= 1e9 else {
+            guard let value = Double(text), value.isFinite, value >= 0 else {
                 return wants("a number of MiB such as 4 or 0.5", text)
             }
-            config[keyPath: path] = value
+            // Operators write a row of nines for "unlimited".
+            config[keyPath: path] = min(value, 1e9)
         case .size(let path, let range):
             guard let value = SettingText.size(text) else { return wants("a size such as 256KiB or 4MB", text) }
             guard range.contains(value) else {

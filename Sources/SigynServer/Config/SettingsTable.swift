@@ -15,7 +15,7 @@ enum SettingsTable {
         Setting(
             key: "auth_enabled", kind: .flag(\.authEnabled),
             meaning:
-                "Enables multi-tenancy: requests must have the header X-Scope-OrgID. If disabled, all data belongs to the tenant `fake`. For authentication see `auth.credentials_file`."
+                "Enables multi-tenancy, which Loki enables by default: requests must have the header X-Scope-OrgID. If disabled, all data belongs to the tenant `fake`. For authentication see `auth.credentials_file`."
         ),
         Setting(key: "server.listen", kind: .address(\.server.listen), meaning: "HTTP listen address; port 0 selects a free port."),
         Setting(
@@ -87,7 +87,7 @@ enum SettingsTable {
             meaning: "Timeout for idle keep-alive connections; 0 disables it."),
         Setting(
             key: "server.stop_timeout", kind: .duration(\.server.stopTimeout, in: 0...8_000_000_000),
-            meaning: "Timeout for requests in flight after SIGTERM. The final flush follows it."),
+            meaning: "Timeout for requests in flight after SIGTERM, at most 8s. The final flush follows it."),
         Setting(
             key: "server.reload_interval", kind: .duration(\.server.reloadInterval, in: 10_000_000...Int64.max),
             meaning: "Interval for checking the certificate and credentials files for changes."),
@@ -203,7 +203,7 @@ enum SettingsTable {
     private static let retention = [
         Setting(
             key: "retention.period", kind: .duration(\.retention.period, in: anyDuration),
-            meaning: "Retention period: segments whose newest entry is older are deleted. 0 keeps logs forever."),
+            meaning: "Retention period: older entries are hidden immediately, and deleted in the background. 0 keeps logs forever."),
         Setting(
             key: "retention.size_max", kind: .size(\.retention.sizeMax, in: anySize),
             meaning: "Maximum total size of segments; beyond it the oldest are deleted. 0 disables the limit."),

@@ -62,7 +62,7 @@ struct StoreDiagnosis {
     private mutating func examine(_ admin: StoreAdmin) throws {
         let (known, found) = try admin.reconcile()
         if found.missing.isEmpty {
-            add(.fine, "all \(known.segments.count) segments of the catalog exist")
+            add(.fine, "all \(known.segments.count) segments of the catalog exist; `sigyn check --deep` verifies their contents")
         } else {
             let place = loaded.config.storage.store.isEmpty ? loaded.config.storage.directory : loaded.config.storage.store
             add(.wrong, "\(found.missing.count) segments of the catalog are not in \(place)")

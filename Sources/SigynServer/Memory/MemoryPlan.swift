@@ -39,7 +39,7 @@ struct MemoryPlan {
         add(unit, 1, "scan plans and block buffers", to: .reads)
         // One more head's worth is what a flush works with.
         add(storage.headMax, 2 + storage.headsWaitingMax, "storage.head_max × (2 + storage.heads_waiting_max)")
-        add(storage.pushQueueMax, 2, "storage.push_queue_max, once waiting and once being written", to: .ingestion)
+        add(storage.pushQueueMax, 2, "storage.push_queue_max × 2", to: .ingestion)
         add(server.pushInFlightMax, 1, "server.push_in_flight_max", to: .ingestion)
         add(server.pushDecodedMax, decodingThreads, "server.push_decoded_max for each decoding thread", to: .ingestion)
         add(storage.directoryCache, 1, "storage.directory_cache", to: .reads)
@@ -49,7 +49,7 @@ struct MemoryPlan {
         add(min(all, concurrent), 1, "query.memory_max", to: .reads)
         add(query.partsCache, 1, "query.parts_cache")
         if !config.catalog.store.isEmpty { add(config.cluster.headsMax, 1, "cluster.heads_max") }
-        if server.connectionsMax > 0 { add(Self.connectionBytes, server.connectionsMax, "32KiB × server.connections_max") }
+        if server.connectionsMax > 0 { add(Self.connectionBytes, server.connectionsMax, "server.connections_max × 32KiB") }
     }
 
     var bytes: Int { Self.sum(parts.map(\.bytes)) }

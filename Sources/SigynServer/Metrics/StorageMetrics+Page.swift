@@ -21,7 +21,7 @@ extension StorageMetrics {
         page.counter("sigyn_expired_segments_total", "Segments deleted by retention.", expiredSegments)
         page.counter("sigyn_rewritten_segments_total", "Segments rewritten to remove deleted or expired entries.", rewrittenSegments)
         page.counter("sigyn_orphans_deleted_total", "Obsolete segment objects deleted.", orphansDeleted)
-        page.gauge("sigyn_head_bytes", "Bytes of unflushed lines and metadata.", Double(headBytes))
+        page.gauge("sigyn_head_bytes", "Bytes of unflushed lines, metadata and labels.", Double(headBytes))
         page.gauge("sigyn_head_entries", "Unflushed entries.", Double(headEntries))
         page.gauge("sigyn_head_streams", "Streams with unflushed entries.", Double(headStreams))
         page.gauge("sigyn_heads_waiting", "Full heads waiting to be flushed.", Double(sealedHeads))
@@ -34,7 +34,10 @@ extension StorageMetrics {
         page.gauge("sigyn_bucket_reads_running", "Segment reads from the bucket in flight.", Double(readsRunning))
         page.gauge("sigyn_bucket_reads_waiting", "Queued segment reads from the bucket.", Double(readsWaiting))
         page.gauge("sigyn_peer_cache_bytes", "Cached unflushed entries of other nodes.", Double(peerCacheBytes))
-        page.gauge("sigyn_damaged_objects", "Segments and WAL objects that are known to be corrupt or missing.", Double(damagedObjects))
+        page.gauge(
+            "sigyn_damaged_objects",
+            "Corrupt or missing segments and WAL objects found by startup or compaction; queries report them as 500.",
+            Double(damagedObjects))
         page.gauge("sigyn_retention_held_bytes", "Stored bytes that only retention.grace_period keeps.", Double(retentionHeldBytes))
     }
 }

@@ -85,7 +85,12 @@ struct OverridesFile {
                     draft.ignored.insert(key)
                     continue
                 }
-                try set("limits." + key, value, &draft.config)
+                // Loki accepts -1, without a documented meaning.
+                if value.string == "-1" {
+                    draft.ignored.insert(key + "=-1")
+                } else {
+                    try set("limits." + key, value, &draft.config)
+                }
             }
         }
     }
@@ -104,7 +109,9 @@ struct OverridesFile {
     private func set(_ key: String, _ node: Node, _ config: inout Config) throws(ConfigError) {
         guard let setting = SettingsTable.byKey[key] else { throw error(node, "unknown key `\(key)`") }
         if node.isNull { return }
-        if let problem = setting.set(try ConfigFile.value(node, of: setting, in: name), in: &config) { throw error(node, problem) }
+        if let problem = setting.set(try ConfigFile.value(node, of: setting, in: name), in: &config) {
+            throw error(node, problem.replacing("retention.period", with: "retention_period"))
+        }
     }
 
     /// `{selector: '{env="dev"}', priority: 1, period: 24h}`
@@ -116,7 +123,7 @@ struct OverridesFile {
             switch keyNode.string {
             case "selector":
                 do throws(SyntaxError) { stream.matchers = try Query.parseMatchers(text) } catch {
-                    throw self.error(value, error.description)
+                    throw self.error(value, "invalid selector `\(text)`: expected one such as {env=\"dev\"} (\(error))")
                 }
                 stream.selector = text
             case "priority":

@@ -102,6 +102,9 @@ final class TenantTable: Sendable {
             throw ConfigError(path, "the file is empty, which would remove all retention overrides; to remove them, write `overrides: {}`")
         }
         let overrides = try OverridesFile.parse(text, name: path, over: config)
+        if !config.authEnabled, overrides.tenants.keys.contains(where: { $0 != "fake" }) {
+            log.warning("without auth_enabled, only the overrides of the tenant `fake` apply to requests", metadata: ["file": "\(path)"])
+        }
         if !overrides.ignored.isEmpty {
             log.warning(
                 "ignoring keys that have no meaning in Sigyn",

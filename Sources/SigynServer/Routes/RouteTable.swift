@@ -131,11 +131,12 @@ struct RouteTable: Sendable {
     /// What went wrong, for the client; what is our fault, also for the operator.
     private func failure(_ error: any Error, _ request: RouteRequest) -> APIError {
         switch error {
-        case let error as APIError: return error
+        case let error as APIError where error.status != 500: return error
         case is CancellationError: return APIError(499, "the request was cancelled by the client")
         default:
-            server.log.error("request failed", metadata: ["path": "\(request.path)", "error": "\(error)"])
-            return APIError(500, "\(error)")
+            let failure = error as? APIError ?? APIError(500, "\(error)")
+            server.log.error("request failed", metadata: ["path": "\(request.path)", "error": "\(failure.message)"])
+            return failure
         }
     }
 

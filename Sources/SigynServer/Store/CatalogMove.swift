@@ -56,7 +56,7 @@ public struct CatalogMove {
             try StoreOwner(store: id, catalog: target.catalogName).write(directory: config.storage.directory)
             try disk.rename(file, to: file + ".moved")
             try disk.syncDirectory(config.storage.directory)
-            return "moved the catalog with \(state.segments.count) segments to \(config.catalog.store)"
+            return "moved the catalog with \(plural(state.segments.count, "segment")) to \(config.catalog.store)"
                 + (isLocal ? ", and the segments to \(config.storage.store); you can delete \(config.storage.directory)/segments" : "")
         } catch { throw Self.failure(error) }
     }
@@ -120,14 +120,14 @@ public struct CatalogMove {
             try disk.rename(part, to: file)
             try disk.syncDirectory(config.storage.directory)
             return
-                "exported the catalog with \(state.segments.count) segments to \(config.storage.directory): start the server without `catalog.store`"
+                "exported the catalog with \(plural(state.segments.count, "segment")) to \(config.storage.directory): start the server without `catalog.store`"
         } catch { throw Self.failure(error) }
     }
 
     /// - Returns: what the catalog has, line by line.
     public func show() throws(StorageError) -> [String] {
         let state = try opened().state
-        return ["\(state.segmentCount) segments, entry \(state.number)" + (state.isClosed ? ", exported" : "")]
+        return ["\(plural(state.segmentCount, "segment")), journal entry \(state.number)" + (state.isClosed ? ", exported" : "")]
             + state.nodes.sorted { $0.key < $1.key }.map { "node \($0.key): \($0.value.about), since \($0.value.since)" }
     }
 
@@ -145,7 +145,8 @@ public struct CatalogMove {
     private func opened() throws(StorageError) -> JournalCatalog {
         do {
             guard let (journal, bytes) = try config.journal() else {
-                throw StorageError(.cannotOpen, "`catalog.store` is not set: the catalog is in the data directory")
+                throw StorageError(
+                    .cannotOpen, "`catalog.store` is not set: the catalog is in the data directory; use `sigyn inspect catalog`")
             }
             return try JournalCatalog.open(journal, bytes, clock: clock, first: nil)
         } catch { throw Self.failure(error) }

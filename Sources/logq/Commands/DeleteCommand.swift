@@ -12,13 +12,14 @@ struct DeleteCommand: ParsableCommand {
 struct DeleteCreateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "create", abstract: "Create a delete request for the lines of a query, and print its ID.",
-        discussion: "Times are truncated to whole seconds. The query may have line filters and label filters.")
+        discussion:
+            "The default range is the last hour. Times are truncated to whole seconds. The query may have line filters and label filters.")
 
     @Argument(help: ArgumentHelp("LogQL, e.g. '{app=\"shop\"} |= \"secret\"'.", valueName: "query"))
     var query: String
 
     @Option(
-        help: ArgumentHelp("Maximum time range that the server processes at once, e.g. 24h [chosen by the server].", valueName: "duration"))
+        help: ArgumentHelp("Maximum time range that Loki processes at once, e.g. 24h; Sigyn ignores it.", valueName: "duration"))
     var maxInterval: String?
 
     @OptionGroup var times: TimeOptions

@@ -12,7 +12,7 @@ struct PatternsCommand: ParsableCommand {
         case table, jsonl, csv
     }
 
-    @Argument(help: ArgumentHelp("E.g. '{app=\"shop\"}'.", valueName: "query"))
+    @Argument(help: ArgumentHelp("Log query whose lines are grouped, e.g. '{app=\"shop\"}'.", valueName: "query"))
     var selector: String
 
     @Option(help: ArgumentHelp("Interval for counting patterns [chosen by the server].", valueName: "duration"))

@@ -47,7 +47,7 @@ struct RulesCheckCommand: ParsableCommand {
             }
         }
         out.flush()
-        if wrong > 0 { throw CommandFailure(sentence: "\(wrong) of \(files.count) \(files.count == 1 ? "file is" : "files are") invalid") }
+        if wrong > 0 { throw CommandFailure(sentence: "invalid rule files: \(wrong) of \(files.count)") }
     }
 }
 

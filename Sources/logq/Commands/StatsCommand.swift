@@ -11,7 +11,7 @@ struct StatsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "stats", abstract: "Print how many streams, chunks, entries and bytes match a selector.")
 
-    @Argument(help: ArgumentHelp("E.g. '{app=\"shop\"}'.", valueName: "selector"))
+    @Argument(help: ArgumentHelp("Stream selector, e.g. '{app=\"shop\"}'.", valueName: "selector"))
     var selector: String
 
     @Option(name: .shortAndLong, help: "Output format: table or jsonl.")

@@ -36,7 +36,7 @@ struct VolumeRangeCommand: ParsableCommand {
 
 /// What both commands ask for.
 struct VolumeOptions: ParsableArguments {
-    @Argument(help: ArgumentHelp("E.g. '{env=\"prod\"}'.", valueName: "selector"))
+    @Argument(help: ArgumentHelp("Stream selector, e.g. '{env=\"prod\"}'.", valueName: "selector"))
     var selector: String
 
     @Option(help: ArgumentHelp("Maximum number of series.", valueName: "count"))

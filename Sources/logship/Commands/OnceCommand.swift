@@ -15,7 +15,7 @@ struct OnceCommand: ParsableCommand {
     @Option(help: "Server URL, instead of a configuration file: http://host:3100") var target: String?
     @Option(help: "Label to add to every line, as name=value; repeatable.") var label: [String] = []
     @Option(
-        help: "Log format: raw, cri, docker, syslog, elb, cloudfront, cloudfront_realtime, vpc_flow, s3_access, waf, cloudtrail or auto.")
+        help: "Log format, as in a source's `format`; detected by default.")
     var format: LineFormat?
     @Flag(help: "Print records as JSON instead of sending them.") var dryRun = false
     @Flag(help: "Print one JSON line per file, with the counts of parsed and dropped records.") var report = false

@@ -36,6 +36,7 @@ struct RunCommand: ParsableCommand {
             _exit(130)
         }
         agent.start()
+        if !dryRun { StandardError.say("started with \(plural(config.sources.count, "source"))") }
         running.agent.withLock { [agent] in $0 = agent }
         while !running.isStopping.load(ordering: .relaxed), !agent.waitForSources(nanoseconds: 100_000_000) {
             guard running.isReloading.exchange(false, ordering: .relaxed) else { continue }

@@ -67,7 +67,7 @@ struct DemoFeed {
                 lines += batches.reduce(0) { $0 + $1.entries.count }
                 return
             case .refused(let reason):
-                throw Failure(sentence: "the server refused the demo logs: \(reason)")
+                throw Failure(sentence: "the server rejected the demo logs: \(reason)")
             case .notNow(let reason):
                 if waited >= DemoFeed.secondsOfPatience {
                     throw Failure(sentence: "no demo logs could be pushed for \(waited) s: \(reason)")

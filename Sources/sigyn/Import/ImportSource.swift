@@ -50,7 +50,7 @@ struct ImportSource {
                 failures += 1
                 guard error.isTransient, Self.retries.allowsRetry(afterFailures: failures) else {
                     throw CommandFailure(
-                        sentence: error.message + "\(error.isTransient ? ";" : "; correct that, and") the same command continues")
+                        sentence: error.message + "\(error.isTransient ? ";" : "; fix this, then") rerun the command to resume")
                 }
                 let mayBeTooLarge = error.kind != .unreachable && error.kind != .refused(status: 429)
                 if mayBeTooLarge { (limit, limitSafe, span) = (max(1, limit / 4), max(1, limit / 4), half) }
@@ -164,7 +164,7 @@ struct ImportSource {
                 throw CommandFailure(
                     sentence:
                         "more than \(asked) equal lines have the timestamp \(time): raise --batch, and max_entries_limit_per_query of "
-                        + "\(client.address); the same command continues the import")
+                        + "\(client.address), then rerun the command to resume")
             }
         }
         return all

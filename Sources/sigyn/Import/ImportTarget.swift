@@ -51,7 +51,7 @@ struct ImportTarget {
             guard error.kind == .refused(status: 403) else {
                 throw CommandFailure(
                     sentence: "cannot read which lines the target has: \(error.message); lift any query limit that this names during the "
-                        + "import, and the same command continues")
+                        + "import, then rerun the command to resume")
             }
             StandardError.print("warning: without the read permission, lines that agents have also sent may be doubled: \(error.message)")
             isReadable = false
@@ -82,8 +82,8 @@ struct ImportTarget {
             return stream
         }
         do throws(LokiClientError) { try client.push(streams) } catch {
-            let advice = error.message.contains("too old") ? "set limits.reject_old_samples: false there during the import" : "correct that"
-            throw CommandFailure(sentence: "\(error.message); \(advice), and the same command continues")
+            let advice = error.message.contains("too old") ? "set limits.reject_old_samples: false there during the import" : "fix this"
+            throw CommandFailure(sentence: "\(error.message); \(advice), then rerun the command to resume")
         }
         pushedLines += rows.count
         pushedBytes += rows.reduce(0) { $0 + $1.entry.line.count }

@@ -73,7 +73,7 @@ extension EndToEnd {
                 + Array(repeating: "  |", count: 4) + ["  |\(space(76))b", "0 |a"]
                 + [
                     "  +" + String(repeating: "-", count: 77), "   2026-08-17T20:53:20.000Z\(space(29))2026-08-17T20:55:20.000Z",
-                    #"a  {app="a"}     last 4, least 0, most 4"#, #"b  {app="b, c"}  last 0.5, least 0.5, most 4"#, "",
+                    #"a  {app="a"}     last 4, min 0, max 4"#, #"b  {app="b, c"}  last 0.5, min 0.5, max 4"#, "",
                 ]
             #expect(call.output == expected.joined(separator: "\n"))
         }

@@ -54,7 +54,8 @@ extension EndToEnd {
 
         @Test(arguments: [
             ("[a]\naddr http://x", "line 2", "addr http://x"), ("[a]\n\n# x\nadr = x", "line 4", "adr"), ("addr = x", "line 1", "addr"),
-            ("[a]\naddr = 1\naddr = 2", "line 3", "twice"), ("[a]\n[a]", "line 2", "already"), ("[a]\naddr =", "line 2", "no value"),
+            ("[a]\naddr = 1\naddr = 2", "line 3", "twice"), ("[a]\n[a]", "line 2", "duplicate profile"),
+            ("[a]\naddr =", "line 2", "no value"),
             ("default = b\n[a]\naddr = x", "line 1", "no profile b"), ("[]", "line 1", "invalid profile header"),
             ("[a]\naddr = x", "a", "no profile zz"),
         ])

@@ -40,7 +40,7 @@ extension EndToEnd {
             // Neither of these two may deliver anything; they go on trying until they are stopped.
             for (name, tls) in [("stranger", "ca_file: \(authority)"), ("trusting", "cert_file: \(certificate), key_file: \(key)")] {
                 let agent = try ship(name, tls: tls)
-                while !agent.error.contains("is unavailable") { try #require(monotonicSeconds() < deadline && agent.poll() == nil) }
+                while !agent.error.contains("cannot push to target") { try #require(monotonicSeconds() < deadline && agent.poll() == nil) }
                 agent.send(SIGTERM)
                 #expect(agent.wait(seconds: 30) == .status(1), "\(agent.error)")
             }

@@ -73,7 +73,7 @@ extension EndToEnd {
             #expect(try server.send("POST", "/flush").status == 204)
             try Self.push(server, 6...7)
             let made = try run(["backup", backup, "--data", server.dataFolder])
-            #expect(made.exit == .status(0) && made.output.contains("1 segments (1 new, 0 of them copied) and 1 log files"), "\(made)")
+            #expect(made.exit == .status(0) && made.output.contains("1 segment (1 new, 0 of them copied) and 1 WAL file"), "\(made)")
             try Self.push(server, 8...9)
             #expect(try run(["restore", backup, "--data", server.dataFolder]).error.contains("in use"))
             try server.killNow()

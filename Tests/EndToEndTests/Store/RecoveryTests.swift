@@ -164,7 +164,7 @@ extension EndToEnd {
                 try nodes[0].send("POST", "/loki/api/v1/rules/n", headers: ["Content-Type": "application/yaml"], body: rule).status == 202)
             try push(nodes[0], "flushed", flush: true)
             for (node, line) in zip(nodes, ["of one", "of two"]) { try push(node, line) }
-            #expect(try StoreCommand(["check", "--deep"], like: nodes[0]).text.contains("1 segments are intact"))
+            #expect(try StoreCommand(["check", "--deep"], like: nodes[0]).text.contains("verified 1 segment"))
             #expect(try StoreCommand(["inspect", "catalog"], like: nodes[0]).text.contains("node 2: WAL"))
             if wal == "object" { #expect(try StoreCommand(["inspect", "wal"], like: nodes[0]).text.contains("push of tenant fake")) }
             #expect(try StoreCommand(["catalog", "rebuild"], like: nodes[0]).failed(with: "is running"))

@@ -94,7 +94,7 @@ extension EndToEnd {
                 #expect(child.wait(seconds: 60) == .status(0), "\(child.error)")
                 return child.output
             }
-            #expect(try sigyn(["check", "--deep"]).hasPrefix("1 segments are intact: 1 blocks, 1 entries"))
+            #expect(try sigyn(["check", "--deep"]).hasPrefix("verified 1 segment: 1 block, 1 line"))
             #expect(try sigyn(["inspect", "explain", #"{app="s3"}"#]).contains("1 blocks read"))
             let name = try #require(try StoreOnS3.names(place).first)
             #expect(try sigyn(["inspect", "segment", name]).contains(#"stream {app="s3"}: 1 entries"#))

@@ -42,7 +42,7 @@ import Testing
 
     @Test(arguments: [
         (#"{"labels":"{a=\"1\"","entries":[]}"#, "couldn't parse labels"), (#"{"labels":5,"entries":[]}"#, "Value is string"),
-        (#"{"labels":"{a=\"1\"}","entries":[{"ts":"yesterday","line":"x"}]}"#, "no RFC 3339 time"),
+        (#"{"labels":"{a=\"1\"}","entries":[{"ts":"yesterday","line":"x"}]}"#, "expected RFC 3339"),
         (#"{"labels":"{a=\"1\"}","entries":[{"ts":17,"line":"x"}]}"#, "Value is string"),
         (#"{"labels":"{a=\"1\"}","entries":[{"ts":"2026-08-20T10:00:00Z","line":5}]}"#, "Value is string"),
     ])

@@ -28,6 +28,8 @@ import Testing
         #expect(try load("server: {log_level: Warning}").server.logLevel == "warning")
     }
 
+    @Test func `multi-tenancy is off by default`() { #expect(!LoadedConfig.defaults.config.authEnabled) }
+
     @Test func `limits are those of Loki, but where a new user would meet them first`() {
         let config = Config()
         #expect(
@@ -78,6 +80,7 @@ import Testing
         ("storage: {head_max: lots}", "s.yaml:1:21: invalid storage.head_max `lots`: expected a size such as 256KiB or 4MB"),
         ("storage: {head_max: 1KB}", "s.yaml:1:21: storage.head_max must be between 64KiB and 4GiB, not `1KB`"),
         ("storage: {heads_waiting_max: 0}", "s.yaml:1:30: storage.heads_waiting_max must be between 1 and 64, not `0`"),
+        ("limits: {retention_period: 1d}", "s.yaml:1:10: unknown key `limits.retention_period`, did you mean `retention.period`?"),
         ("auth_enabled: sure\n", "s.yaml:1:15: invalid auth_enabled `sure`: expected true or false"),
         ("auth_enabled: [true]\n", "s.yaml:1:15: invalid auth_enabled: expected true or false, not a list"),
         ("wal: {sync: {a: b}}\n", "s.yaml:1:13: invalid wal.sync: expected always, interval, off, not a mapping"),

@@ -68,9 +68,10 @@ import Testing
     }
 
     @Test(arguments: [
-        ("overrides: [", "o.yaml:2:1", "invalid YAML"), ("overrides: 5", "o.yaml:1:12", "tenants"),
+        ("overrides: [", "o.yaml:2:1", "invalid YAML"), ("overrides: 5", "o.yaml:1:12", "tenant IDs"),
+        ("overrides: {a: {retention_period: 3}}", "o.yaml:1:35", "invalid retention_period `3`"),
         ("override: {}", "o.yaml:1:1", "unknown key `override`"),
-        ("overrides:\n  a:\n    max_line_sise: 1KB", "o.yaml:3:5", "did you mean `limits.max_line_size`"),
+        ("overrides:\n  a:\n    max_line_sise: 1KB", "o.yaml:3:5", "did you mean `max_line_size`"),
         ("overrides:\n  a:\n    max_line_size: big", "o.yaml:3:20", "a size such as"),
         ("overrides:\n  a:\n    retention_period: soon", "o.yaml:3:23", "a duration"),
         ("overrides:\n  a:\n    retention_stream: [{selector: '{x', period: 1h}]", "o.yaml:3:35", "parse error"),

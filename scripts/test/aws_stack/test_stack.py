@@ -29,6 +29,8 @@ ALB_LINE = ('https {time} app/shop/50dc6c495c0c9188 203.0.113.10:{port} - -1 -1 
 class StackTest(ProgramTest):
     def shell(self, script, **variables):
         environment = self.cloud.environment() | {"PATH": f"{TOOLS}:{BINARIES}:{os.environ['PATH']}", "AWS_DEFAULT_REGION": REGION}
+        # Version 1 of the CLI ignores AWS_ENDPOINT_URL for some services.
+        script = 'aws() { command aws --endpoint-url "${AWS_ENDPOINT_URL:?}" "$@"; }\n' + script
         done = subprocess.run(["bash", "-eo", "pipefail", "-c", script], cwd=self.directory, env=environment | variables,
                               capture_output=True, text=True, timeout=300, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)

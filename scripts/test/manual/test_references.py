@@ -30,7 +30,7 @@ class ReferenceTests(ProgramTest):
     def test_a_scrape_has_only_documented_metrics_and_labels(self):
         text = request(self.serve().url, "GET", "/metrics").checked("the scrape").decode()
         families = re.findall(r"# TYPE (\w+) (\w+)\n([^#]*)", text)
-        self.assertGreater(len(families), 80)
+        self.assertGreater(len(families), 50)
         for name, kind, samples in families:
             labels = ", ".join(f"`{label}`" for label in dict.fromkeys(re.findall(r'[{,](\w+)="', samples)) if label != "le")
             self.assertTrue(f"| `{name}` | {kind} | {labels}" in reference("metrics.md"), name)

@@ -167,6 +167,8 @@ class ImportTest(ProgramTest):
         overrides = {"overrides": {"fake": {"max_line_size": "10B", "max_query_parallelism": 32, "shard_streams": {"enabled": True}},
                                    "dump": {"block_ingestion_until": "0", "per_tenant_override_config": ""},
                                    "otlp": {"otlp_config": {"log_attributes": [{"action": "index_label", "regex": "a"}]}},
+                                   "huge": {"ingestion_rate_mb": 99999999999, "per_stream_rate_limit": "10megabytes",
+                                            "max_global_streams_per_user": -1},
                                    "date": {"block_ingestion_until": "2020-01-01", "max_query_series": "1e+06"}},
                      "multi_kv_config": {"primary": "consul"}}
         config = {"limits": {"per_tenant_override_config": self.write("overrides.yaml", overrides)}}

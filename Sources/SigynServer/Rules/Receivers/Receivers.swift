@@ -30,7 +30,10 @@ extension [Receiver] {
         for (place, receiver) in enumerated() {
             let url = try receiver.url.read()
             guard url.hasPrefix("http://") || url.hasPrefix("https://") else {
-                throw ConfigError("ruler", "the URL of `\(receiver.name)` must begin with http:// or https://")
+                throw ConfigError(
+                    "ruler",
+                    "the URL of the receiver `\(receiver.name)` must begin with http:// or https://: check ruler.*_url and the receivers file"
+                )
             }
             if self[..<place].contains(where: { $0.name == receiver.name }) {
                 throw ConfigError("ruler", "duplicate receiver name `\(receiver.name)`: rename one of them")

@@ -84,6 +84,7 @@ struct ImportCommand: ParsableCommand {
         try copy.run(savingTo: path)
         let comparison = noCompare || !copy.target.isReadable ? nil : try copy.compare()
         print("pushed \(copy.target.pushedLines) lines of \(source.address) to \(target.address); \(copy.progress.lines) were read")
+        if copy.progress.lines == 0 { StandardError.print("warning: the source has no lines in this range: check --tenant and --since") }
         print(comparison.map(Self.summary) ?? "counts were NOT compared")
         if let problems = comparison?.problems, !problems.isEmpty {
             let listed = problems.prefix(10) + (problems.count > 10 ? ["and \(problems.count - 10) more"] : [])

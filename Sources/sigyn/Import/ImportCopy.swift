@@ -3,7 +3,8 @@ import LokiAPI
 
 /// Copies lines from one server to another, oldest first, label by label (``ImportProgress``), and then compares their counts.
 struct ImportCopy {
-    private static let reportInterval = 5 * Timestamp.nanosecondsPerSecond
+    /// Loki's largest default lines, 256 KiB each, that fit into one of its 4 MiB internal messages.
+    private static let safeBatch = 15
 
     private(set) var source: ImportSource
     private(set) var target: ImportTarget
@@ -11,7 +12,9 @@ struct ImportCopy {
     /// 0: no limit.
     private let bytesPerSecond: Double
     private let clock = WallClock.system
-    private var reported = WallClock.system.now()
+    private let status = ImportStatus()
+    /// False once even the smallest requests have returned fewer lines than the source counts.
+    private var smallerRequestsHelp = true
 
     init(source: ImportSource, target: ImportTarget, bytesPerSecond: Double, progress: ImportProgress) {
         (self.source, self.target, self.bytesPerSecond, self.progress) = (source, target, bytesPerSecond, progress)
@@ -19,28 +22,23 @@ struct ImportCopy {
 
     /// - Parameter path: the state file, which is written after each acknowledged batch.
     mutating func run(savingTo path: String) throws(CommandFailure) {
+        defer { status.show(nil) }
         let range = progress.range
         try progress.write(path)
         while progress.label < progress.labels.count {
             let selector = ImportProgress.selector(progress.label, of: progress.labels)
             while progress.time < range.end {
+                let percent = Int(100 * Double(progress.time - range.start) / Double(range.end - range.start))
+                status.show(
+                    "\(progress.lines) lines read; streams with \(progress.labels[progress.label]) (label \(progress.label + 1) of \(progress.labels.count)) are at \(TimeText.seconds(progress.time)), \(percent)% of the range"
+                )
                 let batch = try copyBatch(selector, TimeRange(start: progress.time, end: range.end))
                 (progress.time, progress.lines) = (batch.end, progress.lines + batch.read)
                 try progress.write(path)
-                let percent = Int(100 * Double(progress.time - range.start) / Double(range.end - range.start))
-                report(
-                    "\(progress.lines) lines read; streams with \(progress.labels[progress.label]) (label \(progress.label + 1) of \(progress.labels.count)) are at \(TimeText.seconds(progress.time)), \(percent)% of the range"
-                )
             }
             (progress.label, progress.time) = (progress.label + 1, range.start)
             try progress.write(path)
         }
-    }
-
-    private mutating func report(_ text: String) {
-        guard clock.now() - reported >= Self.reportInterval else { return }
-        reported = clock.now()
-        StandardError.print(text)
     }
 
     private mutating func copyBatch(_ selector: String, _ range: TimeRange) throws(CommandFailure) -> (
@@ -64,29 +62,28 @@ struct ImportCopy {
         var problems: [String] = []
     }
 
-    /// Counts each day on both servers. A day that is short is copied once more, as lines may have reached the source late.
+    /// Counts each day on both servers. A day that may be incomplete is copied once more.
     mutating func compare() throws(CommandFailure) -> Comparison {
         // Metric queries count whole milliseconds, without their start and with their end.
         let (first, end) = (
             (progress.range.start + 999_998) / 1_000_000 * 1_000_000 + 1, (progress.range.end - 1) / 1_000_000 * 1_000_000 + 1
         )
         var (comparison, counter) = (Comparison(), ImportSource(target.client, batch: 1))
+        defer { status.show(nil) }
+        var days: [(range: TimeRange, selectors: [String], count: Int)] = []
         for start in stride(from: first, to: end, by: Int(ImportSource.day)) {
             let day = TimeRange(start: start, end: min(end, start + ImportSource.day))
-            report("comparing counts at \(TimeText.seconds(start))")
+            status.show("counting the source's lines at \(TimeText.seconds(start))")
             let selectors = try Self.selectors(of: &source, in: day)
-            let counted = try Self.count(selectors, of: &source, in: day)
+            days.append((day, selectors, try Self.count(selectors, of: &source, in: day)))
+        }
+        // Lines that only the target has can hide missing ones, so a surplus proves nothing unless every line was read.
+        let isAllRead = progress.lines == days.reduce(0) { $0 + $1.count }
+        for (day, selectors, counted) in days {
+            status.show("comparing counts at \(TimeText.seconds(day.start))")
             var (stored, read, distinct) = (try Self.count(Self.selectors(of: &counter, in: day), of: &counter, in: day), counted, counted)
-            if stored < counted {
-                (read, distinct) = (0, 0)
-                for selector in selectors {
-                    var rest = day
-                    while !rest.isEmpty {
-                        let batch = try copyBatch(selector, rest)
-                        (read, distinct, rest.start) = (read + batch.read, distinct + batch.distinct, batch.end)
-                        report("copying again at \(TimeText.seconds(rest.start))")
-                    }
-                }
+            if stored < counted || (stored > counted && !isAllRead) {
+                (read, distinct) = try copyVerified(selectors, day, counted: counted)
                 stored = try Self.count(Self.selectors(of: &counter, in: day), of: &counter, in: day)
             }
             (comparison.source, comparison.target) = (comparison.source + counted, comparison.target + stored)
@@ -99,6 +96,43 @@ struct ImportCopy {
             }
         }
         return comparison
+    }
+
+    /// Loki can truncate a response without an error when an internal message is too large. Bisection finds such parts, which are then
+    /// read with small requests.
+    private mutating func copyVerified(_ selectors: [String], _ range: TimeRange, counted: Int) throws(CommandFailure) -> (
+        read: Int, distinct: Int
+    ) {
+        if counted == 0 { return (0, 0) }
+        var result = try copyAll(selectors, range)
+        guard result.read < counted, smallerRequestsHelp else { return result }
+        let middle = range.start + (range.end - range.start) / 2_000_000 * 1_000_000
+        if counted <= 2000 || middle == range.start {
+            let usual = exchange(&source, with: ImportSource(source.client, batch: Self.safeBatch))
+            defer { source = usual }
+            result = try copyAll(selectors, range)
+            smallerRequestsHelp = result.read >= counted
+            return result
+        }
+        result = (0, 0)
+        for half in [TimeRange(start: range.start, end: middle), TimeRange(start: middle, end: range.end)] {
+            let part = try copyVerified(selectors, half, counted: Self.count(selectors, of: &source, in: half))
+            result = (result.read + part.read, result.distinct + part.distinct)
+        }
+        return result
+    }
+
+    private mutating func copyAll(_ selectors: [String], _ range: TimeRange) throws(CommandFailure) -> (read: Int, distinct: Int) {
+        var (read, distinct) = (0, 0)
+        for selector in selectors {
+            var rest = range
+            while !rest.isEmpty {
+                status.show("copying again at \(TimeText.seconds(rest.start))")
+                let batch = try copyBatch(selector, rest)
+                (read, distinct, rest.start) = (read + batch.read, distinct + batch.distinct, batch.end)
+            }
+        }
+        return (read, distinct)
     }
 
     private static func selectors(of server: inout ImportSource, in range: TimeRange) throws(CommandFailure) -> [String] {

@@ -9,6 +9,7 @@ struct ImportSource {
     static let retries = RetryPolicy(attemptsMax: 32, baseSeconds: 0.5, capSeconds: 30)
     /// By default Loki fails responses above 4 MiB, and only after its timeout.
     private static let responseBytes = 1 << 20
+    private static let batchBytesMax = 32 << 20
     private static let spanMin = Timestamp.nanosecondsPerSecond
 
     let client: LokiClient
@@ -101,9 +102,24 @@ struct ImportSource {
 
     /// Returns all rows of the beginning of a range, and where that ends.
     ///
-    /// A response that reaches its limit only sizes the next request: Loki's may lack rows that are earlier than its last one.
+    /// Lines that Loki has moved apart by nanoseconds can only be matched together, so a batch does not end among them.
     mutating func next(_ selector: String, in range: TimeRange) throws(CommandFailure) -> (rows: [LogRow], end: Timestamp) {
-        // Lines that Loki has moved apart by nanoseconds stay in one batch.
+        var (rows, end) = try nextPage(selector, in: range)
+        var addedBytes = 0
+        while end < range.end, end % 1_000_000 != 0 || rows.last?.entry.time == end - 1, addedBytes < Self.batchBytesMax {
+            let more = try nextPage(selector, in: TimeRange(start: end, end: min(range.end, end - end % 1_000_000 + 1_000_000)))
+            rows += more.rows
+            (end, addedBytes) = (more.end, addedBytes + Self.bytes(of: more.rows))
+        }
+        return (rows, end)
+    }
+
+    private static func bytes(of rows: [LogRow]) -> Int {
+        rows.reduce(0) { $0 + $1.entry.line.count + $1.labels.encoded.count + $1.entry.structuredMetadata.encoded.count }
+    }
+
+    /// A response that reaches its limit only sizes the next request: Loki's may lack rows that are earlier than its last one.
+    private mutating func nextPage(_ selector: String, in range: TimeRange) throws(CommandFailure) -> (rows: [LogRow], end: Timestamp) {
         func rounded(_ time: Timestamp) -> Timestamp { time - time % 1_000_000 > range.start ? time - time % 1_000_000 : time }
         var end = min(range.end, rounded(range.start.saturatingAdd(pageSpan)))
         while true {
@@ -134,8 +150,7 @@ struct ImportSource {
         let isFull = rows.count >= limit
         if !rows.isEmpty {
             limitSafe = min(limitSafe, 1 << 40) * 51 / 50 + 1
-            let bytes = rows.reduce(0) { $0 + $1.entry.line.count + $1.labels.encoded.count + $1.entry.structuredMetadata.encoded.count }
-            limit = min(limitMax, max(2, min(limitSafe, 4 * limit, Self.responseBytes * rows.count / max(1, bytes))))
+            limit = min(limitMax, max(2, min(limitSafe, 4 * limit, Self.responseBytes * rows.count / max(1, Self.bytes(of: rows)))))
         }
         return (rows, part, isFull)
     }

@@ -4,7 +4,7 @@ import LokiAPI
 /// Finds the rows of the source that the target lacks, although the two servers may have stored an agent's line differently.
 ///
 /// A stored entry stands for its equal. If the source has none, it stands for one row that differs only as Loki's ingestion makes it
-/// differ: more metadata, another JSON spelling of an OTLP body, or a timestamp raised by `increment_duplicate_timestamp`.
+/// differ: more metadata, another mapping of an OTLP record, or a timestamp raised by `increment_duplicate_timestamp`.
 struct RowMatching {
     private struct Entry: Hashable {
         let time: Timestamp
@@ -23,12 +23,11 @@ struct RowMatching {
         let line: [UInt8]
 
         init(_ entry: Entry) {
-            let isJSON = entry.line.first == UInt8(ascii: "{") || entry.line.first == UInt8(ascii: "[")
-            (labels, line) = (
-                entry.labels, (isJSON ? try? JSONValue(parsing: entry.line) : nil).map { Array(canonical($0).utf8) } ?? entry.line
-            )
+            (labels, line) = (entry.labels, canonicalJSON(entry.line))
         }
     }
+
+    private static let otlpNames: Set = ["scope_name", "severity_number", "observed_timestamp"]
 
     private let rows: [LogRow]
     private let entries: [Entry]
@@ -55,11 +54,30 @@ struct RowMatching {
         }
         // Loki leaves the timestamp of the first line as it is.
         guard times.contains(entry.time) else { return }
-        let candidates = (byContent[Content(entry)] ?? []).filter { index in
+        let (sameContent, metadata) = (byContent[Content(entry)] ?? [], Self.comparable(entry.metadata))
+        let candidates = sameContent.filter { index in
             // Each earlier line of the timestamp may have added a nanosecond.
-            (0...Int64(index)).contains(entries[index].time - entry.time) && entry.metadata.isSubset(of: entries[index].metadata)
+            (0...Int64(index)).contains(entries[index].time - entry.time) && metadata.isSubset(of: Self.comparable(entries[index].metadata))
         }
-        if !candidates.isEmpty { similar[entry] = candidates }
+        if !candidates.isEmpty {
+            similar[entry] = candidates
+        } else if entry.time % 1_000_000 != 0, metadata.contains(where: { Self.otlpNames.contains($0.name) }) {
+            // The servers resolve conflicting OTLP attributes differently. Other values may also mean another line, unless a precise
+            // timestamp identifies the record.
+            let simultaneous = sameContent.filter { entries[$0].time == entry.time }
+            if simultaneous.count == 1, Set(metadata.map(\.name)).isSubset(of: entries[simultaneous[0]].metadata.map(\.name)) {
+                similar[entry] = simultaneous
+            }
+        }
+    }
+
+    /// Without OTLP's event name, which Loki discards, and with one spelling of JSON and decimals.
+    private static func comparable(_ metadata: Set<Label>) -> Set<Label> {
+        Set(
+            metadata.filter { $0.name != "event_name" }.map { pair in
+                let decimal = pair.value.contains(".") || pair.value.contains("e-") ? Double(pair.value) : nil
+                return Label(pair.name, decimal.map { "\($0)" } ?? String(decoding: canonicalJSON(Array(pair.value.utf8)), as: UTF8.self))
+            })
     }
 
     var missing: [LogRow] {
@@ -69,6 +87,12 @@ struct RowMatching {
         }
         return rows.indices.filter { isMissing[$0] }.map { rows[$0] }
     }
+}
+
+/// Returns anything but a JSON object or array unchanged.
+private func canonicalJSON(_ text: [UInt8]) -> [UInt8] {
+    guard text.first == UInt8(ascii: "{") || text.first == UInt8(ascii: "["), let value = try? JSONValue(parsing: text) else { return text }
+    return Array(canonical(value).utf8)
 }
 
 /// Equal for equal values, whatever their key order, escapes and number format.

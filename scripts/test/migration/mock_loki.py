@@ -26,15 +26,17 @@ def compile_query(query):
     """Returns a predicate for a selector with line filters and label filters."""
     selector, rest = re.fullmatch(rf'\{{((?:{STRING}|[^}}"])*)\}}(.*)', query, re.DOTALL).groups()
     on_labels = [(name, matcher(operator, text)) for name, operator, text in re.findall(rf"(\w+)(=~|!~|!=|=)({STRING})", selector)]
-    stage = rf" (?:(\|=|!=) |\| (\w+)(=~|!~))({STRING})"
+    stage = rf" (?:(\|=|!=|\|~|!~) |\| (\w+)(=~|!~))({STRING})"
     assert re.fullmatch(f"(?:{stage})*", rest), query
     stages = re.findall(stage, rest)
-    on_lines = [(json.loads(text), operator == "|=") for operator, _, _, text in stages if operator]
+    on_lines = [(re.compile(json.loads(text) if "~" in operator else re.escape(json.loads(text))), operator[0] == "|")
+                for operator, _, _, text in stages if operator]
     on_fields = [(name, matcher(operator, text)) for _, name, operator, text in stages if name]
 
     def matches(entry):
         _, labels, line, metadata = entry
-        return (all(test(labels.get(name, "")) for name, test in on_labels) and all((text in line) == wanted for text, wanted in on_lines)
+        return (all(test(labels.get(name, "")) for name, test in on_labels)
+                and all(bool(pattern.search(line)) == wanted for pattern, wanted in on_lines)
                 and all(test((metadata | labels).get(name, "")) for name, test in on_fields))
 
     return matches
@@ -110,6 +112,10 @@ class MockLoki:
         # A truncated response is not exactly the earliest entries.
         if len(found) > int(limit):
             del found[-self.rng.randrange(len(found) - int(limit), len(found)) - 1]
+        # An oversized message from an ingester, other than its first, ends the response without an error.
+        for at in range(128, len(found[:int(limit)]), 128):
+            if sum(len(entry[2]) for entry in found[at:min(at + 128, int(limit))]) > RESPONSE_MAX:
+                del found[at:]
         streams, repeats_metadata = {}, self.rng.random() < 0.5
         for timestamp, labels, line, metadata in found[:int(limit)]:
             key = json.dumps(metadata | labels if repeats_metadata else labels)

@@ -141,6 +141,41 @@ class ImportTest(ProgramTest):
         self.assertIn("pushed 2 lines", done.stdout, done.stderr)
         self.assertIn("the source has 25 lines in the range, and the target 25\n", done.stdout)
 
+    def expect_import(self, source, target, pushed):
+        loki, server = self.loki(), self.serve(ANY_AGE)
+        loki.push(source)
+        push(server.url, target).checked("the push")
+        done = self.run_program("sigyn", "import", "--from", loki.url, "--to", server.url, "--since", "2d", "--rate", "0")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.expect_entries(server, target + pushed)
+
+    def test_a_silently_truncated_response_behind_a_surplus(self):
+        start = time.time_ns() - DAY // 2
+        source = [(start + number * 10**7, {"app": "shop"}, str(number).ljust(200000 if 3000 <= number < 3050 else 0), {})
+                  for number in range(5000)]
+        self.expect_import(source, [(start, {"app": "only here"}, str(number), {}) for number in range(6000)], source)
+
+    def test_incremented_timestamps_across_pages_and_a_millisecond(self):
+        start = (time.time_ns() - DAY) // 10**6 * 10**6 - 2500
+        source = [(start + number, {"app": "shop"}, f"line {number}", {}) for number in range(6000)]
+        self.expect_import(source, [(start, *entry[1:]) for entry in source], [])
+
+    def test_one_timestamp_with_a_large_alphabet(self):
+        start = time.time_ns() - DAY
+        source = [(start, {"app": "shop"}, "丁 " + chr(0x4E00 + number), {}) for number in range(6000)]
+        self.expect_import(source, source[:1], source[1:])
+
+    def test_otlp_attributes_that_the_servers_map_differently(self):
+        start = (time.time_ns() - DAY) // 10**9 * 10**9
+        scope = {"scope_name": "s"}
+        # The last two may be different lines: one has an imprecise timestamp, and the other is not from OTLP.
+        cases = [(0, {}, {"event_name": "e"}), (0, {"a": '[{"x":1,"y":2}]'}, {"a": '[{"y":2,"x":1}]'}),
+                 (0, {"a": "5e-7"}, {"a": "0.0000005"}), (1000, scope | {"host_name": "a"}, scope | {"host_name": "b"}),
+                 (0, scope | {"id": "1"}, scope | {"id": "2"}), (1000, {"filename": "a"}, {"filename": "b"})]
+        source, target = ([(start + index * 10**9 + case[0], {"app": "shop"}, "same", case[side]) for index, case in enumerate(cases)]
+                          for side in (1, 2))
+        self.expect_import(source, target, source[-2:])
+
     def test_an_invalid_group_and_a_changed_range(self):
         loki, server = self.loki(), self.serve()
         loki.rules = RULES.replace("severity", "a.b")
@@ -156,7 +191,8 @@ class ImportTest(ProgramTest):
 
     def test_lines_that_the_source_counts_but_withholds_fail_the_import(self):
         loki, server = self.loki(), self.serve(ANY_AGE)
-        loki.push([(time.time_ns() - DAY + number, {"app": "shop"}, f"line {number}", {}) for number in range(10)])
+        loki.push([(time.time_ns() - DAY // 2 + number, {"app": "shop"}, f"line {number}", {}) for number in range(10)])
+        push(server.url, [(time.time_ns() - DAY // 2, {"app": "only here"}, str(number), {}) for number in range(50)]).checked("the push")
         complete = loki.query_range
         loki.query_range = lambda query, **parameters: complete(query + ' != "line 3"', **parameters)
         done = self.run_program("sigyn", "import", "--from", loki.url, "--to", server.url, "--since", "3d")

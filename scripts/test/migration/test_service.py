@@ -48,7 +48,9 @@ class ServiceTest(ProgramTest):
     def test_check_rejects_what_serve_does(self):
         certificate, _ = self.certificate("one")
         bucket = {"storage": {"store": "s3://logs/a", "directory": "data"}, "s3": {"endpoint": f"http://{LOOPBACK}:9", "region": "r"}}
+        (self.directory / "link").symlink_to("absent")
         mistakes = [
+            {"storage": {"directory": "link"}},
             {"auth": {"credentials_file": self.write("users.yaml", "credentials: [{user: a, password_bcrypt: short, rights: [read]}]")}},
             {"auth": {"credentials_file": "absent"}},
             {"tls": {"certificate_file": certificate, "key_file": self.certificate("two")[1]}},

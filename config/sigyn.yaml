@@ -1,7 +1,7 @@
 # Every setting with its default. Uncomment the ones that you change.
 # Sizes: 256KiB, 4MB (1 MB = 1024 KB, as in Loki). Durations: 500ms, 1h, 30d. `sigyn check --config FILE` shows the result.
 
-# Enables multi-tenancy: requests must have the header X-Scope-OrgID. If disabled, all data belongs to the tenant `fake`. For authentication see `auth.credentials_file`. [true or false]
+# Enables multi-tenancy, which Loki enables by default: requests must have the header X-Scope-OrgID. If disabled, all data belongs to the tenant `fake`. For authentication see `auth.credentials_file`. [true or false]
 # auth_enabled: false
 
 server:
@@ -43,7 +43,7 @@ server:
   # read_buffer: 256KiB
   # Timeout for idle keep-alive connections; 0 disables it. [duration, e.g. 1h]
   # idle_timeout: 5m
-  # Timeout for requests in flight after SIGTERM. The final flush follows it. [duration, e.g. 1h]
+  # Timeout for requests in flight after SIGTERM, at most 8s. The final flush follows it. [duration, e.g. 1h]
   # stop_timeout: 5s
   # Interval for checking the certificate and credentials files for changes. [duration, e.g. 1h]
   # reload_interval: 5s
@@ -155,7 +155,7 @@ cluster:
   # dead_after: 30s
   # Cache for the unflushed entries of other nodes that recent queries have needed. What does not fit counts as memory of its query, and the fullest node is told to flush. [size, e.g. 256KiB]
   # heads_max: 512MiB
-  # A query over more raw bytes of segments, or a quarter as many if it parses lines, runs on all nodes; 0 distributes every query. [size, e.g. 256KiB]
+  # Uncompressed size of the tenant's segments in a query's range above which it runs on all nodes; a quarter of this with a parser. 0 distributes every query. [size, e.g. 256KiB]
   # distribute_above: 256MiB
   # Returns partial results with a warning instead of 503 when a peer's unflushed entries are unavailable. Always on for Grafana Logs Drilldown. [true or false]
   # partial_answers: false
@@ -175,7 +175,7 @@ wal:
   # object_max: 8MiB
 
 retention:
-  # Retention period: segments whose newest entry is older are deleted. 0 keeps logs forever. [duration, e.g. 1h]
+  # Retention period: older entries are hidden immediately, and deleted in the background. 0 keeps logs forever. [duration, e.g. 1h]
   # period: 0s
   # Maximum total size of segments; beyond it the oldest are deleted. 0 disables the limit. [size, e.g. 256KiB]
   # size_max: 0B

@@ -83,8 +83,9 @@ struct ImportCommand: ParsableCommand {
             progress: progress.take() ?? ImportProgress(journey: journey, range: range, labels: labels, flags: flags))
         try copy.run(savingTo: path)
         let comparison = noCompare || !copy.target.isReadable ? nil : try copy.compare()
-        print("pushed \(copy.target.pushedLines) lines of \(source.address) to \(target.address); \(copy.progress.lines) were read")
-        if copy.progress.lines == 0 { StandardError.print("warning: the source has no lines in this range: check --tenant and --since") }
+        let read = max(copy.progress.lines, comparison?.read ?? 0)
+        print("pushed \(copy.target.pushedLines) lines of \(source.address) to \(target.address); \(read) were read")
+        if read == 0 { StandardError.print("warning: the source has no lines in this range: check --tenant and --since") }
         print(comparison.map(Self.summary) ?? "counts were NOT compared")
         if let problems = comparison?.problems, !problems.isEmpty {
             let listed = problems.prefix(10) + (problems.count > 10 ? ["and \(problems.count - 10) more"] : [])

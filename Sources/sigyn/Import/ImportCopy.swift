@@ -57,6 +57,7 @@ struct ImportCopy {
     struct Comparison {
         var source = 0
         var target = 0
+        var read = 0
         /// Entries that the source has several times, as after a retry that reached another shard.
         var duplicates = 0
         var problems: [String] = []
@@ -87,6 +88,7 @@ struct ImportCopy {
                 stored = try Self.count(Self.selectors(of: &counter, in: day), of: &counter, in: day)
             }
             (comparison.source, comparison.target) = (comparison.source + counted, comparison.target + stored)
+            comparison.read += read
             comparison.duplicates += read - distinct
             let when = "\(TimeText.seconds(day.start)) to \(TimeText.seconds(day.end))"
             if read < counted { comparison.problems.append("\(when): the source counts \(counted) lines, but returns only \(read)") }

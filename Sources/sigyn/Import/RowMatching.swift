@@ -75,8 +75,7 @@ struct RowMatching {
     private static func comparable(_ metadata: Set<Label>) -> Set<Label> {
         Set(
             metadata.filter { $0.name != "event_name" }.map { pair in
-                let decimal = pair.value.contains(".") || pair.value.contains("e-") ? Double(pair.value) : nil
-                return Label(pair.name, decimal.map { "\($0)" } ?? String(decoding: canonicalJSON(Array(pair.value.utf8)), as: UTF8.self))
+                Label(pair.name, String(decoding: canonicalJSON(Array(pair.value.utf8)), as: UTF8.self))
             })
     }
 
@@ -89,8 +88,11 @@ struct RowMatching {
     }
 }
 
-/// Returns anything but a JSON object or array unchanged.
+/// Returns anything but a JSON object, an array or a number with an exponent unchanged.
 private func canonicalJSON(_ text: [UInt8]) -> [UInt8] {
+    if text.count < 32, text.contains("e-".utf8) || text.contains("e+".utf8), let number = Double(String(decoding: text, as: UTF8.self)) {
+        return Array(GoNumber.plain(number).utf8)
+    }
     guard text.first == UInt8(ascii: "{") || text.first == UInt8(ascii: "["), let value = try? JSONValue(parsing: text) else { return text }
     return Array(canonical(value).utf8)
 }

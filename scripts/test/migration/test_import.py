@@ -170,6 +170,7 @@ class ImportTest(ProgramTest):
         scope = {"scope_name": "s"}
         # The last two may be different lines: one has an imprecise timestamp, and the other is not from OTLP.
         cases = [(0, {}, {"event_name": "e"}), (0, {"a": '[{"x":1,"y":2}]'}, {"a": '[{"y":2,"x":1}]'}),
+                 (0, {"a": "1e+21"}, {"a": str(10**21)}),
                  (0, {"a": "5e-7"}, {"a": "0.0000005"}), (1000, scope | {"host_name": "a"}, scope | {"host_name": "b"}),
                  (0, scope | {"id": "1"}, scope | {"id": "2"}), (1000, {"filename": "a"}, {"filename": "b"})]
         source, target = ([(start + index * 10**9 + case[0], {"app": "shop"}, "same", case[side]) for index, case in enumerate(cases)]

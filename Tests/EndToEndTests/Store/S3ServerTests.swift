@@ -95,7 +95,7 @@ extension EndToEnd {
                 return child.output
             }
             #expect(try sigyn(["check", "--deep"]).hasPrefix("verified 1 segment: 1 block, 1 line"))
-            #expect(try sigyn(["inspect", "explain", #"{app="s3"}"#]).contains("1 blocks read"))
+            #expect(try sigyn(["inspect", "explain", #"{app="s3"}"#]).contains("1 block read"))
             let name = try #require(try StoreOnS3.names(place).first)
             #expect(try sigyn(["inspect", "segment", name]).contains(#"stream {app="s3"}: 1 entries"#))
             try server.stop()

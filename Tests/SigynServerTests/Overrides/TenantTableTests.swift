@@ -65,7 +65,9 @@ import Testing
             table.poll()
             #expect(table.limits(of: "a").limits.maxQuerySeries == 2)
             #expect(page(table).contains("sigyn_overrides_current 0\n") && page(table).contains("sigyn_overrides_failures_total 1\n"))
-            let lines = kept.lines.withLock { $0 }
+            let all = kept.lines.withLock { $0 }
+            let lines = all.filter { !$0.hasPrefix("warning without auth_enabled") }
+            #expect(all.count == lines.count + 2, "each valid file warns that the tenant `a` gets no requests")
             #expect(lines.count == 2 && lines[1].contains("error cannot reload overrides") && lines[1].contains("o.yaml:2:"), "\(lines)")
             remove(folder.path + "/o.yaml")
             table.poll()

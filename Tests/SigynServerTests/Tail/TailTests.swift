@@ -43,21 +43,29 @@ import Testing
     }
 
     @Test func `a tail whose client has left stops in the middle of a slow batch`() async throws {
+        // All tails share a thread. Without cancellation it is free only when the batch times out, after 10 s, in every attempt.
+        // A single attempt may be as slow when other tests block the cooperative pool.
+        var delays: [Duration] = []
+        repeat { delays.append(try await delayBehindAbandonedTail()) } while delays.count < 10 && delays.allSatisfy { $0 >= .seconds(8) }
+        #expect(delays.contains { $0 < .seconds(8) }, "\(delays)")
+    }
+
+    private func delayBehindAbandonedTail() async throws -> Duration {
         let harness = try await TailHarness(TailHarness.quiet)
         var random = SeededRandom(seed: 1)
         let line = String((0..<10_000).map { _ in random.chance(0.5) ? "a" : "b" })
         let filter = #" !~ "[ab]*a\#(String(repeating: "[ab]{999}", count: 2))[^ab]""#
         let slow = try await harness.peer(Self.path + Self.a + percentEncoded(String(repeating: filter, count: 10)))
         let other = try await harness.peer(Self.path + percentEncoded(#"{app="b"}"#))
+        let start = ContinuousClock.now
         try await harness.push("a", (1...50).map { (Int64($0), line) })
         try await Task.sleep(for: .milliseconds(200))
         slow.socket.send(opcode: 8)
-        // All tails share a thread. Without cancellation it is free only when the batch times out, after 10 s.
-        let start = ContinuousClock.now
         try await harness.push("b", [(1, "one")])
         #expect(try await other.lines(1) == ["one"])
-        #expect(ContinuousClock.now - start < .seconds(8))
+        let delay = ContinuousClock.now - start
         await harness.stop()
+        return delay
     }
 
     /// nginx asks so unless `proxy_http_version` says otherwise.

@@ -11,18 +11,8 @@ public final class CannedServer: Sendable {
 
     /// - Parameter headers: further lines of every answer.
     public init(_ answers: [(status: Int, body: String)], headers: [String] = []) {
-        let listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
-        var address = sockaddr_in()
-        address.sin_family = sa_family_t(AF_INET)
-        address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
-        var length = socklen_t(MemoryLayout<sockaddr_in>.size)
-        let isListening = withUnsafeMutablePointer(to: &address) {
-            $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-                bind(listener, $0, length) == 0 && listen(listener, 4) == 0 && getsockname(listener, $0, &length) == 0
-            }
-        }
-        precondition(isListening, "cannot listen on 127.0.0.1: \(String(cString: strerror(errno)))")
-        port = UInt16(bigEndian: address.sin_port)
+        let listener: Int32
+        (listener, port) = Loopback.listening()
         let server = Unmanaged.passRetained(Work(server: self, listener: listener, answers: answers, headers: headers))
         var thread = pthread_t()
         pthread_create(

@@ -55,29 +55,14 @@ public final class PushReceiver: Sendable {
     ///   - isDown: while true, requests get 503 and are neither read nor kept.
     ///   - answer: for the request of that number, from 0, with those entries.
     public init(
-        port: UInt16 = 0, answer: @escaping @Sendable (Int, [Entry]) -> Answer = { _, _ in Answer(204) },
+        answer: @escaping @Sendable (Int, [Entry]) -> Answer = { _, _ in Answer(204) },
         isDown: @escaping @Sendable () -> Bool = { false }
     ) {
         self.answer = answer
         self.isDown = isDown
-        let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
-        var one: Int32 = 1
-        setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &one, socklen_t(MemoryLayout<Int32>.size))
-        var address = sockaddr_in()
-        address.sin_family = sa_family_t(AF_INET)
-        address.sin_port = port.bigEndian
-        address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
-        var length = socklen_t(MemoryLayout<sockaddr_in>.size)
-        let isListening = withUnsafeMutablePointer(to: &address) {
-            $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-                bind(descriptor, $0, length) == 0 && listen(descriptor, 64) == 0 && getsockname(descriptor, $0, &length) == 0
-            }
-        }
-        precondition(isListening, "cannot listen on 127.0.0.1: \(String(cString: strerror(errno)))")
-        listener = descriptor
-        self.port = UInt16(bigEndian: address.sin_port)
+        (listener, port) = Loopback.listening()
         // The thread has its own descriptor: with a reused one, it would accept another test's connections.
-        let accepting = fcntl(descriptor, F_DUPFD_CLOEXEC, 0)
+        let accepting = fcntl(listener, F_DUPFD_CLOEXEC, 0)
         OwnThread.start { [weak self] in
             defer { close(accepting) }
             while true {

@@ -17,8 +17,7 @@ public final class SeaweedServer: Sendable {
             {"identities":[{"name":"test","credentials":[{"accessKey":"\(Self.accessKey)","secretKey":"\(Self.secretKey)"}],
               "actions":["Admin","Read","Write","List","Tagging"]}]}
             """)
-        // Held together, so that no two are the same.
-        let ports = (0..<8).map { _ in Loopback.Listener() }.map(\.port)
+        let ports = (0..<8).map { _ in Loopback.freePort() }
         port = ports[0]
         process = try ChildProcess(
             "\(TestServers.folder())/weed",

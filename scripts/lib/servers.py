@@ -13,20 +13,27 @@ from server_process import ServerProcess, die_with_parent  # noqa: F401 - other 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", ".."))
 
 
+# Older reservations are released, to stay below the usual limit of 1,024 open files.
+RESERVATIONS_MAX = 256
+reservations: list[socket.socket] = []
+
+
 def free_port() -> int:
-    """A loopback port that was free a moment ago."""
-    return free_ports(1)[0]
+    """A loopback port that refuses connections until a server binds it with SO_REUSEADDR.
+
+    A bound socket reserves it, so the kernel assigns it to nobody else before that server starts or while it restarts.
+    """
+    reservation = socket.socket()
+    reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    reservation.bind(("127.0.0.1", 0))
+    reservations.append(reservation)
+    if len(reservations) > RESERVATIONS_MAX:
+        reservations.pop(0).close()
+    return int(reservation.getsockname()[1])
 
 
 def free_ports(count: int) -> list[int]:
-    """Different ones: they are held together."""
-    sockets = [socket.socket() for _ in range(count)]
-    for s in sockets:
-        s.bind(("127.0.0.1", 0))
-    ports = [s.getsockname()[1] for s in sockets]
-    for s in sockets:
-        s.close()
-    return ports
+    return [free_port() for _ in range(count)]
 
 
 class Server:

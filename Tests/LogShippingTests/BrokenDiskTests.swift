@@ -83,7 +83,7 @@ import Testing
     }
 
     @Test func `files wait for a full disk, and come once when there is space`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let path = folder.write("a.log", FileSourceTests.lines(0..<100))
         disk.fail(at: 0, .error(Self.noSpace), lasting: true)
         let first = try RunningAgent(config(server, folder), disk: disk)
@@ -102,7 +102,7 @@ import Testing
     @Test func `after a power loss at any moment files send the same entries again`() throws {
         for seed in SeededRandom.seeds(4) {
             var random = SeededRandom(seed: seed)
-            let (folder, server, disk) = (TemporaryFolder(), PushReceiver(), SimulatedDisk())
+            let (folder, server, disk) = (TemporaryFolder(isolated: true), PushReceiver(), SimulatedDisk())
             let path = folder.write("a.log", "")
             let first = try RunningAgent(config(server, folder), disk: disk)
             let steps = Int.random(in: 0...40, using: &random)

@@ -3,7 +3,7 @@ import Testing
 
 /// The commands besides `run` and `lambda`, as processes.
 @Suite struct CommandTests {
-    let folder = TemporaryFolder()
+    let folder = TemporaryFolder(isolated: true)
 
     private func run(_ program: String, _ arguments: [String], input: String = "/dev/null") throws -> ChildProcess {
         let name = "\(folder.path)/run-\(TemporaryFolder.entries(folder.path).count)"

@@ -104,7 +104,7 @@ import Testing
     }
 
     @Test func `the template of the function passes cfn-lint`() throws {
-        let folder = TemporaryFolder()
+        let folder = TemporaryFolder(isolated: true)
         let lint = try ChildProcess(
             "\(TestServers.folder())/cfn-lint", ["\(Repository.root)/config/aws/logship-lambda.yaml"], output: "\(folder.path)/out",
             error: "\(folder.path)/err")

@@ -25,7 +25,7 @@ import Testing
     static func texts(_ range: Range<Int>) -> [String] { range.map { "line \($0) of the test" } }
 
     @Test func `lines are read to the end, and further ones as they come`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let path = folder.write("a.log", Self.lines(0..<1000))
         let run = try RunningAgent(Self.config(server, folder))
         #expect(server.wait { $0.count == 1000 })
@@ -38,7 +38,7 @@ import Testing
     }
 
     @Test func `a renamed file is read to its end, before and after a restart`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let path = folder.write("a.log", Self.lines(0..<10))
         let first = try RunningAgent(Self.config(server, folder))
         #expect(server.wait { $0.count == 10 })
@@ -62,7 +62,7 @@ import Testing
     }
 
     @Test func `a copy of a file that is then emptied is not read twice`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let path = folder.write("a.log", Self.lines(0..<100))
         let run = try RunningAgent(Self.config(server, folder))
         #expect(server.wait { $0.count == 100 })
@@ -78,7 +78,7 @@ import Testing
     }
 
     @Test func `a copy that is found before the truncation of its original is not read twice`() throws {
-        let (folder, server, paused) = (TemporaryFolder(), PushReceiver(), Monitor(()))
+        let (folder, server, paused) = (TemporaryFolder(isolated: true), PushReceiver(), Monitor(()))
         let path = folder.write("a.log", Self.lines(0..<100))
         let clock = WallClock { paused.withLock { _ in WallClock.system.now() } }
         let run = try RunningAgent(Self.config(server, folder), clock: clock)
@@ -97,7 +97,7 @@ import Testing
     }
 
     @Test func `what was written between the last look and the emptying is read from the copy`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let path = folder.write("a.log", Self.lines(0..<50))
         let first = try RunningAgent(Self.config(server, folder))
         #expect(server.wait { $0.count == 50 })
@@ -114,7 +114,7 @@ import Testing
     }
 
     @Test func `a new file that begins as the old one did is read from its start`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let path = folder.write("a.log", "starting\n")
         let run = try RunningAgent(Self.config(server, folder))
         #expect(server.wait { $0.count == 1 })
@@ -126,7 +126,7 @@ import Testing
     }
 
     @Test func `a gzipped file is read once, and known again when it was read before`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let path = folder.write("a.log", Self.lines(0..<300))
         folder.write("b.txt", Self.lines(300..<600))
         for name in ["b.txt"] { #expect(gzip("\(folder.path)/\(name)")) }
@@ -150,7 +150,7 @@ import Testing
     }
 
     @Test func `blocks of several lines are one entry, and what is held is read again`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let path = folder.write("a.log", "start one\n  more\n  and more\nstart two\n  open")
         let text = Self.config(server, folder)
             .replacing("partial_line_wait: 200ms", with: "partial_line_wait: 1h\n    multiline: {firstline: '^start', max_wait_time: 1h}")
@@ -166,7 +166,7 @@ import Testing
     }
 
     @Test func `UTF-16 is known by its mark, CRI by its format`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         File.write([0xFF, 0xFE] + "é one\r\ntwo\n".utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }, "\(folder.path)/w.log")
         let run = try RunningAgent(Self.config(server, folder))
         #expect(server.wait { $0.count == 2 })
@@ -176,7 +176,7 @@ import Testing
 
     @Test(arguments: [1, 2, 3])
     func `an agent that was stopped before the answer sends the same lines with the same times`(round: Int) throws {
-        let folder = TemporaryFolder()
+        let folder = TemporaryFolder(isolated: true)
         let path = folder.write("a.log", Self.lines(0..<100))
         // The lines arrive, but the answer says that they did not.
         let refusing = PushReceiver { _, _ in PushReceiver.Answer(503) }
@@ -196,7 +196,7 @@ import Testing
     }
 
     @Test func `rotation under load loses nothing and doubles nothing`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let path = "\(folder.path)/a.log"
         folder.write("a.log", "")
         let run = try RunningAgent(Self.config(server, folder))

@@ -10,7 +10,7 @@ import Testing
 /// entries once more, which a server counts once.
 extension ObjectTests {
     @Suite struct KillTests {
-        let folder = TemporaryFolder()
+        let folder = TemporaryFolder(isolated: true)
         var state: String { "\(folder.path)/state" }
 
         private func wait(_ agent: ChildProcess, until isDone: () -> Bool) throws {

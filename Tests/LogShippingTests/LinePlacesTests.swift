@@ -43,7 +43,7 @@ import Testing
     }
 
     @Test func `equal lines of one second and of several files all arrive, also after a restart`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let lines = String(repeating: "10:00:01 retry\n", count: 3)
         for name in ["a.log", "b.log"] { folder.write(name, lines) }
         let config = FileSourceTests.config(server, folder).replacing(
@@ -67,7 +67,7 @@ import Testing
     }
 
     @Test func `lines of objects and files name their origin, where nothing else tells them apart`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let delivery = try Delivery([TargetOptions(name: "t", url: server.url)], world: Listener().world, metrics: Metrics())
         delivery.start()
         let backfill = Backfill(ShipConfig(), source: .backfill(), delivery: delivery)

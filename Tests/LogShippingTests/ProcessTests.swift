@@ -35,7 +35,7 @@ import Testing
 
     @Test func `through an outage and two kills every line arrives, none twice`() throws {
         let isLong = getenv("SIGYN_TEST_LONG") != nil
-        let (folder, outage) = (TemporaryFolder(), Counter())
+        let (folder, outage) = (TemporaryFolder(isolated: true), Counter())
         let server = PushReceiver(isDown: { outage.value == 1 })
         let path = folder.write("a.log", "")
         let sources = "  - {type: file, paths: ['\(folder.path)/*.log*'], poll: 20ms, rescan: 100ms, rotate_wait: 1s}"
@@ -68,7 +68,7 @@ import Testing
 
     @Test(arguments: [1, 2, 3, 4, 5])
     func `killed between the answer and its position, the agent sends the same entries`(after: Int) throws {
-        let (folder, calls) = (TemporaryFolder(), Counter())
+        let (folder, calls) = (TemporaryFolder(isolated: true), Counter())
         // The server has the lines; the answer comes when the agent is gone.
         let server = PushReceiver { number, _ in
             calls.add()
@@ -94,7 +94,7 @@ import Testing
     }
 
     @Test func `SIGTERM delivers what was read, and the agent's own page tells of it before`() throws {
-        let (folder, server, port) = (TemporaryFolder(), PushReceiver(), Loopback.freePort())
+        let (folder, server, port) = (TemporaryFolder(isolated: true), PushReceiver(), Loopback.freePort())
         let path = folder.write("a.log", FileSourceTests.lines(0..<3))
         let config = Configuration.text(server, state: "\(folder.path)/state", sources: "  - {type: file, paths: ['\(path)'], poll: 10ms}")
             .replacing("age: 50ms", with: "age: 1h")
@@ -116,7 +116,7 @@ import Testing
     }
 
     @Test func `syslog that is on disk outlives a kill`() throws {
-        let (folder, outage) = (TemporaryFolder(), Counter())
+        let (folder, outage) = (TemporaryFolder(isolated: true), Counter())
         let server = PushReceiver { _, _ in outage.value == 0 ? PushReceiver.Answer(503) : PushReceiver.Answer(204) }
         let port = Loopback.freePort()
         let config = Configuration.text(
@@ -148,7 +148,7 @@ import Testing
 
     @Test func `packed for Lambda, it runs in a root with nothing but its package`() throws {
         let root = try BareRoot(for: "/bin/sh")
-        let folder = TemporaryFolder()
+        let folder = TemporaryFolder(isolated: true)
         let packed = try ChildProcess(
             "\(Repository.root)/packaging/lambda-zip", [Self.logship, "\(folder.path)/l.zip"], output: "\(folder.path)/zip.out",
             error: "\(folder.path)/zip.err")
@@ -183,7 +183,7 @@ import Testing
     }
 
     @Test func `packed with its libraries, it runs where nothing is installed`() throws {
-        let folder = TemporaryFolder()
+        let folder = TemporaryFolder(isolated: true)
         let packed = try ChildProcess(
             "\(Repository.root)/packaging/bundle", [Self.folder, "\(folder.path)/logship", "logship"], output: "\(folder.path)/out",
             error: "\(folder.path)/err")

@@ -93,7 +93,7 @@ import Testing
     }
 
     @Test func `rules see a file target's internal labels, and each client has its external labels`() throws {
-        let (folder, first, second) = (TemporaryFolder(), PushReceiver(), PushReceiver())
+        let (folder, first, second) = (TemporaryFolder(isolated: true), PushReceiver(), PushReceiver())
         for name in ["a", "b", "c"] { folder.write("\(name).log", "\(name)\n") }
         let list = folder.write("targets.json", #"[{"targets": ["db"], "labels": {"__path__": "\#(folder.path)/b.log"}}]"#)
         let converter = try PromtailConverter(
@@ -119,7 +119,7 @@ import Testing
     }
 
     @Test func `masks see what Promtail's see: long lines and Docker's line feed, but no attributes`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let message = #"token=hunter2\n"#
         let long = #"key=\""# + String(repeating: "x", count: 300_000) + #"\"\n"#
         let lines = [message, long].map { #"{"log":"\#($0)","stream":"stdout","attrs":{"PASSWORD":"hunter2"}}"# + "\n" }
@@ -143,7 +143,7 @@ import Testing
     }
 
     @Test func `syslog has Promtail's internal labels, and no others`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let converter = try PromtailConverter(
             """
             clients: [{url: "\(server.url)", batchwait: 10ms}]
@@ -189,7 +189,7 @@ import Testing
     }
 
     @Test func `files go on where Promtail was`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let (a, b) = (folder.write("a.log", "one\ntwo\n"), folder.write("b.log", "three\n"))
         let positions = folder.write("positions.yaml", "positions:\n  \(a): \"4\"\n  journal-x: \"s=1;i=2\"\n")
         let run = try RunningAgent(
@@ -229,7 +229,7 @@ import Testing
 
     @Test func `lines for other tenants go there, through a buffer, too`() throws {
         for buffer in ["", "    buffer: {bytes: 1MiB}"] {
-            let (folder, server) = (TemporaryFolder(), PushReceiver())
+            let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
             folder.write("a.log", "a one\nb two\na three\nnone\n")
             let run = try RunningAgent(
                 FileSourceTests.config(

@@ -7,7 +7,7 @@ import Testing
 
 /// Whatever rotation does with a file, while the agent runs or not: each line comes once.
 @Suite struct RotationTests {
-    let folder = TemporaryFolder()
+    let folder = TemporaryFolder(isolated: true)
     let server = PushReceiver()
     var log: String { "\(folder.path)/app.log" }
 

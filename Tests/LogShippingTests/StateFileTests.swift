@@ -49,7 +49,7 @@ import Testing
         + "036f6e65"
 
     @Test func `a batch that the first release left is sent`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let digits = Array(Self.batch)
         let bytes = stride(from: 0, to: digits.count, by: 2).compactMap { UInt8(String(digits[$0...$0 + 1]), radix: 16) }
         File.write(bytes, "\(folder.path)/00000000000000000007.batch")
@@ -67,7 +67,7 @@ import Testing
     }
 
     @Test func `files of the first release go on without a gap`() throws {
-        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         mkdir("\(folder.path)/state", 0o700)
         let path = folder.write("a.log", "one\ntwo\nthree\n")
         var info = stat()

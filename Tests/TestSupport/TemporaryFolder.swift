@@ -4,15 +4,19 @@ import Synchronization
 /// A folder of its own below the system's temporary folder, removed with everything in it when the value goes away.
 public final class TemporaryFolder: Sendable {
     public let path: String
+    private let root: String
     private let isKept = Atomic(false)
 
-    public init(_ prefix: String = "sigyn-test") {
+    /// - Parameter isolated: without sibling directories. logship searches those for moved files, and would find other tests' files.
+    public init(_ prefix: String = "sigyn-test", isolated: Bool = false) {
         let base = getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp"
         var template = Array("\(base)/\(prefix)-XXXXXX".utf8CString)
         guard mkdtemp(&template) != nil else {
             fatalError("cannot make a temporary folder below \(base): \(String(cString: strerror(errno)))")
         }
-        path = template.withUnsafeBufferPointer { String(cString: $0.baseAddress!) }
+        root = template.withUnsafeBufferPointer { String(cString: $0.baseAddress!) }
+        path = isolated ? "\(root)/files" : root
+        if isolated && mkdir(path, 0o700) != 0 { fatalError("cannot create \(path): \(String(cString: strerror(errno)))") }
     }
 
     /// Keeps the folder for a look after the test.
@@ -32,7 +36,7 @@ public final class TemporaryFolder: Sendable {
     }
 
     deinit {
-        if !isKept.load(ordering: .relaxed) { TemporaryFolder.remove(path) }
+        if !isKept.load(ordering: .relaxed) { TemporaryFolder.remove(root) }
     }
 
     /// Removes a file, or a folder with everything in it; symbolic links are removed, not followed.

@@ -81,4 +81,19 @@ import Testing
         #expect(Set(inner.reads.withLock { $0 }) == [10..<6000, 900_000..<900_100])
         withExtendedLifetime(held) {}
     }
+
+    @Test func `a read succeeds while other threads release their prefetches`() {
+        let (inner, results) = (CountingReader(), Monitor<[Bool]>([]))
+        let reader = ScheduledReader(inner, scheduler: ReadScheduler(requestsMax: 4, bytesMax: 1 << 30))
+        for thread in 0..<4 {
+            OwnThread.start {
+                let range = thread * 10..<thread * 10 + 10
+                let isCorrect = (0..<20_000).allSatisfy { _ in
+                    withExtendedLifetime(reader.prefetch([range])) { (try? reader.read(range)) == Array(inner.bytes[range]) }
+                }
+                results.change { $0.append(isCorrect) }
+            }
+        }
+        #expect(results.wait { $0.count == 4 ? $0 : nil } == [true, true, true, true])
+    }
 }

@@ -14,7 +14,8 @@ extension SegmentReader {
         var reason: BlockSkips.Reason?
         try decoding(number) {
             guard let block = try index.block(number, .metadata) else { return }
-            reason = filters.lazy.compactMap { MetadataColumns.ruledOut(block, by: $0, index, filters: skip) }.first
+            // Each filter is evaluated once: `skip` reads caches that other queries change.
+            for filter in filters where reason == nil { reason = MetadataColumns.ruledOut(block, by: filter, index, filters: skip) }
         }
         return reason
     }

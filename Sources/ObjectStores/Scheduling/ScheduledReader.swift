@@ -78,7 +78,8 @@ public final class ScheduledReader: ObjectReader {
     }
 
     private func covering(_ range: Range<Int>) -> Prefetch? {
-        prefetches.withLock { $0 }.lazy.compactMap(\.prefetch).last {
+        // A lazy `compactMap` would load each weak reference twice, and trap if another thread released it in between.
+        prefetches.withLock { $0 }.compactMap(\.prefetch).last {
             $0.range.lowerBound <= range.lowerBound && range.upperBound <= $0.range.upperBound && $0.pending.budget?.failure == nil
         }
     }

@@ -8,7 +8,53 @@ let house: [SwiftSetting] = [
     .enableUpcomingFeature("MemberImportVisibility"),
 ]
 
-// Reads bottom to top like the drawing in ARCHITECTURE.md: an import may point down, never up.
+/// Decides which builds optimize a module. Optimization takes most of the build time (decision 0006).
+enum Heat {
+    /// Works on every line: optimized in the release and in the development build.
+    case hot
+    /// Works once per request or object, or is not part of the server: optimized in the release build.
+    case warm
+    /// Works at startup or in a command: never optimized.
+    case cold
+
+    var settings: [SwiftSetting] {
+        switch self {
+        // The development build passes -Onone for all modules; a frontend flag takes precedence over it.
+        case .hot: [.unsafeFlags(["-Xfrontend", "-O"], .when(configuration: .release))]
+        case .warm: []
+        case .cold: [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+        }
+    }
+}
+
+/// The packages of other people's modules.
+let packages = [
+    "ArgumentParser": "swift-argument-parser", "HTTPTypes": "swift-http-types", "Logging": "swift-log", "NIOCore": "swift-nio",
+    "NIOEmbedded": "swift-nio", "NIOHTTP1": "swift-nio", "NIOPosix": "swift-nio", "NIOWebSocket": "swift-nio",
+    "ServiceLifecycle": "swift-service-lifecycle", "Yams": "Yams",
+]
+
+func dependencies(_ modules: [String]) -> [Target.Dependency] {
+    modules.map { name in packages[name].map { .product(name: name, package: $0) } ?? .byName(name: name) }
+}
+
+func module(_ name: String, _ heat: Heat, uses: [String], exclude: [String] = []) -> Target {
+    .target(name: name, dependencies: dependencies(uses), exclude: exclude, swiftSettings: house + heat.settings)
+}
+
+func program(_ name: String, _ heat: Heat, uses: [String]) -> Target {
+    .executableTarget(name: name, dependencies: dependencies(uses), swiftSettings: house + heat.settings)
+}
+
+func tests(_ name: String, uses: [String], exclude: [String] = []) -> Target {
+    .testTarget(name: name, dependencies: dependencies(uses), exclude: exclude, swiftSettings: house)
+}
+
+func testLibrary(_ name: String, uses: [String]) -> Target {
+    .target(name: name, dependencies: dependencies(uses), path: "Tests/\(name)", swiftSettings: house)
+}
+
+// ARCHITECTURE.md describes the modules. Each imports only what it lists here, and LayeringTests has the rules for these lists.
 let package = Package(
     name: "sigyn",
     platforms: [.macOS(.v15)],
@@ -27,109 +73,116 @@ let package = Package(
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
     ],
     targets: [
-        // Programs: commands only.
-        .executableTarget(
-            name: "sigyn",
-            dependencies: [
-                "BuildInfo", "Delivery", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "Rules", "SigynServer",
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-                .product(name: "Logging", package: "swift-log"),
-            ],
-            swiftSettings: house),
-        .executableTarget(
-            name: "logq",
-            dependencies: [
-                "BuildInfo", "Delivery", "LogEngine", "LogModel", "LogQL", "LokiAPI", "Rules",
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ],
-            swiftSettings: house),
-        .executableTarget(
-            name: "logship",
-            dependencies: [
-                "BuildInfo", "LogModel", "LogParsing", "LogShipping", .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ],
-            swiftSettings: house),
-        // Sources, stages, delivery: the agent.
-        .target(
-            name: "LogShipping",
-            dependencies: [
+        program(
+            "sigyn", .cold,
+            uses: [
+                "ArgumentParser", "BuildInfo", "Delivery", "LogEngine", "LogModel", "LogQL", "LogSegments", "LokiAPI", "LokiImport",
+                "ServerConfig", "ServerSupport", "SigynServer", "StoreAdmin", "StoreTools",
+            ]),
+        program("logq", .warm, uses: ["ArgumentParser", "BuildInfo", "Delivery", "LogEngine", "LogModel", "LogQL", "LokiAPI", "Rules"]),
+        program("logship", .cold, uses: ["ArgumentParser", "BuildInfo", "LogModel", "LogParsing", "LogShipping"]),
+
+        // Applications depend on it, so it must stay `.warm`, which has no unsafe flags, and use none of our modules.
+        module("SigynLogging", .warm, uses: ["Logging", "ServiceLifecycle"], exclude: ["README.md"]),
+
+        // The server.
+        module(
+            "SigynServer", .warm,
+            uses: [
+                "BuildInfo", "CShims", "Delivery", "HTTPServer", "HTTPTypes", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogScan",
+                "LogStorage", "LogWAL", "Logging", "LokiAPI", "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient", "Ruler", "Rules",
+                "ServerConfig", "ServerSupport", "SharedCatalog", "StoreAdmin", "StoreTools", "TenantData", "WebPage", "WorkScheduling",
+                "YAMLInput", "Yams",
+            ]),
+        module(
+            "TenantData", .warm,
+            uses: [
+                "BuildInfo", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogScan", "LogSnapshots", "LogStorage", "Logging", "LokiAPI",
+                "ServerConfig", "ServerSupport", "WorkScheduling",
+            ]),
+        module(
+            "Ruler", .warm,
+            uses: [
+                "AWS", "BuildInfo", "Delivery", "HTTPTransport", "LogCatalog", "LogModel", "LogQL", "Logging", "LokiAPI", "ObjectStores",
+                "Rules", "ServerConfig", "ServerSupport", "WorkScheduling", "YAMLInput", "Yams",
+            ]),
+        module(
+            "StoreAdmin", .cold,
+            uses: [
+                "AWS", "BuildInfo", "LogCatalog", "LogModel", "LogRetention", "LogSegments", "LogStorage", "LogWAL", "Logging",
+                "ObjectStores", "PeerClient", "ServerConfig", "ServerSupport", "SharedCatalog", "StoreTools",
+            ]),
+        module(
+            "PeerClient", .warm,
+            uses: [
+                "HTTPServer", "HTTPTransport", "LogCatalog", "LogModel", "LogStorage", "LogWAL", "Logging", "ServerSupport",
+                "SharedCatalog",
+            ]),
+        module("WorkScheduling", .warm, uses: ["CShims", "LogEngine", "LogModel", "LokiAPI", "ServerConfig", "ServerSupport"]),
+        module(
+            "ServerConfig", .cold,
+            uses: [
+                "AWS", "Delivery", "HTTPTransport", "LogCatalog", "LogModel", "LogQL", "LogRetention", "LogSegments", "LogStorage",
+                "Logging", "LokiAPI", "NIOCore", "ObjectStores", "ServerSupport", "SharedCatalog", "YAMLInput", "Yams",
+            ]),
+        module(
+            "HTTPServer", .warm,
+            uses: [
+                "CShims", "HTTPTypes", "LogModel", "Logging", "LokiAPI", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket", "ServerSupport",
+            ]),
+        module("LokiImport", .warm, uses: ["Delivery", "LogModel", "LokiAPI", "Rules", "ServerSupport"]),
+        module("ServerSupport", .warm, uses: ["CShims", "LogModel", "Logging", "LokiAPI"]),
+
+        // The agent.
+        module(
+            "LogShipping", .warm,
+            uses: [
                 "AWS", "CShims", "Delivery", "GoTemplate", "HTTPTransport", "LogModel", "LogParsing", "LogQL", "LokiAPI", "ObjectStores",
-                "YAMLInput",
-                .product(name: "Yams", package: "Yams"),
-            ],
-            swiftSettings: house),
-        // A swift-log handler for apps; stands alone, so that an app brings nothing of the server.
-        .target(
-            name: "SigynLogging",
-            dependencies: [
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
-            ],
-            exclude: ["README.md"], swiftSettings: house),
-        // A catalog outside the data directory: numbered entries in a table or a bucket.
-        .target(
-            name: "SharedCatalog", dependencies: ["AWS", "CShims", "LogCatalog", "LogModel", "ObjectStores"], swiftSettings: house),
-        // HTTP routes, configuration, assembly (NIO only here).
-        .target(
-            name: "SigynServer",
-            dependencies: [
-                "AWS", "BuildInfo", "CShims", "Delivery", "HTTPTransport", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage",
-                "LokiAPI", "ObjectStores", "Rules", "SharedCatalog", "WebPage", "YAMLInput",
-                .product(name: "HTTPTypes", package: "swift-http-types"),
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-                .product(name: "NIOPosix", package: "swift-nio"),
-                .product(name: "NIOWebSocket", package: "swift-nio"),
-                .product(name: "Yams", package: "Yams"),
-            ],
-            swiftSettings: house),
-        // Rule groups, the life of an alert, templates, what receivers get: pure.
-        .target(
-            name: "Rules",
-            dependencies: [
-                "GoTemplate", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "YAMLInput",
-                .product(name: "Yams", package: "Yams"),
-            ],
-            swiftSettings: house),
-        // Parses YAML within limits.
-        .target(name: "YAMLInput", dependencies: ["LogModel", .product(name: "Yams", package: "Yams")], swiftSettings: house),
-        // The page for browsers: files, put into the program by #embed.
-        .target(name: "WebPage", exclude: ["page"]),
-        // Runs a query over a snapshot: plan, pipeline per batch, aggregation.
-        .target(
-            name: "LogEngine", dependencies: ["CShims", "GoTemplate", "LogModel", "LogQL", "LogStorage"],
-            exclude: ["Parse/README.md"], swiftSettings: house),
-        // Loki's HTTP bodies both ways, and the client that logq and the demo use.
-        .target(name: "LokiAPI", dependencies: ["CShims", "Delivery", "HTTPTransport", "LogModel"], swiftSettings: house),
-        // Lines of other programs' logs, to records; pure.
-        .target(name: "LogParsing", dependencies: ["CShims", "LogModel"], swiftSettings: house),
-        // Go's text/template, for LogQL, alerts and logship's stages.
-        .target(name: "GoTemplate", dependencies: ["LogModel"], exclude: ["README.md"], swiftSettings: house),
-        // LogQL text to tree and back; pure.
-        .target(name: "LogQL", dependencies: ["CShims", "LogModel"], swiftSettings: house),
-        // Makes lines durable, packs them, finds them again.
-        .target(
-            name: "LogStorage", dependencies: ["CShims", "LogCatalog", "LogModel", "ObjectStores"], exclude: ["Columns/README.md"],
-            swiftSettings: house),
-        // Which segments exist, in one atomic place.
-        .target(name: "LogCatalog", dependencies: ["CShims", "CSQLite", "LogModel"], swiftSettings: house),
-        // Named bytes: disk, memory, S3; and the disk layer below the write-ahead log.
-        .target(name: "ObjectStores", dependencies: ["AWS", "CShims", "Delivery", "HTTPTransport", "LogModel"], swiftSettings: house),
-        // Signature V4, credentials, and thin clients of S3 and SQS.
-        .target(name: "AWS", dependencies: ["CShims", "Delivery", "HTTPTransport", "LogModel"], swiftSettings: house),
-        // The queue for a receiver, in memory or on disk, and the retry policy.
-        .target(name: "Delivery", dependencies: ["LogModel"], swiftSettings: house),
-        // One blocking HTTP exchange over libcurl, and a bounded pool of connections.
-        .target(name: "HTTPTransport", dependencies: ["CShims", "LogModel"], swiftSettings: house),
-        // The words every layer shares.
-        .target(name: "LogModel", dependencies: ["CShims"], swiftSettings: house),
-        // The version and commit of the programs.
+                "YAMLInput", "Yams",
+            ]),
+        module("LogParsing", .warm, uses: ["CShims", "LogModel"]),
+
+        // Queries.
+        module("Rules", .warm, uses: ["GoTemplate", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "YAMLInput", "Yams"]),
+        module("LogEngine", .hot, uses: ["CShims", "GoTemplate", "LogModel", "LogQL", "LogScan"], exclude: ["Parse/README.md"]),
+        module("LogQL", .warm, uses: ["LogModel"]),
+        module("GoTemplate", .hot, uses: ["LogModel"], exclude: ["README.md"]),
+
+        // Storage.
+        module(
+            "StoreTools", .warm,
+            uses: [
+                "LogCatalog", "LogColumns", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogSnapshots", "LogStorage", "LogWAL",
+                "ObjectStores",
+            ]),
+        module(
+            "LogSnapshots", .hot,
+            uses: ["LogCatalog", "LogColumns", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogStorage", "ObjectStores"]),
+        module(
+            "LogStorage", .hot,
+            uses: ["CShims", "LogCatalog", "LogColumns", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogWAL", "ObjectStores"]),
+        module("LogRetention", .warm, uses: ["LogCatalog", "LogModel"]),
+        module("LogWAL", .hot, uses: ["CShims", "LogCatalog", "LogModel", "ObjectStores"]),
+        module("LogSegments", .hot, uses: ["LogCatalog", "LogColumns", "LogModel", "LogScan", "ObjectStores"]),
+        module("LogColumns", .hot, uses: ["CShims", "LogModel", "LogScan", "ObjectStores"], exclude: ["README.md"]),
+        module("LogScan", .hot, uses: ["CShims", "LogModel"]),
+        module("SharedCatalog", .warm, uses: ["AWS", "CShims", "LogCatalog", "LogModel", "ObjectStores"]),
+        module("LogCatalog", .warm, uses: ["CSQLite", "CShims", "LogModel"]),
+        module("ObjectStores", .warm, uses: ["AWS", "CShims", "Delivery", "HTTPTransport", "LogModel"]),
+
+        // Shared by all programs.
+        module("LokiAPI", .hot, uses: ["CShims", "Delivery", "HTTPTransport", "LogModel"]),
+        module("AWS", .warm, uses: ["CShims", "Delivery", "HTTPTransport", "LogModel"]),
+        module("Delivery", .warm, uses: ["LogModel"]),
+        module("HTTPTransport", .warm, uses: ["CShims", "LogModel"]),
+        module("YAMLInput", .cold, uses: ["LogModel", "Yams"]),
+        module("LogModel", .hot, uses: ["CShims"]),
         .target(name: "BuildInfo", swiftSettings: house, plugins: ["CommitPlugin"]),
         .plugin(name: "CommitPlugin", capability: .buildTool()),
-        // SQLite, apart from CShims so that logship does not link it.
+
+        // C: the web UI's files by #embed; SQLite, apart so that only the server links it; compression, RE2, curl, OpenSSL, byte search.
+        .target(name: "WebPage", exclude: ["page"]),
         .target(name: "CSQLite", linkerSettings: [.linkedLibrary("sqlite3")]),
-        // C we must call: compression, RE2, curl, libcrypt and OpenSSL, byte search.
         .target(
             name: "CShims",
             cSettings: [.define("_GNU_SOURCE")],
@@ -137,77 +190,63 @@ let package = Package(
                 .linkedLibrary($0)
             }),
 
-        // Tests: one target per library, mirroring its folders.
-        .target(
-            name: "TestSupport", dependencies: ["AWS", "Delivery", "LogModel", "ObjectStores"], path: "Tests/TestSupport",
-            swiftSettings: house),
-        .testTarget(name: "LogModelTests", dependencies: ["CShims", "LogModel", "TestSupport"], swiftSettings: house),
-        .testTarget(name: "DeliveryTests", dependencies: ["Delivery", "LogModel", "TestSupport"], swiftSettings: house),
-        .testTarget(name: "GoTemplateTests", dependencies: ["GoTemplate", "LogModel", "TestSupport"], swiftSettings: house),
-        .testTarget(name: "LogQLTests", dependencies: ["LogModel", "LogQL", "TestSupport"], swiftSettings: house),
-        .testTarget(name: "ObjectStoresTests", dependencies: ["AWS", "LogModel", "ObjectStores", "TestSupport"], swiftSettings: house),
-        .testTarget(
-            name: "LogCatalogTests", dependencies: ["LogCatalog", "ObjectStores", "TestSupport"], exclude: ["Fixtures"],
-            swiftSettings: house),
-        .testTarget(
-            name: "LogStorageTests", dependencies: ["CShims", "LogCatalog", "LogModel", "LogStorage", "ObjectStores", "TestSupport"],
-            exclude: ["Fixtures"], swiftSettings: house),
-        .testTarget(
-            name: "LogEngineTests",
-            dependencies: ["GoTemplate", "LogEngine", "LogModel", "LogQL", "LogStorage", "ObjectStores", "TestSupport"],
-            exclude: ["Scripts"],
-            swiftSettings: house),
-        .testTarget(
-            name: "SharedCatalogTests", dependencies: ["AWS", "LogCatalog", "LogModel", "ObjectStores", "SharedCatalog", "TestSupport"],
-            swiftSettings: house),
-        .testTarget(name: "YAMLInputTests", dependencies: ["LogModel", "YAMLInput"], swiftSettings: house),
-        .testTarget(
-            name: "RulesTests", dependencies: ["LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "Rules", "TestSupport"],
-            swiftSettings: house),
-        .testTarget(
-            name: "LokiAPITests", dependencies: ["CShims", "Delivery", "LogModel", "LokiAPI", "TestSupport"], exclude: ["Fixtures"],
-            swiftSettings: house),
-        .testTarget(name: "LogParsingTests", dependencies: ["CShims", "LogModel", "LogParsing", "TestSupport"], swiftSettings: house),
-        .testTarget(
-            name: "LogShippingTests",
-            dependencies: ["AWS", "Delivery", "HTTPTransport", "LogModel", "LogParsing", "LogShipping", "ObjectStores", "TestSupport"],
-            exclude: ["Fixtures"], swiftSettings: house),
-        .testTarget(name: "AWSTests", dependencies: ["AWS", "Delivery", "HTTPTransport", "LogModel", "TestSupport"], swiftSettings: house),
-        .testTarget(
-            name: "SigynServerTests",
-            dependencies: [
-                "CShims", "Delivery", "LogModel", "LogStorage", "LokiAPI", "SigynServer", "TestSupport", "YAMLInput",
-                .product(name: "NIOEmbedded", package: "swift-nio"),
-            ],
-            swiftSettings: house),
-        .testTarget(
-            name: "EndToEndTests", dependencies: ["LogModel", "LokiAPI", "TestSupport"], exclude: ["Fixtures"], swiftSettings: house),
-        .testTarget(
-            name: "SigynLoggingTests",
-            dependencies: [
-                "SigynLogging", "TestSupport",
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
-            ],
-            swiftSettings: house),
-        .testTarget(
-            name: "SimulationTests",
-            dependencies: [
-                "Delivery", "HTTPTransport", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "ObjectStores",
-                "Rules",
-                "SharedCatalog", "SigynServer", "TestSupport",
-                .product(name: "Logging", package: "swift-log"),
-            ],
-            swiftSettings: house),
-        .target(
-            name: "FuzzTargets",
-            dependencies: [
+        testLibrary("TestSupport", uses: ["AWS", "Delivery", "LogModel", "ObjectStores"]),
+        testLibrary(
+            "FuzzTargets",
+            uses: [
                 "AWS", "CShims", "GoTemplate", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogStorage", "LokiAPI",
-                "Rules", "TestSupport",
+                "Rules", "StoreTools", "TestSupport",
+            ]),
+        tests("AWSTests", uses: ["AWS", "Delivery", "HTTPTransport", "LogModel", "TestSupport"]),
+        tests("DeliveryTests", uses: ["Delivery", "LogModel", "TestSupport"]),
+        tests(
+            "EndToEndTests", uses: ["LogModel", "Logging", "LokiAPI", "ServiceLifecycle", "SigynLogging", "TestSupport"],
+            exclude: ["Fixtures"]),
+        tests("FuzzTests", uses: ["FuzzTargets", "LogModel", "LokiAPI", "TestSupport"]),
+        tests("GoTemplateTests", uses: ["GoTemplate", "LogModel", "TestSupport"]),
+        tests("LogCatalogTests", uses: ["LogCatalog", "LogModel", "ObjectStores", "TestSupport"], exclude: ["Fixtures"]),
+        tests(
+            "LogEngineTests",
+            uses: [
+                "GoTemplate", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogQL", "LogScan", "LogSegments", "LogSnapshots",
+                "LogStorage", "ObjectStores", "TestSupport",
             ],
-            path: "Tests/FuzzTargets", swiftSettings: house),
-        .testTarget(name: "FuzzTests", dependencies: ["FuzzTargets", "LogModel", "LogQL", "LokiAPI", "TestSupport"], swiftSettings: house),
-        .testTarget(name: "TidyTests", dependencies: ["TestSupport"], swiftSettings: house),
+            exclude: ["Scripts"]),
+        tests("LogModelTests", uses: ["CShims", "LogModel", "TestSupport"]),
+        tests("LogParsingTests", uses: ["LogModel", "LogParsing", "TestSupport"]),
+        tests("LogQLTests", uses: ["LogModel", "LogQL", "TestSupport"]),
+        tests(
+            "LogShippingTests",
+            uses: ["AWS", "Delivery", "HTTPTransport", "LogModel", "LogParsing", "LogShipping", "ObjectStores", "TestSupport"],
+            exclude: ["Fixtures"]),
+        tests(
+            "LogStorageTests",
+            uses: [
+                "CShims", "LogCatalog", "LogColumns", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogSnapshots", "LogStorage",
+                "LogWAL", "ObjectStores", "StoreTools", "TestSupport",
+            ],
+            exclude: ["Fixtures"]),
+        tests("LokiAPITests", uses: ["CShims", "Delivery", "LogModel", "LokiAPI", "TestSupport"], exclude: ["Fixtures"]),
+        tests("ObjectStoresTests", uses: ["AWS", "Delivery", "LogModel", "ObjectStores", "TestSupport"]),
+        tests("RulesTests", uses: ["LogEngine", "LogModel", "LogQL", "LokiAPI", "Rules", "TestSupport"]),
+        tests("SharedCatalogTests", uses: ["AWS", "LogCatalog", "LogModel", "ObjectStores", "SharedCatalog", "TestSupport"]),
+        tests("SigynLoggingTests", uses: ["Logging", "ServiceLifecycle", "SigynLogging"]),
+        tests(
+            "SigynServerTests",
+            uses: [
+                "CShims", "Delivery", "HTTPServer", "HTTPTransport", "HTTPTypes", "LogEngine", "LogModel", "LogRetention", "LogStorage",
+                "Logging", "LokiAPI", "NIOCore", "NIOEmbedded", "ObjectStores", "Ruler", "Rules", "ServerConfig", "ServerSupport",
+                "SigynServer", "TestSupport", "WorkScheduling", "YAMLInput",
+            ]),
+        tests(
+            "SimulationTests",
+            uses: [
+                "Delivery", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogQL", "LogRetention", "LogScan", "LogSegments",
+                "LogSnapshots", "LogStorage", "LogWAL", "Logging", "LokiAPI", "ObjectStores", "Ruler", "Rules", "ServerConfig",
+                "SharedCatalog", "SigynServer", "StoreTools", "TenantData", "TestSupport",
+            ]),
+        tests("TidyTests", uses: ["TestSupport"]),
+        tests("YAMLInputTests", uses: ["LogModel", "YAMLInput", "Yams"]),
     ],
     cxxLanguageStandard: .cxx17
 )

@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 /// Runs a log query: the newest or oldest `limit` entries of all streams together.
 struct LogEvaluator {

@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 import Synchronization
 
 /// What all parts of one running query share: the snapshot, the bounds, the figures.

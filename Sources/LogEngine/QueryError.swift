@@ -1,5 +1,4 @@
 import LogModel
-import LogStorage
 
 /// Why a query has no answer. The message is what the client reads, in Loki's words where Loki has them.
 public struct QueryError: Error, Equatable, Sendable, CustomStringConvertible {

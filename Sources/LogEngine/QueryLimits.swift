@@ -1,5 +1,5 @@
 import LogModel
-import LogStorage
+import LogScan
 
 /// What one query may cost. Zero means no limit, but for `entries` and `memoryBytes`. The defaults are Loki's where Loki has the limit.
 ///

@@ -1,5 +1,5 @@
 import LogModel
-import LogStorage
+import LogScan
 
 /// The scans of a time range, one slice after the other.
 ///

@@ -1,6 +1,8 @@
-import CShims
 import LogCatalog
 import LogModel
+import LogRetention
+import LogSegments
+import LogWAL
 import ObjectStores
 import Synchronization
 
@@ -14,9 +16,7 @@ public final class LogStore: Sendable {
     let state: Monitor<StoreState>
     let committer: LogCommitter
     let flusher: Flusher
-    let indexer: HeadIndexer
     let merger: Merger
-    let summarizer: LabelSummarizer
     let cache: SegmentCache
     /// For records of the log.
     private let framing = ScratchPool()
@@ -28,11 +28,11 @@ public final class LogStore: Sendable {
     let clock: WallClock
     let report: @Sendable (StorageEvent) -> Void
     private let lock: DirectoryLock?
-    private let threads = Monitor(0)
-    let following: Following
-    let failover: Failover
-    let peers: PeerReader
-    let copies: LogCopies
+    let background: BackgroundWork
+    public let retention: RetentionEnforcer
+    public let erasure: Erasure
+    public let cluster: ClusterMember
+    public let tails: Tails
 
     /// Opens the store in a folder, replaying the log; blocks until that is done.
     ///
@@ -49,7 +49,7 @@ public final class LogStore: Sendable {
         let disk = SystemDisk(removed: .paced())
         let lock = try DirectoryLock(directory, disk: disk)
         // Before there is a catalog, which a restore would take for somebody's.
-        if Restoring.isUnfinished(in: directory) {
+        if RestoreMarker.isUnfinished(in: directory) {
             lock.unlock()
             throw StorageError(
                 .cannotOpen, "`sigyn restore` into \(directory) is unfinished: run it again, or remove restore.part to start without it")
@@ -99,23 +99,35 @@ public final class LogStore: Sendable {
             ? nil : ReadScheduler(requestsMax: options.readRequestsMax, bytesMax: options.readMemory.share(1.0 / 16, atMost: 256 << 20))
         catalog = CatalogWriter(
             catalog: source, state: state, objects: objects, scheduler: scheduler, cache: cache, clock: clock, checkOwner: checkOwner)
-        following = Following(catalog: catalog, onTakenOver: neighbours.onTakenOver)
+        let following = Following(catalog: catalog, onTakenOver: neighbours.onTakenOver)
         repair = CatalogRepair(catalog: catalog, following: following, report: report)
         collector = GarbageCollector(
             segments: stored, walObjects: neighbours.logs, walFiles: keepsLog ? logs : nil, catalog: catalog, following: following,
             grace: options.orphanGrace, report: report)
         let budgets = MaintenanceBudgets(pool: options.maintenanceMemory)
         flusher = Flusher(state: state, catalog: catalog, repair: repair, budgets: budgets, options: options)
-        indexer = HeadIndexer(state, cache: cache, budgets: budgets, options: options, clock: clock)
+        let indexer = HeadIndexer(state, cache: cache, budgets: budgets, options: options, clock: clock)
         merger = Merger(
             state: state, catalog: catalog, repair: repair, cache: cache, budgets: budgets, options: options, clock: clock, report: report)
-        summarizer = LabelSummarizer(catalog: catalog, budgets: budgets, options: options)
-        failover = Failover(walObjects: SegmentStore(neighbours.logs), flusher: flusher, following: following, report: report)
-        peers = PeerReader(following, failover, neighbours: neighbours, bytesMax: options.othersBytesMax)
-        copies = LogCopies(
+        let summarizer = LabelSummarizer(catalog: catalog, budgets: budgets, options: options)
+        let failover = Failover(walObjects: SegmentStore(neighbours.logs), flusher: flusher, following: following, report: report)
+        let peers = PeerReader(following, failover, neighbours: neighbours, bytesMax: options.othersBytesMax)
+        let copies = LogCopies(
             flushedLog: known.flushedLog, pieces: opened.pieces, clock: clock, isEnabled: known.node > 0 && known.format < .lifecycle)
         committer = LogCommitter(
             state: state, options: options, clock: clock, copies: copies, report: report, onTakenOver: neighbours.onTakenOver)
+        retention = RetentionEnforcer(
+            state: state, catalog: catalog, following: following, merger: merger, collector: collector, objects: objects, options: options,
+            clock: clock, report: report)
+        erasure = Erasure(
+            state: state, catalog: catalog, following: following, repair: repair, merger: merger, collector: collector, objects: objects,
+            options: options, report: report)
+        cluster = ClusterMember(state: state, committer: committer, peers: peers, copies: copies, failover: failover, clock: clock)
+        tails = Tails(state: state, peers: peers, clock: clock)
+        background = BackgroundWork(
+            state: state, committer: committer, flusher: flusher, indexer: indexer, merger: merger, summarizer: summarizer, catalog: catalog,
+            following: following, repair: repair, collector: collector, retention: retention, cluster: cluster, options: options,
+            clock: clock, report: report)
 
         try reconcileAtStartup(opened, listing: neighbours.listing())
         let end = max(tail, LogPlace(number: state.withLock { $0.wal.flushedLog }, length: 0))
@@ -127,13 +139,7 @@ public final class LogStore: Sendable {
             let log = BucketLog(objects: failover.walObjects, node: known.node)
             committer.start { BucketLogWriter(log, end: end, options: options, clock: clock) }
         }
-        if options.background {
-            runLoop(givesWay: true) { $0.flushPass() }
-            runLoop(givesWay: true) { $0.mergePass() }
-            runLoop { $0.catalogPass() }
-            runLoop { $0.collectionPass() }
-            if known.node > 0 { runLoop { $0.tailPass() } }
-        }
+        if options.background { background.start(tails) }
     }
 
     private func reconcileAtStartup(_ opened: StoreOpening, listing: SegmentListing?) throws(StorageError) {
@@ -208,14 +214,11 @@ public final class LogStore: Sendable {
         }
     }
 
-    /// One tenant's data as it is now.
-    ///
-    /// - Parameters:
-    ///   - peers: from ``catchUp(tenant:demand:)``.
-    ///   - lacking: a sentence for whoever reads the answer, when lines may be missing.
-    public func snapshot(tenant: String, peers: PeerRows = PeerRows(), lacking: String? = nil) -> StoreSnapshot {
-        StoreSnapshot(self, tenant: tenant, peers: peers, lacking: lacking)
-    }
+    /// Runs the merges that are due, on the calling thread.
+    public func mergeNow() throws(StorageError) { while try merger.mergeSome() {} }
+
+    /// Set while the store belongs to another process or its catalog has been replaced.
+    public var fault: StorageError? { state.withLock { $0.fault } }
 
     /// Tenants with segments or with unflushed entries on this node, sorted.
     public func tenants() -> [String] {
@@ -258,7 +261,7 @@ public final class LogStore: Sendable {
             metrics.segmentBytes = segments.totals.storedBytes
             metrics.segmentRawBytes = segments.totals.rawBytes
             metrics.segmentRows = segments.totals.rows
-            (metrics.readsRunning, metrics.readsWaiting, metrics.peerCacheBytes) = (reads.running, reads.waiting, peers.cachedBytes)
+            (metrics.readsRunning, metrics.readsWaiting, metrics.peerCacheBytes) = (reads.running, reads.waiting, cluster.peers.cachedBytes)
             return metrics
         }
     }
@@ -268,9 +271,7 @@ public final class LogStore: Sendable {
     /// - Throws: ``StorageError`` when the flush failed: the entries are in the log, and the next start reads them from there.
     public func close() throws(StorageError) {
         committer.stop()
-        state.change { $0.stopping = true }
-        merger.budgets.cancelMerges()
-        _ = threads.wait { $0 == 0 ? true : nil }
+        background.stop()
         defer {
             catalog.close()
             lock?.unlock()
@@ -282,21 +283,7 @@ public final class LogStore: Sendable {
         }
         if let fault { throw fault }
         state.withLock { if !$0.wal.active.isEmpty { $0.wal.seal(lastLog: $0.wal.active.lastLog) } }
-        while let flushed = try flusher.flushOldest() { releaseWAL(of: flushed) }
+        while let flushed = try flusher.flushOldest() { background.releaseWAL(of: flushed) }
         if objects.isLocal || !objects.abandonedObjects.isEmpty { collector.collect() }
-    }
-
-    // MARK: background
-
-    /// Calls `pass` on a thread of its own until it answers false.
-    ///
-    /// - Parameter givesWay: it computes for long, and lets pushes and queries that wake have the core first (decision 0030).
-    private func runLoop(givesWay: Bool = false, _ pass: @escaping @Sendable (LogStore) -> Bool) {
-        threads.change { $0 += 1 }
-        OwnThread.start { [self] in
-            if givesWay { shim_set_time_slice(20_000_000) }
-            while pass(self) {}
-            threads.change { $0 -= 1 }
-        }
     }
 }

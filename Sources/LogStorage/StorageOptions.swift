@@ -1,4 +1,5 @@
 import LogModel
+import LogSegments
 
 /// When an acknowledged push is on stable storage.
 public enum WALSync: Equatable, Sendable {
@@ -8,13 +9,6 @@ public enum WALSync: Equatable, Sendable {
     case interval(Int64)
     /// The kernel decides: survives kill -9 only.
     case off
-}
-
-/// How the lines of a block are stored.
-public enum BlockEncoding: Sendable {
-    /// As columns, unless the block is tiny or whole lines come to much less.
-    case smaller
-    case rows, columns
 }
 
 /// Settings of the store. Sizes in bytes, durations in nanoseconds.
@@ -38,17 +32,11 @@ public struct StorageOptions: Sendable {
     public var logObjectBytesMax = 8 << 20
     /// The unflushed entries of peers that are cached between queries.
     public var othersBytesMax = 512 << 20
-    /// Raw bytes of a block: the unit of compression and of reading.
-    public var blockBytes = 2 << 20
-    public var blockRowsMax = 65_536
+    public var segments = SegmentOptions()
     /// The threads that encode the blocks of a flush.
     public var flushThreads = 1
     /// A queried tenant's unflushed entries are indexed whenever so many bytes of them are new.
     public var headIndexBytesMin = 512 << 10
-    /// zstd level of segments (decision 0029).
-    public var compressionLevel: Int32 = 1
-    /// How blocks store their lines; for tests and measurements, the rest has no reason to ask for anything but the smaller.
-    public var blockEncoding = BlockEncoding.smaller
     /// So many neighbouring segments of one level become one of the next.
     public var mergeSegmentsMin = 8
     /// A merged segment holds at most so many raw bytes.
@@ -82,5 +70,4 @@ public struct StorageOptions: Sendable {
     public var background = true
 
     public init() {}
-
 }

@@ -2,6 +2,9 @@ import Glibc
 import Logging
 import NIOCore
 import ObjectStores
+import Ruler
+import ServerConfig
+import ServerSupport
 
 /// The checks of a start that touch neither the store nor a port. `sigyn serve` and `sigyn check` both run them.
 enum Preflight {

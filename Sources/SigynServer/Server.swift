@@ -1,10 +1,16 @@
 import BuildInfo
 import CShims
 import Glibc
+import HTTPServer
 import LogModel
 import LogStorage
 import Logging
 import NIOCore
+import PeerClient
+import ServerConfig
+import ServerSupport
+import StoreAdmin
+import WorkScheduling
 
 /// The server: listens, opens the store, answers until it is told to stop.
 ///

@@ -1,8 +1,13 @@
 import Glibc
+import HTTPServer
 import LogModel
 import LogStorage
 import Logging
+import Ruler
+import ServerConfig
+import ServerSupport
 import Synchronization
+import WorkScheduling
 
 /// What there is from the first request on, before the store is open.
 final class ServerContext: Sendable {
@@ -99,7 +104,7 @@ final class ServerContext: Sendable {
         switch phase {
         case .starting: "Sigyn is starting: the write-ahead log is being replayed"
         case .ready(let services):
-            services.store.fault?.message ?? (services.store.cannotWrite ? "Sigyn cannot write its WAL: see its log for the cause" : nil)
+            services.store.fault?.message ?? (services.store.cluster.cannotWrite ? "Sigyn cannot write its WAL: see its log for the cause" : nil)
         case .stopping: "Sigyn is stopping"
         }
     }

@@ -1,11 +1,16 @@
 import LogCatalog
-import LogEngine
 import LogModel
 import LogStorage
 import Logging
 import LokiAPI
 import ObjectStores
+import Ruler
+import ServerConfig
+import ServerSupport
 import SharedCatalog
+import StoreAdmin
+import TenantData
+import WorkScheduling
 
 /// What requests are answered with once the store is open: the assembly of the layers below.
 final class Services: Sendable {
@@ -33,12 +38,12 @@ final class Services: Sendable {
         let log = context.log
         (store, cluster) = try Self.openStore(context, clock: clock)
         tenants = context.tenants
-        tenants.follow { [store] in store.setRetention($0.retention) }
+        tenants.follow { [store] in store.retention.setPolicy($0.retention) }
         // Peers delete nothing until they know this node's policy.
-        store.publishRetention(isCatalogCurrent: true)
+        store.retention.publish(isCatalogCurrent: true)
         deletes = try DeleteRequests(config.deletes, store: store, clock: clock, log: log, pool: context.scheduler.pools.state)
         deleteWorker = DeleteWorker(deletes, store: store, log: log) { [cluster, store] in cluster?.flushOthers(store) ?? [] }
-        store.followDeletes { [deletes] in deletes.follow($0) }
+        store.erasure.followDeletes { [deletes] in deletes.follow($0) }
         source = QueryDataSource(store: store, deletes: deletes, acceptsGaps: config.cluster.partialAnswers)
         intake = PushIntake(config, tenants: tenants, store: store, clock: clock, metrics: context.metrics, bounds: context.bounds)
         let scheduler = context.scheduler
@@ -48,7 +53,8 @@ final class Services: Sendable {
         }
         let rules = RuleQueries(queryService, tenants: tenants, source: QueryDataSource(store: store, deletes: deletes, acceptsGaps: false))
         ruler = try Ruler(
-            context, catalog: cluster?.session.catalog, work: { [store] in store.node == store.work.node ? store.work : nil },
+            config, tenants: tenants, scheduler: scheduler, log: log, catalog: cluster?.session.catalog,
+            work: { [store] in store.cluster.node == store.cluster.work.node ? store.cluster.work : nil },
             refreshWork: cluster == nil ? nil : Self.membershipRefresh(store, clock: clock), clock: clock, query: rules.answer,
             newestLine: rules.newestLine)
         try ruler.load()
@@ -59,7 +65,7 @@ final class Services: Sendable {
         let nextAttempt = Monitor(Int64.min)
         return {
             guard clock.monotonic() >= nextAttempt.withLock({ $0 }) else { return }
-            do { try Budget.$current.withValue(Budget(timeout: 2 * .nanosecondsPerSecond)) { try store.readCatalog() } } catch {
+            do { try Budget.$current.withValue(Budget(timeout: 2 * .nanosecondsPerSecond)) { try store.cluster.readCatalog() } } catch {
                 nextAttempt.withLock { $0 = clock.monotonic() + 10 * .nanosecondsPerSecond }
             }
         }
@@ -87,7 +93,7 @@ final class Services: Sendable {
             let neighbours = cluster.neighbours(logs: try config.logStore(), keepsLog: config.keepsLog)
             let store = try open(catalog: cluster.session.join, checkOwner: cluster.session.checkOwner, neighbours: neighbours)
             // Until the first heartbeat it would take all rule groups and merges for its own.
-            store.share(among: [store.node] + store.neighbours.map(\.node))
+            store.cluster.share(among: [store.cluster.node] + store.cluster.neighbours.map(\.node))
             return (store, cluster)
         } catch { throw error as? StorageError ?? StorageError(.cannotOpen, "\(error)") }
     }
@@ -108,21 +114,16 @@ final class Services: Sendable {
 
     /// Brings what other nodes have changed in the catalog, such as their delete requests.
     func readCatalog() async throws(APIError) {
-        if store.node == 0 { return }
-        if case .failure(let error) = await Self.waitForCatalog({ [store] () throws(StorageError) in try store.readCatalog() }) {
-            throw Self.refusal(error)
+        if store.cluster.node == 0 { return }
+        if case .failure(let error) = await Blocking.waitForCatalog({ [store] () throws(StorageError) in try store.cluster.readCatalog() }) {
+            throw APIError(error)
         }
-    }
-
-    /// Gives up long before the catalog's client does.
-    static func waitForCatalog(_ read: @escaping @Sendable () throws(StorageError) -> Void) async -> Result<Void, StorageError> {
-        await Budget.$current.withValue(Budget(timeout: 5 * .nanosecondsPerSecond)) { await Blocking.runUnderBudget(read) }
     }
 
     /// Ends what runs in the background, flushes, and lets the folder go.
     func close() async throws(StorageError) {
         // Once this node has left the catalog, the tails of peers no longer ask it for its last entries.
-        let tailsServed = ContinuousClock.now + (store.isTailedByPeers ? .seconds(1) : .zero)
+        let tailsServed = ContinuousClock.now + (store.tails.isTailedByPeers ? .seconds(1) : .zero)
         await ruler.stop()
         await deleteWorker.stop()
         try? await Task.sleep(until: tailsServed)
@@ -139,26 +140,18 @@ final class Services: Sendable {
     ///
     /// - Throws: ``APIError`` 503 when the disk is full or failing, or another server does not answer.
     func flush() async throws(APIError) {
-        do throws(StorageError) { try await store.flush() } catch { throw Self.refusal(error) }
+        do throws(StorageError) { try await store.flush() } catch { throw APIError(error) }
         guard let cluster else { return }
         let result = await Blocking.run { [store] () throws(StorageError) in
             // A peer may have joined since the catalog was last read.
-            try store.readCatalog()
+            try store.cluster.readCatalog()
             return cluster.flushOthers(store)
         }
         let left: [OtherServer]
-        do throws(StorageError) { left = try result.get() } catch { throw Self.refusal(error) }
+        do throws(StorageError) { left = try result.get() } catch { throw APIError(error) }
         if !left.isEmpty {
             let names = left.map { "node \($0.node) at \($0.address)" }.joined(separator: ", ")
             throw APIError(503, "not flushed: \(names); the other nodes have flushed")
-        }
-    }
-
-    static func refusal(_ error: StorageError) -> APIError {
-        switch error.kind {
-        case .overloaded: APIError(429, error.message)
-        case .unavailable: APIError(503, error.message)
-        case .corrupt, .cannotOpen: APIError(500, error.message)
         }
     }
 }

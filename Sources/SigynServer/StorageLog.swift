@@ -1,4 +1,4 @@
-import LogStorage
+import LogModel
 import Logging
 
 /// The store's events as log lines.

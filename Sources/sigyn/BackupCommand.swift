@@ -1,7 +1,9 @@
 import ArgumentParser
 import LogModel
-import LogStorage
-import SigynServer
+import ServerConfig
+import ServerSupport
+import StoreAdmin
+import StoreTools
 
 /// The location of a backup repository.
 struct BackupLocation: ParsableArguments {

@@ -1,6 +1,8 @@
 import ArgumentParser
-import LogStorage
-import SigynServer
+import LogSegments
+import ServerConfig
+import ServerSupport
+import StoreAdmin
 
 /// `sigyn catalog`: recovering a catalog, and moving it between a data directory and a cluster.
 struct CatalogCommand: ParsableCommand {

@@ -1,7 +1,10 @@
 import ArgumentParser
 import LogModel
-import LogStorage
+import LogSegments
+import ServerConfig
+import ServerSupport
 import SigynServer
+import StoreAdmin
 
 /// `sigyn check`: what the server would run with, and why.
 struct CheckCommand: ParsableCommand {

@@ -1,5 +1,6 @@
 import ArgumentParser
-import SigynServer
+import ServerConfig
+import ServerSupport
 
 /// The flags that `serve` and `check` share.
 struct ConfigOptions: ParsableArguments {

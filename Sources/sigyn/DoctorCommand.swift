@@ -1,4 +1,5 @@
 import ArgumentParser
+import ServerSupport
 import SigynServer
 
 /// `sigyn doctor`: what keeps a server from running well.

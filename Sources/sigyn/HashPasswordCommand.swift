@@ -1,6 +1,6 @@
 import ArgumentParser
 import Glibc
-import SigynServer
+import ServerSupport
 
 /// `sigyn hash-password`: what goes into the file of credentials in place of a password.
 struct HashPasswordCommand: ParsableCommand {

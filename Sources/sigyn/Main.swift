@@ -1,7 +1,7 @@
 import ArgumentParser
 import BuildInfo
 import Glibc
-import SigynServer
+import ServerSupport
 
 /// A Loki-compatible log store in one program.
 struct Sigyn: AsyncParsableCommand {

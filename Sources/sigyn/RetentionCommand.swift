@@ -1,7 +1,9 @@
 import ArgumentParser
 import LogModel
-import LogStorage
-import SigynServer
+import ServerConfig
+import ServerSupport
+import StoreAdmin
+import StoreTools
 
 /// `sigyn retention`: the data that a recent retention change or clock jump is about to delete.
 struct RetentionCommand: ParsableCommand {

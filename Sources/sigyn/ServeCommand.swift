@@ -1,4 +1,6 @@
 import ArgumentParser
+import ServerConfig
+import ServerSupport
 import SigynServer
 
 /// `sigyn serve`: runs until SIGTERM or SIGINT.

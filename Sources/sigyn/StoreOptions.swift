@@ -1,6 +1,7 @@
 import ArgumentParser
 import FoundationEssentials
-import SigynServer
+import ServerConfig
+import ServerSupport
 
 /// Where the configuration comes from, and what it says of the store.
 struct StoreOptions: ParsableArguments {

@@ -2,7 +2,6 @@ import Dispatch
 import LogEngine
 import LogModel
 import LogQL
-import LogStorage
 import Synchronization
 
 /// Runs queries over a few lines of text.

@@ -95,8 +95,8 @@ private struct StoreQueryRun: Sendable {
         options.walSync = .off
         options.diskReserveBytes = 0
         options.mergeSegmentsMin = merges ? 2 : .max
-        options.blockEncoding = form["encoding"] == "rows" ? .rows : form["encoding"] == "columns" ? .columns : .smaller
-        if let rows = form["rows"].flatMap({ Int($0) }), (8...4096).contains(rows) { options.blockRowsMax = rows }
+        options.segments.blockEncoding = form["encoding"] == "rows" ? .rows : form["encoding"] == "columns" ? .columns : .smaller
+        if let rows = form["rows"].flatMap({ Int($0) }), (8...4096).contains(rows) { options.segments.blockRowsMax = rows }
         return try LogStore.open(
             directory: folder.path, catalog: { catalog }, options: options, clock: WallClock { FuzzEntries.now }, report: { _ in })
     }

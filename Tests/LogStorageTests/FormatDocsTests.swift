@@ -4,7 +4,9 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import LogSegments
 @testable import LogStorage
+@testable import LogWAL
 
 /// docs/format shows the bytes of small samples; here the same samples are encoded and compared, and released files are opened.
 @Suite struct FormatDocsTests {

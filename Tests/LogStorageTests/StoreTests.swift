@@ -3,7 +3,12 @@ import LogModel
 import TestSupport
 import Testing
 
+@testable import LogRetention
+@testable import LogScan
+@testable import LogSegments
+@testable import LogSnapshots
 @testable import LogStorage
+@testable import StoreTools
 
 /// The store as the server uses it: real files, background threads.
 @Suite struct StoreTests {
@@ -12,8 +17,8 @@ import Testing
         options.headBytesMax = 4000
         options.mergeSegmentsMin = 3
         options.maintenanceInterval = 20_000_000
-        options.blockBytes = 700
-        options.blockEncoding = .columns
+        options.segments.blockBytes = 700
+        options.segments.blockEncoding = .columns
         options.diskReserveBytes = 0
         return options
     }
@@ -114,7 +119,7 @@ import Testing
         options.background = false
         let period = 3_600 * Timestamp.nanosecondsPerSecond
         let store = try Self.open(folder, options)
-        store.setRetention(RetentionPolicy(others: RetentionRules(period: period)))
+        store.retention.setPolicy(RetentionPolicy(others: RetentionRules(period: period)))
         let now = WallClock.system.now()
         for (age, line) in [(2, "old"), (0, "new")] {
             var entries = EntryColumns()
@@ -123,7 +128,7 @@ import Testing
             await withCheckedContinuation { done in store.committer.seal { done.resume() } }
             _ = try store.flusher.flushOldest()
         }
-        store.dropExpired()
+        store.retention.dropExpired()
         #expect(try store.snapshot(tenant: "t").rows().map { String(decoding: $0.line, as: UTF8.self) } == ["new"])
         #expect(store.metrics.expiredSegments == 1)
         try store.close()

@@ -1,7 +1,6 @@
 import LogEngine
 import LogModel
 import LogQL
-import LogStorage
 import TestSupport
 import Testing
 

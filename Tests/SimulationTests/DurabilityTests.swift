@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import LogStorage
+@testable import LogWAL
 
 @Suite struct DurabilityTests {
     @Test func `an acknowledged push survives power loss, from the log and from segments`() async throws {

@@ -52,7 +52,7 @@ import Testing
         while store.state.withLock({ $0.wal.flushWaiters.isEmpty }) { await Task.yield() }
         faults.set(nil)
         _ = try simulation.merge()
-        #expect(store.flushPass())
+        #expect(store.background.flushPass())
         try #require(store.state.withLock { $0.wal.flushWaiters.isEmpty })
         try await waiter.value
     }

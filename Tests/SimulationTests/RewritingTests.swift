@@ -4,6 +4,8 @@ import LogModel
 import TestSupport
 import Testing
 
+@testable import LogScan
+@testable import LogSnapshots
 @testable import LogStorage
 
 /// Segments written anew without some rows: as when entries are deleted.
@@ -11,8 +13,8 @@ import Testing
     /// Drops every row whose line begins with "x" from every segment; answers how many segments changed.
     static func dropX(_ store: LogStore) throws -> Int {
         var changed = 0
-        for id in store.segments(tenant: "t", in: .all) {
-            guard let rewriting = try store.rewriting(segment: id, tenant: "t") else { continue }
+        for id in store.erasure.segments(tenant: "t", in: .all) {
+            guard let rewriting = try store.erasure.rewriting(segment: id, tenant: "t") else { continue }
             var batch = LogBatch()
             while try rewriting.next(&batch) {
                 try rewriting.drop(
@@ -46,7 +48,7 @@ import Testing
         try await simulation.flush()
         #expect(try Self.dropX(simulation.store) == 1)
         #expect(try simulation.rows() == [] && simulation.store.collector.collect() == 1)
-        #expect(simulation.store.segments(tenant: "t", in: .all) == [] && simulation.disk.paths(below: "d/segments/").isEmpty)
+        #expect(simulation.store.erasure.segments(tenant: "t", in: .all) == [] && simulation.disk.paths(below: "d/segments/").isEmpty)
     }
 
     @Test func `a snapshot from before goes on reading what it saw`() async throws {
@@ -65,8 +67,8 @@ import Testing
         try await simulation.flush()
         try await simulation.push([(3, "x3")])
         try await simulation.flush()
-        let first = try #require(simulation.store.segments(tenant: "t", in: .all).first)
-        let rewriting = try #require(try simulation.store.rewriting(segment: first, tenant: "t"))
+        let first = try #require(simulation.store.erasure.segments(tenant: "t", in: .all).first)
+        let rewriting = try #require(try simulation.store.erasure.rewriting(segment: first, tenant: "t"))
         var batch = LogBatch()
         while try rewriting.next(&batch) { try rewriting.drop([0]) }
         #expect(try simulation.merge())

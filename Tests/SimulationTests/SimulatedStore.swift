@@ -4,6 +4,9 @@ import ObjectStores
 import Synchronization
 import TestSupport
 
+@testable import LogScan
+@testable import LogSegments
+@testable import LogSnapshots
 @testable import LogStorage
 
 /// A clock that moves only when a test moves it.
@@ -43,9 +46,9 @@ final class SimulatedStore {
     static var options: StorageOptions {
         var options = StorageOptions()
         options.background = false
-        options.blockBytes = 64
-        options.blockRowsMax = 4
-        options.blockEncoding = .columns
+        options.segments.blockBytes = 64
+        options.segments.blockRowsMax = 4
+        options.segments.blockEncoding = .columns
         options.mergeSegmentsMin = 2
         options.diskReserveBytes = 0
         options.headBytesMax = 1 << 30
@@ -82,7 +85,7 @@ final class SimulatedStore {
     /// Seals the head and flushes all that is sealed.
     func flush() async throws {
         await withCheckedContinuation { done in store.committer.seal { done.resume() } }
-        while let head = try store.flusher.flushOldest() { store.releaseWAL(of: head) }
+        while let head = try store.flusher.flushOldest() { store.background.releaseWAL(of: head) }
     }
 
     func turn(_ nanoseconds: Int64) { time.turn(nanoseconds) }
@@ -112,7 +115,7 @@ final class SimulatedStore {
     }
 
     func catchUp(_ demand: RowDemand = .everything) throws(StorageError) {
-        peers = store.catchUp(tenant: "t", demand: demand)
+        peers = store.cluster.catchUp(tenant: "t", demand: demand)
         if let failure = peers.failure { throw failure }
     }
 

@@ -14,16 +14,16 @@ import Testing
     @Test func `only listed files hold a store that can delete`() {
         let definitions = ["ObjectStore", "DiskStore", "MemoryStore", "S3/S3Store", "Cache/CachedStore"].map { "ObjectStores/" + $0 }
         let passingItOn = [
-            "SigynServer/Config/Config+Catalog", "SigynServer/Config/Config+S3", "SigynServer/Cluster/Cluster", "LogStorage/LogStore",
+            "ServerConfig/Config+Catalog", "ServerConfig/Config+S3", "SigynServer/Cluster/Cluster", "LogStorage/LogStore",
             "LogStorage/Cluster/Neighbours",
         ]
-        let users = ["LogStorage/Lifecycle/GarbageCollector", "LogStorage/Backup/BackupRepository", "LogStorage/Backup/Restoring"]
+        let users = ["LogStorage/Lifecycle/GarbageCollector", "StoreTools/Backup/BackupRepository", "StoreTools/Backup/Restoring"]
         #expect(sources(containing: "DeletableStore").symmetricDifference(definitions + passingItOn + users) == [])
     }
 
     @Test func `only listed files delete or overwrite an object`() {
         let stores = ["ObjectStores/S3/S3Store", "ObjectStores/Cache/CachedStore", "LogStorage/Lifecycle/GarbageCollector"]
-        let backups = ["BackupRepository", "SegmentBackup", "WALBackup", "Restoring"].map { "LogStorage/Backup/" + $0 }
+        let backups = ["BackupRepository", "SegmentBackup", "WALBackup", "Restoring"].map { "StoreTools/Backup/" + $0 }
         // These delete only below `catalog/` and `probe/`, table items, or queue messages.
         let catalog = [
             "Places/BucketBytes", "Places/BucketJournal", "Places/ConditionProbe", "Places/TableJournal", "Journal/JournalStorage",

@@ -15,13 +15,9 @@ import Testing
         #expect(long == [])
     }
 
-    @Test func `a package with unsafeFlags could not be depended on`() throws {
-        #expect(try #require(Repository.text("Package.swift")).contains("unsafeFlags") == false)
-    }
-
     @Test func `every file of format constants is named in docs/format`() {
         let documents = Repository.files(below: "docs/format", endingIn: ".md").compactMap { Repository.text($0) }.joined()
-        let formats = ["ObjectStores", "LogStorage", "LogCatalog"].flatMap {
+        let formats = ["ObjectStores", "LogColumns", "LogWAL", "LogCatalog"].flatMap {
             Repository.files(below: "Sources/\($0)", endingIn: "Format.swift")
         }
         .map { String($0.split(separator: "/").last!) }
@@ -30,7 +26,7 @@ import Testing
     }
 
     @Test func `every setting stands in config/sigyn.yaml, and nothing else`() throws {
-        let table = Repository.files(below: "Sources/SigynServer/Config", endingIn: ".swift").compactMap { Repository.text($0) }.joined()
+        let table = Repository.files(below: "Sources/ServerConfig", endingIn: ".swift").compactMap { Repository.text($0) }.joined()
         let settings = Set(
             table.split(separator: "Setting(", omittingEmptySubsequences: false).dropFirst().compactMap { part -> String? in
                 guard let key = part.firstRange(of: "key: \"") else { return nil }

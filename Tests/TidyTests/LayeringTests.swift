@@ -1,51 +1,69 @@
 import TestSupport
 import Testing
 
+/// The rules of ARCHITECTURE.md for the `uses` lists of Package.swift. SwiftPM rejects cycles, but lets a module import its indirect
+/// dependencies.
 @Suite struct LayeringTests {
-    @Test(arguments: Drawing.targets.map(\.name))
-    func `a target imports only what lies below it`(target: String) {
-        let objections = Repository.files(below: "Sources/\(target)", endingIn: ".swift").flatMap { file in
-            SwiftText.imports(Repository.text(file) ?? "")
-                .filter { $0 != target }
-                .compactMap { Drawing.objection(to: $0, in: target) }
-                .map { "\(file): \($0)" }
-        }
-        #expect(objections == [])
-    }
+    private static let modules = SwiftText.manifestModules(Repository.text("Package.swift") ?? "")
+    private static let system: Set<String> = ["Glibc", "Musl", "Darwin", "Synchronization"]
 
-    @Test func `the drawing itself points down`() {
-        for (index, target) in Drawing.targets.enumerated() {
-            let below = Set(Drawing.targets[..<index].map(\.name))
-            #expect(target.mayImport.subtracting(below) == [], "\(target.name) points up or to an unknown target")
-        }
-    }
+    /// Modules that are not in the manifest's lists, and the only modules that may import them.
+    private static let toolchainUsers: [String: Set<String>] = [
+        "CYaml": ["YAMLInput"], "Dispatch": ["logq"], "Foundation": ["SigynLogging"], "FoundationNetworking": ["SigynLogging"],
+        "FoundationEssentials": ["sigyn", "LokiImport"],
+    ]
 
-    @Test func `Package.swift declares the targets of the drawing and no other arrows`() throws {
-        let manifest = try #require(Repository.text("Package.swift"))
-        let declared = SwiftText.manifestTargets(manifest).filter {
-            !$0.name.hasSuffix("Tests") && !["TestSupport", "FuzzTargets"].contains($0.name)
-        }
-        #expect(Set(declared.map(\.name)) == Set(Drawing.targets.map(\.name)))
-        for target in declared {
-            let objections = target.dependencies.compactMap { Drawing.objection(to: $0, in: target.name) }
-            #expect(objections == [])
+    private static func dependencies(of module: String) -> Set<String> {
+        var found = modules[module] ?? []
+        while true {
+            let next = found.union(found.flatMap { modules[$0] ?? [] })
+            if next == found { return found }
+            found = next
         }
     }
 
-    @Test func `every folder of Sources is a target of the drawing`() {
-        let folders = Set(Repository.files(below: "Sources", endingIn: ".swift").map { String($0.split(separator: "/")[1]) })
-        #expect(folders.subtracting(Drawing.targets.map(\.name)) == [])
+    @Test func `every directory of Swift sources is a module of the manifest`() {
+        let directories = Set(Repository.files(below: "Sources", endingIn: ".swift").map { String($0.split(separator: "/")[1]) })
+        #expect(directories.symmetricDifference(Self.modules.keys) == ["BuildInfo", "Programs"])
+    }
+
+    @Test(arguments: modules.keys.sorted())
+    func `a module imports exactly what the manifest lists`(module: String) {
+        let files = Repository.files(below: "Sources/\(module)", endingIn: ".swift")
+        let imports = Set(files.flatMap { SwiftText.imports(Repository.text($0) ?? "") })
+        let listed = imports.subtracting(Self.system).filter { Self.toolchainUsers[$0]?.contains(module) != true }
+        #expect(listed == Self.modules[module])
     }
 
     @Test(arguments: [
-        ("LogModel", "LogStorage", false), ("LogStorage", "LogQL", false), ("LogQL", "LogStorage", false), ("LokiAPI", "LogStorage", false),
-        ("ObjectStores", "LogCatalog", false), ("LogEngine", "Foundation", false), ("LogStorage", "NIOCore", false),
-        ("logq", "SigynServer", false),
-        ("LogEngine", "SomethingElse", false), ("LogEngine", "LogStorage", true), ("sigyn", "ArgumentParser", true),
-        ("LogModel", "Glibc", true),
+        ("logq", ["CSQLite", "AWS", "ObjectStores", "LogStorage", "NIOCore"]),
+        ("logship", ["CSQLite", "LogEngine", "LogScan", "NIOCore"]),
+        ("LogEngine", ["LogColumns", "LogCatalog", "ObjectStores", "LokiAPI"]),
+        ("LogColumns", ["LogCatalog", "ObjectStores"]),
+        ("LogWAL", ["LogColumns", "LogScan"]),
+        ("StoreTools", ["LogQL", "LokiAPI", "Logging", "NIOCore"]),
+        ("HTTPServer", ["LogScan", "LogQL", "ServerConfig"]),
+        ("Ruler", ["LogSnapshots", "NIOCore"]),
+        ("SigynLogging", ["LogModel", "CShims"]),
     ])
-    func `an arrow is judged by the drawing`(target: String, module: String, isFine: Bool) {
-        #expect((Drawing.objection(to: module, in: target) == nil) == isFine)
+    func `a module does not depend on these, even indirectly`(module: String, others: [String]) {
+        #expect(!Self.dependencies(of: module).isEmpty)
+        #expect(Self.dependencies(of: module).intersection(others) == [])
+    }
+
+    /// A snapshot of a store can only be taken in a file that imports LogSnapshots. StoreTools reads stores for commands, not for requests.
+    @Test(arguments: [
+        ("LogSnapshots", ["TenantData", "StoreTools"]),
+        ("NIOCore", ["HTTPServer", "SigynServer"]),
+        ("CSQLite", ["LogCatalog"]),
+        ("ArgumentParser", ["sigyn", "logq", "logship"]),
+    ])
+    func `only these modules import a module`(module: String, users: [String]) {
+        #expect(Set(Self.modules.filter { $0.value.contains(module) }.keys) == Set(users))
+    }
+
+    @Test func `SigynLogging has no unsafe flags, which a versioned dependency must not have`() throws {
+        #expect(try #require(Repository.text("Package.swift")).contains(#"module("SigynLogging", .warm,"#))
     }
 
     @Test(arguments: [
@@ -57,20 +75,5 @@ import Testing
     ])
     func `imports are read in every form`(text: String, modules: [String]) {
         #expect(SwiftText.imports(text) == modules)
-    }
-
-    @Test func `manifest targets are read with their dependencies`() {
-        let manifest = """
-            .target(name: "A", dependencies: ["B", .product(name: "C", package: "c-package")], swiftSettings: house),
-            .executableTarget(
-                name: "d",
-                dependencies: [
-                    "A",
-                ],
-                swiftSettings: house),
-            .target(name: "E", cSettings: [.define("F")]),
-            """
-        let targets = SwiftText.manifestTargets(manifest).map { [$0.name] + $0.dependencies }
-        #expect(Set(targets) == [["A", "B", "C"], ["d", "A"], ["E"]])
     }
 }

@@ -1,8 +1,8 @@
 import LogModel
-import LogStorage
+import LogScan
 
 /// Finds the rows of a block that tombstones cover; for one thread at a time.
-struct RowEraser {
+public struct RowEraser {
     private struct Part {
         var tombstone: Tombstone
         /// By stream of the scan.
@@ -13,7 +13,7 @@ struct RowEraser {
     private var parts: [Part] = []
     private let streams: StreamList
 
-    init(_ tombstones: [Tombstone], streams: StreamList) throws(QueryError) {
+    public init(_ tombstones: [Tombstone], streams: StreamList) throws(QueryError) {
         self.streams = streams
         for tombstone in tombstones {
             let matches = streams.map { tombstone.matching.matches($0) }
@@ -28,10 +28,10 @@ struct RowEraser {
     var needsRows: Bool { parts.contains { $0.tombstone.needsRows } }
 
     /// Numbers of the streams that may have covered rows.
-    var concerned: Set<Int> { Set(streams.indices.filter { stream in parts.contains { $0.matches[stream] } }) }
+    public var concerned: Set<Int> { Set(streams.indices.filter { stream in parts.contains { $0.matches[stream] } }) }
 
     /// Covered rows among those that count, ascending.
-    mutating func rows(of batch: LogBatch) throws(QueryError) -> [UInt32] {
+    public mutating func rows(of batch: LogBatch) throws(QueryError) -> [UInt32] {
         var found: [UInt32] = []
         var hasSeveral = false
         for index in parts.indices {

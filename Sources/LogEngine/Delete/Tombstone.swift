@@ -1,6 +1,5 @@
 import LogModel
 import LogQL
-import LogStorage
 import Synchronization
 
 /// What counts as deleted: the entries of a log query in a range of time.

@@ -1,5 +1,5 @@
 import LogModel
-import LogStorage
+import LogScan
 
 extension TombstonedSnapshot {
     /// Tombstones that may cover the same entries.

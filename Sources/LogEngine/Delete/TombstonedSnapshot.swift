@@ -1,5 +1,5 @@
 import LogModel
-import LogStorage
+import LogScan
 import Synchronization
 
 /// One tenant's data without what tombstones cover: every answer made from it is as if those entries were gone.

@@ -1,5 +1,5 @@
 import LogModel
-import LogStorage
+import LogScan
 import Synchronization
 
 extension QueryContext {

@@ -1,5 +1,5 @@
 import LogModel
-import LogStorage
+import LogScan
 
 /// Divides the data of a heavy query among the nodes of a cluster (decision 0035).
 public protocol QueryDistributor: Sendable {

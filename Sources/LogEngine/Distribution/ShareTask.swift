@@ -1,6 +1,5 @@
 import LogModel
 import LogQL
-import LogStorage
 
 /// What a peer does with its share of a query's rows (docs/format/peers.md). It plans the query again from its text.
 struct ShareTask: Equatable, Sendable {

@@ -1,5 +1,5 @@
 import LogModel
-import LogStorage
+import LogScan
 
 /// Lines of local text as one stream, in memory: what a query runs over without a store.
 ///

@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 /// Adds up bytes of lines by group and bucket: from directories where they know, else from the lengths of lines and
 /// metadata.

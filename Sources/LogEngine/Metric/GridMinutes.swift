@@ -1,5 +1,5 @@
 import LogModel
-import LogStorage
+import LogScan
 
 /// The minutes that a range aggregation looks at, each with the points to which its rows count: where windows begin and end with minutes, counts
 /// of these will do for the rows.

@@ -1,5 +1,4 @@
 import LogModel
-import LogStorage
 
 /// Where Loki cuts the range of an instant query, to run the pieces beside each other (`split_instant_metric_queries_by_interval`).
 ///

@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 import Synchronization
 
 /// Evaluates a range aggregation on the grid: one pass over the rows, time slice by time slice, then one over the points.

@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 /// Takes the rows of a range aggregation: counts them into the windows of the grid, or gathers their values.
 struct RangeSink: RowSink {

@@ -1,5 +1,5 @@
 import LogModel
-import LogStorage
+import LogScan
 
 /// Identifies a stored entry among those of its timestamp, whatever the query makes of it and wherever it is stored.
 ///

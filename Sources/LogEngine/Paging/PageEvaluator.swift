@@ -1,5 +1,5 @@
 import LogModel
-import LogStorage
+import LogScan
 
 /// Runs a ``PageRequest``. Whole timestamps come from the log query itself; one that a page boundary cuts is read on its own.
 struct PageEvaluator {

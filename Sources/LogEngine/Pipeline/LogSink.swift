@@ -1,5 +1,5 @@
 import LogModel
-import LogStorage
+import LogScan
 import Synchronization
 
 /// The best entries a log query has found so far, over all workers: units and rows that cannot matter any more are passed over.

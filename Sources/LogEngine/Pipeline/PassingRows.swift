@@ -1,5 +1,5 @@
 import LogModel
-import LogStorage
+import LogScan
 
 /// A pipeline with what one worker has gathered.
 struct PipelineWorker<State>: @unchecked Sendable {

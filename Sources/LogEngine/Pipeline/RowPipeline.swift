@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 /// The stages of a query for one worker: leading line filters run on whole blocks, what follows row by row.
 struct RowPipeline {

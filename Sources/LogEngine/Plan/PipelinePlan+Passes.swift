@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 extension PipelinePlan {
     mutating func apply(_ pass: PlanPass) {

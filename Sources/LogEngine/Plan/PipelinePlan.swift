@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 /// How the rows of one selector are read and what runs over them.
 struct PipelinePlan: Sendable {

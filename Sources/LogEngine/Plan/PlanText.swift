@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 /// What one pipeline has done during a query.
 struct PipelineTrace: Sendable {

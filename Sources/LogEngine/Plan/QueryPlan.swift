@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 /// A compiled and optimized query. Admission estimates it, ``QueryEngine/run(_:over:explains:)`` executes it, and `explain` prints it.
 ///

@@ -1,5 +1,5 @@
 import LogQL
-import LogStorage
+import LogScan
 
 /// A line filter as storage understands it.
 enum LineConditions {

@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 /// The label filters that storage can check against structured metadata: those on a label that no earlier stage changes.
 enum MetadataConditions {

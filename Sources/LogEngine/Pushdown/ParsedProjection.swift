@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 /// `sum by (status) (count_over_time({…} | json [1m]))` reads one label: of `{"time":"…","status":200,…}` storage writes `{"status":200}`.
 struct ParsedProjection: LineProjection {

@@ -1,5 +1,5 @@
 import LogQL
-import LogStorage
+import LogScan
 
 /// What a metric query does with the labels of its parsers, where nothing else looks at the lines.
 struct ParsedUse {

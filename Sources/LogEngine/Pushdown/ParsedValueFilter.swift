@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 /// `| json | status >= 500` for storage: one line of a template tells which slot the parsers take the label from, and the filter is then
 /// asked value by value. It only says "fails" where the pipeline would, whatever else the line holds.

@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 /// Where the parsers of a pipeline find some labels in the lines of a template.
 ///

@@ -1,5 +1,5 @@
 import LogModel
-import LogStorage
+import LogScan
 
 /// For `| regexp "status=(?P<status>\\d+)"` storage writes `id=0 took=0ms status=200`: a value that cannot change the match (``RegexWays``), and
 /// that no label is made of, is the same in all lines. They repeat then, and the pattern runs once for each that differs.

@@ -1,5 +1,5 @@
 import LogModel
-import LogStorage
+import LogScan
 import Synchronization
 
 /// What a query has found out about templates: every block asks for the same ones.

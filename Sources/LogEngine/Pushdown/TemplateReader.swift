@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 /// What one parser makes of all lines of a template, told from one of them.
 ///

@@ -1,4 +1,4 @@
-import LogStorage
+import LogScan
 
 /// What every text that a pattern matches must hold, for storage to rule out lines by, and for RE2 to judge few.
 ///

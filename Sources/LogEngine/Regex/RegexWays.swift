@@ -1,4 +1,4 @@
-import LogStorage
+import LogScan
 
 /// All ways that a match can take through lines of a template, whatever their slots hold.
 ///

@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 import Synchronization
 
 /// Takes the ``LineSample`` of a log query.

@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 /// A compiled label filter. A value that cannot be converted keeps the line and marks it with an error.
 indirect enum LabelTest: Sendable {

@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 /// A line filter, made ready: on single lines, and on whole blocks.
 struct LineFilterStage: PipelineStage {

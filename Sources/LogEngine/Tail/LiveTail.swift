@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 /// A log query over what is pushed while it runs: the same pipeline as over stored blocks.
 ///
@@ -24,7 +24,7 @@ public struct LiveTail {
     }
 
     /// New lines, ascending by time.
-    public mutating func lines(of delivery: BatchFeed.Delivery) throws(QueryError) -> [TailLine] {
+    public mutating func lines(of delivery: TailBatch) throws(QueryError) -> [TailLine] {
         let scratch = Budget.reservation()
         defer { withExtendedLifetime(scratch) {} }
         let matchingBytes = delivery.pushes.reduce(0) { sum, push in
@@ -47,7 +47,7 @@ public struct LiveTail {
     }
 
     /// Entries that the feed had no room for, of streams that match: whether their lines pass is not known any more.
-    public func dropped(of delivery: BatchFeed.Delivery) -> [(labels: Labels, time: Timestamp)] {
+    public func dropped(of delivery: TailBatch) -> [(labels: Labels, time: Timestamp)] {
         delivery.dropped.filter { matching.matches($0.labels) }
     }
 }

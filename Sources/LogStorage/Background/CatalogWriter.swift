@@ -1,5 +1,7 @@
 import LogCatalog
 import LogModel
+import LogRetention
+import LogSegments
 import ObjectStores
 
 /// The only path from an open store to its catalog. It commits one change at a time and applies it to the in-memory state.

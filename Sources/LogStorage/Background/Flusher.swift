@@ -1,5 +1,7 @@
 import LogCatalog
+import LogColumns
 import LogModel
+import LogSegments
 import ObjectStores
 
 /// Turns sealed heads into segments: writes them, commits them to the catalog together with the log's position, and only then lets
@@ -72,7 +74,7 @@ struct Flusher: Sendable {
             return try budgets.run(.flush, memoryBytes: head.memoryBytes, rawBytes: head.bytes) {
                 for part in parts {
                     let origin = { (id: UInt64) in SegmentOrigin.flushed(id, log: head.lastLog, logBytes: head.lastLogBytes, order: order) }
-                    _ = try batch.write(tenant: part.tenant, bytes: part.bytes, options: options, version: part.version, origin: origin) {
+                    _ = try batch.write(tenant: part.tenant, bytes: part.bytes, options: options.writing, version: part.version, origin: origin) {
                         try head.tenants[part.tenant]!.write(time: part.time, to: $0)
                     }
                 }

@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import LogSegments
 import ObjectStores
 import Synchronization
 

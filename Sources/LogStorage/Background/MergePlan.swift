@@ -1,5 +1,7 @@
 import LogCatalog
+import LogColumns
 import LogModel
+import LogSegments
 
 /// Which segments to merge next: a pure choice over what the catalog names.
 enum MergePlan {
@@ -156,8 +158,12 @@ extension StorageOptions {
         return maintenanceMemory.limit == 0 ? formatMax : min(formatMax, maintenanceMemory.limit - headBytesMax)
     }
 
-    /// The values that the writer of a segment holds before it writes a group of the ID index; each takes about 16 bytes.
-    var idGroupKeysMax: Int { min(4 << 20, max(1 << 16, mergeMemoryMax / 128)) }
+    /// The options for a segment writer, whose ID index takes at most an eighth of a merge's memory.
+    var writing: SegmentOptions {
+        var writing = segments
+        writing.idGroupKeysMax = min(segments.idGroupKeysMax, max(1 << 16, mergeMemoryMax / 128))
+        return writing
+    }
 
     /// The bytes that a merge reads ahead in each of its sources, twice.
     func readAheadBytes(sources: Int) -> Int { min(8 << 20, max(256 << 10, mergeMemoryMax / 8 / max(1, sources))) }

@@ -1,5 +1,8 @@
 import LogCatalog
+import LogColumns
 import LogModel
+import LogRetention
+import LogSegments
 import ObjectStores
 
 /// Makes a large segment of several small neighbours, streams side by side, exact duplicates once.
@@ -240,7 +243,7 @@ struct Merger: Sendable {
                         try mergeStream(ofStream, labels, from: horizon.start(of: labels), into: writer)
                     }
                 }
-                _ = try batch.write(tenant: tenant, bytes: bytes, options: options, version: version, origin: { _ in origin }, fill: fill)
+                _ = try batch.write(tenant: tenant, bytes: bytes, options: options.writing, version: version, origin: { _ in origin }, fill: fill)
             }
             return try batch.finish()
         } catch {

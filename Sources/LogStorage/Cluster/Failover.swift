@@ -1,5 +1,7 @@
 import LogCatalog
 import LogModel
+import LogSegments
+import LogWAL
 import ObjectStores
 
 /// Fences a node, flushes its WAL from the bucket and ends it. Several nodes may try at once: one commit succeeds.

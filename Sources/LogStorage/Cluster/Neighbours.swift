@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import LogWAL
 import ObjectStores
 
 /// What a store needs to know of the other servers over its catalog.

@@ -1,27 +1,15 @@
 import LogCatalog
 import LogModel
+import LogScan
+import LogWAL
 import Synchronization
 
 /// Committed pushes of one tenant on their way to one reader, in the order of the log.
 ///
 /// The store never waits for the reader: what does not fit any more is dropped, and named in the next delivery.
 public final class BatchFeed: Sendable {
-    /// What was committed since the last delivery.
-    public struct Delivery: Sendable {
-        public var pushes: [PushedEntries] = []
-        /// Streams and times of entries that did not fit, the first `droppedNamedMax` of them; their lines are gone.
-        public var dropped: [(labels: Labels, time: Timestamp)] = []
-
-        /// Counts the pushes until the delivery is released.
-        var memory: Reservation?
-
-        public init(pushes: [PushedEntries] = []) { self.pushes = pushes }
-
-        var isEmpty: Bool { pushes.isEmpty && dropped.isEmpty }
-    }
-
     private struct State {
-        var delivery = Delivery()
+        var delivery = TailBatch()
         var bytes = 0
         var reader: CheckedContinuation<Void, Never>?
         var isClosed = false
@@ -39,17 +27,17 @@ public final class BatchFeed: Sendable {
     private let pool: MemoryPool
     private let state = Mutex(State())
 
-    init(tenant: String, demand: RowDemand = .everything, bytesMax: Int, pool: MemoryPool = MemoryPool()) {
+    public init(tenant: String, demand: RowDemand = .everything, bytesMax: Int, pool: MemoryPool = MemoryPool()) {
         (self.pool, self.demand) = (pool, demand)
         self.tenant = tenant
         self.bytesMax = bytesMax
     }
 
     /// The next delivery; waits for it. Nil once the feed is closed, or the task that waits is cancelled. For one reader.
-    public func next() async -> Delivery? {
+    public func next() async -> TailBatch? {
         while true {
-            let (delivery, isClosed) = state.withLock { state -> (Delivery, Bool) in
-                defer { (state.delivery, state.bytes) = (Delivery(), 0) }
+            let (delivery, isClosed) = state.withLock { state -> (TailBatch, Bool) in
+                defer { (state.delivery, state.bytes) = (TailBatch(), 0) }
                 return (state.delivery, state.isClosed)
             }
             if isClosed { return nil }
@@ -112,7 +100,7 @@ public final class BatchFeed: Sendable {
         let reader = state.withLock { state in
             defer { state.reader = nil }
             state.isClosed = true
-            state.delivery = Delivery()
+            state.delivery = TailBatch()
             return state.reader
         }
         reader?.resume()

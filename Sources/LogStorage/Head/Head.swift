@@ -1,4 +1,6 @@
 import LogModel
+import LogSegments
+import LogWAL
 
 /// One generation of entries in memory: what stands in certain files of the write-ahead log and in no segment.
 struct Head: Sendable {

@@ -12,7 +12,7 @@ extension HeadColumns {
     }
 
     /// Calls `body` with runs of the stream's entries in `time`: ascending by it, those of one time in arrival order, exact duplicates once.
-    func forEachSortedRun(of stream: Int, in time: TimeRange, _ body: (Run) -> Void) {
+    public func forEachSortedRun(of stream: Int, in time: TimeRange, _ body: (Run) -> Void) {
         if streams[stream].isAscending {
             return forEachRun(of: stream) { run in
                 let rows = chunks[run.chunk].timestamps.rows(in: time, of: run.rows)
@@ -43,7 +43,7 @@ extension HeadColumns {
     }
 
     /// Distinct times of a stream's entries, ascending.
-    func times(of stream: Int, in time: TimeRange) -> [Timestamp] {
+    public func times(of stream: Int, in time: TimeRange) -> [Timestamp] {
         var times: [Timestamp] = []
         for place in places(of: stream, in: time) where place.time != times.last { times.append(place.time) }
         return times
@@ -110,5 +110,16 @@ extension HeadColumns {
                     UnsafeRawBufferPointer(rebasing: metadata[chunks[chunk].metadataRange(row)]))
             }
         }
+    }
+}
+
+extension [Timestamp] {
+    /// Of ascending rows those with times in the range.
+    public func rows(in time: TimeRange, of rows: Range<Int>) -> Range<Int> {
+        let slice = self[rows]
+        if let first = slice.first, let last = slice.last, first >= time.start, last < time.end { return rows }
+        let start = slice.partition { $0 < time.start }
+        let end = time.end == .max ? rows.upperBound : slice.partition { $0 < time.end }
+        return start..<Swift.max(start, end)
     }
 }

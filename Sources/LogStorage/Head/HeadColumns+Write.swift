@@ -1,4 +1,5 @@
 import LogModel
+import LogSegments
 
 extension HeadColumns {
     /// Hands the entries in `time` to a segment, stream by stream.

@@ -1,21 +1,22 @@
 import LogModel
+import LogWAL
 
 /// Entries of one tenant that are in the log but in no segment yet: the rows of all its streams in shared columns, as they arrived.
 ///
 /// A stream costs a few numbers beside its labels, however many there are. Columns stand in chunks of bounded size: a snapshot shares them,
 /// and a later push copies at most the one that still grows.
-struct HeadColumns: Sendable {
+public struct HeadColumns: Sendable {
     /// A chunk that pushes share takes no more rows once it holds so many bytes.
     static let chunkBytesMax = 64 << 10
 
-    struct Stream: Sendable {
-        let labels: Labels
-        var rows = 0
-        var bytes = 0
-        var first = Timestamp.max
-        var last = Timestamp.min
+    public struct Stream: Sendable {
+        public let labels: Labels
+        public var rows = 0
+        public var bytes = 0
+        public var first = Timestamp.max
+        public var last = Timestamp.min
         /// Times strictly ascend: nothing to sort, and no duplicates.
-        var isAscending = true
+        public var isAscending = true
         fileprivate var firstRun: Int32 = -1
         fileprivate var lastRun: Int32 = -1
 
@@ -23,9 +24,9 @@ struct HeadColumns: Sendable {
     }
 
     /// Rows of one stream that stand together in a chunk.
-    struct Run: Sendable {
-        var chunk: Int
-        var rows: Range<Int>
+    public struct Run: Sendable {
+        public var chunk: Int
+        public var rows: Range<Int>
     }
 
     private struct Link: Sendable {
@@ -54,11 +55,11 @@ struct HeadColumns: Sendable {
     }
 
     /// Each line is replaced by its ``LineDigest``; sizes are those of the lines.
-    let isDigested: Bool
+    public let isDigested: Bool
     /// For each write to the WAL of a cluster node, its end and the extent before its entries.
     private var marks: [(end: LogPlace, before: Mark)] = []
-    private(set) var streams: [Stream] = []
-    private(set) var chunks: [EntryColumns] = []
+    public private(set) var streams: [Stream] = []
+    public private(set) var chunks: [EntryColumns] = []
     /// An estimate of the memory of rows, labels and indexes.
     private(set) var memoryBytes = 0
     private var index = HashIndex()
@@ -79,7 +80,7 @@ struct HeadColumns: Sendable {
     func mark(after place: LogPlace) -> Mark? { marks[marks.partition { $0.end <= place }...].first?.before }
 
     /// Lines and metadata.
-    func byteCount(of run: Run) -> Int { byteCount(of: run.rows, in: chunks[run.chunk]) }
+    public func byteCount(of run: Run) -> Int { byteCount(of: run.rows, in: chunks[run.chunk]) }
 
     private func byteCount(of rows: Range<Int>, in entries: EntryColumns) -> Int {
         isDigested ? LineDigest.byteCount(of: rows, in: entries) : entries.byteCount(of: rows)
@@ -136,7 +137,7 @@ struct HeadColumns: Sendable {
 
     /// Calls `body` with each run of the stream, in the order they arrived.
     @inline(__always)
-    func forEachRun<E: Error>(of stream: Int, _ body: (Run) throws(E) -> Void) throws(E) {
+    public func forEachRun<E: Error>(of stream: Int, _ body: (Run) throws(E) -> Void) throws(E) {
         var at = Int(streams[stream].firstRun)
         while at >= 0 {
             let link = links[at]
@@ -146,7 +147,7 @@ struct HeadColumns: Sendable {
     }
 
     /// Appends the entries of the stream in `time`, ascending by it, those of one time in arrival order, exact duplicates (time, line, metadata) once.
-    func appendSorted(_ stream: Int, in time: TimeRange = .all, to out: inout EntryColumns) {
+    public func appendSorted(_ stream: Int, in time: TimeRange = .all, to out: inout EntryColumns) {
         forEachSortedRun(of: stream, in: time) { out.append(chunks[$0.chunk], rows: $0.rows) }
     }
 }

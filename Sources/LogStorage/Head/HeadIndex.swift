@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import LogSegments
 
 /// A second view of one tenant's unflushed entries, for queries: older entries encoded as segments in memory, and the newest as they arrived.
 ///

@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import LogSegments
 import ObjectStores
 import Synchronization
 
@@ -48,7 +49,7 @@ final class HeadIndexer: Sendable {
 
     private func encode(_ entries: HeadColumns, _ tenant: String) throws -> LiveSegment {
         let (store, id) = (MemoryStore(), Self.ids.wrappingAdd(1, ordering: .relaxed).newValue)
-        let writer = try SegmentWriter(store, name: SegmentRecord.objectName(id), tenant: tenant, options: options)
+        let writer = try SegmentWriter(store, name: SegmentRecord.objectName(id), tenant: tenant, options: options.writing)
         var checked = 0
         try entries.write(time: .all, to: writer) { [state] in
             if writer.rawBytes - checked < 1 << 20 { return }

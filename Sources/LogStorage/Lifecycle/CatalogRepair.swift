@@ -1,5 +1,7 @@
 import LogCatalog
 import LogModel
+import LogRetention
+import LogSegments
 import ObjectStores
 
 /// Runs the ``Reconciler`` for an open store and commits its result: at startup, after a failover, before erasing, and hourly.

@@ -1,5 +1,7 @@
 import LogCatalog
 import LogModel
+import LogSegments
+import LogWAL
 import ObjectStores
 
 /// The only component that deletes segments and WAL objects (decision 0031).

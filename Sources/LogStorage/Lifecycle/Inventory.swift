@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import LogSegments
 
 /// Decides what becomes of the segments that a catalog does not know. A segment is adopted unless there is evidence that its entries are
 /// stored elsewhere; queries and merges remove exact duplicates, so adopting too much is safe.

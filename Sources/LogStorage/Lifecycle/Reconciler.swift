@@ -1,5 +1,8 @@
 import LogCatalog
 import LogModel
+import LogRetention
+import LogSegments
+import LogWAL
 import ObjectStores
 
 /// The difference between a catalog and its store, and the change that repairs it.
@@ -29,7 +32,7 @@ public struct Reconciliation {
 
     /// Completes the change for a single node that is stopped.
     public mutating func planRestart(of catalog: CatalogState, directory: String) throws(StorageError) {
-        _ = skipFlushedWAL(of: catalog, limit: try LogStore.firstWALFile(in: directory, after: catalog.flushedLog).map { $0 - 1 } ?? .max)
+        _ = skipFlushedWAL(of: catalog, limit: try LogFolder.firstFile(in: directory, after: catalog.flushedLog).map { $0 - 1 } ?? .max)
         change.reservingSegments = max(catalog.nextSegment, highestID + 1)
     }
 }
@@ -44,12 +47,12 @@ public final class Reconciler {
         case rebuild(adoptsErased: Bool)
     }
 
-    let objects: any ObjectStore
+    public let objects: any ObjectStore
     public let listing: SegmentListing
     private var verified: [UInt64: Bool] = [:]
 
     /// The ids of the segment objects in the store.
-    var listed: Set<UInt64> { listing.ids }
+    public var listed: Set<UInt64> { listing.ids }
 
     init(_ objects: any ObjectStore, listing: SegmentListing) { (self.objects, self.listing) = (objects, listing) }
 
@@ -133,11 +136,11 @@ public final class Reconciler {
         }
     }
 
-    func missing(_ catalog: CatalogState) -> SegmentIndex {
+    public func missing(_ catalog: CatalogState) -> SegmentIndex {
         catalog.segments.subset { !listed.contains($0.objectID) && listing.earlier.contains(id: $0.id) }
     }
 
-    func unknownObjects(_ catalog: CatalogState) -> Set<UInt64> {
+    public func unknownObjects(_ catalog: CatalogState) -> Set<UInt64> {
         listed.subtracting(catalog.segments.lazy.map(\.objectID)).subtracting(catalog.lifecycle.retired.values.lazy.map(\.object))
     }
 
@@ -241,14 +244,14 @@ extension CatalogState {
     var erasedExtents: [Extent] { deletes.filter { $0.state == .processed }.map(\.extent) }
 
     /// Returns whether the catalog has recorded the end of a node, and therefore all of its commits.
-    func hasEnded(_ number: UInt64) -> Bool {
+    public func hasEnded(_ number: UInt64) -> Bool {
         number < nextNode && (number != node || node == 0) && !others.contains { $0.node == number && !$0.isFenced }
     }
 }
 
 extension CatalogChange {
     /// Alters the unprocessed delete requests that overlap an added segment, so that a pass that has not examined it starts again.
-    mutating func restartErasures(of catalog: CatalogState) {
+    public mutating func restartErasures(of catalog: CatalogState) {
         for var request in catalog.deletes
         where request.state == .received && adding.contains(where: { $0.extent.overlaps(request.extent) }) {
             request.created = request.created.saturatingAdd(1)

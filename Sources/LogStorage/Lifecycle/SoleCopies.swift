@@ -1,4 +1,6 @@
 import LogCatalog
+import LogModel
+import LogSegments
 import ObjectStores
 
 /// Finds the retired segments that may be the only copy of their entries, because the result of their merge is missing, as after a rollback
@@ -34,7 +36,7 @@ extension CatalogChange {
     /// deletion of replaced segments; unprocessed requests need ``restartErasures(of:)``.
     ///
     /// - Returns: the reinstated segments.
-    mutating func reinstate(_ retired: [Retirement], from objects: any ObjectStore, where isWanted: (SegmentRecord) -> Bool = { _ in true })
+    public mutating func reinstate(_ retired: [Retirement], from objects: any ObjectStore, where isWanted: (SegmentRecord) -> Bool = { _ in true })
         throws(StorageError) -> [SegmentRecord]
     {
         let ids = Set(retired.map(\.segment)).subtracting(lifecycle.deletedSegments)

@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import LogWAL
 import ObjectStores
 
 /// What happens once, at the start: the catalog is read and the WAL is replayed.

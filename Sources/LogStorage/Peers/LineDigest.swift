@@ -1,10 +1,11 @@
+import LogColumns
 import LogModel
 
 /// What a peer sends in place of a line that a query only counts: a hash for finding duplicates, and the length. An empty line stays empty.
-enum LineDigest {
+public enum LineDigest {
     static let bytes = 12
 
-    static func with(_ line: UnsafeRawBufferPointer, _ body: (UnsafeRawBufferPointer) -> Void) {
+    public static func with(_ line: UnsafeRawBufferPointer, _ body: (UnsafeRawBufferPointer) -> Void) {
         guard let start = line.baseAddress, !line.isEmpty else { return body(line) }
         let hash = ByteHash.hash(start.assumingMemoryBound(to: UInt8.self), line.count)
         withUnsafeBytes(of: (hash.littleEndian, UInt32(truncatingIfNeeded: line.count).littleEndian), body)
@@ -24,7 +25,7 @@ enum LineDigest {
     }
 
     /// Replaces each digest by a blank line of the original length, for those who measure lines.
-    static func expand(_ entries: inout EntryColumns) {
+    public static func expand(_ entries: inout EntryColumns) {
         var end: UInt32 = 0
         entries.lineEnds = (0..<entries.count).map { row in
             end &+= UInt32(length(of: row, in: entries))

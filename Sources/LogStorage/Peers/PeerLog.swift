@@ -1,4 +1,5 @@
 import LogModel
+import LogWAL
 
 /// The unflushed entries of one peer that a ``RowDemand`` has selected, as far as they have been fetched.
 struct PeerLog: Sendable {

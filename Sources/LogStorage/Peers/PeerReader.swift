@@ -1,5 +1,7 @@
 import LogCatalog
 import LogModel
+import LogScan
+import LogWAL
 import Synchronization
 
 /// Brings what peers have acknowledged into a query: the catalog's changes, and those of their unflushed entries that it needs. All calls block,

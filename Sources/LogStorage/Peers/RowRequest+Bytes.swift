@@ -1,4 +1,6 @@
 import LogModel
+import LogScan
+import LogWAL
 
 /// The messages of `POST /cluster/v2/rows` (docs/format/peers.md).
 private enum RowMessage {

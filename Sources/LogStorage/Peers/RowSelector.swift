@@ -1,4 +1,6 @@
+import LogCatalog
 import LogModel
+import LogScan
 
 /// Picks the entries of a head that a ``RowDemand`` asks for.
 struct RowSelector {
@@ -106,29 +108,5 @@ struct RowSelector {
         }
         narrow()
         return time
-    }
-}
-
-extension LogStore {
-    /// Answers a peer. The response is counted in the current budget.
-    public func rows(for request: RowRequest) throws(StorageError) -> RowExcerpt {
-        let (heads, flushedLog) = state.withLock { state in
-            if request.isTail { state.wal.flushed.lastTailPoll = clock.monotonic() }
-            let heads = (request.isTail ? state.wal.flushed.heads : []) + state.wal.heads
-            // Only one tenant's entries are taken: pushes copy what is shared.
-            return (heads.map { (end: $0.end, entries: $0.tenants[request.tenant]) }, state.wal.flushedLog)
-        }
-        var excerpt = RowExcerpt(flushedLog: flushedLog, end: heads.reduce(request.after) { max($0, $1.end) })
-        let (selector, scratch) = (try RowSelector(request.demand), Scratch())
-        var meter = Meter()
-        for case (let end, let entries?) in heads {
-            guard let mark = entries.mark(after: request.after) else { continue }
-            try selector.select(from: entries, after: mark) { selected throws(StorageError) in
-                let record = WALRecord(tenant: request.tenant, entries: selected).encoded(scratch)
-                try StorageError.underBudget { () throws(BudgetError) in try meter.reserve(2 * record.count) }
-                excerpt.pieces.append(RowExcerpt.Piece(log: end.number, memoryBytes: selected.memoryBytes, record: record))
-            }
-        }
-        return excerpt
     }
 }

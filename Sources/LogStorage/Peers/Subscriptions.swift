@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import LogScan
 import Synchronization
 
 /// The entries of peers that recent queries have needed, so that a refreshed dashboard or a rule fetches only what is new.

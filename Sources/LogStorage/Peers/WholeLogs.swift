@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import LogWAL
 import Synchronization
 
 /// The WALs of peers that cannot select entries themselves: a silent one's is read from the bucket, and an older release sends all of it. They

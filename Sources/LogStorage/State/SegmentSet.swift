@@ -1,8 +1,6 @@
 import LogCatalog
 import LogModel
-
-/// Held by whoever reads a tenant's segments as they were at one moment.
-final class SegmentPin: Sendable {}
+import LogSegments
 
 /// The segments that the catalog names, those it has retired, and what maintenance knows about them.
 struct SegmentSet {

@@ -1,5 +1,7 @@
 import LogCatalog
 import LogModel
+import LogRetention
+import LogSegments
 
 /// The in-memory state of a store. Each part maintains its own invariants; they share one lock because a query needs one consistent view of
 /// heads, segments and peers.

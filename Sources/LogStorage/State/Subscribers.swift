@@ -1,4 +1,5 @@
 import LogModel
+import LogScan
 
 /// The live tails and cached query results that have to learn of new entries.
 struct Subscribers {

@@ -1,5 +1,5 @@
 import LogModel
-import LogStorage
+import LogScan
 
 /// Lines of a test of rules, in memory: each stream is one block.
 struct TestSnapshot: WholeRowSnapshot {

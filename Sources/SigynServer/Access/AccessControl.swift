@@ -1,5 +1,7 @@
 import Logging
 import LokiAPI
+import ServerConfig
+import ServerSupport
 import Synchronization
 
 /// Decides who may do what: nothing is asked of anybody until `auth.credentials_file` names a file.

@@ -1,3 +1,5 @@
+import HTTPServer
+import HTTPTypes
 import LokiAPI
 
 /// Why a request may not do what it wants: 401 without a good credential, 403 with one that does not allow it.
@@ -31,5 +33,18 @@ struct AccessRefusal: Error, Equatable {
         AccessRefusal(
             reason: .tenant,
             error: APIError(403, "the credential `\(name)` is restricted to some tenants, but this route needs access to all\n"))
+    }
+}
+
+extension Reply {
+    /// A 401 names both ways to say who one is (RFC 9110, 11.6.1).
+    ///
+    /// - Parameter isForPage: our page asks for passwords itself; offered Basic, the browser would do so before it.
+    init(_ refusal: AccessRefusal, isForPage: Bool = false) {
+        self.init(refusal.error)
+        if refusal.error.status == 401 {
+            if !isForPage { headers.append(HTTPField(name: .wwwAuthenticate, value: "Basic realm=\"sigyn\", charset=\"UTF-8\"")) }
+            headers.append(HTTPField(name: .wwwAuthenticate, value: "Bearer realm=\"sigyn\""))
+        }
     }
 }

@@ -1,3 +1,5 @@
+import ServerSupport
+
 /// All credentials of one version of the file.
 struct Credentials: Sendable, Equatable {
     private(set) var users: [String: Credential] = [:]

@@ -1,3 +1,4 @@
+import ServerSupport
 import YAMLInput
 import Yams
 

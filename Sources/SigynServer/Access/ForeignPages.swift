@@ -1,5 +1,8 @@
+import HTTPServer
 import HTTPTypes
 import LokiAPI
+import ServerConfig
+import ServerSupport
 
 /// Keeps pages of other sites out.
 ///

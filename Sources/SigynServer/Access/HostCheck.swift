@@ -1,10 +1,13 @@
 import Glibc
+import HTTPServer
 import HTTPTypes
 import LogModel
 import Logging
 import LokiAPI
 import NIOCore
 import ObjectStores
+import ServerConfig
+import ServerSupport
 import Synchronization
 
 /// Protects a loopback server without credentials from DNS rebinding: a page whose own host name resolves to 127.0.0.1 is same-origin for the
@@ -25,7 +28,7 @@ final class HostCheck: Sendable {
         let server = config.server
         let external = config.ruler.externalURL.split(separator: "/", omittingEmptySubsequences: false).prefix(3).joined(separator: "/")
         let origins = (server.originsAllowed + [external]).compactMap { WebOrigin($0)?.host }
-        allowed = Set((server.hostsAllowed + origins + ["localhost", "*.localhost", Self.machineName]).map(Self.normalized))
+        allowed = Set((server.hostsAllowed + origins + ["localhost", "*.localhost", LocalAddress.machineName]).map(Self.normalized))
         // With TLS the certificate does not match a rebound name.
         isOn =
             ListenAddress(server.listen)?.isLoopback == true && config.auth.credentialsFile.isEmpty && !config.tls.isOn
@@ -94,11 +97,5 @@ final class HostCheck: Sendable {
         }
         let isSecure = request.header("Sec-Fetch-Site") != nil || request.header("Origin")?.hasPrefix("https://") == true
         return request.header("Via") != nil || isForwarded && isSecure
-    }
-
-    static var machineName: String {
-        var name = [CChar](repeating: 0, count: 256)
-        gethostname(&name, name.count - 1)
-        return String(decoding: name.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
     }
 }

@@ -1,4 +1,5 @@
-import LogStorage
+import LogModel
+import ServerSupport
 import Synchronization
 
 /// Checks passwords against bcrypt hashes without slowing requests down: on threads of its own, and each good password once.

@@ -5,8 +5,13 @@ import LogModel
 import LogStorage
 import Logging
 import ObjectStores
+import PeerClient
+import ServerConfig
+import ServerSupport
 import SharedCatalog
+import StoreAdmin
 import Synchronization
+import TenantData
 
 /// This server as one of several over a catalog: how it reaches its peers, and the loop that watches them.
 final class Cluster: Sendable {
@@ -34,10 +39,10 @@ final class Cluster: Sendable {
 
     /// Returns nil if no peer can take a share of a query.
     func distributor(of data: QueryData, in store: LogStore) -> (any QueryDistributor)? {
-        let peers = store.neighbours.filter { $0.format >= .lifecycle && !$0.isFenced && !client.isSilent($0.node) }
+        let peers = store.cluster.neighbours.filter { $0.format >= .lifecycle && !$0.isFenced && !client.isSilent($0.node) }
         if peers.isEmpty { return nil }
         return ClusterDistributor(
-            data, home: store.node, peers: peers.map(\.node), bytesMin: config.distributeAbove, patience: config.headTimeout
+            data, home: store.cluster.node, peers: peers.map(\.node), bytesMin: config.distributeAbove, patience: config.headTimeout
         ) {
             [client] request, node in
             if let peer = peers.first(where: { $0.node == node }) { await client.run(request, on: peer) } else { nil }
@@ -71,7 +76,7 @@ final class Cluster: Sendable {
 
     private func step(_ store: LogStore, _ detector: FailureDetector) {
         // A query whose entries do not fit into the cache fetches all of them each time.
-        if let other = store.takeFullestNeighbour() { OwnThread.start { [client] in _ = client.flush(other) } }
+        if let other = store.cluster.takeFullestNeighbour() { OwnThread.start { [client] in _ = client.flush(other) } }
         do {
             for (peer, error) in try detector.step() {
                 log.warning(
@@ -86,14 +91,14 @@ final class Cluster: Sendable {
     ///
     /// - Returns: those that did not do it.
     func flushOthers(_ store: LogStore) -> [OtherServer] {
-        let others = store.neighbours
+        let others = store.cluster.neighbours
         let isDone = OwnThread.map(others, threads: others.count) { [client] (other) throws(Never) in client.flush(other) }
         return zip(others, isDone).filter { !$1 }.map(\.0)
     }
 
     /// - Parameter cluster: nil: the server is alone.
     static func write(_ cluster: Cluster?, _ store: LogStore, to page: inout MetricsPage) {
-        page.gauge("sigyn_nodes", "Nodes in the cluster, including this one.", Double(store.neighbours.count + 1))
+        page.gauge("sigyn_nodes", "Nodes in the cluster, including this one.", Double(store.cluster.neighbours.count + 1))
         let asked = cluster?.client.asked ?? (answered: 0, fromBucket: 0)
         page.family("sigyn_head_requests_total", .counter, "Requests for the unflushed entries of peers, by result.")
         page.sample("sigyn_head_requests_total", Double(asked.answered), ["result": "answered"])
@@ -107,11 +112,6 @@ final class Cluster: Sendable {
         page.counter(
             "sigyn_checkpoint_failures_total", "Failed checkpoints of the shared catalog.", cluster?.session.failedCheckpoints ?? 0)
     }
-}
-
-extension Config.Cluster {
-    /// Nanoseconds between heartbeats; several fit into `dead_after`.
-    var heartbeatInterval: Int64 { min(5 * .nanosecondsPerSecond, deadAfter / 4) }
 }
 
 /// Begins the program anew in its own process: for a server whose log somebody else has taken over.

@@ -1,8 +1,15 @@
+import HTTPServer
 import HTTPTypes
 import LogModel
 import LogStorage
+import LogWAL
 import LokiAPI
 import NIOCore
+import PeerClient
+import ServerConfig
+import StoreAdmin
+import TenantData
+import WorkScheduling
 
 /// What other servers over the same catalog ask, at an address that no load balancer knows.
 struct ClusterRoutes: Sendable {
@@ -22,11 +29,11 @@ struct ClusterRoutes: Sendable {
             return Reply(
                 APIError(401, "peer authentication failed: nodes need the key from the same bucket, and clocks within five minutes"))
         }
-        guard isEncrypted || request.path.hasPrefix("/cluster/v1/") && services.store.mayHaveOlderPeers else {
+        guard isEncrypted || request.path.hasPrefix("/cluster/v1/") && services.store.cluster.mayHaveOlderPeers else {
             return Reply(APIError(403, "requests between nodes need TLS"))
         }
         guard let form = try? FormValues(query: request.query, body: nil), let node = form["node"].flatMap({ UInt64($0) }),
-            node == services.store.node
+            node == services.store.cluster.node
         else { return Reply(APIError(410, "a different node now runs at this address")) }
         if request.method == .post && request.path == "/cluster/v2/rows" {
             return await respond(to: request) { try await rows($0, services) }
@@ -55,7 +62,7 @@ struct ClusterRoutes: Sendable {
     private func rows(_ body: [UInt8], _ services: Services) async throws -> (Work, [UInt8]) {
         let request = try RowRequest(body)
         let work = context.scheduler.work(.peerRows, tenant: request.tenant, limits: context.loaded.config.limits)
-        return (work, try await work.run { try services.store.rows(for: request).bytes })
+        return (work, try await work.run { try services.store.cluster.rows(for: request).bytes })
     }
 
     private func share(_ body: [UInt8], _ services: Services) async throws -> (Work, [UInt8]) {
@@ -75,11 +82,11 @@ struct ClusterRoutes: Sendable {
         case (.get, "/cluster/v1/alive"): return Reply(.noContent)
         case (.get, "/cluster/v1/log"):
             guard let number = form["file"].flatMap({ UInt64($0) }), let length = form["length"].flatMap({ Int($0) }),
-                let excerpt = services.store.excerpt(behind: LogPlace(number: number, length: length), of: node)
+                let excerpt = services.store.cluster.excerpt(behind: LogPlace(number: number, length: length), of: node)
             else { return Reply(APIError(400, "the parameters file and length are required")) }
             return Reply(.ok, contentType: "application/octet-stream", body: .bytes(excerpt.bytes))
         case (.post, "/cluster/v1/flush"):
-            do throws(StorageError) { try await services.store.flush() } catch { return Reply(Services.refusal(error)) }
+            do throws(StorageError) { try await services.store.flush() } catch { return Reply(APIError(error)) }
             return Reply(.noContent)
         default: return .notFound
         }

@@ -43,9 +43,9 @@ final class FailureDetector: Sendable {
             seen.withLock { $0 = [:] }
             throw error
         }
-        var living = [store.node]
+        var living = [store.cluster.node]
         var failures: [(peer: OtherServer, error: StorageError)] = []
-        for peer in store.neighbours {
+        for peer in store.cluster.neighbours {
             // A peer at this node's own address is its previous run.
             let timeout = peer.address == address ? min(deadAfter, 10 * .nanosecondsPerSecond) : deadAfter
             let hasHeartbeat = silence[peer.node] ?? 0 < timeout
@@ -54,9 +54,9 @@ final class FailureDetector: Sendable {
                 if hasHeartbeat { living.append(peer.node) }
                 continue
             }
-            do throws(StorageError) { try store.takeOver(peer.node) } catch { failures.append((peer, error)) }
+            do throws(StorageError) { try store.cluster.takeOver(peer.node) } catch { failures.append((peer, error)) }
         }
-        store.share(among: living)
+        store.cluster.share(among: living)
         // Last, so that a denied deletion does not prevent a failover.
         if failures.isEmpty { for node in ended { try catalog.forgetBeat(of: node) } }
         return failures
@@ -66,10 +66,10 @@ final class FailureDetector: Sendable {
     private func exchangeHeartbeats() throws -> (silence: [UInt64: Int64], ended: [UInt64]) {
         try catalog.beat("\(count.add(1, ordering: .relaxed).newValue)")
         let heartbeats = try catalog.beats()
-        try store.readCatalog()
-        let peers = Set(store.neighbours.map(\.node))
+        try store.cluster.readCatalog()
+        let peers = Set(store.cluster.neighbours.map(\.node))
         // They were read before the catalog, so a node that it lacks has ended.
-        let ended = heartbeats.keys.sorted().filter { $0 != store.node && !peers.contains($0) }
+        let ended = heartbeats.keys.sorted().filter { $0 != store.cluster.node && !peers.contains($0) }
         let now = clock.monotonic()
         return seen.withLock { seen in
             seen = seen.filter { peers.contains($0.key) }

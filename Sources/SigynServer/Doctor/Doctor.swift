@@ -1,7 +1,12 @@
 import Glibc
+import HTTPServer
 import LogModel
 import Logging
 import ObjectStores
+import Ruler
+import ServerConfig
+import ServerSupport
+import WorkScheduling
 
 /// Looks at all that a server needs before it is started, or while it runs, and changes no data.
 public struct Doctor {

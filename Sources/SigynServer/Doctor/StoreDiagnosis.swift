@@ -2,7 +2,10 @@ import LogCatalog
 import LogModel
 import LogStorage
 import ObjectStores
+import ServerConfig
 import SharedCatalog
+import StoreAdmin
+import StoreTools
 
 /// The part of ``Doctor`` that examines the catalog and the store, with the checks of a starting server. Blocks.
 struct StoreDiagnosis {

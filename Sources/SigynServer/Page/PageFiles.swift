@@ -1,4 +1,6 @@
+import HTTPServer
 import HTTPTypes
+import ServerSupport
 import WebPage
 
 /// The files of the page for browsers: as the program carries them or, while somebody works on them, as they lie in a folder.

@@ -1,6 +1,7 @@
 import LogModel
 import LogStorage
 import LokiAPI
+import ServerConfig
 
 /// The limits of a push that depend on what came before it: rates and the number of streams.
 final class PushAdmission: Sendable {

@@ -1,8 +1,13 @@
+import HTTPServer
 import HTTPTypes
+import LogCatalog
 import LogModel
 import LogStorage
 import LokiAPI
 import NIOCore
+import ServerConfig
+import ServerSupport
+import WorkScheduling
 
 /// What was left out of a push, for reasons that stay, while the rest is stored.
 struct PartialRefusal: Sendable {
@@ -91,7 +96,7 @@ final class PushIntake: Sendable {
         _ push: DecodedPush, _ verdict: PushVerdict, _ limits: Config.Limits, tenant: String, bodyBytes: Int
     ) async throws(APIError) -> APIError? {
         let now = clock.now()
-        if let refusal = admission.admit(verdict, limits, tenant: tenant, servers: store.work.living.count, now: now) {
+        if let refusal = admission.admit(verdict, limits, tenant: tenant, servers: store.cluster.work.living.count, now: now) {
             metrics.refusedEntries(verdict.lines, reason: "rate_limited")
             throw refusal
         }
@@ -102,7 +107,7 @@ final class PushIntake: Sendable {
         do throws(StorageError) { try await store.append(push.entries, tenant: tenant) } catch {
             metrics.refusedEntries(entries, reason: "unavailable")
             if error.kind == .overloaded { bounds.refused(.pushQueue) }
-            throw Services.refusal(error)
+            throw APIError(error)
         }
         metrics.pushed(entries: entries, bytes: bytes, bodyBytes: bodyBytes)
         return refusal

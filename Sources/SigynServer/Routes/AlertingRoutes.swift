@@ -1,8 +1,13 @@
 import Delivery
+import HTTPServer
 import HTTPTypes
 import LogModel
 import LokiAPI
 import NIOCore
+import Ruler
+import ServerConfig
+import ServerSupport
+import WorkScheduling
 
 /// Silences and receivers, which Loki leaves to an Alertmanager.
 enum AlertingRoutes {

@@ -1,7 +1,11 @@
+import HTTPServer
 import LogModel
-import LogStorage
+import LogScan
 import LokiAPI
 import NIOCore
+import ServerConfig
+import TenantData
+import WorkScheduling
 
 /// What a route has to answer with: the request, and the server around it.
 struct Call: Sendable {
@@ -71,3 +75,5 @@ struct Call: Sendable {
         return try FormValues(query: request.query, body: Array(body.readableBytesView))
     }
 }
+
+extension Work: ReplyWork {}

@@ -1,6 +1,10 @@
+import HTTPServer
 import HTTPTypes
 import LogModel
 import LokiAPI
+import ServerConfig
+import TenantData
+import WorkScheduling
 
 /// Deleting entries: asked for, listed, cancelled.
 enum DeleteRoutes {

@@ -1,10 +1,14 @@
 import BuildInfo
+import HTTPServer
 import HTTPTypes
 import LogEngine
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 import LokiAPI
+import ServerConfig
+import TenantData
+import WorkScheduling
 
 /// What Grafana's log explorer asks: which labels and fields there are, what lines look like, and what it may ask.
 enum DrilldownRoutes {

@@ -1,9 +1,13 @@
+import HTTPServer
 import HTTPTypes
 import LogEngine
 import LogModel
 import LogQL
 import LokiAPI
 import Rules
+import ServerConfig
+import TenantData
+import WorkScheduling
 
 /// What the web UI and logq need beyond Loki's API.
 enum ExploreRoutes {

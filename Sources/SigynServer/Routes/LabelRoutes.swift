@@ -1,8 +1,11 @@
+import HTTPServer
 import HTTPTypes
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 import LokiAPI
+import TenantData
+import WorkScheduling
 
 /// What streams there are: their labels, and how much they hold.
 enum LabelRoutes {

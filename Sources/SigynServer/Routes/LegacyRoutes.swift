@@ -1,6 +1,9 @@
+import HTTPServer
 import HTTPTypes
 import LogModel
 import LokiAPI
+import TenantData
+import WorkScheduling
 
 /// Routes of before 2020 whose answers have another form than those of today; the other old paths are those of their successors.
 enum LegacyRoutes {

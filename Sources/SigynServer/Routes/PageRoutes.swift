@@ -1,6 +1,10 @@
+import HTTPServer
 import HTTPTypes
 import LogModel
 import LokiAPI
+import ServerConfig
+import ServerSupport
+import WorkScheduling
 
 /// The page for browsers. Nothing in its files is secret: whoever may read logs is asked when the page asks for them.
 enum PageRoutes {

@@ -1,5 +1,7 @@
+import HTTPServer
 import HTTPTypes
 import LokiAPI
+import WorkScheduling
 
 /// Where lines come in.
 enum PushRoutes {

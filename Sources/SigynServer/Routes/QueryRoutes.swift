@@ -1,7 +1,10 @@
+import HTTPServer
 import HTTPTypes
 import LogModel
 import LogQL
 import LokiAPI
+import TenantData
+import WorkScheduling
 
 /// Queries and their text.
 enum QueryRoutes {

@@ -1,4 +1,6 @@
+import HTTPServer
 import LogModel
+import LokiAPI
 import Synchronization
 
 /// Reasons why a response may be incomplete, for routes whose body has no `warnings` member of its own.
@@ -22,5 +24,13 @@ final class ResponseWarnings: Sendable {
         var reply = reply
         reply.body = .bytes(Array(body[..<end]) + Array(member.utf8) + Array(body[end...]))
         return reply
+    }
+}
+
+extension Reply {
+    static func pieces(_ list: ListResponse, warnings: ResponseWarnings) -> Reply {
+        var list = list
+        list.warnings = warnings.take()
+        return pieces(list)
     }
 }

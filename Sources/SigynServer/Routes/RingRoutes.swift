@@ -1,4 +1,6 @@
+import HTTPServer
 import HTTPTypes
+import WorkScheduling
 
 /// Pages of Loki's components that one server does not have: they say so.
 enum RingRoutes {

@@ -1,5 +1,7 @@
+import HTTPServer
 import HTTPTypes
 import LokiAPI
+import WorkScheduling
 
 /// One line of the route table: who may come, under which budget, and who answers.
 struct Route: Sendable {

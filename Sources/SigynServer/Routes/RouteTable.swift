@@ -1,9 +1,12 @@
+import HTTPServer
 import HTTPTypes
 import LogModel
-import LogStorage
 import Logging
 import LokiAPI
 import NIOCore
+import ServerConfig
+import ServerSupport
+import WorkScheduling
 
 /// Finds the route of a request and answers it.
 struct RouteTable: Sendable {
@@ -95,7 +98,7 @@ struct RouteTable: Sendable {
             let admitted: @Sendable () async throws -> Reply = {
                 try await work.run {
                     do { return call.warnings.added(to: try await route.answer(call)) } catch let error as StorageError {
-                        throw Services.refusal(error)
+                        throw APIError(error)
                     }
                 }
             }

@@ -1,7 +1,11 @@
+import HTTPServer
 import HTTPTypes
 import LokiAPI
 import NIOCore
+import Ruler
 import Rules
+import ServerConfig
+import WorkScheduling
 
 /// Rules, as Grafana's alerting pages, lokitool and Terraform ask for them.
 enum RuleRoutes {

@@ -1,7 +1,12 @@
 import BuildInfo
+import HTTPServer
 import HTTPTypes
 import LogStorage
 import LokiAPI
+import Ruler
+import ServerConfig
+import ServerSupport
+import WorkScheduling
 
 /// What operators and Grafana ask about the server itself.
 enum StatusRoutes {

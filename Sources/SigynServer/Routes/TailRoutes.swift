@@ -1,7 +1,9 @@
+import HTTPServer
 import HTTPTypes
 import LogModel
 import LogStorage
 import LokiAPI
+import WorkScheduling
 
 /// Log lines as they come, over a websocket.
 enum TailRoutes {
@@ -11,7 +13,7 @@ enum TailRoutes {
 
     private static func tail(_ call: Call) throws -> Reply {
         let services = try call.ready()
-        if let fault = services.store.fault { throw Services.refusal(fault) }
+        if let fault = services.store.fault { throw APIError(fault) }
         let tenant = try call.tenant()
         let form = try call.request.headers[ProtocolHeaders.parameters].map { try FormValues(query: $0) } ?? call.form()
         let parameters = try TailParameters(form, now: services.clock.now())

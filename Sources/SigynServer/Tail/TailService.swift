@@ -1,10 +1,16 @@
+import HTTPServer
 import LogEngine
 import LogModel
 import LogQL
+import LogScan
 import LogStorage
 import LokiAPI
 import NIOWebSocket
+import ServerConfig
+import ServerSupport
 import Synchronization
+import TenantData
+import WorkScheduling
 
 /// Runs tails: history first, then what is pushed, until the client goes, the time is over, or the server stops.
 final class TailService: Sendable {
@@ -27,7 +33,6 @@ final class TailService: Sendable {
     }
 
     private let source: QueryDataSource
-    private var store: LogStore { source.store }
     private let places: TailPlaces
     private let clock: WallClock
     private let metrics: ServerMetrics
@@ -87,7 +92,7 @@ final class TailService: Sendable {
             case .failed(let reason): await socket.close(.unexpectedServerError, reason)
             }
         }
-        store.unfollow(feed)
+        source.unfollow(feed)
         metrics.tailEnded(dropped: outbox.droppedCount)
         places.leave(tail.place)
     }
@@ -102,17 +107,13 @@ final class TailService: Sendable {
         init(_ snapshot: any LogSnapshot) { self.snapshot = Mutex(snapshot) }
     }
 
-    /// Without the others' last lines a tail is still worth more than none: those that cannot be fetched now come with the feed.
     private func subscribe(_ tail: Tail) async -> (HistorySnapshot, BatchFeed) {
         var history = tail.demands.history
-        if tail.parameters.history == .all || !source.deletes.tombstones(tail.tenant).isEmpty { history.limit = nil }
-        let peers = await Budget.$current.withValue(tail.queries.work(.query, tenant: tail.tenant).budget) { [history] in
-            await source.fetch([tail.tenant], history, isTail: true)[0]
-        }
-        let tombstones = source.deletes.tombstones(tail.tenant)
-        let (snapshot, feed) = store.follow(
-            tenant: tail.tenant, peers: peers, demand: tail.demands.live, bytesMax: bufferBytes, pool: memory)
-        return (HistorySnapshot(TombstonedSnapshot(snapshot, without: tombstones)), feed)
+        if tail.parameters.history == .all { history.limit = nil }
+        let budget = tail.queries.work(.query, tenant: tail.tenant).budget
+        let (snapshot, feed) = await source.follow(
+            tail.tenant, history: history, live: tail.demands.live, budget: budget, bufferBytes: bufferBytes, pool: memory)
+        return (HistorySnapshot(snapshot), feed)
     }
 
     private static func failed(_ error: any Error) -> End { .failed((error as? APIError)?.message ?? "\(error)") }

@@ -2,6 +2,7 @@ import ArgumentParser
 import Glibc
 import LogModel
 import LokiAPI
+import ServerSupport
 
 /// `sigyn demo`: feeds a server made-up logs over HTTP, like any client.
 struct DemoCommand: ParsableCommand {

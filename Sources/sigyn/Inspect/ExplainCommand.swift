@@ -2,8 +2,10 @@ import ArgumentParser
 import LogEngine
 import LogModel
 import LogQL
-import LogStorage
-import SigynServer
+import ServerConfig
+import ServerSupport
+import StoreAdmin
+import StoreTools
 
 /// `sigyn inspect explain QUERY`: runs the query as the server would, and prints its plan with what each step has pruned.
 struct ExplainCommand: AsyncParsableCommand {

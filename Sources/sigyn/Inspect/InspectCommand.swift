@@ -1,6 +1,9 @@
 import ArgumentParser
-import LogStorage
-import SigynServer
+import LogModel
+import ServerConfig
+import ServerSupport
+import StoreAdmin
+import StoreTools
 
 /// `sigyn inspect wal|segment|catalog FILE`, `sigyn inspect explain QUERY`: what is on disk, read only.
 struct InspectCommand: ParsableCommand {

@@ -6,6 +6,9 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import LogColumns
+@testable import LogSegments
+@testable import LogSnapshots
 @testable import LogStorage
 
 /// Segments as versions 1 to 3 wrote them, beside one of today with odd bytes in its lines and a request to delete.
@@ -24,7 +27,7 @@ struct MixedVersionsTests {
                 to: folder.path + "/data/segments/000000000000000\(number + 1).seg")
         }
         var options = StorageOptions()
-        (options.blockEncoding, options.blockBytes, options.diskReserveBytes) = (.columns, 4 << 10, 0)
+        (options.segments.blockEncoding, options.segments.blockBytes, options.diskReserveBytes) = (.columns, 4 << 10, 0)
         (options.background, options.mergeSegmentsMin) = (false, 2)
         let store = try LogStore.open(directory: folder.path + "/data", options: options, clock: .system) { _ in }
         var batches = StoredColumnsTests.batches(&random, isJSON: isJSON)

@@ -1,6 +1,8 @@
 import LogEngine
 import LogModel
 import LogQL
+import LogScan
+import LogSnapshots
 import LogStorage
 import TestSupport
 import Testing

@@ -1,6 +1,7 @@
 import LogEngine
 import LogModel
 import LogQL
+import LogSnapshots
 import LogStorage
 import TestSupport
 import Testing
@@ -313,7 +314,7 @@ struct StoredColumnsTests {
 
     static func open(_ folder: TemporaryFolder) throws -> LogStore {
         var options = StorageOptions()
-        options.blockEncoding = .columns
+        options.segments.blockEncoding = .columns
         options.diskReserveBytes = 0
         return try LogStore.open(directory: folder.path + "/data", options: options, clock: .system) { _ in }
     }

@@ -1,7 +1,7 @@
 import LogEngine
 import LogModel
 import LogQL
-import LogStorage
+import LogSnapshots
 import TestSupport
 import Testing
 

@@ -1,7 +1,8 @@
 import LogEngine
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
+import LogSnapshots
 import TestSupport
 import Testing
 

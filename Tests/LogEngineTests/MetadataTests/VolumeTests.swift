@@ -1,6 +1,5 @@
 import LogEngine
 import LogModel
-import LogStorage
 import Testing
 
 @Suite struct VolumeTests {

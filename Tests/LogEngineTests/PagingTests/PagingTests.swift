@@ -1,6 +1,7 @@
 import LogEngine
 import LogModel
 import LogQL
+import LogSnapshots
 import LogStorage
 import TestSupport
 import Testing

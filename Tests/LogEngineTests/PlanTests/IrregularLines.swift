@@ -1,5 +1,4 @@
 import LogModel
-import LogStorage
 import TestSupport
 
 /// JSON without a common template: optional, reordered, nested and repeated keys, and now and then a malformed line.

@@ -1,6 +1,8 @@
 import LogEngine
 import LogModel
 import LogQL
+import LogScan
+import LogSnapshots
 import LogStorage
 import TestSupport
 import Testing
@@ -103,7 +105,7 @@ struct PassTests {
         var random = SeededRandom(seed: seed)
         let folder = TemporaryFolder()
         var options = StorageOptions()
-        (options.diskReserveBytes, options.headIndexBytesMin, options.blockBytes) = (0, 1, 8000)
+        (options.diskReserveBytes, options.headIndexBytesMin, options.segments.blockBytes) = (0, 1, 8000)
         options.flushThreads = 1 + Int(seed % 4)
         let store = try LogStore.open(directory: folder.path + "/data", options: options, clock: .system) { _ in }
         let (batches, isJSON) = Self.batches(&random)

@@ -1,5 +1,4 @@
 import LogModel
-import LogStorage
 import TestSupport
 import Testing
 

@@ -1,5 +1,5 @@
 import LogModel
-import LogStorage
+import LogScan
 
 /// Entries in plain arrays, cut into units the way storage cuts them: blocks hold rows of several streams, also of streams that a
 /// query does not match, exact duplicates are taken out by the selection, and the line buffer has bytes behind the last line.

@@ -1,7 +1,7 @@
 import LogEngine
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 import TestSupport
 import Testing
 
@@ -46,7 +46,7 @@ import Testing
                     var part = EntryColumns()
                     part.append(batch.entries, rows: rows)
                     live += try tail.lines(
-                        of: BatchFeed.Delivery(pushes: [PushedEntries([StreamBatch(labels: batch.labels, entries: part)])]))
+                        of: TailBatch(pushes: [PushedEntries([StreamBatch(labels: batch.labels, entries: part)])]))
                 }
             }
             #expect(Self.shown(live).sorted() == Self.shown(history).sorted(), "\(Query.log(query))")

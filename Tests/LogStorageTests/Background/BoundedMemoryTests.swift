@@ -3,6 +3,10 @@ import LogModel
 import TestSupport
 import Testing
 
+@testable import LogColumns
+@testable import LogScan
+@testable import LogSegments
+@testable import LogSnapshots
 @testable import LogStorage
 
 /// What was accepted is flushed, merged, replayed and read within bounds, whatever its labels are.

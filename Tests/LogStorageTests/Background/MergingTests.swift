@@ -4,6 +4,8 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import LogSegments
+@testable import LogSnapshots
 @testable import LogStorage
 
 @Suite struct MergingTests {
@@ -15,8 +17,8 @@ import Testing
         options.background = false
         // Only the test seals heads.
         (options.mergeSegmentsMin, options.headBytesMax) = (2, 1 << 20)
-        options.blockEncoding = random.oneIn(2) ? .columns : .smaller
-        options.blockBytes = [200, 3000, 1 << 20].randomElement(using: &random)!
+        options.segments.blockEncoding = random.oneIn(2) ? .columns : .smaller
+        options.segments.blockBytes = [200, 3000, 1 << 20].randomElement(using: &random)!
         let store = try StoreTests.open(folder, options)
         let isWide = random.chance(0.5)
         var pushed = [EntryColumns](repeating: EntryColumns(), count: 3)

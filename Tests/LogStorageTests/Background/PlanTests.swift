@@ -2,6 +2,7 @@ import LogCatalog
 import LogModel
 import Testing
 
+@testable import LogRetention
 @testable import LogStorage
 
 @Suite struct PlanTests {

@@ -5,6 +5,10 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import LogRetention
+@testable import LogScan
+@testable import LogSegments
+@testable import LogSnapshots
 @testable import LogStorage
 
 /// Periods by tenant and by selector, on a clock that the tests turn, without a grace period.
@@ -55,7 +59,7 @@ import Testing
 
     private func flush(_ store: LogStore) async throws {
         await withCheckedContinuation { done in store.committer.seal { done.resume() } }
-        while let head = try store.flusher.flushOldest() { store.releaseWAL(of: head) }
+        while let head = try store.flusher.flushOldest() { store.background.releaseWAL(of: head) }
     }
 
     private func counts(_ store: LogStore, tenant: String = "t") throws -> [String: Int] {
@@ -80,7 +84,7 @@ import Testing
         clock.now = Self.start + Self.day
         try await push(store, ["dev", "prod"], flush: isFlushed)
         #expect(try counts(store) == ["dev": 24, "prod": 24])
-        store.setRetention(RetentionPolicy(tenants: ["t": RetentionRules(period: 0, rules: [try Self.rule("dev", 12 * Self.hour)])]))
+        store.retention.setPolicy(RetentionPolicy(tenants: ["t": RetentionRules(period: 0, rules: [try Self.rule("dev", 12 * Self.hour)])]))
         for (turned, left) in [(0, 12), (6, 6), (11, 1), (12, 0), (100, 0)] as [(Int64, Int)] {
             clock.now = Self.start + Self.day + turned * Self.hour
             let snapshot = store.snapshot(tenant: "t")
@@ -102,7 +106,7 @@ import Testing
         clock.now = Self.start + Self.day
         try await push(store, ["dev"])
         let before = store.snapshot(tenant: "t")
-        store.setRetention(RetentionPolicy(tenants: ["t": RetentionRules(period: Self.hour)]))
+        store.retention.setPolicy(RetentionPolicy(tenants: ["t": RetentionRules(period: Self.hour)]))
         clock.now += 10 * Self.day
         _ = store.mergePassOnce()
         #expect(try before.rows().count == 24)
@@ -114,11 +118,11 @@ import Testing
         let store = try open()
         clock.now = Self.start + Self.day
         try await push(store, ["dev", "test", "prod"])
-        store.setRetention(
+        store.retention.setPolicy(
             RetentionPolicy(tenants: [
                 "t": RetentionRules(period: 0, rules: [try Self.rule("dev", Self.day), try Self.rule("test", 2 * Self.day)])
             ]))
-        store.publishRetention()
+        store.retention.publish()
         // The newest entry is an hour old: no period has passed since.
         #expect(try !store.merger.rewriteOne())
         clock.now = Self.start + 2 * Self.day
@@ -143,15 +147,15 @@ import Testing
         clock.now = Self.start + Self.day
         try await push(store, ["dev"])
         try await push(store, ["dev", "prod"])
-        store.setRetention(RetentionPolicy(tenants: ["t": RetentionRules(period: 0, rules: [try Self.rule("dev", 6 * Self.hour)])]))
-        store.publishRetention()
+        store.retention.setPolicy(RetentionPolicy(tenants: ["t": RetentionRules(period: 0, rules: [try Self.rule("dev", 6 * Self.hour)])]))
+        store.retention.publish()
         clock.now = Self.start + Self.day
         #expect(try store.merger.mergeSome())
         #expect(store.metrics.segmentRows == 24 + 6)
-        store.setRetention(
+        store.retention.setPolicy(
             RetentionPolicy(tenants: ["t": RetentionRules(period: 100 * Self.day, rules: [try Self.rule("dev|prod", Self.hour, .matches)])])
         )
-        store.publishRetention()
+        store.retention.publish()
         clock.now += Self.day
         #expect(try store.merger.rewriteOne())
         #expect(store.metrics.segments == 0)
@@ -164,16 +168,16 @@ import Testing
         let store = try open()
         clock.now = Self.start + Self.day
         for tenant in ["a", "b", "c"] { try await push(store, ["prod"], tenant: tenant) }
-        store.setRetention(
+        store.retention.setPolicy(
             RetentionPolicy(
                 tenants: ["a": RetentionRules(period: Self.day), "b": RetentionRules(period: 0)],
                 others: RetentionRules(period: 10 * Self.day)))
         clock.now = Self.start + 3 * Self.day
-        store.dropExpired()
+        store.retention.dropExpired()
         #expect(try ["a", "b", "c"].map { try counts(store, tenant: $0)["prod"] ?? 0 } == [0, 24, 24])
         #expect(store.metrics.expiredSegments == 1)
         clock.now = Self.start + 30 * Self.day
-        store.dropExpired()
+        store.retention.dropExpired()
         #expect(try ["a", "b", "c"].map { try counts(store, tenant: $0)["prod"] ?? 0 } == [0, 24, 0])
         #expect(store.metrics.segments == 1)
         try store.close()
@@ -183,7 +187,7 @@ import Testing
     @Test(arguments: SeededRandom.seeds(12))
     func `random rules and times leave what a row-by-row judgement leaves`(seed: UInt64) async throws {
         var random = SeededRandom(seed: seed)
-        let store = try open { $0.blockBytes = 200 }
+        let store = try open { $0.segments.blockBytes = 200 }
         let envs = ["dev", "test", "demo", "prod"]
         clock.now = Self.start + Self.day
         try await push(store, envs)
@@ -197,9 +201,9 @@ import Testing
                         priority: Int.random(in: 0...2, using: &random))
                 })
             // Rows that an earlier rule hid may still lie there, and count again under a longer period.
-            store.setRetention(RetentionPolicy(tenants: [:]))
+            store.retention.setPolicy(RetentionPolicy(tenants: [:]))
             let all = try store.snapshot(tenant: "t").rows()
-            store.setRetention(RetentionPolicy(tenants: ["t": rules]))
+            store.retention.setPolicy(RetentionPolicy(tenants: ["t": rules]))
             clock.now += Int64.random(in: 0...5, using: &random) * Self.hour
             let left = all.filter { row in
                 let period = rules.period(of: row.labels)
@@ -218,7 +222,7 @@ import Testing
 extension LogStore {
     /// One pass of maintenance without its rest.
     fileprivate func mergePassOnce() -> Bool {
-        dropExpired()
+        retention.dropExpired()
         do {
             while try merger.rewriteOne() {}
             while try merger.mergeSome() {}

@@ -4,7 +4,10 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import LogSnapshots
 @testable import LogStorage
+@testable import LogWAL
+@testable import StoreTools
 
 /// Accidents between two backups: the second must not destroy the first.
 @Suite struct BackupLineageTests {
@@ -24,7 +27,7 @@ import Testing
             entries.append(time: 1_700_000_000_000_000_000, line: line)
             try await store.append([StreamBatch(labels: StoreTests.labels(1), entries: entries)], tenant: "fake")
             await withCheckedContinuation { done in store.committer.seal { done.resume() } }
-            store.flushSealed()
+            store.background.flushSealed()
         }
         if merging { #expect(try store.merger.mergeSome()) }
         try store.close()

@@ -4,7 +4,9 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import LogSnapshots
 @testable import LogStorage
+@testable import StoreTools
 
 /// Backups of a folder that a store uses, and what comes back.
 @Suite struct BackupTests {

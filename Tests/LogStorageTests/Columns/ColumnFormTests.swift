@@ -4,6 +4,9 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import LogColumns
+@testable import LogScan
+@testable import LogSegments
 @testable import LogStorage
 
 /// Each form of a column: chosen for the values it is made for, true to every byte, and never a trap on damage.
@@ -197,10 +200,10 @@ import Testing
 
     @Test func `a segment of columns is covered by checksums`() throws {
         var options = StorageOptions()
-        options.blockEncoding = .columns
+        options.segments.blockEncoding = .columns
         let entries = EntrySamples.columns(
             (0..<24).map { (Int64($0), "took=\($0 * 37)ms for user=\($0 % 3) at 10.0.0.\($0) id=\(1_000_003 * $0)") })
-        let (store, record) = try SegmentTests.segment([(Labels([Label("app", "a")]), entries)], options: options)
+        let (store, record) = try SegmentTests.segment([(Labels([Label("app", "a")]), entries)], options: options.segments)
         let expected = try SegmentTests.rows(store, record.objectName)
         #expect(try expected == entries.rows(Labels([Label("app", "a")])))
         let bytes = try store.open(record.objectName).read(0..<record.storedBytes)

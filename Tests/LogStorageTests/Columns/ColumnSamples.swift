@@ -1,6 +1,7 @@
 import LogModel
 import Testing
 
+@testable import LogColumns
 @testable import LogStorage
 
 /// A block of columns as a reader of the segment has it, without the file around it.

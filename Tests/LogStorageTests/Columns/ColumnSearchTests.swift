@@ -3,6 +3,8 @@ import LogModel
 import TestSupport
 import Testing
 
+@testable import LogColumns
+@testable import LogScan
 @testable import LogStorage
 
 /// Columns against plain lines: whatever the columns decide, looking at each line says the same.

@@ -2,6 +2,9 @@ import LogModel
 import TestSupport
 import Testing
 
+@testable import LogScan
+@testable import LogSegments
+@testable import LogSnapshots
 @testable import LogStorage
 
 /// Columns under the whole store: what queries, merges and rewriting see of them.
@@ -15,7 +18,7 @@ import Testing
         // Merges are called by hand.
         options.maintenanceInterval = 3600 * Timestamp.nanosecondsPerSecond
         options.mergeSegmentsMin = 2
-        options.blockBytes = 4000
+        options.segments.blockBytes = 4000
         options.headBytesMax = 1 << 20
         let store = try StoreTests.open(folder, options)
         for part in 0..<2 {
@@ -71,8 +74,8 @@ import Testing
     @Test func `rows that are dropped are gone from the columns, the others are as they were`() async throws {
         let folder = TemporaryFolder()
         let store = try await Self.store(folder)
-        for segment in store.segments(tenant: "t", in: .all) {
-            let rewriting = try #require(try store.rewriting(segment: segment, tenant: "t"))
+        for segment in store.erasure.segments(tenant: "t", in: .all) {
+            let rewriting = try #require(try store.erasure.rewriting(segment: segment, tenant: "t"))
             var batch = LogBatch()
             while try rewriting.next(&batch) {
                 try rewriting.drop((0..<UInt32(batch.count)).filter { batch.timestamps[Int($0)] % 50_000_000 == 0 })

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import LogColumns
 @testable import LogStorage
 
 @Suite struct LineBufferTests {

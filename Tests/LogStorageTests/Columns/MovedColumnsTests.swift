@@ -2,6 +2,7 @@ import LogModel
 import TestSupport
 import Testing
 
+@testable import LogColumns
 @testable import LogStorage
 
 @Suite struct MovedColumnsTests {

@@ -1,6 +1,8 @@
 import LogModel
 import TestSupport
 
+@testable import LogColumns
+@testable import LogScan
 @testable import LogStorage
 
 /// Lines that are hard on templates and columns, repeatable by their seed.

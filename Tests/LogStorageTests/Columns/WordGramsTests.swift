@@ -1,6 +1,7 @@
 import TestSupport
 import Testing
 
+@testable import LogColumns
 @testable import LogStorage
 
 @Suite struct WordGramsTests {

@@ -1,5 +1,7 @@
 import Testing
 
+@testable import LogColumns
+@testable import LogScan
 @testable import LogStorage
 
 /// What looks at several bytes at once, with every byte at every place.

@@ -2,6 +2,8 @@ import LogModel
 import TestSupport
 import Testing
 
+@testable import LogColumns
+@testable import LogScan
 @testable import LogStorage
 
 @Suite struct MinuteCountsTests {

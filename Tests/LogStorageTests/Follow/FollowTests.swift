@@ -2,6 +2,8 @@ import LogModel
 import TestSupport
 import Testing
 
+@testable import LogScan
+@testable import LogSnapshots
 @testable import LogStorage
 
 @Suite struct FollowTests {
@@ -11,7 +13,7 @@ import Testing
         return [StreamBatch(labels: Labels([Label("app", app)]), entries: entries)]
     }
 
-    private static func lines(_ delivery: BatchFeed.Delivery) throws -> [String] {
+    private static func lines(_ delivery: TailBatch) throws -> [String] {
         var batch = LogBatch()
         let matching = try LabelMatching([Matcher("app", .notEqual, "other")])
         _ = try delivery.read(matching: matching, into: &batch)
@@ -37,7 +39,7 @@ import Testing
                 found += try Self.lines(delivery)
                 if let at = found.firstIndex(of: marker) { found.removeSubrange((at + 1)...) }
             }
-            store.unfollow(feed)
+            store.tails.unfollow(feed)
             #expect(await feed.next() == nil)
             let numbers = found.filter { $0.hasPrefix("line") }.compactMap { Int($0.split(separator: " ")[1]) }
             #expect(numbers.sorted() == Array(0..<numbers.count), "each once, without a gap")
@@ -64,7 +66,7 @@ import Testing
         try await store.append(Self.push(5), tenant: "t")
         let after = try #require(await feed.next())
         #expect(try Self.lines(after) == ["line 5 0"] && after.dropped.isEmpty)
-        store.unfollow(feed)
+        store.tails.unfollow(feed)
         try store.close()
     }
 
@@ -85,7 +87,7 @@ import Testing
         entries.append(time: 5, line: "b", metadata: [Label("k", "v")])
         entries.append(time: 3, line: "a")
         entries.append(time: 5, line: "b", metadata: [Label("k", "v")])
-        let delivery = BatchFeed.Delivery(pushes: [
+        let delivery = TailBatch(pushes: [
             PushedEntries([
                 StreamBatch(labels: Labels([Label("app", "other")]), entries: entries),
                 StreamBatch(labels: Labels([Label("app", "a")]), entries: entries),

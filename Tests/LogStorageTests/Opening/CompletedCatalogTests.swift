@@ -3,6 +3,7 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import LogSnapshots
 @testable import LogStorage
 
 /// Starts that find a store and a catalog which do not belong together as they are.

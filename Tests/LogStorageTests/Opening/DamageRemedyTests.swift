@@ -4,7 +4,11 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import LogColumns
+@testable import LogSegments
+@testable import LogSnapshots
 @testable import LogStorage
+@testable import StoreTools
 
 /// Damage must cost no intact bytes, and keep no erased ones.
 @Suite struct DamageRemedyTests {
@@ -42,7 +46,7 @@ import Testing
         try drop.add(merged)
         #expect(drop.losses.first?.contains("2 entries of this range are recovered") == true)
         try SQLiteCatalog(path: data + "/catalog.sqlite").commit(drop.change).get()
-        try store.readCatalog()
+        try store.cluster.readCatalog()
         #expect(store.collector.collect() == 0)
         #expect(try store.snapshot(tenant: "a").rows().count == 2)
         try store.close()
@@ -73,7 +77,7 @@ import Testing
         try files.replace(shared, with: bytes)
         let store = try open()
         try store.merger.commit([], replacing: store.liveSegments.filter { $0.record.tenant == "b" }, .erased)
-        #expect(try store.purge([1], erasing: Extent(tenant: "b", first: 1, last: 1)))
+        #expect(try store.erasure.purge([1], erasing: Extent(tenant: "b", first: 1, last: 1)))
         #expect(try !files.contains(shared))
         #expect(throws: StorageError.self) { try store.snapshot(tenant: "a").rows() }
         let state = try store.catalog.load()

@@ -1,6 +1,7 @@
 import LogCatalog
 import Testing
 
+@testable import LogSegments
 @testable import LogStorage
 
 /// What a start makes of segments that the catalog does not name, and of names without a segment.

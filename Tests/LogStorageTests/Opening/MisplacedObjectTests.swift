@@ -4,7 +4,9 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import LogSnapshots
 @testable import LogStorage
+@testable import LogWAL
 
 /// Damage that passes every checksum: intact bytes under the wrong name, and objects that end early.
 @Suite struct MisplacedObjectTests {

@@ -4,6 +4,7 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import LogSnapshots
 @testable import LogStorage
 
 /// A data folder as the first release left it when it was killed: catalog 3 with SQLite's own log, segment 3, log 1. It must open for ever.
@@ -33,7 +34,7 @@ import Testing
         for _ in 0..<2 {
             let store = try StoreTests.open(folder, options)
             #expect(try store.snapshot(tenant: "fake").rows().sorted() == Self.rows)
-            let deletes = try store.deletes()
+            let deletes = try store.erasure.deletes()
             #expect(deletes.map(\.query) == [#"{app="fixture",stream="2"} |= "line 39""#] && deletes[0].state == .received)
             try store.close()
         }

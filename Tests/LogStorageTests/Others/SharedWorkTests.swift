@@ -1,3 +1,4 @@
+import LogCatalog
 import Testing
 
 @testable import LogStorage

@@ -3,6 +3,7 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import LogSegments
 @testable import LogStorage
 
 /// Whatever byte of a segment is wrong, the deep check says so.

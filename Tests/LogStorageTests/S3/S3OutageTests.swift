@@ -4,6 +4,9 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import LogColumns
+@testable import LogSegments
+@testable import LogSnapshots
 @testable import LogStorage
 
 /// Segments on S3, and S3 in trouble.

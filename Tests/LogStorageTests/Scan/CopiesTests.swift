@@ -2,6 +2,8 @@ import LogModel
 import TestSupport
 import Testing
 
+@testable import LogScan
+@testable import LogSnapshots
 @testable import LogStorage
 
 /// Lines that came twice, in heads and segments, asked for again and again.

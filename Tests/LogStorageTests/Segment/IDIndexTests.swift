@@ -2,6 +2,8 @@ import LogModel
 import TestSupport
 import Testing
 
+@testable import LogColumns
+@testable import LogSegments
 @testable import LogStorage
 
 @Suite struct IDIndexTests {

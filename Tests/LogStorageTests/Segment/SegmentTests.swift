@@ -4,11 +4,13 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import LogColumns
+@testable import LogSegments
 @testable import LogStorage
 
 @Suite struct SegmentTests {
     /// Writes the streams into a segment in memory and opens it.
-    static func segment(_ streams: [(Labels, EntryColumns)], options: StorageOptions = StorageOptions()) throws -> (
+    static func segment(_ streams: [(Labels, EntryColumns)], options: SegmentOptions = SegmentOptions()) throws -> (
         MemoryStore, SegmentRecord
     ) {
         let store = MemoryStore()
@@ -44,7 +46,7 @@ import Testing
 
     @Test(arguments: SeededRandom.seeds(40)) func `what is written is read`(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
-        var options = StorageOptions()
+        var options = SegmentOptions()
         options.blockBytes = Int.random(in: 1...500, using: &random)
         options.blockRowsMax = Int.random(in: 1...50, using: &random)
         options.blockEncoding = [.smaller, .rows, .columns].randomElement(using: &random)!
@@ -65,7 +67,7 @@ import Testing
     }
 
     @Test(arguments: [BlockEncoding.smaller, .rows, .columns]) func `metadata of many kinds comes back`(encoding: BlockEncoding) throws {
-        var options = StorageOptions()
+        var options = SegmentOptions()
         options.blockEncoding = encoding
         options.blockRowsMax = 200
         var entries = EntryColumns()
@@ -130,7 +132,7 @@ import Testing
     }
 
     @Test func `a stream that goes over many blocks is found by its times in each`() throws {
-        var options = StorageOptions()
+        var options = SegmentOptions()
         options.blockRowsMax = 3
         let long = EntrySamples.columns((0..<10).map { (Timestamp($0) * 10_000_000 + 5, "line \($0)") }, metadata: [:])
         let short = EntrySamples.columns([(7, "a")], metadata: [:])

@@ -1,4 +1,4 @@
-import LogStorage
+import StoreTools
 
 extension Backup {
     /// A backup of a data directory into a directory.

@@ -1,6 +1,7 @@
 import LogModel
 import TestSupport
 
+@testable import LogScan
 @testable import LogStorage
 
 /// Entries for tests: small, odd, and repeatable by their seed.

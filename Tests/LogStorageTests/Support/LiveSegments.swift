@@ -1,6 +1,7 @@
 import LogCatalog
 import LogModel
 
+@testable import LogSegments
 @testable import LogStorage
 
 extension LogStore {

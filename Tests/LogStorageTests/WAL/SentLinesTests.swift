@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import LogStorage
+@testable import LogWAL
 
 @Suite struct SentLinesTests {
     /// With a block that has up to `noise` random bytes before each line.

@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import LogStorage
+@testable import LogWAL
 
 @Suite struct WALTests {
     static func record(_ random: inout SeededRandom) -> WALRecord {

@@ -3,6 +3,7 @@ import LogModel
 import TestSupport
 import Testing
 
+@testable import ServerSupport
 @testable import SigynServer
 
 /// Who may do what, through the route table.

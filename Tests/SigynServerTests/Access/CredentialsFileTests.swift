@@ -1,5 +1,6 @@
 import Testing
 
+@testable import ServerSupport
 @testable import SigynServer
 
 @Suite struct CredentialsFileTests {

@@ -5,6 +5,8 @@ import NIOCore
 import TestSupport
 import Testing
 
+@testable import HTTPServer
+@testable import ServerConfig
 @testable import SigynServer
 
 /// Pages of other sites, as a browser lets them send requests here.

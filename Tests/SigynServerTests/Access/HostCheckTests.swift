@@ -6,6 +6,8 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import HTTPServer
+@testable import ServerConfig
 @testable import SigynServer
 
 @Suite struct HostCheckTests {

@@ -1,5 +1,7 @@
 import Testing
 
+@testable import ServerConfig
+@testable import ServerSupport
 @testable import SigynServer
 
 @Suite struct LoadedConfigTests {

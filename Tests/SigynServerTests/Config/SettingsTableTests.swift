@@ -1,8 +1,10 @@
 import LogModel
-import LogStorage
 import Testing
 import YAMLInput
 
+@testable import LogStorage
+@testable import ServerConfig
+@testable import ServerSupport
 @testable import SigynServer
 
 @Suite struct SettingsTableTests {
@@ -125,6 +127,6 @@ import YAMLInput
         #expect(options.headBytesMax == 1 << 20)
         #expect(options.diskReserveBytes == 0)
         #expect(Config().storageOptions.walSync == .always)
-        #expect(Config().storageOptions.blockBytes == StorageOptions().blockBytes)
+        #expect(Config().storageOptions.segments.blockBytes == StorageOptions().segments.blockBytes)
     }
 }

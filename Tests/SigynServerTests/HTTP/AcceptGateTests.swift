@@ -2,6 +2,7 @@ import NIOCore
 import NIOEmbedded
 import Testing
 
+@testable import HTTPServer
 @testable import SigynServer
 
 @Suite struct AcceptGateTests {

@@ -2,6 +2,7 @@ import CShims
 import Glibc
 import Testing
 
+@testable import HTTPServer
 @testable import SigynServer
 
 @Suite struct CompressionTests {

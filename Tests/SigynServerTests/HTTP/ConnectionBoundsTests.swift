@@ -4,6 +4,9 @@ import NIOCore
 import TestSupport
 import Testing
 
+@testable import HTTPServer
+@testable import ServerConfig
+@testable import ServerSupport
 @testable import SigynServer
 
 /// Bounds of connections, over real sockets.

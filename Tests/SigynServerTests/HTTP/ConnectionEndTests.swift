@@ -4,6 +4,9 @@ import NIOCore
 import TestSupport
 import Testing
 
+@testable import HTTPServer
+@testable import ServerConfig
+@testable import ServerSupport
 @testable import SigynServer
 
 /// Which connections end behind their answer, and what clients of HTTP/1.0 read: byte by byte.

@@ -5,6 +5,9 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import HTTPServer
+@testable import ServerConfig
+@testable import ServerSupport
 @testable import SigynServer
 
 /// The listener with routes of the tests' own, over real sockets.

@@ -5,6 +5,7 @@ import NIOCore
 import TestSupport
 import Testing
 
+@testable import HTTPServer
 @testable import SigynServer
 
 /// Requests as clients and the proxies between write them.

@@ -3,6 +3,7 @@ import LokiAPI
 import TestSupport
 import Testing
 
+@testable import HTTPServer
 @testable import SigynServer
 
 /// What can go wrong where one port speaks HTTP and websockets.

@@ -2,7 +2,10 @@ import LogModel
 import Synchronization
 import Testing
 
+@testable import ServerConfig
+@testable import ServerSupport
 @testable import SigynServer
+@testable import WorkScheduling
 
 @Suite struct MemoryTests {
     @Test func `limits that add up to more than the bound are refused, part by part`() throws {

@@ -3,6 +3,8 @@ import LogStorage
 import LokiAPI
 import Testing
 
+@testable import ServerConfig
+@testable import ServerSupport
 @testable import SigynServer
 
 @Suite struct OverridesFileTests {

@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import LogStorage
+@testable import ServerConfig
 @testable import SigynServer
 
 /// Runs maintenance at the moments when only a part of the retention policy is known.
@@ -39,7 +40,7 @@ import Testing
     }
 
     private func tenantsAfterMaintenance(_ store: LogStore) throws -> [String] {
-        store.dropExpired()
+        store.retention.dropExpired()
         while try store.merger.rewriteOne() || store.merger.mergeSome() || store.merger.moveSome() {}
         return store.tenants()
     }
@@ -55,7 +56,7 @@ import Testing
         let (store, table) = try await open(retention, overrides: overrides)
         #expect(try tenantsAfterMaintenance(store) == ["audit", "shop"])
         #expect(store.metrics.segmentRows == 4)
-        table.follow { store.setRetention($0.retention) }
+        table.follow { store.retention.setPolicy($0.retention) }
         #expect(try tenantsAfterMaintenance(store) == kept)
         #expect(store.metrics.segmentRows == 2 * kept.count)
         try store.close()
@@ -64,7 +65,7 @@ import Testing
     @Test(arguments: ["", "\n", "# generated\n", "---\n", "overrides:\n"])
     func `an emptied overrides file does not shorten retention`(text: String) async throws {
         let (store, table) = try await open("{period: 7d}", overrides: Self.auditOverride)
-        table.follow { store.setRetention($0.retention) }
+        table.follow { store.retention.setPolicy($0.retention) }
         folder.write("o.yaml", text)
         table.poll()
         #expect(try tenantsAfterMaintenance(store) == ["audit"])

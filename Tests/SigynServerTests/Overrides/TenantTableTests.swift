@@ -5,6 +5,8 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import ServerConfig
+@testable import ServerSupport
 @testable import SigynServer
 
 @Suite struct TenantTableTests {

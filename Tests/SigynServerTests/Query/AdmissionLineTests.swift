@@ -2,6 +2,7 @@ import TestSupport
 import Testing
 
 @testable import SigynServer
+@testable import WorkScheduling
 
 @Suite struct AdmissionLineTests {
     private func line(running: Int = 4, bytes: Int = 6400, waiting: Int = 3) -> AdmissionLine {

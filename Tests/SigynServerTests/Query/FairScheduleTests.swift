@@ -2,6 +2,7 @@ import TestSupport
 import Testing
 
 @testable import SigynServer
+@testable import WorkScheduling
 
 @Suite struct FairScheduleTests {
     private typealias Key = FairSchedule<String>.Key

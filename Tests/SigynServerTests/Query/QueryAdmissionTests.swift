@@ -1,7 +1,9 @@
 import LokiAPI
 import Testing
 
+@testable import ServerSupport
 @testable import SigynServer
+@testable import WorkScheduling
 
 @Suite struct QueryAdmissionTests {
     private let bounds = BoundMetrics()

@@ -4,6 +4,7 @@ import LogStorage
 import TestSupport
 import Testing
 
+@testable import LogRetention
 @testable import SigynServer
 
 @Suite struct DeleteRoutesTests {

@@ -3,6 +3,7 @@ import LokiAPI
 import TestSupport
 import Testing
 
+@testable import HTTPServer
 @testable import SigynServer
 
 /// The files of the page; what it does is tested in a browser, `make web-test`.

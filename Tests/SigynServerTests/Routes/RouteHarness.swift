@@ -6,6 +6,8 @@ import NIOCore
 import TestSupport
 import Testing
 
+@testable import HTTPServer
+@testable import ServerConfig
 @testable import SigynServer
 
 /// The route table over a store in a temporary folder, without a socket.

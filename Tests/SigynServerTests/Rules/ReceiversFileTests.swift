@@ -5,6 +5,9 @@ import Rules
 import TestSupport
 import Testing
 
+@testable import Ruler
+@testable import ServerConfig
+@testable import ServerSupport
 @testable import SigynServer
 
 @Suite struct ReceiversFileTests {

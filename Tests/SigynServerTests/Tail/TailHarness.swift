@@ -5,6 +5,9 @@ import LokiAPI
 import NIOCore
 import TestSupport
 
+@testable import HTTPServer
+@testable import ServerConfig
+@testable import ServerSupport
 @testable import SigynServer
 
 /// A whole server in this process: store, routes and a listening socket.

@@ -4,6 +4,7 @@ import NIOCore
 import TestSupport
 import Testing
 
+@testable import HTTPServer
 @testable import SigynServer
 
 /// Tails over real sockets.

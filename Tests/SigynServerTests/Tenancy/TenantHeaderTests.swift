@@ -1,6 +1,7 @@
 import LokiAPI
 import Testing
 
+@testable import ServerSupport
 @testable import SigynServer
 
 @Suite struct TenantHeaderTests {

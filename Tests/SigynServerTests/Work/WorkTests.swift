@@ -5,7 +5,12 @@ import LokiAPI
 import TestSupport
 import Testing
 
+@testable import HTTPServer
+@testable import Ruler
+@testable import ServerConfig
+@testable import ServerSupport
 @testable import SigynServer
+@testable import WorkScheduling
 
 /// Every route runs under a budget.
 @Suite struct WorkTests {

@@ -6,7 +6,9 @@ import LokiAPI
 import TestSupport
 import Testing
 
+@testable import Ruler
 @testable import Rules
+@testable import ServerConfig
 @testable import SigynServer
 
 /// Alerts fire and resolve at random while receivers hang, reject and throttle, the catalog fails, and the node that has the groups is stopped,

@@ -1,6 +1,5 @@
 import LogCatalog
 import LogModel
-import LogStorage
 import TestSupport
 
 @testable import SharedCatalog

@@ -1,5 +1,7 @@
 import Glibc
 import LogModel
+import LogScan
+import LogSnapshots
 import LogStorage
 import TestSupport
 import Testing
@@ -52,7 +54,7 @@ import Testing
             guard let second = cluster.begin() else { return first.kill() }
             #expect(second.push("secret", at: 1, stream: 0))
             unflushed.append(second.store.metrics.headEntries)
-            first.store.share(among: [])
+            first.store.cluster.share(among: [])
             first.work(cluster)
             unflushed.append(second.store.metrics.headEntries)
             first.kill()
@@ -71,7 +73,7 @@ import Testing
             }
             #expect(second.push("one", at: 1, stream: 0))
             #expect((try? first.lines()) == ["one"])
-            let peers = first.store.catchUp(tenant: SimulatedServer.tenant, demand: .everything, isTail: true)
+            let peers = first.store.cluster.catchUp(tenant: SimulatedServer.tenant, demand: .everything, isTail: true)
             followed = first.store.follow(tenant: SimulatedServer.tenant, peers: peers, bytesMax: 1 << 20).feed
             #expect(second.push("two", at: 2, stream: 0))
             // It may be in a segment before anybody has asked for it.

@@ -35,6 +35,6 @@ import Testing
             #expect(throws: CatalogError.self) { try detector.step() }
             survivor.turn(hour)
         }
-        #expect(try survivor.store.neighbours.isEmpty && survivor.lines() == ["line"])
+        #expect(try survivor.store.cluster.neighbours.isEmpty && survivor.lines() == ["line"])
     }
 }

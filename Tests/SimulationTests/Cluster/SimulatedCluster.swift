@@ -4,7 +4,11 @@ import ObjectStores
 import SharedCatalog
 import TestSupport
 
+@testable import LogSegments
+@testable import LogSnapshots
 @testable import LogStorage
+@testable import LogWAL
+@testable import StoreTools
 
 /// Several servers over a bucket, who push, ask, delete, sleep and die; each answer is held against what was acknowledged before its question.
 final class SimulatedCluster: @unchecked Sendable {
@@ -97,7 +101,7 @@ final class SimulatedCluster: @unchecked Sendable {
         }
         // Some questions are longer under way than it takes to read the catalog.
         if simulation.oneIn(4) { sleep(milliseconds: 20...200) }
-        let answer = try? wire.send { try? RowExcerpt(server.store.rows(for: RowRequest(request.bytes)).bytes) }
+        let answer = try? wire.send { try? RowExcerpt(server.store.cluster.rows(for: RowRequest(request.bytes)).bytes) }
         guard var excerpt = answer ?? nil else { return nil }
         if broken == .subscriptionsLeaveNoGap { excerpt.end = LogPlace(after: excerpt.end.number + 1) }
         // Otherwise the late positions of `flushedLinesLeave` would be taken for a restored catalog, and queries would fail.
@@ -119,7 +123,7 @@ final class SimulatedCluster: @unchecked Sendable {
     func isReachable(_ node: UInt64) -> Bool { byNode[node].map { !$0.isOver && !simulation.isPaused($0.group) } ?? false }
 
     func flushOthers(of store: LogStore, by wire: SimulatedWire) -> [OtherServer] {
-        store.neighbours.filter { other in
+        store.cluster.neighbours.filter { other in
             guard let server = byNode[other.node], !server.isOver, !simulation.isPaused(server.group) else { return true }
             return (try? simulation.within(server.group) { try server.store.flushBlocking() }) == nil
         }
@@ -264,7 +268,7 @@ final class SimulatedCluster: @unchecked Sendable {
     }
 
     private func settle(_ last: SimulatedServer) throws {
-        guard eventually({ last.store.neighbours.isEmpty }) else { return fault("dead nodes stay: \(last.store.neighbours)") }
+        guard eventually({ last.store.cluster.neighbours.isEmpty }) else { return fault("dead nodes stay: \(last.store.cluster.neighbours)") }
         check(last)
         guard broken == nil else { return }
         var leaks: [String] = []

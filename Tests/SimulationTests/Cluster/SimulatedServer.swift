@@ -6,8 +6,14 @@ import ObjectStores
 import SharedCatalog
 import TestSupport
 
+@testable import LogScan
+@testable import LogSegments
+@testable import LogSnapshots
 @testable import LogStorage
+@testable import LogWAL
+@testable import ServerConfig
 @testable import SigynServer
+@testable import TenantData
 
 /// A server as far as it is a store, with its way to the bucket.
 final class SimulatedServer: @unchecked Sendable {
@@ -34,9 +40,9 @@ final class SimulatedServer: @unchecked Sendable {
         options.headBytesMax = 1500
         options.headAgeMax = 2 * .nanosecondsPerSecond
         options.mergeSegmentsMin = 5
-        options.blockBytes = 700
-        options.blockRowsMax = 8
-        options.blockEncoding = .columns
+        options.segments.blockBytes = 700
+        options.segments.blockRowsMax = 8
+        options.segments.blockEncoding = .columns
         options.diskReserveBytes = 0
         options.logObjectInterval = 20_000_000
         options.maintenanceInterval = 500_000_000
@@ -85,7 +91,7 @@ final class SimulatedServer: @unchecked Sendable {
                 try? store.close()
                 throw error
             }
-            store.followDeletes { deletes.follow($0) }
+            store.erasure.followDeletes { deletes.follow($0) }
             let passes = DeletePass(
                 requests: deletes, store: store,
                 flushOthers: { [unowned cluster] in broken == .othersFlushFirst ? [] : cluster.flushOthers(of: store, by: wire) },
@@ -147,18 +153,18 @@ final class SimulatedServer: @unchecked Sendable {
     func lines(stream: Int? = nil, distributedIn cluster: SimulatedCluster? = nil) throws -> [String] {
         try wire.simulation.within(group) {
             let matching = try LabelMatching(stream.map { [Matcher("stream", .equal, "\($0)")] } ?? [])
-            let peers = store.catchUp(tenant: Self.tenant, demand: RowDemand(matching.matchers, in: .all, .lines))
+            let peers = store.cluster.catchUp(tenant: Self.tenant, demand: RowDemand(matching.matchers, in: .all, .lines))
             if let failure = peers.failure { throw failure }
             let (tombstones, snapshot) = (deletes.tombstones(Self.tenant), store.snapshot(tenant: Self.tenant, peers: peers))
             guard let cluster else { return try Self.lines(of: snapshot, matching, without: tombstones) }
-            let nodes = [store.node] + store.neighbours.map(\.node)
-            let shares = snapshot.shares(of: .all, matching: matching, among: nodes, home: store.node, pieceBytes: 300)
+            let nodes = [store.cluster.node] + store.cluster.neighbours.map(\.node)
+            let shares = snapshot.shares(of: .all, matching: matching, among: nodes, home: store.cluster.node, pieceBytes: 300)
             return try shares.sorted { $0.key < $1.key }.flatMap { node, share in
                 var share = share
                 if cluster.broken == .sharesSeeEarlierSegments { share.parts.removeAll(where: \.owned.isEmpty) }
                 let fromPeer =
-                    node == store.node ? nil : cluster.run(share, on: node) { try Self.lines(of: $0, matching, without: tombstones) }
-                if fromPeer == nil && node != store.node && cluster.broken == .lostSharesAreRunAgain { return [String]() }
+                    node == store.cluster.node ? nil : cluster.run(share, on: node) { try Self.lines(of: $0, matching, without: tombstones) }
+                if fromPeer == nil && node != store.cluster.node && cluster.broken == .lostSharesAreRunAgain { return [String]() }
                 return try fromPeer ?? Self.lines(of: snapshot.restricted(to: share), matching, without: tombstones)
             }
         }
@@ -183,9 +189,9 @@ final class SimulatedServer: @unchecked Sendable {
     func delete(word: String, id: String) throws {
         try wire.simulation.within(group) {
             let now = wire.simulation.now
-            try store.put(
+            try store.erasure.put(
                 DeleteRecord(id: id, tenant: Self.tenant, query: "{stream=~\".+\"} |= \"\(word)\"", start: .min, end: .max, created: now))
-            try store.readCatalog()
+            try store.cluster.readCatalog()
         }
     }
 
@@ -200,5 +206,5 @@ final class SimulatedServer: @unchecked Sendable {
         }
     }
 
-    func takeOver(_ node: UInt64) { wire.simulation.within(group) { try? store.takeOver(node) } }
+    func takeOver(_ node: UInt64) { wire.simulation.within(group) { try? store.cluster.takeOver(node) } }
 }

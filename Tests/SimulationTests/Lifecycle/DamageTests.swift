@@ -4,7 +4,9 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import LogSegments
 @testable import LogStorage
+@testable import LogWAL
 
 /// A damaged object stops only what needs it.
 @Suite struct DamageTests {
@@ -92,7 +94,7 @@ import Testing
         }
         if fault == .missing { try cluster.bucket.delete(name) } else { try cluster.bucket.replace(name, with: bytes) }
 
-        if isByQuery { try survivor.catchUp() } else { try survivor.store.takeOver(dead.store.node) }
+        if isByQuery { try survivor.catchUp() } else { try survivor.store.cluster.takeOver(dead.store.cluster.node) }
         #expect(try survivor.lines(in: TimeRange(start: 3 * day, end: .max)) == ["line 3"])
         if fault != .flippedHeader {
             #expect(survivor.warnings().count == 1 && survivor.warnings().first?.contains("sigyn catalog drop \(name)") == true)
@@ -116,7 +118,7 @@ import Testing
         try simulation.kill()
         #expect(simulation.warnings().first?.contains(name) == true)
         // What the flush thread does on its own.
-        simulation.store.flushSealed()
+        simulation.store.background.flushSealed()
         try simulation.drop([name])
         try simulation.kill()
         #expect(try simulation.warnings() == [] && simulation.lines() == ["kept", "kept too"])
@@ -132,8 +134,8 @@ import Testing
         let name = try writer.objects.list("wal/").sorted()[1]
         let intact = try Damage.missing.apply(to: name, in: writer.objects)
         let node = try isCluster ? cluster.join() : writer
-        if isCluster { try node.store.takeOver(writer.store.node) } else { try node.kill() }
-        node.store.flushSealed()
+        if isCluster { try node.store.cluster.takeOver(writer.store.cluster.node) } else { try node.kill() }
+        node.store.background.flushSealed()
         try node.objects.replace(name, with: intact)
         try node.store.collector.deleteFlushedWALs()
         let kept = try #require(try node.objects.list("wal-damaged/").first)

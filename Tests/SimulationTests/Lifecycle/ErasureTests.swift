@@ -4,6 +4,7 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import LogRetention
 @testable import LogStorage
 @testable import SigynServer
 
@@ -161,7 +162,7 @@ import Testing
         let cluster = ManualCluster()
         let (fenced, node) = (try cluster.join(), try cluster.join())
         try await fenced.push([(1, "secret"), (2, "public")])
-        try node.store.takeOver(fenced.store.node)
+        try node.store.cluster.takeOver(fenced.store.cluster.node)
         try node.requestDelete("secret")
         let pass = try node.deletePass()
         pass.run()
@@ -179,16 +180,16 @@ import Testing
         let cluster = ManualCluster()
         let (first, second) = (try cluster.join(), try cluster.join())
         try first.requestDelete("secret")
-        let request = try #require(try first.store.deletes().first)
-        try second.store.removeDelete(request.id)
-        #expect(try !first.store.markProcessed(request) && first.store.deletes() == [])
+        let request = try #require(try first.store.erasure.deletes().first)
+        try second.store.erasure.removeDelete(request.id)
+        #expect(try !first.store.erasure.markProcessed(request) && first.store.erasure.deletes() == [])
     }
 
     @Test(arguments: [2 * day, -2 * day], [false, true])
     func `a clock jump neither ends nor extends the cancel period`(jump: Int64, restarts: Bool) async throws {
         let simulation = try SimulatedStore(time: TestClock(1000 * day))
-        simulation.store.setRetention(RetentionPolicy())
-        simulation.store.publishRetention()
+        simulation.store.retention.setPolicy(RetentionPolicy())
+        simulation.store.retention.publish()
         try await simulation.flush("secret", at: 1)
         try simulation.requestDelete("secret")
         simulation.time.jump(jump)

@@ -5,7 +5,11 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import LogRetention
+@testable import LogScan
+@testable import LogSnapshots
 @testable import LogStorage
+@testable import LogWAL
 
 @Suite struct GarbageCollectorTests {
     /// Flushes segments and merges them; returns their objects.
@@ -96,8 +100,8 @@ import Testing
 
     @Test func `a clock jump does not end the grace period of retired objects`() async throws {
         let simulation = try SimulatedStore(bucket: TestBucket())
-        simulation.store.setRetention(RetentionPolicy())
-        simulation.store.publishRetention()
+        simulation.store.retention.setPolicy(RetentionPolicy())
+        simulation.store.retention.publish()
         _ = try await mergeParts(simulation)
         simulation.time.jump(30 * day)
         #expect(simulation.store.collector.collect() == 0)
@@ -125,8 +129,8 @@ import Testing
         try await dead.push([(1, "line")])
         let name = try cluster.bucket.list("wal/")[0]
         let bytes = try cluster.bucket.open(name).readAll()
-        try survivor.store.takeOver(dead.store.node)
-        try survivor.store.readCatalog()
+        try survivor.store.cluster.takeOver(dead.store.cluster.node)
+        try survivor.store.cluster.readCatalog()
         for _ in 0..<2 {
             try cluster.bucket.replace(name, with: bytes)
             survivor.store.collector.collect()
@@ -141,11 +145,11 @@ import Testing
         let (dead, second) = (try cluster.join(), try cluster.join())
         for number in 1...3 { try await dead.push([(Int64(number), "line \(number)")]) }
         cluster.bucket.rejectDeletes { _ in true }
-        try second.store.takeOver(dead.store.node)
+        try second.store.cluster.takeOver(dead.store.cluster.node)
         second.store.collector.collect()
         #expect(try cluster.bucket.list("wal/").count == 4)
         let third = try cluster.join()
-        try third.store.takeOver(second.store.node)
+        try third.store.cluster.takeOver(second.store.cluster.node)
         cluster.bucket.rejectDeletes { _ in false }
         third.store.collector.collect()
         let left = try cluster.bucket.list("wal/").map { try cluster.bucket.open($0).readAll() }

@@ -6,8 +6,12 @@ import SharedCatalog
 import Synchronization
 import TestSupport
 
+@testable import LogColumns
 @testable import LogStorage
+@testable import ServerConfig
 @testable import SigynServer
+@testable import StoreTools
+@testable import TenantData
 
 let hour = 3600 * Timestamp.nanosecondsPerSecond
 let day = 24 * hour
@@ -40,14 +44,14 @@ struct ManualCluster {
 
     /// - Parameter peer: responds to the new node. Other peers are unreachable.
     func join(reaching peer: LogStore? = nil, options: StorageOptions = SimulatedStore.options) throws -> SimulatedStore {
-        try join(options: options) { peer?.node == $0 ? peer : nil }
+        try join(options: options) { peer?.cluster.node == $0 ? peer : nil }
     }
 
     /// - Parameter peers: returns a node if it is reachable.
     func join(options: StorageOptions = SimulatedStore.options, peers: @escaping @Sendable (UInt64) -> LogStore?) throws -> SimulatedStore {
         let catalog = try openCatalog()
         try catalog.begin(about: "test")
-        let neighbours = Neighbours(logs: bucket, ask: { other, request in try? peers(other.node)?.rows(for: request) })
+        let neighbours = Neighbours(logs: bucket, ask: { other, request in try? peers(other.node)?.cluster.rows(for: request) })
         return try SimulatedStore(catalog: catalog, options: options, bucket: bucket, time: time, neighbours: neighbours)
     }
 
@@ -105,13 +109,13 @@ extension SimulatedStore {
         var drop = ObjectDrop(known, objects: objects, found: found, now: time.now)
         for name in names ?? Set(found.missing.map(\.objectName)).sorted() { try drop.add(name) }
         try catalog.commit(drop.change).get()
-        try store.readCatalog()
+        try store.cluster.readCatalog()
         return drop.losses
     }
 
     /// Records a request to delete the lines with a word.
     func requestDelete(_ word: String, tenant: String = "t", from start: Timestamp = .min, through end: Timestamp = .max) throws {
-        try store.put(
+        try store.erasure.put(
             DeleteRecord(id: word, tenant: tenant, query: "{s=~\".+\"} |= \"\(word)\"", start: start, end: end, created: time.now))
     }
 
@@ -121,9 +125,9 @@ extension SimulatedStore {
         config.cancelPeriod = cancelPeriod
         let log = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
         let requests = try DeleteRequests(config, store: store, clock: time.clock, log: log)
-        store.followDeletes { requests.follow($0) }
+        store.erasure.followDeletes { requests.follow($0) }
         return DeletePass(requests: requests, store: store, flushOthers: { [] }, isStopping: { false }, log: log)
     }
 
-    var processedRequests: [String] { get throws { try store.deletes().filter { $0.state == .processed }.map(\.id).sorted() } }
+    var processedRequests: [String] { get throws { try store.erasure.deletes().filter { $0.state == .processed }.map(\.id).sorted() } }
 }

@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import LogStorage
+@testable import LogWAL
 @testable import SigynServer
 
 @Suite struct ReconcilerTests {

@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import LogStorage
+@testable import StoreTools
 
 /// An old catalog is noticed before it causes a wrong result, and damage is not mistaken for one.
 @Suite struct RestoredCatalogTests {
@@ -35,7 +36,7 @@ import Testing
         let (dead, survivor) = (try cluster.join(), try cluster.join())
         for number in 1...2 { try await dead.push([(Int64(number), "line \(number)")]) }
         let entry = try cluster.openCatalog().state.number
-        try survivor.store.takeOver(dead.store.node)
+        try survivor.store.cluster.takeOver(dead.store.cluster.node)
         survivor.store.collector.collect()
         #expect(try rollback() == nil)
         try cluster.restoreCatalog(to: entry)
@@ -48,7 +49,7 @@ import Testing
         try cluster.bucket.delete(try cluster.bucket.list("wal/")[0])
         for number in 3...4 { try await merging.flush("line \(number)", at: Int64(number)) }
         let entry = try cluster.openCatalog().state.number
-        merging.store.share(among: [merging.store.node])
+        merging.store.cluster.share(among: [merging.store.cluster.node])
         try #require(try merging.merge())
         // The result is uploaded and not yet committed.
         try cluster.restoreCatalog(to: entry)

@@ -4,7 +4,9 @@ import ObjectStores
 import TestSupport
 import Testing
 
+@testable import LogRetention
 @testable import LogStorage
+@testable import StoreTools
 
 /// The store has ten segments, 0.5 to 9.5 days old, with one line each in the streams `a` and `b`.
 @Suite struct RetentionGraceTests {
@@ -43,8 +45,8 @@ import Testing
     }
 
     private func apply(_ policy: RetentionPolicy, to simulation: SimulatedStore) {
-        simulation.store.setRetention(policy)
-        simulation.store.publishRetention()
+        simulation.store.retention.setPolicy(policy)
+        simulation.store.retention.publish()
     }
 
     /// Runs maintenance now and after each hour.
@@ -52,8 +54,8 @@ import Testing
         for passed in 0...hours {
             if passed > 0 { nodes[0].turn(hour) }
             for store in nodes.map(\.store) {
-                try store.readCatalog()
-                store.dropExpired()
+                try store.cluster.readCatalog()
+                store.retention.dropExpired()
                 while try store.merger.rewriteOne() || store.merger.mergeSome() {}
                 store.collector.collect()
             }
@@ -154,10 +156,10 @@ import Testing
         let long = try await filled(cluster.join())
         let short = try cluster.join()
         apply(Self.keeping(days: 1), to: short)
-        long.store.share(among: [])
+        long.store.cluster.share(among: [])
         try run(short, long, hours: 50)
         #expect(try short.rows().count == 20 && long.rows().count == 20 && status(short, Self.keeping(days: 1)).nodesDisagree)
-        try short.store.takeOver(long.store.node)
+        try short.store.cluster.takeOver(long.store.cluster.node)
         try run(short, hours: 23)
         #expect(short.store.metrics.segments == 10 && !short.warnings().isEmpty)
         try run(short, hours: 1)

@@ -6,8 +6,12 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import LogScan
+@testable import LogSnapshots
 @testable import LogStorage
+@testable import LogWAL
 @testable import SigynServer
+@testable import TenantData
 
 /// Random pushes, repeats, flushes and merges on three nodes. A query that asks peers only for what it needs, and gives them shares, must
 /// return what it returns when one node reads everything.
@@ -51,7 +55,7 @@ import Testing
             try await member.push(sent[sent.count - 1].rows, stream: sent[sent.count - 1].stream, metadata: sent[sent.count - 1].metadata)
             if random.oneIn(4) { try await member.flush() }
             if random.oneIn(15) {
-                try member.store.readCatalog()
+                try member.store.cluster.readCatalog()
                 _ = try member.merge()
             }
         }
@@ -72,7 +76,7 @@ import Testing
     }
 
     private static func data(_ store: LogStore, _ demand: RowDemand) throws -> QueryData {
-        let peers = store.catchUp(tenant: "t", demand: demand)
+        let peers = store.cluster.catchUp(tenant: "t", demand: demand)
         if let failure = peers.failure { throw failure }
         return QueryData(tenants: [QueryData.Tenant(name: "t", stored: store.snapshot(tenant: "t", peers: peers), tombstones: [])])
     }
@@ -106,8 +110,8 @@ import Testing
                 let expected = try await Self.engine.run(plan, over: Self.data(home, .everything).snapshot).0
                 let peer = random.oneIn(3) ? Peer.allCases[Int.random(in: 0...3, using: &random)] : .responds
                 let distributor = ClusterDistributor(
-                    data, home: home.node, peers: home.neighbours.map(\.node), bytesMin: 0, patience: peer == .hangs ? 0 : 60 * Self.second,
-                    send: { await Self.run($0, on: nodes[$1], as: $1 == home.node + 1 ? peer : .responds) },
+                    data, home: home.cluster.node, peers: home.cluster.neighbours.map(\.node), bytesMin: 0, patience: peer == .hangs ? 0 : 60 * Self.second,
+                    send: { await Self.run($0, on: nodes[$1], as: $1 == home.cluster.node + 1 ? peer : .responds) },
                     finished: { if $0 { nodes.sharesOnPeers.add(1, ordering: .relaxed) } })
                 let result = try await Self.engine.run(plan, over: data.snapshot, distributor: distributor).0
                 #expect("\(result)" == "\(expected)", "seed \(seed), \(peer): \(text)")
@@ -134,7 +138,7 @@ import Testing
         func sent(_ text: String, limit: Int = 1000, after place: LogPlace = LogPlace(after: 0)) throws -> (rows: Int, end: LogPlace) {
             guard case .log(let query) = try Query(parsing: text) else { throw UnexpectedCase() }
             let demand = try QueryPlan(LogQueryRequest(query: query, time: TimeRange(start: 10, end: 1000), limit: limit)).rowDemand
-            let excerpt = try peer.store.rows(for: RowRequest(tenant: "t", demand: demand, after: place))
+            let excerpt = try peer.store.cluster.rows(for: RowRequest(tenant: "t", demand: demand, after: place))
             return (try excerpt.pieces.flatMap { try WALReplay.records($0.record) }.reduce(0) { $0 + $1.entries.count }, excerpt.end)
         }
         for (stream, tenant) in [("a", "t"), ("b", "t"), ("a", "other")] {

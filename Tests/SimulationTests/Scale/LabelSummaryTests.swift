@@ -3,6 +3,8 @@ import LogModel
 import ObjectStores
 import Testing
 
+@testable import LogSegments
+@testable import LogSnapshots
 @testable import LogStorage
 
 @Suite struct LabelSummaryTests {
@@ -17,9 +19,9 @@ import Testing
             try await node.push([(day + Int64(number) * hour, "line")], stream: "\(number)")
             try await node.flush()
         }
-        #expect(try !node.merge() && !node.store.summarizer.summarizeNext(), "more entries may arrive")
+        #expect(try !node.merge() && !node.store.background.summarizer.summarizeNext(), "more entries may arrive")
         node.turn(hour)
-        #expect(try !node.merge() && node.store.summarizer.summarizeNext())
+        #expect(try !node.merge() && node.store.background.summarizer.summarizeNext())
         return node
     }
 

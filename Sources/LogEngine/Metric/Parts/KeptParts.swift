@@ -1,5 +1,4 @@
 import LogModel
-import LogStorage
 import Synchronization
 
 /// What range aggregations came to, piece of time by piece of time, kept for the next refresh of a dashboard and the next evaluation of a rule: those

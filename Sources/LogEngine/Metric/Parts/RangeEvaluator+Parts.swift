@@ -1,6 +1,6 @@
 import LogModel
 import LogQL
-import LogStorage
+import LogScan
 
 /// How a range aggregation is cut into pieces of time that no window divides.
 struct PartGrid {

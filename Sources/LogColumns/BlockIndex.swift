@@ -1,0 +1,97 @@
+import LogModel
+
+/// What a segment keeps of a block of columns beside its directory: enough to tell that a needle is not in it, and to find its columns.
+public struct BlockIndex: Sendable {
+    /// A template as the block uses it.
+    public struct Template: Equatable, Sendable {
+        /// Its number in the segment.
+        public var number: Int
+        /// Of each slot the column.
+        var columns: [Int]
+    }
+
+    public var frames: [ColumnFrames.Range] = []
+    public var templates: [Template] = []
+    /// For each row its place in `templates`.
+    public var codes: PackedIntegers
+    var columns: [Column] = []
+    /// In the segment's filters.
+    public var grams = 0..<0
+    public var keys = 0..<0
+
+    public func encode(_ out: inout [UInt8]) {
+        out.append(varint: frames.count)
+        for frame in frames {
+            out.append(varint: frame.rawBytes)
+            out.append(varint: frame.storedBytes)
+        }
+        out.append(varint: templates.count)
+        for template in templates {
+            out.append(varint: template.number)
+            for column in template.columns { out.append(varint: column) }
+        }
+        codes.encode(&out)
+        out.append(varint: columns.count)
+        for column in columns {
+            out.append(varint: column.count)
+            column.encode(&out)
+        }
+        for range in [grams, keys] {
+            out.append(varint: range.lowerBound)
+            out.append(varint: range.count)
+        }
+    }
+
+    /// - Parameters:
+    ///   - rows: of the block.
+    ///   - known: templates of the segment.
+    ///   - version: of the segment.
+    public static func decode(
+        _ reader: inout ByteReader, rows: Int, known: [LineTemplate], filterBytes: Int, version: UInt32
+    ) throws(FormatError) -> BlockIndex {
+        var frames: [ColumnFrames.Range] = []
+        for _ in 0..<(try reader.elementCount()) {
+            let raw = try reader.varintCount()
+            frames.append(ColumnFrames.Range(storedBytes: try reader.varintCount(), rawBytes: raw))
+        }
+        var templates: [Template] = []
+        for _ in 0..<(try reader.elementCount()) {
+            let at = reader.offset
+            let number = try reader.varintCount()
+            guard number < known.count else { throw FormatError(.invalid("template \(number) of \(known.count)"), at: at) }
+            var columns: [Int] = []
+            columns.reserveCapacity(min(known[number].slots, reader.left))
+            for _ in 0..<known[number].slots { columns.append(try reader.varintCount()) }
+            templates.append(Template(number: number, columns: columns))
+        }
+        var index = BlockIndex(frames: frames, templates: templates, codes: try PackedIntegers.decode(&reader, count: rows))
+        for _ in 0..<(try reader.elementCount()) {
+            let at = reader.offset
+            let count = try reader.varintCount()
+            guard count > 0 && count <= rows else { throw FormatError(.invalid("a column of \(count) of \(rows) rows"), at: at) }
+            index.columns.append(try Column.decode(&reader, Column.Head(version: version, count: count)))
+        }
+        var lastUser = [Int](repeating: -1, count: index.columns.count)
+        for (place, template) in templates.enumerated() {
+            for column in template.columns {
+                guard column < lastUser.count else { throw FormatError(.invalid("a slot without a column"), at: reader.offset) }
+                guard lastUser[column] != place else { throw FormatError(.invalid("two slots with one column"), at: reader.offset) }
+                lastUser[column] = place
+            }
+        }
+        index.grams = try range(&reader, below: filterBytes)
+        index.keys = try range(&reader, below: filterBytes)
+        guard index.grams.count & (index.grams.count - 1) == 0 else {
+            throw FormatError(.invalid("a filter of \(index.grams.count) bytes"), at: reader.offset)
+        }
+        return index
+    }
+
+    private static func range(_ reader: inout ByteReader, below limit: Int) throws(FormatError) -> Range<Int> {
+        let at = reader.offset
+        let start = try reader.varintCount()
+        let count = try reader.varintCount()
+        guard count <= limit, start <= limit - count else { throw FormatError(.truncated(needed: start + count, left: limit), at: at) }
+        return start..<start + count
+    }
+}

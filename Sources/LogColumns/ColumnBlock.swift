@@ -1,0 +1,207 @@
+import LogModel
+import LogScan
+
+/// A block of columns with its stored frames: columns are unpacked when they are first needed, lines put together when they are asked for.
+public final class ColumnBlock {
+    let index: BlockIndex
+    let templates: [LineTemplate]
+    let frames: ColumnFrames
+    public let times: [Timestamp]
+    /// For each row its place in `index.templates`.
+    let codes: [UInt16]
+    /// Of each template how many rows it has.
+    let rowsOfTemplate: [Int]
+    /// Rows of sets of templates that were asked for: many columns have the same.
+    private var knownRows: [(templates: [Bool], rows: RowBits)] = []
+    private let keptRows: TemplateRows?
+    private var open: [OpenColumn?]
+    /// Templates from this place on were made by ``narrowed(to:)``, and have only some keys of their lines.
+    private let firstNarrow: Int
+
+    public convenience init(_ index: BlockIndex, templates: [LineTemplate], frames: ColumnFrames, times: [Timestamp]) throws(FormatError) {
+        guard index.templates.count <= UInt16.max else { throw FormatError(.invalid("\(index.templates.count) templates"), at: 0) }
+        let codes = try index.codes.shortCodes(frames, below: index.templates.count)
+        try self.init(index, templates: templates, frames: frames, times: times, codes: codes, firstNarrow: .max)
+    }
+
+    init(_ index: BlockIndex, templates: [LineTemplate], frames: ColumnFrames, times: [Timestamp], codes: [UInt16], firstNarrow: Int)
+        throws(FormatError)
+    {
+        (self.index, self.templates, self.frames, self.times, self.firstNarrow) = (index, templates, frames, times, firstNarrow)
+        var counts = [Int](repeating: 0, count: index.templates.count)
+        let kept = firstNarrow == .max ? TemplateRows(codes, templates: counts.count, frames) : nil
+        if let kept { counts = counts.indices.map { kept.count(of: $0) } } else { for code in codes { counts[Int(code)] &+= 1 } }
+        guard codes.count == times.count else { throw FormatError(.truncated(needed: times.count, left: codes.count), at: 0) }
+        var rows = [Int](repeating: 0, count: index.columns.count)
+        for (template, count) in zip(index.templates, counts) { for column in template.columns { rows[column] += count } }
+        for (column, rows) in rows.enumerated() where rows != index.columns[column].count {
+            throw FormatError(.invalid("column \(column) of \(index.columns[column].count) values for \(rows) rows"), at: 0)
+        }
+        (self.codes, rowsOfTemplate, keptRows) = (codes, counts, kept)
+        open = Array(repeating: nil, count: index.columns.count)
+    }
+
+    public var count: Int { codes.count }
+
+    func column(_ number: Int) throws(FormatError) -> OpenColumn {
+        if let column = open[number] { return column }
+        let column = try column(number, only: nil)
+        open[number] = column
+        return column
+    }
+
+    /// - Parameter picks: the numbers of the wanted values, ascending; nil: all.
+    func column(_ number: Int, only picks: [Int]?) throws(FormatError) -> OpenColumn {
+        let needsTimes = index.columns[number].form is FieldsForm
+        return try OpenColumn(index.columns[number], frames, only: picks, times: needsTimes ? rows(of: number).map { times[Int($0)] } : nil)
+    }
+
+    /// The rows of some templates, which are given by their places.
+    func rows(ofTemplates isIn: [Bool]) -> RowBits {
+        if !isIn.contains(false) { return RowBits(all: count) }
+        if let keptRows { return keptRows.rows(of: isIn) }
+        if let known = knownRows.suffix(16).first(where: { $0.templates == isIn }) { return known.rows }
+        var rows = RowBits(none: count)
+        isIn.withUnsafeBufferPointer { isIn in codes.withUnsafeBufferPointer { codes in rows.insert { isIn[Int(codes[$0])] } } }
+        knownRows.append((isIn, rows))
+        return rows
+    }
+
+    /// Those that have a value of the column.
+    func users(of column: Int) -> RowBits {
+        index.columns[column].count == count ? RowBits(all: count) : rows(ofTemplates: index.templates.map { $0.columns.contains(column) })
+    }
+
+    /// Of each value of a column its row.
+    func rows(of column: Int) -> [UInt32] { index.columns[column].count == count ? RowLists.all(0..<count) : users(of: column).rows }
+
+    /// Writes the lines of `wanted` (nil: all) into the batch; rows in between have no bytes.
+    ///
+    /// - Parameters:
+    ///   - bytesMax: of all lines of the block.
+    ///   - projected: by template how its lines are written instead.
+    public func render(
+        _ wanted: RowBits?, bytesMax: Int, projected: [ProjectedTemplate?] = [], into lines: inout [UInt8], ends: inout [UInt32]
+    ) throws(FormatError) {
+        // Few lines need few values.
+        let listed = wanted?.rows
+        let isSparse = (listed?.count ?? count) < count / 8
+        var needed = rowsOfTemplate
+        if let listed {
+            needed = Array(repeating: 0, count: needed.count)
+            for row in listed { needed[Int(codes[Int(row)])] += 1 }
+        }
+        let sources = needed.indices.map { place -> Source? in
+            if needed[place] == 0 { return nil }
+            let template = index.templates[place]
+            if !projected.isEmpty, let projected = projected[place] {
+                return Source(text: projected.text, columns: projected.slots.map { template.columns[$0.number] })
+            }
+            let known = templates[template.number]
+            if place >= firstNarrow && !known.isWhole { return Source(text: [0], columns: template.columns.suffix(1)) }
+            return Source(text: known.bytes, columns: place < firstNarrow ? template.columns : [template.columns[0]])
+        }
+        var capacity = 0
+        var isRead = [Bool](repeating: false, count: index.columns.count)
+        for case (let source?, let rows) in zip(sources, needed) {
+            let longest = source.columns.reduce(source.text.count) { $0 + index.columns[$1].stamp.longest }
+            capacity = min(bytesMax, capacity + min(bytesMax, longest) * rows)
+            for column in source.columns { isRead[column] = true }
+        }
+        var picked = [OpenColumn?](repeating: nil, count: isSparse ? isRead.count : 0)
+        let plans = try plan(sources, isRead) { column throws(FormatError) in
+            guard isSparse, let wanted else { return try self.column(column) }
+            if picked[column] == nil {
+                picked[column] = try self.column(column, only: users(of: column).places(of: wanted))
+            }
+            return picked[column]!
+        }
+
+        if lines.count < capacity { lines.append(contentsOf: repeatElement(0, count: capacity - lines.count)) }
+        if ends.count > count { ends.removeLast(ends.count - count) } else { ends += repeatElement(0, count: count - ends.count) }
+        var failed: Int?
+        lines.withUnsafeMutableBufferPointer { buffer in
+            guard let base = buffer.baseAddress ?? UnsafeMutablePointer(bitPattern: 1) else { return }
+            let out = LineBuffer(base, capacity: capacity)
+            failed = ends.withUnsafeMutableBufferPointer { write(plans, listed, countsOthers: !isSparse, to: out, ends: $0) }
+        }
+        if let failed { throw FormatError(.invalid("cannot render line \(failed)"), at: 0) }
+        guard wanted != nil || !projected.isEmpty || Int(ends.last ?? 0) == bytesMax else {
+            throw FormatError(.invalid("lines total \(ends.last ?? 0) of \(bytesMax) bytes"), at: 0)
+        }
+    }
+
+    /// What lines of a template are written from.
+    private struct Source {
+        /// With a zero byte for each column.
+        var text: [UInt8]
+        var columns: [Int]
+    }
+
+    private struct Plan {
+        var ops: Stored<WriteOp>
+        /// Those of its columns that are read in any template, each once.
+        var columns: Stored<Int>
+    }
+
+    /// For each template what to write, one after the other; nothing for those that no wanted line has.
+    private func plan(_ sources: [Source?], _ isRead: [Bool], _ column: (Int) throws(FormatError) -> OpenColumn) throws(FormatError)
+        -> Stored<Plan>
+    {
+        var (plans, ops, read) = ([Plan](), WriteOps(frames.memory), [Int]())
+        plans.reserveCapacity(sources.count)
+        for (template, source) in zip(index.templates, sources) {
+            if let source {
+                try source.text.withBytes { (text) throws(FormatError) in
+                    var start = 0
+                    for number in source.columns {
+                        var end = start
+                        while text[end] != 0 { end += 1 }
+                        ops.add(UnsafeRawBufferPointer(rebasing: text[start..<end]))
+                        ops.add(try column(number), column: number)
+                        start = end + 1
+                    }
+                    ops.add(UnsafeRawBufferPointer(rebasing: text[start...]))
+                }
+            }
+            for column in template.columns where isRead[column] { read.append(column) }
+            plans.append(Plan(ops: ops.finish(), columns: frames.memory.copy(read)))
+            read.removeAll(keepingCapacity: true)
+        }
+        return frames.memory.copy(plans)
+    }
+
+    /// Answers the row that could not be written, if there is one.
+    ///
+    /// - Parameters:
+    ///   - rows: nil: all.
+    ///   - countsOthers: columns have the values of the rows in between, too.
+    private func write(
+        _ plans: Stored<Plan>, _ rows: [UInt32]?, countsOthers: Bool, to room: LineBuffer, ends: UnsafeMutableBufferPointer<UInt32>
+    ) -> Int? {
+        // Of each column the number of its next value.
+        let next = frames.memory.allocate(Int.self, index.columns.count)
+        next.initialize(repeating: 0, count: index.columns.count)
+        let (codes, times) = (codes, times)
+        var (out, passed) = (room, 0)
+        for row in (rows ?? RowLists.all(0..<count)).lazy.map({ Int($0) }) {
+            let end = UInt32(truncatingIfNeeded: out.count)
+            for other in passed..<row { ends[other] = end }
+            if countsOthers { for other in passed..<row { for column in plans[Int(codes[other])].columns.buffer { next[column] &+= 1 } } }
+            let (plan, time) = (plans[Int(codes[row])], times[row])
+            for op in plan.ops.buffer where !op.write(next, time: time, to: &out) { return row }
+            for column in plan.columns.buffer { next[column] &+= 1 }
+            (ends[row], passed) = (UInt32(truncatingIfNeeded: out.count), row + 1)
+        }
+        ends[passed...].update(repeating: UInt32(truncatingIfNeeded: out.count))
+        return nil
+    }
+
+    /// Of the given rows those of some templates, and the numbers that their values have in a column of them all.
+    func values(of column: Int, templates: [Int], in rows: RowBits) -> (rows: [UInt32], values: [Int]) {
+        var wanted = self.rows(ofTemplates: index.templates.indices.map { templates.contains($0) })
+        wanted.formIntersection(rows)
+        return (wanted.rows, users(of: column).places(of: wanted))
+    }
+
+}

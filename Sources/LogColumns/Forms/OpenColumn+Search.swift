@@ -1,0 +1,74 @@
+import LogModel
+import LogScan
+
+extension OpenColumn {
+    /// Values that hold the needle, a bit each; nil: none does.
+    ///
+    /// - Parameter times: of the values' rows: what some forms are written from.
+    func holding(_ needle: LineNeedle, times: (Int) -> Timestamp) throws(FormatError) -> RowBits? {
+        switch plain?.kind {
+        case .constant?: return Self.search(pieces[0].cursor.texts, needle) == nil ? nil : RowBits(all: count)
+        case .dictionary?:
+            let cursor = pieces[0].cursor
+            guard let found = Self.search(cursor.texts, needle) else { return nil }
+            return RowBits(cursor.codes, among: (0..<found.count).map { found[$0] })
+        case .hex? where needle.bytes.count == pieces[0].cursor.width: return pieces[0].cursor.wholeHex(needle, count: count)
+        default: return Self.search(try written(times), needle)
+        }
+    }
+
+    private static func search(_ texts: StoredTexts, _ needle: LineNeedle) -> RowBits? {
+        let rows = LineSearch.rows(texts, holding: needle)
+        return rows.isEmpty ? nil : RowBits(rows, count: texts.count)
+    }
+
+    /// What `body` makes of each value; of those that are known to repeat it is asked once.
+    func map<T>(times: (Int) -> Timestamp, _ body: (UnsafeRawBufferPointer) -> T) throws(FormatError) -> [T] {
+        switch plain?.kind {
+        case .constant?: return Array(repeating: body(pieces[0].cursor.texts.bytes.raw), count: count)
+        case .dictionary?:
+            let cursor = pieces[0].cursor
+            var known = [T?](repeating: nil, count: cursor.texts.count)
+            return cursor.codes.buffer.map { code in
+                if let verdict = known[Int(code)] { return verdict }
+                let verdict = body(cursor.texts[Int(code)].raw)
+                known[Int(code)] = verdict
+                return verdict
+            }
+        default:
+            let texts = try written(times)
+            return (0..<count).map { body(texts[$0].raw) }
+        }
+    }
+
+    /// Whether each value passes.
+    ///
+    /// - Parameter value: the only one that does, where that is so.
+    func verdicts(only value: [UInt8]?, times: (Int) -> Timestamp, _ passes: (UnsafeRawBufferPointer) -> Bool) throws(FormatError) -> [Bool]
+    {
+        guard let value, let cursor = plain, cursor.kind == .hex else { return try map(times: times, passes) }
+        var verdicts = [Bool](repeating: false, count: count)
+        if value.count == cursor.width, let found = cursor.wholeHex(LineNeedle(value), count: count) {
+            for index in found.rows { verdicts[Int(index)] = true }
+        }
+        return verdicts
+    }
+
+    /// Of a constant or a dictionary whether every value is a number, `true`, `false` or, where it may, `null`.
+    func areScalars(orNull: Bool) -> Bool {
+        guard let cursor = plain, cursor.kind == .constant || cursor.kind == .dictionary else { return false }
+        let words = (orNull ? ["true", "false", "null"] : ["true", "false"]).map { Array($0.utf8) }
+        return (0..<cursor.texts.count).allSatisfy { number in
+            let value = cursor.texts[number].raw
+            let isNumber = !value.isEmpty && value.allSatisfy { "0123456789-.+eE".utf8.contains($0) } && !"+.eE".utf8.contains(value[0])
+            return isNumber || words.contains { $0.elementsEqual(value) }
+        }
+    }
+
+    /// False: no value ends in this byte, which is none that numbers are written with.
+    func mayEnd(in byte: UInt8) -> Bool {
+        guard tail.isEmpty, let last = pieces.last else { return tail.last == byte }
+        let texts = last.cursor.texts
+        return (0..<texts.count).contains { texts[$0].buffer.last.map { $0 == byte } ?? (plain == nil) }
+    }
+}

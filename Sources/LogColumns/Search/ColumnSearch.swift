@@ -1,0 +1,233 @@
+import LogModel
+import LogScan
+
+/// Evaluates line conditions on the columns of a block; only lines that columns cannot decide are put together.
+public struct ColumnSearch {
+    /// Rows that hold something for sure, and all that may.
+    private struct Found {
+        var sure: RowBits
+        var possible: RowBits
+    }
+
+    let block: ColumnBlock
+    /// Nil: they were not loaded.
+    let filters: (any SkipFilters)?
+    let map: (LineNeedle) -> NeedleMap
+    /// Raw bytes of the block's lines.
+    let lineBytes: Int
+    /// Of the block in its segment; nil: what is found out is not kept.
+    public var number: Int?
+    private var lines: [UInt8] = []
+    private var ends: [UInt32] = []
+    public private(set) var rowsRendered = 0
+    public private(set) var bytesRendered = 0
+    /// By value filters.
+    public private(set) var rowsFailed = 0
+
+    public init(block: ColumnBlock, filters: (any SkipFilters)?, lineBytes: Int, map: @escaping (LineNeedle) -> NeedleMap) {
+        (self.block, self.filters, self.lineBytes, self.map) = (block, filters, lineBytes, map)
+    }
+
+    /// Does to the batch what ``LineSearch/apply(_:to:)`` does, and brings the lines that are asked for or still open.
+    public mutating func apply(_ request: ScanRequest, _ leeway: ScanLeeway, to batch: inout LogBatch) throws(FormatError) {
+        var passing = RowBits(batch.selection, count: block.count)
+        var open = RowBits(none: block.count)
+        var isAllOpen = false
+        for condition in request.conditions {
+            if condition.factors == .anything && !condition.isExact {
+                isAllOpen = true
+                continue
+            }
+            let found = try rows(holding: condition.factors, of: passing)
+            switch (condition.isNegative, condition.isExact) {
+            case (false, true): passing.formIntersection(found)
+            case (true, true): passing.subtract(found)
+            case (false, false):
+                passing.formIntersection(found)
+                isAllOpen = true
+            case (true, false): open.formUnion(found)
+            }
+        }
+        // What a filter has still to look at must be there as it is.
+        let projection = isAllOpen || !open.isEmpty ? nil : leeway.projection
+        let narrow = passing.isEmpty ? block : try narrowed(request.valueFilters, projection)
+        let exceptions = TemplateExceptions(narrow) { [self] (factors) throws(FormatError) in try evaluate(factors).possible }
+        var values = ValueSearch(narrow, exceptions)
+        if !request.valueFilters.isEmpty && !passing.isEmpty {
+            for filter in request.valueFilters { try values.apply(filter, to: &passing) }
+            rowsFailed = values.rowsFailed
+            if request.conditions.isEmpty && rowsFailed > 0 { batch.selection = passing.rows }
+        }
+        if !request.conditions.isEmpty {
+            if batch.selection != nil || passing.population < block.count { batch.selection = passing.rows }
+            open.formIntersection(passing)
+            batch.openRows = isAllOpen ? .all : open.isEmpty ? .none : .listed(open.rows)
+        }
+        let wanted = leeway.columns.contains(.lines) || isAllOpen ? passing : open
+        if wanted.isEmpty {
+            batch.lineEnds.removeAll(keepingCapacity: true)
+            batch.lineEnds.append(contentsOf: repeatElement(0, count: block.count))
+        } else if let projection {
+            let projected = try narrow.projected(by: projection, in: wanted, settled: values.settled, exceptions)
+            try Self.bring(wanted, of: narrow, as: projected, measures: leeway.measured != nil, values.settled, lineBytes, into: &batch)
+        } else {
+            try block.render(
+                wanted.population == block.count ? nil : wanted, bytesMax: lineBytes, into: &batch.lines, ends: &batch.lineEnds)
+        }
+        bytesRendered += Int(batch.lineEnds.last ?? 0)
+    }
+
+    private func narrowed(_ filters: [any ValueFilter], _ projection: (any LineProjection)?) throws(FormatError) -> ColumnBlock {
+        if filters.isEmpty && projection == nil { return block }
+        return try block.narrowed { paths in
+            let projected = projection?.uses(of: paths) ?? Array(repeating: .unread, count: paths.count)
+            return filters.reduce(projected) { zip($0, $1.uses(of: paths)).map { max($0, $1) } }
+        }
+    }
+
+    /// Writes the projected lines, each distinct one once.
+    ///
+    /// - Parameter settled: how many value filters all values of a slot pass.
+    private static func bring(
+        _ wanted: RowBits, of block: ColumnBlock, as projected: [ProjectedTemplate?], measures: Bool, _ settled: [ValueSearch.Place: Int],
+        _ lineBytes: Int, into batch: inout LogBatch
+    ) throws(FormatError) {
+        var written = wanted
+        // Few lines are written quicker than compared.
+        if wanted.population > block.count / 6 {
+            let measured = measures ? try MeasuredValues(block, projected, in: wanted) : nil
+            let repeated = try RepeatedLines(block, projected, in: wanted) { template, slot in
+                slot.isTelling || settled[ValueSearch.Place(template: template, slot: slot.number), default: 0] < slot.filters
+                    || slot.worth != nil && measured?.slots[template] != slot.number
+            }
+            if let repeated {
+                (batch.lineCodes, batch.lineRows, batch.lineValues) = (repeated.codes, repeated.rows, measured?.byRow ?? [])
+                written = repeated.written(of: block.count)
+            }
+        } else {
+            batch.forgetLineCodes()
+            batch.lineCodes += repeatElement(0, count: block.count)
+            batch.lineRows = wanted.rows
+            for (code, row) in batch.lineRows.enumerated() { batch.lineCodes[Int(row)] = UInt32(code) }
+        }
+        try block.render(
+            written.population == block.count ? nil : written, bytesMax: lineBytes, projected: projected, into: &batch.lines,
+            ends: &batch.lineEnds)
+    }
+
+    private mutating func rows(holding factors: LineFactors, of rows: RowBits) throws(FormatError) -> RowBits {
+        let found = try evaluate(factors)
+        var unknown = found.possible
+        unknown.subtract(found.sure)
+        unknown.formIntersection(rows)
+        if unknown.isEmpty { return found.sure }
+        try block.render(unknown, bytesMax: lineBytes, into: &lines, ends: &ends)
+        var all = found.sure
+        lines.withUnsafeBytes { lines in
+            for row in unknown.rows {
+                let range = (row == 0 ? 0 : Int(ends[Int(row) - 1]))..<Int(ends[Int(row)])
+                if LineSearch.holds(factors, UnsafeRawBufferPointer(rebasing: lines[range])) { all.insert(Int(row)) }
+            }
+        }
+        rowsRendered += unknown.population
+        bytesRendered += Int(ends.last ?? 0)
+        return all
+    }
+
+    private func evaluate(_ factors: LineFactors) throws(FormatError) -> Found {
+        switch factors {
+        case .anything: return Found(sure: RowBits(all: block.count), possible: RowBits(all: block.count))
+        case .needle(let needle): return try evaluate(needle)
+        case .all(let factors):
+            var found = Found(sure: RowBits(all: block.count), possible: RowBits(all: block.count))
+            for factor in factors {
+                let more = try evaluate(factor)
+                found.sure.formIntersection(more.sure)
+                found.possible.formIntersection(more.possible)
+                if found.possible.isEmpty { break }
+            }
+            return found
+        case .any(let factors):
+            var found = Found(sure: RowBits(none: block.count), possible: RowBits(none: block.count))
+            for factor in factors {
+                let more = try evaluate(factor)
+                found.sure.formUnion(more.sure)
+                found.possible.formUnion(more.possible)
+            }
+            return found
+        }
+    }
+
+    private func evaluate(_ needle: LineNeedle) throws(FormatError) -> Found {
+        var found = Found(sure: RowBits(none: block.count), possible: RowBits(none: block.count))
+        let map = map(needle)
+        let proof = BlockProof(index: block.index, filters: filters, map: self.map)
+        let look = PieceProof(map, block.index, filters: filters)
+        var isSure = [Bool](repeating: false, count: block.index.templates.count)
+        var isPossible = isSure
+        for (place, template) in block.index.templates.enumerated() {
+            let way = map.places[template.number]
+            if way.isInText {
+                isSure[place] = true
+            } else if way.isOpen {
+                isPossible[place] = true
+            } else {
+                for alignment in way.alignments where !isPossible[place] && proof.isPossible(alignment, template, look) {
+                    // The longest piece tells most.
+                    let piece = alignment.max { $0.range.count < $1.range.count }
+                    if let piece, piece.range.count > 1 {
+                        let part = Array(needle.bytes[piece.range])
+                        try mark(
+                            template.columns[piece.slot], holding: needle.isFolded ? LineNeedle(folding: part) : LineNeedle(part),
+                            in: &found.possible)
+                    } else {
+                        isPossible[place] = true
+                    }
+                }
+            }
+        }
+        var isOpen = [Bool](repeating: false, count: block.index.columns.count)
+        for (place, template) in block.index.templates.enumerated() where !isSure[place] {
+            for column in template.columns { isOpen[column] = true }
+        }
+        for column in isOpen.indices
+        where isOpen[column] && look.admits(block.index.columns[column].stamp) && look.mayHold(block.index.columns[column]) {
+            if let form = block.index.columns[column].form as? FieldsForm {
+                try mark(form, column, look, in: &found)
+            } else {
+                try mark(column, holding: needle, in: &found.sure)
+            }
+        }
+        if isSure.contains(true) { found.sure.formUnion(block.rows(ofTemplates: isSure)) }
+        if isPossible.contains(true) { found.possible.formUnion(block.rows(ofTemplates: isPossible)) }
+        found.possible.formUnion(found.sure)
+        if let number, found.possible.isEmpty { map.note(.noneByColumn, of: number) }
+        return found
+    }
+
+    /// Searches the fields. A needle with delimiters may lie across them: the rows that hold its longest parts are then possible.
+    private func mark(_ form: FieldsForm, _ column: Int, _ look: PieceProof, in found: inout Found) throws(FormatError) {
+        let parts = look.needle.bytes.split(whereSeparator: form.syntax.isDelimiter).sorted { $0.count > $1.count }.prefix(3)
+        let (fields, rows) = (try OpenFields(form, block.frames, count: block.index.columns[column].count), block.rows(of: column))
+        var held = RowBits(all: fields.count)
+        for part in parts where !held.isEmpty {
+            held.formIntersection(
+                try fields.holding(
+                    look.part(part), mayHold: { look.mayHold($0, part, isWhole: false) }, time: { block.times[Int(rows[$0])] }))
+        }
+        held = block.users(of: column).picked(held)
+        if parts.first?.count == look.needle.bytes.count { found.sure.formUnion(held) } else { found.possible.formUnion(held) }
+    }
+
+    private func mark(_ column: Int, holding needle: LineNeedle, in rows: inout RowBits) throws(FormatError) {
+        let block = block
+
+        var ofColumn: [UInt32]?
+        func row(_ value: Int) -> Int {
+            if ofColumn == nil { ofColumn = block.rows(of: column) }
+            return Int(ofColumn![value])
+        }
+        guard let held = try block.column(column).holding(needle, times: { block.times[row($0)] }) else { return }
+        rows.formUnion(block.users(of: column).picked(held))
+    }
+}

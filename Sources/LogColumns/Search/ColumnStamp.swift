@@ -1,0 +1,47 @@
+import LogModel
+import LogScan
+
+/// What is known of all values of a column: a superset of them.
+struct ColumnStamp: Equatable, Sendable {
+    var classes: ByteClasses = []
+    /// Bytes of the shortest and of the longest value.
+    var shortest = 0
+    var longest = 0
+    /// The longest run of ASCII letters and digits: most ids have a longer one than most texts.
+    var longestWord = 0
+
+    var slotBytes: SlotBytes { SlotBytes(classes, mayBeEmpty: shortest == 0) }
+
+    static func ofValue(_ bytes: [UInt8]) -> ColumnStamp {
+        ColumnStamp(classes: ByteClasses(bytes), shortest: bytes.count, longest: bytes.count, longestWord: longestWord(bytes[...]))
+    }
+
+    func union(_ other: ColumnStamp) -> ColumnStamp {
+        ColumnStamp(
+            classes: classes.union(other.classes), shortest: min(shortest, other.shortest), longest: max(longest, other.longest),
+            longestWord: max(longestWord, other.longestWord))
+    }
+
+    func encode(_ out: inout [UInt8]) {
+        out.append(varint: Int(classes.rawValue))
+        out.append(varint: shortest)
+        out.append(varint: longest - shortest)
+        out.append(varint: longestWord)
+    }
+
+    static func decode(_ reader: inout ByteReader) throws(FormatError) -> ColumnStamp {
+        let classes = ByteClasses(rawValue: UInt16(truncatingIfNeeded: try reader.varint()))
+        let shortest = try reader.varintCount()
+        let longest = shortest + (try reader.varintCount())
+        return ColumnStamp(classes: classes, shortest: shortest, longest: longest, longestWord: try reader.varintCount())
+    }
+
+    static func longestWord(_ bytes: ArraySlice<UInt8>) -> Int {
+        var (longest, run) = (0, 0)
+        for byte in bytes {
+            run = ByteClasses.table[Int(byte)] & ByteClasses.word != 0 ? run + 1 : 0
+            longest = max(longest, run)
+        }
+        return longest
+    }
+}

@@ -1,0 +1,58 @@
+import LogScan
+import Synchronization
+
+/// A needle held against the templates of a segment, and hashed as its filters want it: worked out once, then asked by every block. What blocks
+/// answered is kept, as they never change.
+public final class NeedleMap: Sendable {
+    /// How it can lie in the lines of a template, other than inside of one slot.
+    enum Way: UInt8 {
+        case nowhere
+        /// Across the border of a text and slots: ``NeedlePlaces/alignments`` says how.
+        case across
+        /// Nothing was ruled out.
+        case open
+        /// Every line holds it.
+        case inText
+    }
+
+    let needle: LineNeedle
+    let places: [NeedlePlaces]
+    /// By template.
+    let ways: [Way]
+    let stamp: NeedleStamp
+    /// Bits of its grams in a filter of the largest size.
+    let grams: [Int]
+    /// Hashes of its long words.
+    let words: [UInt64]
+    /// Its hash as a whole hexadecimal value; nil: it is none.
+    let digits: UInt64?
+    /// By block.
+    private let verdicts: Mutex<[Verdict]>
+
+    /// What is known of a block.
+    enum Verdict: UInt8 {
+        case unknown
+        /// No line holds the needle: templates and stamps say so, a filter, or the columns that were searched.
+        case noneByTemplate, noneByFilter, noneByColumn
+        case some, all
+    }
+
+    /// - Parameter blocks: how many the segment has.
+    init(_ needle: LineNeedle, in templates: [LineTemplate], blocks: Int) {
+        verdicts = Mutex(Array(repeating: .unknown, count: blocks))
+        self.needle = needle
+        places = templates.map { template in NeedlePlaces(needle, template: template.bytes) { template.texts.map { Array($0) } } }
+        ways = places.map { $0.isInText ? .inText : $0.isOpen ? .open : $0.alignments.isEmpty ? .nowhere : .across }
+        stamp = NeedleStamp(needle.bytes[...], isFolded: needle.isFolded)
+        grams = GramFilter.bits(needle.bytes[...])
+        words = KeyFilter.words(needle.bytes[...])
+        digits = KeyFilter.hash(digits: needle.bytes[...])
+    }
+
+    /// By block.
+    var allVerdicts: [Verdict] { verdicts.withLock { $0 } }
+
+    func verdict(of block: Int) -> Verdict { verdicts.withLock { $0[block] } }
+
+    func note(_ verdict: Verdict, of block: Int) { verdicts.withLock { $0[block] = verdict } }
+}

@@ -1,0 +1,18 @@
+/// What the proofs about one block may consult. A segment loads it on demand.
+public protocol SkipFilters {
+    /// The filters of all blocks, in which ``BlockIndex`` has its ranges; nil: they are not available.
+    func bytes() -> [UInt8]?
+    /// Whether the segment has an ``IDIndex``.
+    var indexesIDs: Bool { get }
+    func mayHaveID(_ hash: UInt64) -> Bool
+    /// It only records what is consulted. Filters that are not available then rule everything out, so that the proof goes on to the next column.
+    var isDryRun: Bool { get }
+}
+
+/// The filters of a block without a segment.
+extension [UInt8]: SkipFilters {
+    public func bytes() -> [UInt8]? { self }
+    public var indexesIDs: Bool { false }
+    public func mayHaveID(_ hash: UInt64) -> Bool { true }
+    public var isDryRun: Bool { false }
+}

@@ -1,0 +1,99 @@
+import LogModel
+import LogScan
+
+/// Holds value filters against the columns of a block.
+struct ValueSearch {
+    struct Place: Hashable {
+        /// In the block.
+        var template: Int
+        var slot: Int
+    }
+
+    /// Templates whose deciding values stand in one column, and in the same text: what is said of a value is true of all of them.
+    private struct Group {
+        var use: TemplateUse
+        /// Nil: they have no such value.
+        var column: Int?
+        var places: [Place]
+    }
+
+    let block: ColumnBlock
+    private let exceptions: TemplateExceptions
+    private(set) var rowsFailed = 0
+    /// By slot how many filters pass all values that are left.
+    private(set) var settled: [Place: Int] = [:]
+
+    init(_ block: ColumnBlock, _ exceptions: TemplateExceptions) { (self.block, self.exceptions) = (block, exceptions) }
+
+    /// Takes the rows out whose values fail.
+    mutating func apply(_ filter: any ValueFilter, to rows: inout RowBits) throws(FormatError) {
+        for group in try groups(filter) {
+            var isIn = [Bool](repeating: false, count: block.index.templates.count)
+            for place in group.places { isIn[place.template] = true }
+            var wanted = block.rows(ofTemplates: isIn)
+            wanted.formIntersection(rows)
+            if wanted.isEmpty { continue }
+            guard let number = group.column else {
+                rows.subtract(wanted)
+                rowsFailed += wanted.population
+                continue
+            }
+            // Few rows need few values.
+            let users = block.users(of: number)
+            let isSparse = wanted.population < block.index.columns[number].count / 8
+            let column = isSparse ? try block.column(number, only: users.places(of: wanted)) : try block.column(number)
+            let held = isSparse ? wanted : users
+            let verdicts = try verdicts(filter, group.use, column, held: held, wanted: wanted)
+            var (failing, open) = (
+                held.picked(verdicts.failing), verdicts.open.isEmpty ? RowBits(none: block.count) : held.picked(verdicts.open)
+            )
+            failing.formIntersection(wanted)
+            open.formIntersection(wanted)
+            rows.subtract(failing)
+            rowsFailed += failing.population
+            if open.isEmpty { for place in group.places { settled[place, default: 0] += 1 } }
+        }
+    }
+
+    /// Templates of which nothing can be said are in none.
+    private func groups(_ filter: any ValueFilter) throws(FormatError) -> [Group] {
+        var groups: [Group] = []
+        for (place, template) in block.index.templates.enumerated() where block.rowsOfTemplate[place] > 0 {
+            guard let use = filter.use(of: block.templates[template.number].text), try block.holds(use.rules, template),
+                try !exceptions.apply(use.unless, to: place)
+            else { continue }
+            let column = use.slot.map { template.columns[$0] }
+            let known = groups.firstIndex { $0.column == column && $0.use.before == use.before && $0.use.behind == use.behind }
+            let found = Place(template: place, slot: use.slot ?? -1)
+            if let known { groups[known].places.append(found) } else { groups.append(Group(use: use, column: column, places: [found])) }
+        }
+        return groups
+    }
+
+    /// - Parameter held: the rows whose values the column has.
+    private func verdicts(_ filter: any ValueFilter, _ use: TemplateUse, _ column: OpenColumn, held: RowBits, wanted: RowBits)
+        throws(FormatError) -> ValueVerdicts
+    {
+        if let test = use.numberTest, let numbers = ColumnNumbers(column, block.frames.memory) {
+            return numbers.verdicts(test)
+        }
+        var text: [UInt8] = []
+        func verdict(_ value: Stored<UInt8>) -> ValueVerdict {
+            if use.before.isEmpty && use.behind.isEmpty { return filter.verdict(value.raw) }
+            text.removeAll(keepingCapacity: true)
+            text += use.before
+            text += value.buffer
+            text += use.behind
+            return text.withUnsafeBytes { filter.verdict($0) }
+        }
+        if let cursor = column.plain, cursor.kind == .constant || cursor.kind == .dictionary, cursor.texts.count <= column.count {
+            let codes = cursor.kind == .dictionary ? cursor.codes : block.frames.memory.copy([UInt32](repeating: 0, count: column.count))
+            return ValueVerdicts(codes, (0..<cursor.texts.count).map { verdict(cursor.texts[$0]) })
+        }
+        let rows = held.rows
+        let texts = try column.written { block.times[Int(rows[$0])] }
+        var verdicts = ValueVerdicts(count: column.count)
+        for value in held.places(of: wanted) { verdicts.note(verdict(texts[value]), of: value) }
+        return verdicts
+    }
+}

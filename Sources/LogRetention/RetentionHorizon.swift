@@ -1,0 +1,57 @@
+import LogModel
+
+/// ``RetentionRules`` at one moment: from when on the entries of a stream count. What is older is gone for every reader, though it may
+/// lie in a segment until that is written anew.
+public struct RetentionHorizon: Sendable {
+    /// Of several policies the one that keeps a stream longest applies.
+    private let rules: [RetentionRules]
+    private let now: Timestamp
+    /// Whether nothing ever expires: then no stream needs a look.
+    public let isOff: Bool
+
+    public init(_ rules: RetentionRules, now: Timestamp) { self.init(longestOf: [rules], now: now) }
+
+    init(longestOf rules: [RetentionRules], now: Timestamp) {
+        self.rules = rules
+        self.now = now
+        isOff = rules.isEmpty || rules.contains { $0.periods.isEmpty }
+    }
+
+    /// The same on nodes that have the same rules.
+    public var checksum: UInt32 {
+        let texts = rules.map { policy in
+            policy.rules.reduce("\(policy.period)") { text, rule in
+                rule.matching.matchers.reduce("\(text);\(rule.priority),\(rule.period)") {
+                    "\($0),\($1.name)\($1.operation.rawValue)\($1.value)"
+                }
+            }
+        }
+        return isOff ? 0 : CRC32C.checksum(Array(texts.sorted().joined(separator: "\n").utf8))
+    }
+
+    /// The first time that counts.
+    public func start(of labels: Labels) -> Timestamp {
+        isOff ? .min : rules.lazy.map { start(after: $0.period(of: labels)) }.min() ?? .min
+    }
+
+    /// From then on all streams count.
+    public var lastStart: Timestamp { rules.lazy.map { start(after: $0.periods.first ?? 0) }.min() ?? .min }
+
+    /// Whether everything up to `last` has expired in a stream with this period.
+    func isPast(_ last: Timestamp, period: Int64) -> Bool { last < start(after: period) }
+
+    /// How many of the periods there are have passed since `last`.
+    public func periodsPassed(since last: Timestamp) -> Int { rules.reduce(0) { $0 + $1.periods.count { isPast(last, period: $0) } } }
+
+    /// The period of these labels, if it has passed since `last`.
+    public func hasExpired(_ labels: Labels, last: Timestamp) -> Bool { last < start(of: labels) }
+
+    /// Whether nothing of the tenant that is as old as `last` is kept.
+    func isPastAll(_ last: Timestamp) -> Bool { !isOff && rules.allSatisfy { isPast(last, period: $0.longest ?? 0) } }
+
+    private func start(after period: Int64) -> Timestamp {
+        if period <= 0 { return .min }
+        let (start, overflow) = now.subtractingReportingOverflow(period)
+        return overflow ? .min : start
+    }
+}

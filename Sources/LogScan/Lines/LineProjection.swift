@@ -1,0 +1,53 @@
+/// Writes shorter lines, of which a parser makes all the labels that a query reads, and no others: what nobody asks for is not put together.
+public protocol LineProjection: Sendable {
+    /// How lines of this template are written; nil: as they are.
+    ///
+    /// - Parameter slots: what each of them holds in the block at hand.
+    func projected(_ template: TemplateText, slots: () -> [SlotBytes]) -> ProjectedTemplate?
+
+    /// For JSON lines without a template: whether the value at each path matters.
+    func uses(of paths: KeyPaths) -> [KeyUse]
+}
+
+/// A template with some of the slots of another.
+public struct ProjectedTemplate: Sendable {
+    /// A slot that is written, and what becomes of its value.
+    public struct Slot: Sendable {
+        /// Its number in the template as it was.
+        public var number: Int
+        /// Lines with different values differ to whoever reads them. Else a value only has to pass this many of the request's value filters, and
+        /// is a number to be added up where `worth` is set: lines may then come once for all that are alike otherwise.
+        public var isTelling: Bool
+        public var filters: Int
+        /// What a value is worth that is written as `digits / 10^scale`, with `scale` digits behind the point; nil: its text has to be looked at.
+        public var worth: (@Sendable (_ digits: Int64, _ scale: Int) -> Double?)?
+
+        /// A value that passes these filters, where nothing else looks at it: it may be written for all that do.
+        public var standIn: [UInt8]?
+
+        public init(_ number: Int, isTelling: Bool = true, filters: Int = 0, worth: (@Sendable (Int64, Int) -> Double?)? = nil) {
+            (self.number, self.isTelling, self.filters, self.worth) = (number, isTelling, filters, worth)
+        }
+    }
+
+    /// With a zero byte for each slot.
+    public let text: [UInt8]
+    public let slots: [Slot]
+    /// Of every slot there was; where one does not hold, lines stay as they are.
+    public let rules: [SlotRule]
+    /// Lines stay as they are if one of them holds these.
+    public let unless: LineFactors?
+    /// The same with the stand-ins in their slots; none where no slot has one.
+    public private(set) var withStandIns: [ProjectedTemplate] = []
+
+    /// - Parameter texts: around the slots, one more than there are slots; without zero bytes.
+    public init(texts: [[UInt8]], slots: [Slot], rules: [SlotRule], unless: LineFactors? = nil) {
+        (text, self.slots, self.rules, self.unless) = (Array(texts.joined(separator: [0])), slots, rules, unless)
+        if slots.allSatisfy({ $0.standIn == nil }) { return }
+        var fewer = [texts[0]]
+        for (slot, text) in zip(slots, texts.dropFirst()) {
+            if let standIn = slot.standIn { fewer[fewer.count - 1] += standIn + text } else { fewer.append(text) }
+        }
+        withStandIns = [ProjectedTemplate(texts: fewer, slots: slots.filter { $0.standIn == nil }, rules: rules)]
+    }
+}

@@ -1,0 +1,16 @@
+import LogModel
+
+/// How lines of one kind are written: text in which a zero byte stands for each slot. Whoever keeps what it knows of templates is asked for
+/// every block of a segment, so the hash is made once.
+public struct TemplateText: Hashable, Sendable {
+    public let bytes: [UInt8]
+    private let hash: Int
+
+    public init(_ bytes: [UInt8]) { (self.bytes, hash) = (bytes, bytes.withUnsafeBytes { KeyedHash.of($0) }) }
+
+    public static func == (a: TemplateText, b: TemplateText) -> Bool {
+        a.hash == b.hash && a.bytes.withUnsafeBytes { a in b.bytes.withUnsafeBytes { ByteOrder.areEqual(a, $0) } }
+    }
+
+    public func hash(into hasher: inout Hasher) { hasher.combine(hash) }
+}

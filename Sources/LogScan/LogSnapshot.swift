@@ -1,0 +1,182 @@
+import LogModel
+
+/// Which columns of the blocks a query reads.
+public struct ScanColumns: OptionSet, Sendable {
+    public var rawValue: Int
+    public init(rawValue: Int) { self.rawValue = rawValue }
+
+    /// Times are always there.
+    public static let lines = ScanColumns(rawValue: 1)
+    public static let metadata = ScanColumns(rawValue: 2)
+    public static let all: ScanColumns = [.lines, .metadata]
+}
+
+/// Which rows a query asks storage for, as plain data: storage knows no query language.
+public struct ScanRequest: Sendable {
+    public enum Order: Sendable { case oldestFirst, newestFirst }
+
+    public var matching: LabelMatching
+    public var time: TimeRange
+    /// How `units` are sorted: oldest first by their first time, newest first by their last, descending.
+    public var order: Order
+    /// What lines must hold, all of it: rows that fail are taken out of the selection, and ``LogBatch/openRows`` says which of the others
+    /// the filters themselves must look at. Storage may also do nothing about them.
+    public var conditions: [LineCondition] = []
+    /// What structured metadata must be like: rows that fail may be taken out, and need not be.
+    public var metadataFilters: [MetadataFilter] = []
+    /// What values must be like that parsers find in the lines: rows that fail may be taken out, and need not be.
+    public var valueFilters: [any ValueFilter] = []
+    /// No short-cuts and no caches (`X-Sigyn-Plain: 1`): everything is read, the conditions are left to the caller.
+    public var isPlain = false
+    /// If the segments need more memory than this while they are open, the scan throws ``StorageError/sliceTooLarge``.
+    public var directoryBytesMax = Int.max
+
+    public init(matching: LabelMatching, time: TimeRange, order: Order = .oldestFirst) {
+        self.matching = matching
+        self.time = time
+        self.order = order
+    }
+}
+
+/// What of those rows whoever asks will not look at: storage may leave it out, and need not.
+///
+/// It stands beside the request, not in it, so that nobody hands it on without a thought: ``LogSnapshot/scan(_:)`` brings whole rows.
+public struct ScanLeeway: Sendable {
+    /// Columns that are looked at.
+    public var columns: ScanColumns
+    /// Names of structured metadata that are looked at; nil: all are.
+    public var metadataNames: Set<String>?
+    /// Lines may be written as this says; nil: they come as they are.
+    public var projection: (any LineProjection)?
+    /// The label whose value the projection measures. Where a stream or its metadata has one of that name, the parser's has another.
+    public var measured: String?
+    /// Of a unit only so many rows matter, those that come first in the order of the request: whoever asks keeps every row it gets, and no more
+    /// than these. Storage may bring more. Nil: all matter.
+    public var rowsMax: Int?
+
+    public init(columns: ScanColumns = .all, rowsMax: Int? = nil) {
+        self.columns = columns
+        self.rowsMax = rowsMax
+    }
+
+    /// Every row, as it is stored.
+    public static let none = ScanLeeway()
+
+    /// For who takes rows out by their stream and time: those that come first may not be enough then.
+    public var ofColumnsOnly: ScanLeeway {
+        var leeway = self
+        leeway.rowsMax = nil
+        return leeway
+    }
+
+    /// Whether batches must bring metadata.
+    public var readsMetadata: Bool { columns.contains(.metadata) && metadataNames?.isEmpty != true }
+
+    /// Whether batches must bring lines: those of all rows that count, or at least those of open ones.
+    public func readsLines(for request: ScanRequest) -> Bool { columns.contains(.lines) || !request.conditions.isEmpty }
+}
+
+/// One block, or one part of the head, that may hold rows of the request.
+public struct ScanUnit: Sendable, Equatable {
+    /// Bounds of the times inside, both included: no row of this unit lies outside them.
+    public var first: Timestamp
+    public var last: Timestamp
+    /// Rows in the unit, before any filter.
+    public var rows: Int
+    /// Raw bytes of the unit's lines, an estimate for progress and limits.
+    public var bytes: Int
+
+    /// The order in which sources got their entries: lines of one stream and one time stand in this order, then in row order.
+    public var arrival: Int
+
+    public init(first: Timestamp, last: Timestamp, rows: Int, bytes: Int, arrival: Int = 0) {
+        self.first = first
+        self.last = last
+        self.rows = rows
+        self.bytes = bytes
+        self.arrival = arrival
+    }
+}
+
+/// A request made ready: the streams it matches and the units to read, in the order asked for. Units are independent, so that
+/// they can be read in any order and on several threads; each row of the answer comes in exactly one of them.
+public protocol LogScan: Sendable {
+    /// Label sets of the matching streams; `LogBatch.Run.stream` is an index into it.
+    var streams: StreamList { get }
+    var units: [ScanUnit] { get }
+    /// What making it ready has ruled out already.
+    var planning: QueryStatistics { get }
+
+    /// The time up to which, in the order of the request, there are so many rows before any filter, found without reading lines: what lies
+    /// beyond it cannot be among them. Nil: not known, or there are fewer.
+    func time(ofRow rows: Int) throws(StorageError) -> Timestamp?
+
+    /// Bytes of the streams by bucket; rows that only reading can place are left to the caller.
+    func knownVolumes(_ buckets: TimeBuckets) -> KnownVolumes
+
+    /// Rows of whole minutes, counted without their blocks being read.
+    ///
+    /// - Parameters:
+    ///   - names: labels that are looked at, of streams or metadata; nil: all.
+    ///   - groups: of each stream the number of its group; nil: its rows are to be read.
+    func knownCounts(_ uses: MinuteUses, names: Set<String>?, groups: [Int?]) throws(StorageError) -> KnownCounts
+
+    /// Returns what requests the bytes of units before they are read; nil: they are at hand.
+    ///
+    /// - Parameter mayStopEarly: only the first few units may be needed.
+    func readAhead(mayStopEarly: Bool) -> (any UnitReadAhead)?
+
+    /// Reads unit number `unit`, replacing what `batch` held (its buffers are reused). Blocks on I/O.
+    ///
+    /// - Parameter time: rows outside it are of no use any more, and may be left out.
+    func read(_ unit: Int, within time: TimeRange, into batch: inout LogBatch, statistics: inout QueryStatistics) throws(StorageError)
+}
+
+/// Keeps the next units of a scan in flight.
+public protocol UnitReadAhead: Sendable {
+    /// Call it before reading a unit, in about their order, and hold the result until the unit is read. It may block.
+    func prepare(_ unit: Int, isNeeded: (_ unit: Int) -> Bool) throws(StorageError) -> any Sendable
+}
+
+extension LogScan {
+    public func read(_ unit: Int, into batch: inout LogBatch, statistics: inout QueryStatistics) throws(StorageError) {
+        try read(unit, within: .all, into: &batch, statistics: &statistics)
+    }
+}
+
+/// Totals of the streams that match a selector: the answer of index/stats.
+public struct IndexTotals: Sendable, Equatable {
+    public var streams = 0
+    public var chunks = 0
+    public var bytes = 0
+    public var entries = 0
+
+    public init() {}
+}
+
+/// One tenant's data at one moment: later pushes, flushes and merges do not change it.
+///
+/// Neither this protocol nor ``LogScan`` has defaults, so that a wrapper cannot lose an optimization by omission.
+public protocol LogSnapshot: Sendable {
+    /// Streams whose entries span a part of `time`, sorted by their text; nil matches every stream.
+    func streams(matching: LabelMatching?, in time: TimeRange) throws(StorageError) -> [Labels]
+
+    /// Adds the labels of those streams.
+    func collectLabels(into found: inout DistinctLabels, matching: LabelMatching?, in time: TimeRange) throws(StorageError)
+
+    func totals(matching: LabelMatching, in time: TimeRange) throws(StorageError) -> IndexTotals
+
+    /// What tells whether an earlier answer still holds; nil: nothing does.
+    var history: SnapshotHistory? { get }
+
+    /// The stored data that overlaps `time`, without I/O: where a query is best cut into time slices.
+    func extents(in time: TimeRange) -> [StoredExtent]
+
+    /// Rows without what the leeway spares.
+    func scan(_ request: ScanRequest, _ leeway: ScanLeeway) throws(StorageError) -> any LogScan
+}
+
+extension LogSnapshot {
+    /// Whole rows.
+    public func scan(_ request: ScanRequest) throws(StorageError) -> any LogScan { try scan(request, .none) }
+}

@@ -1,0 +1,66 @@
+import LogCatalog
+import LogModel
+import ObjectStores
+
+/// Held by whoever reads a tenant's segments as they were at one moment.
+public final class SegmentPin: Sendable {
+    public init() {}
+}
+
+/// A segment and the means to read it.
+public struct LiveSegment: Sendable {
+    public let record: SegmentRecord
+    private let objects: SegmentObjects
+    /// Delays the deletion of a local object, or evicts a segment in memory from the cache when it is released.
+    private let pin: (any AnyObject & Sendable)?
+
+    private final class Eviction: Sendable {
+        let id: UInt64
+        let cache: SegmentCache
+
+        init(id: UInt64, cache: SegmentCache) { (self.id, self.cache) = (id, cache) }
+
+        deinit { cache.forget(id) }
+    }
+
+    public init(_ record: SegmentRecord, in objects: SegmentObjects, pin: SegmentPin? = nil) {
+        (self.record, self.objects, self.pin) = (record, objects, pin)
+    }
+
+    /// A segment of a ``HeadIndex``.
+    public init(inMemory record: SegmentRecord, store: any ObjectStore, cache: SegmentCache) {
+        (self.record, objects, pin) = (record, SegmentObjects(store), Eviction(id: record.id, cache: cache))
+    }
+
+    public var isRemote: Bool { objects.scheduler != nil }
+
+    public var object: SegmentObject { objects.object(of: record) }
+
+    /// What ``open(_:memory:)`` reads of the object; of a small segment all of it, which takes no longer.
+    public var openingRange: Range<Int> {
+        record.storedBytes <= 256 << 10 ? record.range : record.range.dropFirst(record.tailOffset)
+    }
+
+    public func open(_ scratch: Scratch, memory: Reservation? = nil) throws(StorageError) -> SegmentReader {
+        let object = object
+        return try SegmentReader(
+            record, tail: record.tailOffset..<record.storedBytes, scratch: scratch, id: record.id, memory: memory,
+            remote: isRemote ? RemoteSegment(object: object, offset: record.range.lowerBound) : nil
+        ) { object }
+    }
+}
+
+/// The stored segments of one tenant at one moment.
+public struct TenantSegments: Sendable {
+    public var days: [SegmentIndex.Day]
+    public var objects: SegmentObjects
+    public var pin: SegmentPin?
+
+    public init(days: [SegmentIndex.Day], objects: SegmentObjects, pin: SegmentPin? = nil) {
+        self.days = days
+        self.objects = objects
+        self.pin = pin
+    }
+
+    public func live(_ record: SegmentRecord) -> LiveSegment { LiveSegment(record, in: objects, pin: pin) }
+}

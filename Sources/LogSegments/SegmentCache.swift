@@ -1,0 +1,98 @@
+import LogCatalog
+import LogModel
+import ObjectStores
+import Synchronization
+
+/// Open segments with their directories, the least recently used given up first; and what was read and unpacked of their blocks.
+public final class SegmentCache: Sendable {
+    private struct Reference { weak var reader: SegmentReader? }
+
+    private struct Readers {
+        var cached: RecentlyUsed<UInt64, SegmentReader>
+        /// Includes those that only a query holds, so that concurrent queries share them.
+        var alive: [UInt64: Reference] = [:]
+        var sweepAt = 1024
+    }
+
+    private let readers: Mutex<Readers>
+    /// Counts every reader, cached or not.
+    public let memory: MemoryPool
+    /// What segments share, for as long as they are there.
+    public let copies: KnownCopies
+    public let summaries: LabelSummaries
+    public let scratch: ScratchPool
+    /// For readers that are to see what is stored, and not what is kept of it.
+    public let plainScratch = ScratchPool()
+
+    /// - Parameter blockBytesMax: for pieces of blocks; 0: none are kept.
+    public init(bytesMax: Int, blockBytesMax: Int, memory: MemoryPool = MemoryPool()) {
+        readers = Mutex(Readers(cached: RecentlyUsed(bytesMax: bytesMax - bytesMax / 4)))
+        self.memory = memory
+        copies = KnownCopies(bytesMax: bytesMax / 8)
+        summaries = LabelSummaries(bytesMax: bytesMax / 8)
+        scratch = ScratchPool(cache: blockBytesMax > 0 ? BlockCache(bytesMax: blockBytesMax) : nil)
+        memory.onPressure { [weak self] in self?.readers.withLock { $0.cached.removeOldest() } != nil }
+    }
+
+    public func isOpen(_ id: UInt64) -> Bool { readers.withLock { $0.cached.contains(id) || $0.alive[id]?.reader != nil } }
+
+    /// Opens the segments in their order, with the directories of the next ones already requested.
+    ///
+    /// - Parameter body: also gets the prefetched bytes, which of a small segment are all.
+    public func forEachReader(
+        of segments: [LiveSegment], _ body: (_ number: Int, SegmentReader, Prefetch?) throws(StorageError) -> Void
+    ) throws(StorageError) {
+        let step = 128
+        // A prefetch serves reads only while its object stays open.
+        var ahead: [Int: (object: SegmentObject, prefetch: Prefetch?)] = [:]
+        var requested = 0
+        for (number, segment) in segments.enumerated() {
+            while number.isMultiple(of: step) && requested < min(segments.count, number + 2 * step) {
+                let next = segments[requested]
+                if next.isRemote && !isOpen(next.record.id) {
+                    let object = next.object
+                    ahead[requested] = (object, object.prefetch([next.openingRange])[0])
+                }
+                requested += 1
+            }
+            let held = ahead.removeValue(forKey: number)
+            try body(number, try reader(segment), held?.prefetch)
+            withExtendedLifetime(held) {}
+        }
+    }
+
+    public func reader(_ segment: LiveSegment) throws(StorageError) -> SegmentReader {
+        let id = segment.record.id
+        if let known = readers.withLock({ $0.cached.value(id) ?? $0.alive[id]?.reader }) { return known }
+        // Two queries may open one segment at the same time: harmless, and no lock is held over I/O.
+        let reader = try scratch.with { (scratch) throws(StorageError) in try segment.open(scratch, memory: Reservation(in: memory)) }
+        readers.withLock { readers in
+            readers.cached.keep(reader, for: id, bytes: reader.directory.memoryBytes)
+            readers.alive[id] = Reference(reader: reader)
+            if readers.alive.count < readers.sweepAt { return }
+            readers.alive = readers.alive.filter { $0.value.reader != nil }
+            readers.sweepAt = max(1024, 2 * readers.alive.count)
+        }
+        return reader
+    }
+
+    public func forget(_ id: UInt64) {
+        readers.withLock { readers in
+            readers.cached.remove(id)
+            readers.alive[id] = nil
+        }
+        copies.forget(id)
+    }
+}
+
+extension SegmentDirectory {
+    /// An estimate of the memory of the directory and of what is loaded on demand.
+    public var memoryBytes: Int { loadedBytes + filters.rawBytes + indexBytes + countBytes }
+
+    var loadedBytes: Int {
+        512 + streams.memoryBytes + blocks.reduce(0) { $0 + 240 + $1.runs.count * 32 } + idGroups.reduce(0) { $0 + 40 * $1.pages.count }
+    }
+    /// Column indexes are several times as large as their stored bytes.
+    var indexBytes: Int { indexes.rawBytes * 7 }
+    var countBytes: Int { counts.rawBytes * 5 }
+}

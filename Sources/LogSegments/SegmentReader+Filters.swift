@@ -1,0 +1,122 @@
+import LogColumns
+import LogModel
+import LogScan
+import ObjectStores
+import Synchronization
+
+/// The skip filters of one block. Proofs cannot throw, so a filter that fails to load rules nothing out, and ``check()`` reports the failure.
+final class SegmentFilters: SkipFilters {
+    private let reader: SegmentReader
+    private let block: Int
+    private let scratch: Scratch
+    private var failure: StorageError?
+    let isDryRun: Bool
+    /// What a dry run has found to be missing.
+    private(set) var missing = (filters: false, ids: Set<UInt64>())
+
+    init(_ reader: SegmentReader, block: Int, scratch: Scratch, isDryRun: Bool = false) {
+        (self.reader, self.block, self.scratch, self.isDryRun) = (reader, block, scratch, isDryRun)
+    }
+
+    var indexesIDs: Bool { !reader.directory.idGroups.isEmpty }
+
+    func bytes() -> [UInt8]? {
+        if let known = reader.knownFilters.withLock({ $0 }) { return known }
+        if isDryRun { missing.filters = true }
+        return load { () throws(StorageError) in try reader.filters(scratch) }
+    }
+
+    func mayHaveID(_ hash: UInt64) -> Bool {
+        if let blocks = reader.knownIDs.withLock({ $0[hash] }) { return blocks.contains(block) }
+        if isDryRun { missing.ids.insert(hash) }
+        return load { () throws(StorageError) in try reader.blocks(holding: hash) }?.contains(block) ?? !isDryRun
+    }
+
+    private func load<T>(_ body: () throws(StorageError) -> T) -> T? {
+        if isDryRun || failure != nil { return nil }
+        do { return try body() } catch { failure = error }
+        return nil
+    }
+
+    func check() throws(StorageError) { if let failure { throw failure } }
+}
+
+extension SegmentReader {
+    /// A query may have thousands of needles.
+    private static let knownIDsMax = 4096
+
+    /// Why no row of the block can pass the request's conditions; nil: some may.
+    public func ruledOut(_ number: Int, by request: ScanRequest, scratch: Scratch) throws(StorageError) -> BlockSkips.Reason? {
+        if !request.canRuleOutBlocks { return nil }
+        let filters = SegmentFilters(self, block: number, scratch: scratch)
+        let reason = try ruledOut(number, by: request, filters, scratch)
+        try filters.check()
+        return reason
+    }
+
+    private func ruledOut(_ number: Int, by request: ScanRequest, _ filters: SegmentFilters, _ scratch: Scratch) throws(StorageError)
+        -> BlockSkips.Reason?
+    {
+        var reason = try ruledOut(number, by: request.metadataFilters, filters, scratch)
+        guard reason == nil || filters.isDryRun, directory.blocks[number][.lines].codec == .columns, !request.conditions.isEmpty else {
+            return reason
+        }
+        try decoding(number) { reason = try index(scratch).proof(number, filters: filters)?.ruledOut(by: request.conditions) }
+        return reason
+    }
+
+    /// Requests the filters that the proofs about these blocks will consult. Neighbouring blocks are alike, so a sample tells which.
+    public func prefetchFilters(of blocks: [Int], for request: ScanRequest, scratch: Scratch) throws(StorageError) -> [Prefetch] {
+        var (needsFilters, ids) = (false, Set<UInt64>())
+        for place in stride(from: 0, to: blocks.count, by: max(4, blocks.count / 16)) {
+            let filters = SegmentFilters(self, block: blocks[place], scratch: scratch, isDryRun: true)
+            _ = try ruledOut(blocks[place], by: request, filters, scratch)
+            needsFilters = needsFilters || filters.missing.filters
+            ids.formUnion(filters.missing.ids)
+        }
+        return prefetch(needsFilters ? [directory.filters.range] : []) + prefetchIDs(Array(ids))
+    }
+
+    private func prefetchIDs(_ hashes: [UInt64]) -> [Prefetch] {
+        prefetch(hashes.flatMap { hash in directory.idGroups.map { IDIndex.page(of: hash, in: $0).range } }, caches: false)
+    }
+
+    /// The skip filters of all blocks; only a search needs them.
+    func filters(_ scratch: Scratch) throws(StorageError) -> [UInt8] {
+        if let filters = knownFilters.withLock({ $0 }) { return filters }
+        let filters = try reading("filters", bytes: directory.filters.rawBytes) { try Array(unpack(directory.filters, scratch)) }
+        if knownFilters.withLock({ exchange(&$0, with: filters) }) != nil { memory?.release(directory.filters.rawBytes) }
+        return filters
+    }
+
+    fileprivate func blocks(holding hash: UInt64) throws(StorageError) -> [Int] {
+        let held = directory.idGroups.count > 1 ? prefetchIDs([hash]) : []
+        defer { withExtendedLifetime(held) {} }
+        let entryBytes = 96
+        let blocks = try reading("ID index", bytes: entryBytes) {
+            try directory.idGroups.flatMap { try IDIndex.blocks(holding: hash, in: $0, page: idPage(IDIndex.page(of: hash, in: $0))) }
+        }
+        let dropped = knownIDs.withLock { known in
+            let before = known.count
+            if before >= Self.knownIDsMax { known = [:] }
+            known[hash] = blocks
+            return before + 1 - known.count
+        }
+        memory?.release(dropped * entryBytes)
+        return blocks
+    }
+
+    private func idPage(_ range: SegmentDirectory.ColumnRange) throws -> [UInt8] {
+        let page = try object.readUncached(range.range)
+        try page.withUnsafeBytes { try Self.verify($0, are: range) }
+        return page
+    }
+
+    func verifyIDIndex() throws(StorageError) {
+        try reading("ID index", bytes: 0) { for page in directory.idGroups.flatMap(\.pages) { _ = try idPage(page) } }
+    }
+}
+
+extension ScanRequest {
+    public var canRuleOutBlocks: Bool { !isPlain && !(conditions.isEmpty && metadataFilters.isEmpty) }
+}

@@ -1,0 +1,417 @@
+import LogCatalog
+import LogColumns
+import LogModel
+import LogScan
+import ObjectStores
+import Synchronization
+
+/// Reads one segment: its directory at opening, then blocks, column by column, each checked against its checksum.
+public final class SegmentReader: Sendable {
+    let name: String
+    public let directory: SegmentDirectory
+    /// Where directory and footer are; the object ends there.
+    public let tail: Range<Int>
+    /// Nil: what is read of it is not kept.
+    public let id: UInt64?
+    /// Nil: it is not worth reading ahead.
+    public let remote: RemoteSegment?
+    let object: any ObjectReader
+    /// The directory and the indexes that were loaded, for as long as a cache or a query holds the reader; nil: not counted.
+    public let memory: Reservation?
+    private let columnIndex = Mutex<ColumnIndex?>(nil)
+    let knownFilters = Mutex<[UInt8]?>(nil)
+    /// By the hashes that were looked up recently, the blocks that the ID index names.
+    let knownIDs = Mutex<[UInt64: [Int]]>([:])
+    private let knownCounts = Mutex<MinuteCounts?>(nil)
+    private let knownStreams = Mutex<[(labels: Labels, hash: Int)]?>(nil)
+    /// The label sets of so many streams are kept.
+    private static let streamsKnownMost = 1024
+
+    /// - Parameter tail: where directory and footer are, if the catalog says so: they are then had in one read, and the header is not looked at.
+    /// - Throws: ``StorageError`` with the object's name and the byte where it does not check out; `unavailable` when it cannot be read now.
+    public init(
+        name: String, tail: Range<Int>? = nil, scratch: Scratch, id: UInt64? = nil, memory: Reservation? = nil,
+        remote: RemoteSegment? = nil, open: () throws(ObjectStoreError) -> any ObjectReader
+    ) throws(StorageError) {
+        (self.name, self.id, self.memory, self.remote) = (name, id, memory, remote)
+        var opened: (any ObjectReader)?
+        do {
+            let object = try open()
+            opened = object
+            (directory, self.tail) = try Self.readDirectory(object, tail, scratch, memory)
+            self.object = object
+        } catch let error as BudgetError {
+            throw StorageError(stopping: error)
+        } catch let error as ObjectStoreError where error.kind == .unavailable {
+            throw StorageError(.unavailable, "segment \(name): \(error)")
+        } catch {
+            if case .unread(let reason)? = (error as? FormatError)?.problem { throw StorageError(.unavailable, reason) }
+            opened?.invalidate()
+            throw .corruptSegment(name, error is FormatError ? " \(error)" : ": \(error)")
+        }
+        memory?.settle(at: directory.loadedBytes)
+    }
+
+    /// A segment that has an object for itself.
+    convenience init(_ store: any ObjectStore, name: String, scratch: Scratch) throws(StorageError) {
+        try self.init(name: name, scratch: scratch) { () throws(ObjectStoreError) in try store.open(name) }
+    }
+
+    /// - Parameter object: gives the one that the record names.
+    convenience init(
+        _ record: SegmentRecord, tail: Range<Int>? = nil, scratch: Scratch, id: UInt64? = nil, memory: Reservation? = nil,
+        remote: RemoteSegment? = nil, object: () throws(ObjectStoreError) -> any ObjectReader
+    ) throws(StorageError) {
+        try self.init(name: record.displayName, tail: tail, scratch: scratch, id: id, memory: memory, remote: remote) {
+            () throws(ObjectStoreError) in
+            record.part(of: try object())
+        }
+        try verify(is: record)
+    }
+
+    /// An intact segment under the wrong name passes every checksum.
+    func verify(is record: SegmentRecord) throws(StorageError) {
+        guard directory.tenant == record.tenant, directory.rows == record.rows, directory.streams.count == record.streams,
+            directory.first == record.firstTime, directory.last == record.lastTime, directory.origin?.order ?? record.order == record.order
+        else { throw corrupt(" is not the one that the catalog describes") }
+    }
+
+    private static func readDirectory(
+        _ object: any ObjectReader, _ tail: Range<Int>?, _ scratch: Scratch, _ memory: Reservation?
+    ) throws -> (SegmentDirectory, tail: Range<Int>) {
+        let size = try object.size()
+        guard size >= SegmentFormat.headerBytes + SegmentFormat.footerBytes else {
+            throw FormatError(.truncated(needed: SegmentFormat.headerBytes + SegmentFormat.footerBytes, left: size), at: 0)
+        }
+        let footerAt = size - SegmentFormat.footerBytes
+        let known = try tail.map { tail in
+            guard tail.lowerBound >= SegmentFormat.headerBytes, tail.lowerBound <= footerAt else {
+                throw FormatError(.invalid("the catalog points outside the file"), at: footerAt)
+            }
+            return try object.read(tail)
+        }
+        let header = known == nil ? try object.read(0..<SegmentFormat.headerBytes) : nil
+        let footer = try known.map { Array($0.suffix(SegmentFormat.footerBytes)) } ?? object.read(footerAt..<size)
+        if let header, !header.starts(with: SegmentFormat.magic) { throw FormatError(.badMagic, at: 0) }
+        guard footer.suffix(8).elementsEqual(SegmentFormat.magic) else { throw FormatError(.badMagic, at: size - 8) }
+        let (offset, stored, raw, checksum, version) = try footer.withBytes { (bytes) throws(FormatError) in
+            var reader = ByteReader(bytes)
+            let fields = (
+                try reader.uint64(), Int(try reader.uint32()), Int(try reader.uint32()), try reader.uint32(), try reader.uint32()
+            )
+            guard SegmentFormat.versions.contains(fields.4) else { throw FormatError(.unknownVersion(Int(fields.4)), at: footerAt + 20) }
+            return fields
+        }
+        if let header, !header[8...].elementsEqual(footer[20..<24] + [0, 0, 0, 0]) {
+            throw FormatError(.invalid("header and footer differ"), at: 8)
+        }
+        if let tail, offset != UInt64(tail.lowerBound) { throw FormatError(.invalid("the catalog and the footer differ"), at: footerAt) }
+        guard offset >= UInt64(SegmentFormat.headerBytes), offset <= UInt64(footerAt), stored == footerAt - Int(offset),
+            raw <= SegmentFormat.directoryBytesMax
+        else { throw FormatError(.invalid("the footer points outside the file"), at: footerAt) }
+        let packed = try known.map { Array($0.dropLast(SegmentFormat.footerBytes)) } ?? object.read(Int(offset)..<footerAt)
+        let computed = CRC32C.checksum(packed)
+        guard computed == checksum else { throw FormatError(.badChecksum(stored: checksum, computed: computed), at: Int(offset)) }
+        try memory?.reserve(raw)
+        var unpacked = [UInt8](repeating: 0, count: raw)
+        try packed.withBytes { (source) throws(FormatError) in
+            try unpacked.withMutableBytes { (target) throws(FormatError) in
+                try scratch.zstd.decompress(source, into: target, offset: Int(offset))
+            }
+        }
+        return (try DirectoryCodec.decode(unpacked, version: version, memory: memory), Int(offset)..<size)
+    }
+
+    /// Replaces what `batch` held by all rows of block `number`; runs carry this segment's stream numbers.
+    public func read(_ number: Int, into batch: inout LogBatch, scratch: Scratch) throws(StorageError) {
+        _ = try readTimes(number, into: &batch, scratch: scratch)
+        _ = try readLines(number, into: &batch, scratch: scratch)
+        try readMetadata(number, into: &batch, scratch)
+    }
+
+    /// Replaces the times of `batch` by those of block `number`, enough to tell which rows a scan wants. Returns the stored bytes read.
+    public func readTimes(_ number: Int, into batch: inout LogBatch, scratch: Scratch) throws(StorageError) -> Int {
+        let block = directory.blocks[number]
+        try decoding(number) {
+            guard let id, let cache = scratch.cache else {
+                return try decodeTimes(block, into: &batch, scratch)
+            }
+            // Every query asks for them: kept as they are used.
+            let times = try cache.bytes(BlockCache.Key(segment: id, offset: block[.times].offset)) {
+                try decodeTimes(block, into: &batch, scratch)
+                return try SharedBytes(block.rows * MemoryLayout<Timestamp>.stride) { (out) throws(FormatError) in
+                    batch.timestamps.withUnsafeBytes { out.copyMemory(from: $0) }
+                }
+            }
+            times.base.withMemoryRebound(to: Timestamp.self, capacity: block.rows) { times in
+                batch.timestamps.removeAll(keepingCapacity: true)
+                batch.timestamps.append(contentsOf: UnsafeBufferPointer(start: times, count: block.rows))
+            }
+        }
+        return block[.times].storedBytes
+    }
+
+    private func decodeTimes(_ block: SegmentDirectory.Block, into batch: inout LogBatch, _ scratch: Scratch) throws {
+        let range = block[.times]
+        try BlockDecoder.times(unpack(range, scratch), range.codec, runs: block.runs, rows: block.rows, into: &batch.timestamps)
+    }
+
+    /// Reads what a scan wants of the rows that `batch` has selected: lines and metadata as far as it asks for them, and takes out the
+    /// rows that its conditions fail.
+    public func readRows(
+        _ number: Int, _ asked: ScanRequest, _ askedLeeway: ScanLeeway, into batch: inout LogBatch, scratch: Scratch,
+        statistics: inout QueryStatistics
+    ) throws(StorageError) {
+        var (request, leeway) = (asked, askedLeeway)
+        let metadata = try selectByMetadata(number, &request, &leeway, &batch, scratch, &statistics)
+        if batch.selection?.isEmpty == true {
+            batch.lineEnds.removeAll(keepingCapacity: true)
+            batch.openRows = .none
+            return
+        }
+        if !leeway.readsLines(for: request) {
+            batch.lineEnds.removeAll(keepingCapacity: true)
+        } else if directory.blocks[number][.lines].codec == .columns && !request.isPlain {
+            try searchColumns(number, request, leeway, into: &batch, scratch: scratch, statistics: &statistics)
+        } else {
+            statistics.compressedBytesRead += try readLines(number, into: &batch, scratch: scratch)
+            statistics.pruned.byLines += LineSearch.apply(request.conditions, to: &batch)
+            statistics.bytesRendered += directory.blocks[number][.lines].rawBytes
+        }
+        if let metadata, leeway.readsMetadata {
+            try decoding(number) { try metadata.fill(&batch, names: leeway.metadataNames) }
+        }
+    }
+
+    /// The label sets of all streams, with their hashes: every query wants them. Nil: they are too many to keep.
+    public func streamsKnown() -> [(labels: Labels, hash: Int)]? {
+        if directory.streams.count > Self.streamsKnownMost { return nil }
+        return knownStreams.withLock { known in
+            if let known { return known }
+            let made = (0..<directory.streams.count).map { stream in
+                let labels = directory.streams.labels(stream)
+                return (labels, labels.hashValue)
+            }
+            if memory?.reserveIfPossible(made.reduce(0) { $0 + $1.0.memoryBytes }) != false { known = made }
+            return made
+        }
+    }
+
+    /// By block why none of its rows can pass the request's conditions, as far as that is known without work; empty: nothing is.
+    public func reasonsKnown(_ request: ScanRequest) -> [BlockSkips.Reason?] {
+        if request.isPlain || request.conditions.isEmpty { return [] }
+        return columnIndex.withLock { $0 }?.reasonsKnown(for: request.conditions) ?? []
+    }
+
+    private func searchColumns(
+        _ number: Int, _ request: ScanRequest, _ leeway: ScanLeeway, into batch: inout LogBatch, scratch: Scratch,
+        statistics: inout QueryStatistics
+    ) throws(StorageError) {
+        let index = try index(scratch)
+        let rows = batch.selection?.count ?? batch.count
+        let filters = request.conditions.isEmpty ? nil : SegmentFilters(self, block: number, scratch: scratch)
+        try decoding(number) {
+            var search = ColumnSearch(
+                block: try columnBlock(number, times: batch.timestamps, scratch),
+                filters: filters,
+                lineBytes: directory.blocks[number][.lines].rawBytes, map: index.map)
+            search.number = number
+            try search.apply(request, leeway, to: &batch)
+            statistics.compressedBytesRead += directory.blocks[number][.lines].storedBytes
+            statistics.rowsDecided += request.conditions.isEmpty ? search.rowsFailed : rows - search.rowsRendered
+            statistics.pruned.byFields += search.rowsFailed
+            statistics.pruned.byLines += rows - (batch.selection?.count ?? batch.count) - search.rowsFailed
+            statistics.bytesRendered += search.bytesRendered
+        }
+        try filters?.check()
+    }
+
+    func columnBlock(_ number: Int, _ column: SegmentFormat.Column = .lines, times: [Timestamp], _ scratch: Scratch) throws -> ColumnBlock {
+        let (index, range) = (try index(scratch), directory.blocks[number][column])
+        guard let block = try index.block(number, column) else {
+            throw FormatError(.invalid("a block of columns without an index"), at: range.offset)
+        }
+        // Of lines that are all alike nothing is stored: what comes next has the same place, and so the same key.
+        let cache = id == nil || range.storedBytes == 0 ? nil : scratch.cache
+        let key = BlockCache.Key(segment: id ?? 0, offset: range.offset)
+        func read() throws -> SharedBytes { try SharedBytes(range.storedBytes) { try load(range, into: $0) } }
+        let frames =
+            if let cache {
+                try ColumnFrames(block.frames, storedBytes: range.storedBytes, zstd: scratch.zstd, cache: (cache, key), read: read)
+            } else {
+                try ColumnFrames(block.frames, stored: read(), zstd: scratch.zstd)
+            }
+        return try ColumnBlock(block, templates: index.templates, frames: frames, times: times)
+    }
+
+    public func index(_ scratch: Scratch) throws(StorageError) -> ColumnIndex {
+        if let index = columnIndex.withLock({ $0 }) { return index }
+        let index = try reading("index of its columns", bytes: directory.indexBytes) {
+            try ColumnIndex(directory, heads: Array(unpack(directory.indexes, scratch)))
+        }
+        if columnIndex.withLock({ exchange(&$0, with: index) }) != nil { memory?.release(directory.indexBytes) }
+        return index
+    }
+
+    /// The ranges that ``index(_:)`` and ``minuteCounts(_:)`` would read.
+    public var unloadedIndex: Range<Int> { columnIndex.withLock { $0 == nil } ? directory.indexes.range : 0..<0 }
+    public var unloadedCounts: Range<Int> { knownCounts.withLock { $0 == nil } ? directory.counts.range : 0..<0 }
+
+    public func prefetch(_ ranges: [Range<Int>], caches: Bool = true) -> [Prefetch] {
+        remote?.prefetch(ranges, caches: caches).compactMap(\.self) ?? []
+    }
+
+    /// Nil: the segment does not keep them.
+    public func minuteCounts(_ scratch: Scratch) throws(StorageError) -> MinuteCounts? {
+        if directory.counts.rawBytes == 0 { return nil }
+        if let counts = knownCounts.withLock({ $0 }) { return counts }
+        let counts = try reading("counts", bytes: directory.countBytes) {
+            try MinuteCounts.decode(unpack(directory.counts, scratch), streams: directory.streams.rows.map { Int($0) })
+        }
+        if knownCounts.withLock({ exchange(&$0, with: counts) }) != nil { memory?.release(directory.countBytes) }
+        return counts
+    }
+
+    private func corrupt(_ detail: String) -> StorageError {
+        object.invalidate()
+        return .corruptSegment(name, detail)
+    }
+
+    /// Loads a part that is not a block, and reserves its memory.
+    func reading<T>(_ part: String, bytes: Int, _ body: () throws -> T) throws(StorageError) -> T {
+        try StorageError.underBudget { () throws(BudgetError) in try memory?.reserve(bytes) }
+        Budget.current?.countShared(bytes)
+        do {
+            do { return try body() } catch {
+                memory?.release(bytes)
+                throw error
+            }
+        } catch let error as FormatError {
+            throw corrupt(", \(part): \(error)")
+        } catch let error as ObjectStoreError where error.kind == .notFound {
+            throw corrupt(", \(part): \(error)")
+        } catch {
+            throw StorageError(.unavailable, "segment \(name), \(part): \(error)")
+        }
+    }
+
+    private func readLines(_ number: Int, into batch: inout LogBatch, scratch: Scratch) throws(StorageError) -> Int {
+        let block = directory.blocks[number]
+        try decoding(number) {
+            if block[.lines].codec == .columns {
+                let lines = try columnBlock(number, times: batch.timestamps, scratch)
+                try lines.render(nil, bytesMax: block[.lines].rawBytes, into: &batch.lines, ends: &batch.lineEnds)
+            } else {
+                try BlockDecoder.ends(
+                    try unpack(block[.lengths], scratch), lineBytes: block[.lines].rawBytes, rows: block.rows, into: &batch.lineEnds)
+                try unpackLines(block[.lines], into: &batch.lines, scratch)
+            }
+        }
+        return block[.lengths].storedBytes + block[.lines].storedBytes
+    }
+
+    func decoding(_ number: Int, _ body: () throws -> Void) throws(StorageError) {
+        do {
+            try body()
+        } catch let error as StorageError {
+            throw error
+        } catch let error as FormatError {
+            if case .unread(let reason) = error.problem { throw StorageError(.unavailable, "segment \(name), block \(number): \(reason)") }
+            throw corrupt(", block \(number): \(error)")
+        } catch let error as ObjectStoreError where error.kind == .notFound {
+            throw corrupt(", block \(number): \(error)")
+        } catch {
+            throw StorageError(.unavailable, "segment \(name), block \(number): \(error)")
+        }
+    }
+
+    /// Replaces what `entries` held by all rows of block `number`, streams one behind the other: for merging and for telling duplicates.
+    ///
+    /// - Parameter isMoving: lines that are columns are not put together.
+    @discardableResult
+    public func readEntries(_ number: Int, into entries: inout EntryColumns, scratch: Scratch, isMoving: Bool = false) throws(StorageError)
+        -> BlockColumns
+    {
+        var batch = LogBatch()
+        swap(&batch.timestamps, &entries.timestamps)
+        swap(&batch.lineEnds, &entries.lineEnds)
+        swap(&batch.lines, &entries.lines)
+        _ = try readTimes(number, into: &batch, scratch: scratch)
+        var lines: UnwrittenLines?
+        let range = directory.blocks[number][.lines]
+        if isMoving && range.codec == .columns {
+            try decoding(number) {
+                lines = try UnwrittenLines(columnBlock(number, times: batch.timestamps, scratch), lineBytes: range.rawBytes)
+            }
+            (batch.lines, batch.lineEnds) = ([], lines?.ends ?? [])
+        } else {
+            _ = try readLines(number, into: &batch, scratch: scratch)
+            batch.lines.removeLast(batch.lines.count - Int(batch.lineEnds.last ?? 0))
+        }
+        swap(&batch.timestamps, &entries.timestamps)
+        swap(&batch.lineEnds, &entries.lineEnds)
+        swap(&batch.lines, &entries.lines)
+
+        return BlockColumns(lines: lines, metadata: try readMetadata(number, into: &entries, scratch))
+    }
+
+    /// Stored bytes, checked; unpacked into the scratch's column buffer.
+    func unpack(_ range: SegmentDirectory.ColumnRange, _ scratch: Scratch) throws -> ArraySlice<UInt8> {
+        try load(range, scratch)
+        if range.codec == .plain || range.codec == .planes && range.storedBytes == range.rawBytes {
+            return scratch.stored[0..<range.storedBytes]
+        }
+        Self.grow(&scratch.column, to: range.rawBytes)
+        try scratch.stored.withBytes { (source) throws(FormatError) in
+            try scratch.column.withMutableBytes { (target) throws(FormatError) in
+                try scratch.zstd.decompress(
+                    UnsafeRawBufferPointer(rebasing: source[0..<range.storedBytes]),
+                    into: UnsafeMutableRawBufferPointer(rebasing: target[0..<range.rawBytes]), offset: range.offset)
+            }
+        }
+        return scratch.column[0..<range.rawBytes]
+    }
+
+    private func unpackLines(_ range: SegmentDirectory.ColumnRange, into lines: inout [UInt8], _ scratch: Scratch) throws {
+        Self.grow(&lines, to: range.rawBytes)
+        if range.codec == .plain {
+            try load(range, scratch)
+            lines.replaceSubrange(0..<range.rawBytes, with: scratch.stored[0..<range.storedBytes])
+            return
+        }
+        try load(range, scratch)
+        try scratch.stored.withBytes { (source) throws(FormatError) in
+            try lines.withMutableBytes { (target) throws(FormatError) in
+                try scratch.zstd.decompress(
+                    UnsafeRawBufferPointer(rebasing: source[0..<range.storedBytes]),
+                    into: UnsafeMutableRawBufferPointer(rebasing: target[0..<range.rawBytes]), offset: range.offset)
+            }
+        }
+    }
+
+    private func load(_ range: SegmentDirectory.ColumnRange, _ scratch: Scratch) throws {
+        guard range.codec != .plain || range.storedBytes == range.rawBytes else {
+            throw FormatError(.truncated(needed: range.rawBytes, left: range.storedBytes), at: range.offset)
+        }
+        Self.grow(&scratch.stored, to: range.storedBytes)
+        try scratch.stored.withUnsafeMutableBytes { buffer in
+            try load(range, into: UnsafeMutableRawBufferPointer(rebasing: buffer[0..<range.storedBytes]))
+        }
+    }
+
+    private func load(_ range: SegmentDirectory.ColumnRange, into buffer: UnsafeMutableRawBufferPointer) throws {
+        try object.read(at: range.offset, into: buffer)
+        try Self.verify(UnsafeRawBufferPointer(buffer), are: range)
+    }
+
+    static func verify(_ bytes: UnsafeRawBufferPointer, are range: SegmentDirectory.ColumnRange) throws(FormatError) {
+        let computed = CRC32C.checksum(bytes)
+        guard computed == range.checksum else {
+            throw FormatError(.badChecksum(stored: range.checksum, computed: computed), at: range.offset)
+        }
+    }
+
+    private static func grow(_ bytes: inout [UInt8], to count: Int) {
+        if bytes.count < count { bytes.append(contentsOf: repeatElement(0, count: count - bytes.count)) }
+    }
+}

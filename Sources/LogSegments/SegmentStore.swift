@@ -1,0 +1,60 @@
+import LogCatalog
+import LogModel
+import ObjectStores
+import Synchronization
+
+/// The object store as everything but the ``GarbageCollector`` sees it: without deletion. A writer can only report that it has abandoned an
+/// object.
+public final class SegmentStore: ObjectStore {
+    private let store: any ObjectStore
+    private let local: (disk: any Disk, directory: String)?
+    private let abandoned = Mutex(Set<UInt64>())
+
+    /// - Parameter local: the disk that holds the objects, if any.
+    public init(_ store: any ObjectStore, local: (disk: any Disk, directory: String)? = nil) { (self.store, self.local) = (store, local) }
+
+    public var isLocal: Bool { local != nil }
+
+    public func freeBytes() throws(StorageError) -> Int {
+        guard let local else { return .max }
+        do throws(DiskError) { return try local.disk.freeBytes(local.directory) } catch { throw StorageError(.unavailable, "\(error)") }
+    }
+
+    public func write(_ name: String) throws(ObjectStoreError) -> any ObjectWriter { Writer(try store.write(name), name: name, store: self) }
+    public func open(_ name: String) throws(ObjectStoreError) -> any ObjectReader { try store.open(name) }
+    public func open(_ name: String, size: Int) throws(ObjectStoreError) -> any ObjectReader { try store.open(name, size: size) }
+    public func contains(_ name: String) throws(ObjectStoreError) -> Bool { try store.contains(name) }
+    public func list(_ prefix: String, after name: String) throws(ObjectStoreError) -> [String] { try store.list(prefix, after: name) }
+
+    public func readAll(_ name: String) throws(ObjectStoreError) -> [UInt8] { try store.readAll(name) }
+
+    public func list(_ prefix: String, after name: String, through last: String?) throws(ObjectStoreError) -> [String] {
+        try store.list(prefix, after: name, through: last)
+    }
+
+    /// Reports objects that this process has written and will never commit.
+    public func abandon(_ objects: [UInt64]) { abandoned.withLock { $0.formUnion(objects) } }
+
+    public var abandonedObjects: Set<UInt64> { abandoned.withLock { $0 } }
+
+    public func forgetAbandoned(_ objects: Set<UInt64>) { abandoned.withLock { $0.subtract(objects) } }
+
+    /// Abandons the object if finishing it fails: it may have been stored anyway.
+    private final class Writer: ObjectWriter {
+        private let writer: any ObjectWriter
+        private let name: String
+        private let store: SegmentStore
+
+        init(_ writer: any ObjectWriter, name: String, store: SegmentStore) { (self.writer, self.name, self.store) = (writer, name, store) }
+
+        func append(_ bytes: [UInt8]) throws(ObjectStoreError) { try writer.append(bytes) }
+        func abandon() { writer.abandon() }
+
+        func finish() throws(ObjectStoreError) {
+            do throws(ObjectStoreError) { try writer.finish() } catch {
+                if !error.isConflict, let id = SegmentRecord.id(ofObject: name) { store.abandon([id]) }
+                throw error
+            }
+        }
+    }
+}

@@ -1,0 +1,202 @@
+import LogCatalog
+import LogColumns
+import LogModel
+import LogScan
+import ObjectStores
+
+/// Writes one segment: streams in the order of their labels, the rows of each ascending by time.
+///
+///     let writer = try SegmentWriter(store, record id, tenant, options)
+///     try writer.begin(labels); try writer.append(columns, rows: 0..<columns.count) …
+///     let record = try writer.finish()
+public final class SegmentWriter {
+    private let object: any ObjectWriter
+    private let options: SegmentOptions
+    private let zstd: Zstd
+    private var directory = SegmentDirectory()
+    private var streams = StreamTableBuilder()
+    private var block = BlockBuilder()
+    private var offset = 0
+    /// Closed blocks, until there is one for each encoder.
+    private var waiting: [BlockBuilder] = []
+    private var encoders: [BlockEncoder]
+    private let threads: Int
+    private var templates: [TemplateText: Int] = [:]
+    private var indexes: [UInt8] = []
+    private var filters: [UInt8] = []
+    private var counts = MinuteCounts()
+    private var ids = IDIndex.Builder()
+    /// The first block that `ids` covers.
+    private var idsStart = 0
+
+    /// Raw bytes taken so far.
+    public var rawBytes: Int { directory.rawBytes }
+    /// Rows taken so far.
+    public var rows: Int { directory.rows }
+
+    public convenience init(
+        _ store: any ObjectStore, name: String, tenant: String, options: SegmentOptions, version: UInt32 = SegmentFormat.version
+    ) throws(ObjectStoreError) {
+        try self.init(store.write(name), tenant: tenant, options: options, version: version)
+    }
+
+    /// - Parameter threads: that encode blocks; more than one only for rows that are not moved from other blocks.
+    init(_ object: any ObjectWriter, tenant: String, options: SegmentOptions, version: UInt32, zstd: Zstd = Zstd(), threads: Int = 1)
+        throws(ObjectStoreError)
+    {
+        (self.object, self.zstd) = (object, zstd)
+        self.options = options
+        (encoders, self.threads) = ([BlockEncoder(options: options, version: version, zstd: zstd)], threads)
+        (directory.tenant, directory.version) = (tenant, version)
+        var header = SegmentFormat.magic
+        header.append(uint32: version)
+        header.append(uint32: 0)
+        try write(header)
+    }
+
+    /// The stream of the rows that follow.
+    public func begin(_ labels: Labels) {
+        streams.begin(labels)
+        counts.begin()
+    }
+
+    /// Takes rows that ascend by time.
+    ///
+    /// - Parameter source: what all of `columns` was read from.
+    public func append(_ columns: EntryColumns, rows: Range<Int>, from source: BlockColumns = BlockColumns()) throws(ObjectStoreError) {
+        counts.add(columns, rows: rows)
+        var row = rows.lowerBound
+        while row < rows.upperBound {
+            let start = columns.lineRange(row).lowerBound
+            var end = row + 1
+            let rowsLeft = options.blockRowsMax - block.rows
+            let bytesLeft = options.blockBytes - block.bytes
+            while end < rows.upperBound && end - row < rowsLeft && Int(columns.lineEnds[end - 1]) - start < bytesLeft { end += 1 }
+            do throws(FormatError) { try block.append(stream: streams.count - 1, columns: columns, rows: row..<end, from: source) } catch {
+                throw Self.unreadable(error)
+            }
+            note(
+                rows: end - row, bytes: columns.byteCount(of: row..<end), first: columns.timestamps[row], last: columns.timestamps[end - 1])
+            if block.bytes >= options.blockBytes || block.rows >= options.blockRowsMax { try closeBlock() }
+            row = end
+        }
+    }
+
+    private static func unreadable(_ error: FormatError) -> ObjectStoreError {
+        ObjectStoreError(.unavailable, "cannot read a source segment: \(error); run `sigyn check --deep` to identify it")
+    }
+
+    private func note(rows: Int, bytes: Int, first: Timestamp, last: Timestamp) {
+        streams.add(rows: rows, rawBytes: bytes, first: first, last: last)
+        directory.rows += rows
+        directory.rawBytes += bytes
+        directory.first = min(directory.first, first)
+        directory.last = max(directory.last, last)
+    }
+
+    private func closeBlock() throws(ObjectStoreError) {
+        if block.rows > 0 { waiting.append(exchange(&block, with: BlockBuilder())) }
+        if waiting.count >= threads { try encodeWaiting() }
+    }
+
+    /// A block with the encoder that has it to itself for the time being.
+    private final class Job: @unchecked Sendable {
+        // Sendable: one thread works on it while the writer waits.
+        var block: BlockBuilder
+        let encoder: BlockEncoder
+
+        init(_ block: BlockBuilder, _ encoder: BlockEncoder) { (self.block, self.encoder) = (block, encoder) }
+    }
+
+    private func encodeWaiting() throws(ObjectStoreError) {
+        guard !waiting.isEmpty else { return }
+        do throws(BudgetError) { try Budget.check() } catch { throw ObjectStoreError(.unavailable, error.description) }
+        while encoders.count < waiting.count { encoders.append(BlockEncoder(options: options, version: directory.version)) }
+        let jobs = zip(exchange(&waiting, with: []), encoders).map(Job.init)
+        let encoded: [[BlockEncoder.Packed]]
+        do throws(FormatError) {
+            encoded = try OwnThread.map(jobs, threads: threads) { (job) throws(FormatError) in try job.encoder.encode(&job.block) }
+        } catch { throw Self.unreadable(error) }
+        for (job, ranges) in zip(jobs, encoded) {
+            let (columns, times) = (try ranges.map { (range) throws(ObjectStoreError) in try write(range) }, job.block.timestamps)
+            directory.blocks.append(
+                SegmentDirectory.Block(rows: times.count, first: times.min()!, last: times.max()!, columns: columns, runs: job.block.runs))
+            if ids.count >= options.idGroupKeysMax || directory.blocks.count - idsStart == IDIndex.groupBlocksMax { try writeIDs() }
+        }
+        // Its buffer serves the next block.
+        jobs[0].block.removeAll()
+        swap(&block, &jobs[0].block)
+    }
+
+    private func write(_ packed: BlockEncoder.Packed) throws(ObjectStoreError) -> SegmentDirectory.ColumnRange {
+        if let (encoded, texts) = packed.columns { keepIndex(encoded, texts) }
+        let range = SegmentDirectory.ColumnRange(
+            codec: packed.codec, offset: offset, storedBytes: packed.stored.count, rawBytes: packed.rawBytes,
+            checksum: CRC32C.checksum(packed.stored))
+        try write(packed.stored)
+        return range
+    }
+
+    private func writeIDs() throws(ObjectStoreError) {
+        defer { idsStart = directory.blocks.count }
+        if ids.count == 0 { return }
+        let pages = try ids.finish().map { page throws(ObjectStoreError) in
+            try write(BlockEncoder.Packed(codec: .plain, stored: page, rawBytes: page.count))
+        }
+        directory.idGroups.append(IDIndex.Group(blocks: idsStart..<directory.blocks.count, pages: pages))
+    }
+
+    /// Gives the templates of a block their numbers in the segment, and its filters their places.
+    private func keepIndex(_ encoded: ColumnBlockEncoder.Encoded, _ texts: [TemplateText]) {
+        var index = encoded.index
+        for (place, text) in texts.enumerated() {
+            if templates[text] == nil {
+                templates[text] = directory.templates.count
+                directory.templates.append(text.bytes)
+            }
+            index.templates[place].number = templates[text] ?? 0
+        }
+        index.grams = filters.count..<filters.count + encoded.grams.count
+        index.keys = index.grams.upperBound..<index.grams.upperBound + encoded.keys.count
+        filters += encoded.grams + encoded.keys
+        ids.add(encoded.ids, block: directory.blocks.count - idsStart)
+        var bytes: [UInt8] = []
+        index.encode(&bytes)
+        indexes.append(counted: bytes)
+    }
+
+    /// Ends the segment and makes it durable; the result is what the catalog keeps.
+    public func finish(id: UInt64, origin: SegmentOrigin) throws(ObjectStoreError) -> SegmentRecord {
+        directory.origin = origin
+        try closeBlock()
+        try encodeWaiting()
+        try writeIDs()
+        directory.streams = streams.finish()
+        if !indexes.isEmpty {
+            directory.filters = try write(encoders[0].packed(filters))
+            directory.indexes = try write(encoders[0].packed(indexes))
+        }
+        if counts.isWorthKeeping { directory.counts = try write(encoders[0].packed(counts.encode())) }
+        let raw = DirectoryCodec.encode(directory)
+        let stored = zstd.compress(raw, level: options.compressionLevel)
+        let tailOffset = offset
+        try write(stored)
+        var footer: [UInt8] = []
+        footer.append(uint64: UInt64(tailOffset))
+        footer.append(uint32: UInt32(stored.count))
+        footer.append(uint32: UInt32(raw.count))
+        footer.append(uint32: CRC32C.checksum(stored))
+        footer.append(uint32: directory.version)
+        footer.append(contentsOf: SegmentFormat.magic)
+        try write(footer)
+        try object.finish()
+        return directory.record(id: id, origin: origin, storedBytes: offset, tailOffset: tailOffset)
+    }
+
+    public func abandon() { object.abandon() }
+
+    private func write(_ bytes: [UInt8]) throws(ObjectStoreError) {
+        try object.append(bytes)
+        offset += bytes.count
+    }
+}

@@ -1,0 +1,169 @@
+import LogColumns
+import LogModel
+import LogScan
+import LogSegments
+import ObjectStores
+import Synchronization
+
+/// Requests the blocks of a scan from the bucket before the workers reach them.
+///
+/// It examines many units at once: their segments' indexes, then their filters, each with parallel requests. The blocks that are not ruled out
+/// are requested in batches, of which two are held at a time.
+final class BlockReadAhead: UnitReadAhead {
+    private struct Candidate {
+        var unit: Int
+        var source: Int
+        var ranges: [Range<Int>]
+
+        var bytes: Int { ranges.reduce(0) { $0 + $1.count } }
+    }
+
+    private struct State {
+        var examined = 0
+        /// Examined and not yet requested, ascending.
+        var candidates: ArraySlice<Candidate> = []
+        /// By unit.
+        var requested: [Int: (held: [Prefetch], bytes: Int)] = [:]
+        var requestedBytes = 0
+        /// The units of the next examination, and the bytes of the next batch.
+        var step: Int
+        var batchBytes: Int
+
+        /// Everything that is needed of earlier units has been requested.
+        var decided: Int { candidates.first?.unit ?? examined }
+    }
+
+    private static let stepMax = 4096
+
+    private let scan: StoreScan
+    private let readsRows: Bool
+    private let mayStopEarly: Bool
+    private let batchBytesMax = Budget.current?.overhead.root.share(1.0 / 16, atMost: 32 << 20) ?? 32 << 20
+    private let state: Mutex<State>
+    private let turn = Turn()
+
+    /// - Parameter readsRows: false if only timestamps are read.
+    init?(_ scan: StoreScan, readsRows: Bool, mayStopEarly: Bool) {
+        guard scan.readers.contains(where: { $0.remote != nil }) else { return nil }
+        (self.scan, self.readsRows, self.mayStopEarly) = (scan, readsRows, mayStopEarly)
+        let step = !mayStopEarly ? Self.stepMax : readsRows && scan.request.canRuleOutBlocks ? 64 : 4
+        state = Mutex(State(step: step, batchBytes: mayStopEarly ? min(1 << 20, batchBytesMax) : batchBytesMax))
+    }
+
+    func prepare(_ unit: Int, isNeeded: (Int) -> Bool) throws(StorageError) -> any Sendable {
+        if state.withLock({ $0.decided <= unit }) {
+            try StorageError.underBudget(turn.take)
+            defer { turn.release() }
+            while state.withLock({ $0.decided <= unit }) { try requestBatch(from: unit, isNeeded) }
+        }
+        if state.withLock({ isBatchDue($0) }) && turn.takeIfFree() {
+            defer { turn.release() }
+            if state.withLock({ isBatchDue($0) }) { try requestBatch(from: unit, isNeeded) }
+        }
+        return state.withLock { state in
+            let entry = state.requested.removeValue(forKey: unit)
+            state.requestedBytes -= entry?.bytes ?? 0
+            return entry?.held ?? []
+        }
+    }
+
+    /// A query that may stop soon reads ahead of its need only once it has shown that it does not.
+    private func isBatchDue(_ state: State) -> Bool {
+        state.decided < scan.units.count && state.requestedBytes <= state.batchBytes && state.batchBytes == batchBytesMax
+            && !(mayStopEarly && state.candidates.isEmpty)
+    }
+
+    private func requestBatch(from unit: Int, _ isNeeded: (Int) -> Bool) throws(StorageError) {
+        let (isEmpty, examined, step) = state.withLock { ($0.candidates.isEmpty, $0.examined, $0.step) }
+        if isEmpty {
+            let start = max(examined, min(unit, scan.units.count))
+            let units = start..<min(scan.units.count, start + step)
+            let found = try candidates(among: units.filter(isNeeded))
+            state.withLock { ($0.candidates, $0.examined, $0.step) = (found[...], units.upperBound, min(Self.stepMax, 4 * step)) }
+        }
+        let batch = state.withLock { state in
+            // No worker comes for the units that it has found to be unneeded.
+            for (skipped, entry) in state.requested where skipped < unit && !isNeeded(skipped) {
+                (state.requested[skipped], state.requestedBytes) = (nil, state.requestedBytes - entry.bytes)
+            }
+            var room = state.batchBytes
+            return state.candidates.prefix { candidate in
+                defer { room -= candidate.bytes }
+                return room > 0
+            }
+        }
+        var requested: [(unit: Int, held: [Prefetch], bytes: Int)] = []
+        for (source, group) in Dictionary(grouping: batch.filter { isNeeded($0.unit) }, by: \.source).sorted(by: {
+            $0.value[0].unit < $1.value[0].unit
+        }) {
+            var holders = (scan.readers[source].remote?.prefetch(group.flatMap(\.ranges)) ?? [])[...]
+            for candidate in group {
+                requested.append((candidate.unit, holders.prefix(candidate.ranges.count).compactMap(\.self), candidate.bytes))
+                holders = holders.dropFirst(candidate.ranges.count)
+            }
+        }
+        state.withLock { [requested] state in
+            for (unit, held, bytes) in requested {
+                (state.requested[unit], state.requestedBytes) = ((held, bytes), state.requestedBytes + bytes)
+            }
+            state.candidates.removeFirst(batch.count)
+            state.batchBytes = min(batchBytesMax, 4 * state.batchBytes)
+        }
+    }
+
+    /// Returns the units whose bytes are missing and whose filters do not rule them out.
+    private func candidates(among units: [Int]) throws(StorageError) -> [Candidate] {
+        var blocks: [Int: [Int]] = [:]
+        var missing: [(candidate: Candidate, block: Int)] = []
+        for unit in units {
+            guard case .block(let source, let block) = scan.parts[unit], case let ranges = missingRanges(source, block), !ranges.isEmpty
+            else {
+                continue
+            }
+            blocks[source, default: []].append(block)
+            missing.append((Candidate(unit: unit, source: source, ranges: ranges), block))
+        }
+        guard readsRows, scan.leeway.readsLines(for: scan.request) || readsMetadata else { return missing.map(\.candidate) }
+        let sources = blocks.keys.sorted()
+        var held = sources.flatMap { scan.readers[$0].prefetch([scan.readers[$0].unloadedIndex]) }
+        defer { withExtendedLifetime(held) {} }
+        return try scan.cache.scratch.with { scratch throws(StorageError) in
+            for source in sources {
+                _ = try scan.readers[source].index(scratch)
+                guard scan.request.canRuleOutBlocks else { continue }
+                held += try scan.readers[source].prefetchFilters(of: blocks[source] ?? [], for: scan.request, scratch: scratch)
+            }
+            var found: [Candidate] = []
+            for (candidate, block) in missing {
+                try StorageError.underBudget(Budget.check)
+                if try scan.readers[candidate.source].ruledOut(block, by: scan.request, scratch: scratch) == nil { found.append(candidate) }
+            }
+            return found
+        }
+    }
+
+    private var readsMetadata: Bool {
+        scan.leeway.readsMetadata || !scan.request.metadataFilters.isEmpty || !scan.request.valueFilters.isEmpty
+            || scan.leeway.measured != nil
+    }
+
+    private func missingRanges(_ source: Int, _ number: Int) -> [Range<Int>] {
+        var columns: [SegmentFormat.Column] = [.times]
+        if readsRows && scan.leeway.readsLines(for: scan.request) { columns += [.lengths, .lines] }
+        if readsRows && readsMetadata { columns.append(.metadata) }
+        return scan.readers[source].missingRanges(of: number, columns, cache: scan.request.isPlain ? nil : scan.cache.scratch.cache)
+    }
+}
+
+extension SegmentReader {
+    /// Returns the columns of a block that would be read from the bucket. Without a page cache, a block is taken to be cached if its timestamps
+    /// are.
+    func missingRanges(of number: Int, _ columns: [SegmentFormat.Column], cache: BlockCache?) -> [Range<Int>] {
+        guard let remote, let id else { return [] }
+        let block = directory.blocks[number]
+        let hasTimes = cache?.contains(BlockCache.Key(segment: id, offset: block[.times].offset)) == true
+        return columns.filter { $0 != .times || !hasTimes }.map { block[$0].range }.filter {
+            !$0.isEmpty && !(remote.isCached($0) ?? hasTimes)
+        }
+    }
+}

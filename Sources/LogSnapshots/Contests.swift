@@ -1,0 +1,87 @@
+import LogModel
+import LogSegments
+
+/// Where sources of a scan may hold the same rows: what is known of it, and what has to be looked for.
+struct Contests {
+    /// A stream in one of its sources.
+    struct Place: Hashable {
+        var source: Int
+        var stream: Int
+    }
+
+    /// Two segments of which nobody has looked yet what they share.
+    struct Pair {
+        var earlier: Int
+        var later: Int
+        /// The number that the stream has in the later one.
+        var local: Int32
+    }
+
+    /// By stream: from the first to the last moment that has to be looked at; empty: none has.
+    private(set) var times: [TimeRange] = []
+    /// Rows of segments that are known to be copies, by their number in the stream: lists that ascend, which may have rows in common.
+    private(set) var known: [Place: [[UInt32]]] = [:]
+    /// Where there may be more.
+    private(set) var open = Set<Place>()
+    /// By stream.
+    private(set) var pairs: [Int: [Pair]] = [:]
+
+    /// So many sources of a stream are compared each with each.
+    private static let sourcesMost = 32
+
+    private let segments: [UInt64]
+    private let copies: KnownCopies?
+    private var ofPair: [KnownCopies.Pair: KnownCopies.Streams] = [:]
+
+    /// - Parameters:
+    ///   - segments: their numbers; what comes behind them among the sources are heads.
+    ///   - copies: nil: everything is looked for anew.
+    init(_ places: StreamPlaces, segments: [UInt64], time: TimeRange, copies: KnownCopies?, meter: inout Meter) throws(BudgetError) {
+        (self.segments, self.copies) = (segments, copies)
+        times = Array(repeating: TimeRange(start: 0, end: 0), count: places.count)
+        for stream in 0..<places.count where places.hasSeveralSources(stream) {
+            let before = open.count + known.count
+            compare(places.extents(stream), of: stream, time)
+            try meter.reserve(200 * (open.count + known.count - before) + 48 * (pairs.isEmpty ? 0 : pairs[stream]?.count ?? 0))
+        }
+        ofPair = [:]
+    }
+
+    private mutating func compare(_ extents: [StreamPlaces.Extent], of stream: Int, _ time: TimeRange) {
+        let isCrowded = extents.count > Self.sourcesMost
+        // Of those that begin earlier, the ones that are not over; in a crowd only the one that ends last.
+        var running: [StreamPlaces.Extent] = []
+        for extent in extents.sorted(by: { $0.first < $1.first }) {
+            running.removeAll { $0.last < extent.first }
+            for other in running {
+                let last = min(extent.last, other.last)
+                let common = TimeRange(start: extent.first, end: last == .max ? .max : last + 1).intersection(time)
+                if common.isEmpty { continue }
+                let (earlier, later) = extent.source < other.source ? (extent, other) : (other, extent)
+                if !isCrowded && isKnown(earlier, later, of: stream, common) { continue }
+                open.insert(Place(source: later.source, stream: stream))
+                let known = times[stream]
+                times[stream] =
+                    known.isEmpty ? common : TimeRange(start: min(known.start, common.start), end: max(known.end, common.end))
+            }
+            if isCrowded, let longest = running.first {
+                if longest.last >= extent.last { continue }
+                running = []
+            }
+            running.append(extent)
+        }
+        if isCrowded && !times[stream].isEmpty { open.formUnion(extents.map { Place(source: $0.source, stream: stream) }) }
+    }
+
+    private mutating func isKnown(_ earlier: StreamPlaces.Extent, _ later: StreamPlaces.Extent, of stream: Int, _ time: TimeRange) -> Bool {
+        guard let copies, later.source < segments.count else { return false }
+        let pair = KnownCopies.Pair(earlier: segments[earlier.source], later: segments[later.source])
+        if ofPair[pair] == nil { ofPair[pair] = copies.streams(pair) }
+        if let shared = ofPair[pair]![later.local], shared.time.intersection(time) == time {
+            if !shared.rows.isEmpty { known[Place(source: later.source, stream: stream), default: []].append(shared.rows) }
+            return true
+        }
+        pairs[stream, default: []].append(Pair(earlier: earlier.source, later: later.source, local: later.local))
+        return false
+    }
+}

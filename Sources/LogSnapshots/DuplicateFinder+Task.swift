@@ -1,0 +1,181 @@
+import LogColumns
+import LogModel
+import LogSegments
+import LogStorage
+
+/// One task: the rows of some streams, of all sources that have them.
+extension DuplicateFinder {
+    /// What one stream has in one source.
+    private struct Rows {
+        var source: Int
+        /// Of the first one among all that the stream has there.
+        var first: Int
+        var times: [Timestamp] = []
+        /// Those whose time another source has, too.
+        var shared: [Int] = []
+        /// Of their lines and metadata. Keyed anew in each process: nobody can make two that are alike.
+        var hashes: [Int] = []
+
+        func hasShared(in rows: Range<Int>) -> Bool {
+            let at = shared.partition { $0 + first < rows.lowerBound }
+            return at < shared.count && shared[at] + first < rows.upperBound
+        }
+
+        /// - Parameters:
+        ///   - shift: what makes a number in the source of one in the columns.
+        ///   - digests: lines are compared as their ``LineDigest``, which another source has in their place.
+        mutating func hash(_ columns: EntryColumns, _ rows: Range<Int>, shift: Int, digests: Bool) {
+            while hashes.count < shared.count {
+                let row = shared[hashes.count] + first - shift
+                guard rows.contains(row) else { return }
+                var hasher = Hasher()
+                let line = columns.lineRange(row)
+                func combine(_ text: UnsafeRawBufferPointer) {
+                    hasher.combine(text.count)
+                    hasher.combine(bytes: text)
+                }
+                columns.lines.withUnsafeBytes { lines in
+                    let text = UnsafeRawBufferPointer(rebasing: lines[line])
+                    if digests { LineDigest.with(text, combine) } else { combine(text) }
+                }
+                columns.metadata.withUnsafeBytes { hasher.combine(bytes: UnsafeRawBufferPointer(rebasing: $0[columns.metadataRange(row)])) }
+                hashes.append(hasher.finalize())
+            }
+        }
+    }
+
+    func find(_ task: Int) throws(StorageError) -> Found {
+        var streams: [Int: [Rows]] = [:]
+        let runs = heads.indices.map { self.runs(ofHead: $0, task) }
+        var held = prefetch([.times]) { stream, _, _, run in time(of: stream, in: task).overlaps(first: run.first, last: run.last) }
+        defer { withExtendedLifetime(held) {} }
+        for source in numbers.indices {
+            let take = { (stream: Int, shift: Int, columns: EntryColumns, rows: Range<Int>) in
+                if rows.isEmpty { return }
+                if streams[stream]?.last?.source != source {
+                    streams[stream, default: []].append(Rows(source: source, first: shift + rows.lowerBound))
+                }
+                streams[stream]![streams[stream]!.count - 1].times += columns.timestamps[rows]
+            }
+            try forEachRun(of: source, task, columns: .times, runs, where: { _, _ in true }, take)
+        }
+        for stream in Array(streams.keys) {
+            SharedTimes.forEach(streams[stream]!.map(\.times)) { parts in
+                for part in parts { streams[stream]![part.list].shared += part.rows }
+            }
+            if streams[stream]!.allSatisfy(\.shared.isEmpty) { streams[stream] = nil }
+        }
+        if !streams.isEmpty {
+            held += prefetch(SegmentFormat.Column.allCases) { stream, source, rows, _ in
+                streams[stream]?.first { $0.source == source }?.hasShared(in: rows) == true
+            }
+        }
+        let hasDigests = heads.contains(where: \.isDigested)
+        for source in numbers.indices where streams.values.contains(where: { $0.contains { $0.source == source } }) {
+            let digests = hasDigests && (source < readers.count || !heads[source - readers.count].isDigested)
+            let place = streams.mapValues { rows in rows.firstIndex { $0.source == source } }
+            let isWanted = { (stream: Int, rows: Range<Int>) in
+                if let place = place[stream] ?? nil { streams[stream]![place].hasShared(in: rows) } else { false }
+            }
+            let take = { (stream: Int, shift: Int, columns: EntryColumns, rows: Range<Int>) in
+                if let place = place[stream] ?? nil { streams[stream]![place].hash(columns, rows, shift: shift, digests: digests) }
+            }
+            try forEachRun(of: source, task, columns: .all, runs, where: isWanted, take)
+        }
+        var found = Found()
+        for (stream, sources) in streams { Self.compare(sources, of: stream, readers.count, into: &found) }
+        return found
+    }
+
+    /// - Parameter segments: so many of the sources are.
+    private static func compare(_ sources: [Rows], of stream: Int, _ segments: Int, into found: inout Found) {
+        SharedTimes.forEach(sources.map { rows in rows.shared.map { rows.times[$0] } }) { parts in
+            var seen: [(source: Int, hashes: Set<Int>)] = []
+            for part in parts {
+                let rows = sources[part.list]
+                let place = Place(source: rows.source, stream: stream)
+                for (number, row) in part.rows.enumerated() {
+                    var isCopy = false
+                    for earlier in seen where earlier.hashes.contains(rows.hashes[row]) {
+                        isCopy = true
+                        if rows.source >= segments { break }
+                        found.shared[place, default: [:]][earlier.source, default: []].append(UInt32(rows.first + rows.shared[row]))
+                    }
+                    if !isCopy { continue }
+                    if rows.source < segments {
+                        found.rows[place, default: []].append(UInt32(rows.first + rows.shared[row]))
+                    } else {
+                        found.copies[place, default: []].append(Copy(time: rows.times[rows.shared[row]], ofTime: number))
+                    }
+                }
+                seen.append((rows.source, Set(rows.hashes[part.rows])))
+            }
+        }
+    }
+
+    private enum Columns { case times, all }
+
+    /// By stream its rows in a head, in their order: to find them may take a look at each.
+    private func runs(ofHead head: Int, _ task: Int) -> [Int: [HeadColumns.Run]] {
+        var runs: [Int: [HeadColumns.Run]] = [:]
+        for (id, number) in numbers[readers.count + head].enumerated() where number >= 0 {
+            let stream = Int(number)
+            let time = time(of: stream, in: task)
+            if !time.isEmpty { heads[head].forEachSortedRun(of: id, in: time) { runs[stream, default: []].append($0) } }
+        }
+        return runs
+    }
+
+    /// Calls `body` with runs of rows that a source has of the task's streams, in their order, and what makes a number in the source of one in the
+    /// columns.
+    ///
+    /// - Parameters:
+    ///   - runs: by head.
+    ///   - isWanted: asked with a stream and numbers in the source; nothing is read for who does not want it.
+    private func forEachRun(
+        of source: Int, _ task: Int, columns: Columns, _ runs: [[Int: [HeadColumns.Run]]],
+        where isWanted: (_ stream: Int, _ rows: Range<Int>) -> Bool,
+        _ body: (_ stream: Int, _ shift: Int, EntryColumns, Range<Int>) -> Void
+    ) throws(StorageError) {
+        if source >= readers.count {
+            let chunks = heads[source - readers.count].chunks
+            for (stream, runs) in runs[source - readers.count] {
+                var before = 0
+                for run in runs {
+                    body(stream, before - run.rows.lowerBound, chunks[run.chunk], run.rows)
+                    before += run.rows.count
+                }
+            }
+            return
+        }
+        let reader = readers[source]
+        var before: [Int: Int] = [:]
+        try scratch.with { (scratch) throws(StorageError) in
+            var (entries, times) = (EntryColumns(), LogBatch())
+            for (number, block) in reader.directory.blocks.enumerated() {
+                var (start, isRead) = (0, false)
+                for run in block.runs {
+                    let rows = start..<start + run.rows
+                    start = rows.upperBound
+                    let stream = Int(numbers[source][run.stream])
+                    if stream < 0 { continue }
+                    let time = time(of: stream, in: task)
+                    if time.isEmpty { continue }
+                    let passed = before[stream] ?? 0
+                    before[stream] = passed + run.rows
+                    guard time.overlaps(first: run.first, last: run.last), isWanted(stream, passed..<passed + run.rows) else { continue }
+                    if !isRead {
+                        if columns == .all {
+                            try reader.readEntries(number, into: &entries, scratch: scratch)
+                        } else {
+                            _ = try reader.readTimes(number, into: &times, scratch: scratch)
+                            swap(&entries.timestamps, &times.timestamps)
+                        }
+                        isRead = true
+                    }
+                    body(stream, passed - rows.lowerBound, entries, entries.timestamps.rows(in: time, of: rows))
+                }
+            }
+        }
+    }
+}

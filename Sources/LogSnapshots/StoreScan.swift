@@ -1,0 +1,343 @@
+import LogColumns
+import LogModel
+import LogScan
+import LogSegments
+import LogStorage
+
+/// A request over a snapshot: which streams, which blocks and which parts of the heads.
+struct StoreScan: LogScan {
+    enum Part {
+        /// A block of segment number `source`.
+        case block(source: Int, block: Int)
+        /// Streams of a head, or a part of one.
+        case head(source: Int, slices: [HeadSlice])
+    }
+
+    struct HeadSlice {
+        var stream: Int
+        /// A part of a stream whose times ascend; nil: all of the stream.
+        var runs: [HeadColumns.Run]?
+    }
+
+    let request: ScanRequest
+    let leeway: ScanLeeway
+    private(set) var units: [ScanUnit] = []
+    private(set) var planning = QueryStatistics()
+    let heads: [HeadColumns]
+    let cache: SegmentCache
+    private let plan: ScanPlan
+    private(set) var parts: [Part] = []
+
+    var streams: StreamList { plan.streams }
+    var readers: [SegmentReader] { plan.readers }
+    var numbers: [[Int32]] { plan.numbers }
+    var starts: [Timestamp] { plan.starts }
+    var duplicates: DuplicateFinder { plan.duplicates }
+
+    /// Head units are cut at about this many bytes.
+    private static let headUnitBytes = 4 << 20
+
+    init(_ snapshot: StoreSnapshot, _ request: ScanRequest, _ leeway: ScanLeeway) throws(StorageError) {
+        cache = snapshot.view.cache
+        heads = snapshot.view.heads
+        let plan = try snapshot.plan(request)
+        var request = request
+        request.valueFilters.removeAll { filter in plan.streams.contains { $0.has(filter.label) } }
+        request.metadataFilters.removeAll { filter in plan.streams.contains { $0.has(filter.name) } }
+        var leeway = leeway
+        if let measured = leeway.measured, plan.streams.contains(where: { $0.has(measured) }) { leeway.measured = nil }
+        (self.request, self.leeway, self.plan) = (request, leeway, plan)
+        planning.warnings = snapshot.view.gaps.warnings(in: request.time)
+        planning.skips = plan.skips
+        listUnits()
+    }
+
+    private mutating func listUnits() {
+        let readsLines = leeway.readsLines(for: request)
+        for (source, reader) in readers.enumerated() {
+            let numbers = plan.numbers[source]
+            let known = reader.reasonsKnown(request)
+            for (number, block) in reader.directory.blocks.enumerated() {
+                var (rows, first, last) = (0, Timestamp.max, Timestamp.min)
+                if let owned = plan.owned[source], !block.runs.contains(where: { owned[$0.stream] }) { continue }
+                guard request.time.overlaps(first: block.first, last: block.last) else {
+                    planning.skips[.time] += 1
+                    continue
+                }
+                for run in block.runs where numbers[run.stream] >= 0 && request.time.overlaps(first: run.first, last: run.last) {
+                    rows += run.rows
+                    first = min(first, run.first)
+                    last = max(last, run.last)
+                }
+                if rows == 0 {
+                    planning.skips[.stream] += 1
+                    continue
+                }
+                let unit = ScanUnit(
+                    first: first, last: last, rows: rows, bytes: block[.lines].rawBytes * rows / max(1, block.rows),
+                    arrival: plan.ranks[source] << 32 | number)
+                if let reason = known.isEmpty ? nil : known[number] {
+                    planning.skips[reason] += 1
+                    Self.count(unit, readsLines: readsLines, &planning)
+                } else {
+                    units.append(unit)
+                    parts.append(.block(source: source, block: number))
+                }
+            }
+        }
+        for offset in heads.indices { listHead(readers.count + offset, heads[offset]) }
+        sortUnits()
+    }
+
+    private mutating func sortUnits() {
+        let isNewestFirst = request.order == .newestFirst
+        // Descending is ascending of the complement.
+        var keys = units.enumerated().map { at, unit in
+            isNewestFirst ? (time: ~unit.last, arrival: ~unit.arrival, at: at) : (time: unit.first, arrival: unit.arrival, at: at)
+        }
+        keys.sort { $0.time == $1.time ? $0.arrival < $1.arrival : $0.time < $1.time }
+        units = keys.map { units[$0.at] }
+        parts = keys.map { parts[$0.at] }
+    }
+
+    /// What a unit counts for, read or not.
+    private static func count(_ unit: ScanUnit, readsLines: Bool, _ statistics: inout QueryStatistics) {
+        statistics.linesProcessed += unit.rows
+        if readsLines { statistics.bytesProcessed += unit.bytes }
+    }
+
+    /// Small streams share a unit; a large one whose times ascend is cut into several.
+    private mutating func listHead(_ source: Int, _ head: HeadColumns) {
+        var made = 0
+        var open = ScanUnit(first: .max, last: .min, rows: 0, bytes: 0, arrival: plan.ranks[source] << 32)
+        var slices: [HeadSlice] = []
+        func close() {
+            if slices.isEmpty { return }
+            units.append(open)
+            parts.append(.head(source: source, slices: slices))
+            made += 1
+            open = ScanUnit(first: .max, last: .min, rows: 0, bytes: 0, arrival: plan.ranks[source] << 32 | made)
+            slices = []
+        }
+        func note(first: Timestamp, last: Timestamp, rows: Int, bytes: Int) {
+            open.first = min(open.first, first)
+            open.last = max(open.last, last)
+            open.rows += rows
+            open.bytes += bytes
+            if open.bytes >= Self.headUnitBytes { close() }
+        }
+        for (id, stream) in head.streams.enumerated() where numbers[source][id] >= 0 {
+            if stream.isAscending && stream.bytes > Self.headUnitBytes {
+                head.forEachRun(of: id) { run in
+                    let chunk = head.chunks[run.chunk]
+                    let (first, last) = (chunk.timestamps[run.rows.lowerBound], chunk.timestamps[run.rows.upperBound - 1])
+                    if !request.time.overlaps(first: first, last: last) { return }
+                    if slices.last?.stream != id { slices.append(HeadSlice(stream: id, runs: [])) }
+                    slices[slices.count - 1].runs!.append(run)
+                    note(first: first, last: last, rows: run.rows.count, bytes: head.byteCount(of: run))
+                }
+            } else {
+                slices.append(HeadSlice(stream: id))
+                note(first: stream.first, last: stream.last, rows: stream.rows, bytes: stream.bytes)
+            }
+        }
+        close()
+    }
+
+    func readAhead(mayStopEarly: Bool) -> (any UnitReadAhead)? { BlockReadAhead(self, readsRows: true, mayStopEarly: mayStopEarly) }
+
+    func read(_ unit: Int, within time: TimeRange, into batch: inout LogBatch, statistics: inout QueryStatistics) throws(StorageError) {
+        switch parts[unit] {
+        case .block(let source, let block): try readBlock(source, block, time, into: &batch, &statistics)
+        case .head(let source, let slices): try readHead(source, slices, time, into: &batch, &statistics)
+        }
+        // A search that was interrupted has an arbitrary result.
+        try StorageError.underBudget(Budget.check)
+        Self.count(units[unit], readsLines: leeway.readsLines(for: request), &statistics)
+    }
+
+    private func readBlock(_ source: Int, _ number: Int, _ time: TimeRange, into batch: inout LogBatch, _ statistics: inout QueryStatistics)
+        throws(StorageError)
+    {
+        let reader = readers[source]
+        try (request.isPlain ? cache.plainScratch : cache.scratch).with { (scratch) throws(StorageError) in
+            if let reason = try reader.ruledOut(number, by: request, scratch: scratch) {
+                statistics.skips[reason] += 1
+                batch.clear()
+                return
+            }
+            statistics.blocksRead += 1
+            statistics.compressedBytesRead += try reader.readTimes(number, into: &batch, scratch: scratch)
+            try select(source, number, time, in: &batch, &statistics)
+            if batch.runs.isEmpty {
+                batch.lineEnds.removeAll(keepingCapacity: true)
+                batch.metadataCodes.removeAll(keepingCapacity: true)
+                return
+            }
+            try reader.readRows(number, request, leeway, into: &batch, scratch: scratch, statistics: &statistics)
+        }
+    }
+
+    /// Of a block whose times are there: the rows of matching streams inside the time range, without copies.
+    func select(_ source: Int, _ number: Int, _ time: TimeRange, in batch: inout LogBatch, _ statistics: inout QueryStatistics)
+        throws(StorageError)
+    {
+        var selection = RowSelection(total: batch.count)
+        batch.runs.removeAll(keepingCapacity: true)
+        batch.openRows = .untested
+        batch.forgetLineCodes()
+        var start = 0
+        for run in readers[source].directory.blocks[number].runs {
+            defer { start += run.rows }
+            let stream = Int(numbers[source][run.stream])
+            guard stream >= 0 else { continue }
+            let rows = batch.timestamps.rows(in: self.time(of: stream).intersection(time), of: start..<start + run.rows)
+            if rows.isEmpty { continue }
+            let copies = try duplicates.duplicates(
+                stream: stream, source: source, rows: rows, in: (number, start), timestamps: batch.timestamps)
+            statistics.duplicates += copies.count
+            batch.runs.append(LogBatch.Run(stream: stream, rows: rows))
+            selection.add(rows, without: copies)
+        }
+        batch.selection = selection.rows
+        if let most = leeway.rowsMax { batch.keepFirst(most, request.order) }
+    }
+
+    private func readHead(
+        _ source: Int, _ slices: [HeadSlice], _ time: TimeRange, into batch: inout LogBatch, _ statistics: inout QueryStatistics
+    )
+        throws(StorageError)
+    {
+        var columns = EntryColumns()
+        swap(&columns.lines, &batch.lines)
+        columns.lines.removeAll(keepingCapacity: true)
+        batch.runs.removeAll(keepingCapacity: true)
+        let head = heads[source - readers.count]
+        for slice in slices {
+            let stream = Int(numbers[source][slice.stream])
+            let wanted = self.time(of: stream).intersection(time)
+            let start = columns.count
+            if let runs = slice.runs {
+                for run in runs {
+                    columns.append(head.chunks[run.chunk], rows: head.chunks[run.chunk].timestamps.rows(in: wanted, of: run.rows))
+                }
+            } else {
+                head.appendSorted(slice.stream, in: wanted, to: &columns)
+            }
+            if columns.count > start { batch.runs.append(LogBatch.Run(stream: stream, rows: start..<columns.count)) }
+        }
+        if head.isDigested && leeway.readsLines(for: request) { LineDigest.expand(&columns) }
+        var selection = RowSelection(total: columns.count)
+        for run in batch.runs {
+            let copies = try duplicates.duplicates(
+                stream: run.stream, source: source, rows: run.rows, timestamps: columns.timestamps)
+            statistics.duplicates += copies.count
+            selection.add(run.rows, without: copies)
+        }
+        swap(&batch.lines, &columns.lines)
+        swap(&batch.timestamps, &columns.timestamps)
+        swap(&batch.lineEnds, &columns.lineEnds)
+        batch.selection = selection.rows
+        batch.openRows = .untested
+        batch.forgetLineCodes()
+        if let most = leeway.rowsMax { batch.keepFirst(most, request.order) }
+        statistics.pruned.byLines += LineSearch.apply(request.conditions, to: &batch)
+        let ends = leeway.readsMetadata ? columns.metadataEnds : []
+        try MetadataDictionary.fill(&batch, ends: ends, bytes: columns.metadata, names: leeway.metadataNames)
+        statistics.headLines += batch.count
+        statistics.headBytes += batch.lines.count
+    }
+
+    /// Entries, bytes and streams inside the range, as far as the directories know: of a stream that the range cuts through, the share of
+    /// its time that lies inside. Only where copies have to be told apart rows are read.
+    ///
+    /// - Returns: also for each stream whether it has entries.
+    func totals() throws(StorageError) -> (IndexTotals, [Bool]) {
+        try duplicates.findAll()
+        var totals = IndexTotals()
+        var seen = [Bool](repeating: false, count: streams.count)
+        var repeated = numbers.map { [Bool](repeating: false, count: $0.count) }
+        func take(_ source: Int, _ local: Int, first: Timestamp, last: Timestamp, rows: Int, bytes: Int, isDistinct: Bool = true) {
+            let stream = Int(numbers[source][local])
+            guard stream >= 0 else { return }
+            totals.chunks += 1
+            // Where retention cuts, what is left is counted.
+            if !isDistinct || duplicates.mayRepeat(stream, in: source) || first < starts[stream] {
+                repeated[source][local] = true
+            } else {
+                seen[stream] = true
+                let share = time(of: stream).share(ofFirst: first, last: last)
+                totals.entries += Int(Double(rows) * share)
+                // Loki's index knows sizes in KiB, and so its shares of them.
+                totals.bytes += share == 1 ? bytes : Int(Double(bytes >> 10) * share) << 10
+            }
+        }
+        for (source, reader) in readers.enumerated() {
+            let streams = reader.directory.streams
+            for id in 0..<streams.count {
+                take(
+                    source, id, first: streams.firsts[id], last: streams.lasts[id], rows: Int(streams.rows[id]),
+                    bytes: streams.rawBytes[id])
+            }
+        }
+        for (offset, head) in heads.enumerated() {
+            for (id, stream) in head.streams.enumerated() {
+                let number = Int(numbers[readers.count + offset][id])
+                if number >= 0 && !stream.isAscending && !duplicates.mayRepeat(number, in: readers.count + offset) {
+                    totals.chunks += 1
+                    head.forEachSortedRun(of: id, in: time(of: number)) { run in
+                        seen[number] = true
+                        totals.entries += run.rows.count
+                        totals.bytes += head.byteCount(of: run)
+                    }
+                    continue
+                }
+                take(
+                    readers.count + offset, id, first: stream.first, last: stream.last, rows: stream.rows, bytes: stream.bytes,
+                    isDistinct: stream.isAscending)
+            }
+        }
+        try countRows(of: repeated, into: &totals, &seen)
+        totals.streams = seen.count { $0 }
+        return (totals, seen)
+    }
+
+    /// What the request asks of a stream, without what has expired there.
+    func time(of stream: Int) -> TimeRange {
+        TimeRange(start: max(request.time.start, starts[stream]), end: request.time.end)
+    }
+
+    /// The source of a unit, and the source's numbers of the streams in it.
+    func place(of unit: Int) -> (source: Int, locals: [Int]) {
+        switch parts[unit] {
+        case .block(let source, let block): (source, readers[source].directory.blocks[block].runs.map(\.stream))
+        case .head(let source, let slices): (source, slices.map(\.stream))
+        }
+    }
+
+    private func countRows(of wanted: [[Bool]], into totals: inout IndexTotals, _ seen: inout [Bool]) throws(StorageError) {
+        var batch = LogBatch()
+        var statistics = QueryStatistics()
+        func streams(of unit: Int) -> Set<Int> {
+            let (source, locals) = place(of: unit)
+            return Set(locals.filter { wanted[source][$0] }.map { Int(numbers[source][$0]) })
+        }
+        let readAhead = readAhead(mayStopEarly: false)
+        for unit in parts.indices {
+            let wantedStreams = streams(of: unit)
+            if wantedStreams.isEmpty { continue }
+            let held = try readAhead?.prepare(unit) { !streams(of: $0).isEmpty }
+            defer { withExtendedLifetime(held) {} }
+            try read(unit, into: &batch, statistics: &statistics)
+            let selected = batch.selection.map(Set.init)
+            let metadataBytes = batch.metadataSets.map { MetadataCodec.encode($0).count }
+            for run in batch.runs where wantedStreams.contains(run.stream) {
+                for row in run.rows where selected?.contains(UInt32(row)) != false {
+                    seen[run.stream] = true
+                    totals.entries += 1
+                    totals.bytes += batch.lineRange(row).count + metadataBytes[batch.metadataCode(row)]
+                }
+            }
+        }
+    }
+}

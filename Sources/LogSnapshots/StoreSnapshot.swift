@@ -1,0 +1,93 @@
+import LogCatalog
+import LogModel
+import LogScan
+import LogSegments
+import LogStorage
+
+/// The data of one tenant at one moment: its segments, and what the heads held.
+public struct StoreSnapshot: LogSnapshot {
+    private(set) var view: TenantView
+    /// Nil: all of it.
+    private(set) var share: SnapshotShare?
+    private var lastPlan = LastPlan()
+
+    public init(_ view: TenantView, share: SnapshotShare? = nil) {
+        self.view = view
+        self.share = share
+    }
+
+    public var history: SnapshotHistory? { view.history }
+
+    /// Returns the part of this snapshot that a share names.
+    public func restricted(to share: SnapshotShare) -> StoreSnapshot {
+        var part = self
+        part.share = share
+        part.lastPlan = LastPlan()
+        part.view.history = nil
+        if !share.hasUnflushed {
+            part.view.indexed = []
+            part.view.heads = []
+        }
+        return part
+    }
+
+    /// The segments with entries in `time`, in arrival order.
+    func sources(in time: TimeRange) -> [ScanSource] {
+        let overlaps = { (record: SegmentRecord) in time.overlaps(first: record.firstTime, last: record.lastTime) }
+        let ofCatalog =
+            share?.parts.filter { overlaps($0.record) }.map { ScanSource(segment: view.stored.live($0.record), part: $0) }
+            ?? view.stored.days.records(in: time).map { ScanSource(segment: view.stored.live($0)) }
+        return ofCatalog + view.indexed.filter { overlaps($0.record) }.map { ScanSource(segment: $0, isUnflushed: true) }
+    }
+
+    /// Slices are whole days, so that no segment is counted twice.
+    public func totals(matching: LabelMatching, in time: TimeRange) throws(StorageError) -> IndexTotals {
+        let days = view.stored.days.records(in: time).map { record in
+            var extent = extent(of: record)
+            (extent.first, extent.last) = (UTCDay.start(UTCDay.number(extent.first)), UTCDay.end(UTCDay.number(extent.last)) - 1)
+            return extent
+        }
+        let slices = TimeSlicing(memoryBytes: TimeSlicing.memoryBytesDefault).slices(of: time, days)
+        var (totals, streams, meter) = (IndexTotals(), Set<Int>(), Meter())
+        for slice in slices {
+            let scan = try StoreScan(self, ScanRequest(matching: matching, time: slice), .none)
+            let (part, seen) = try scan.totals()
+            if slices.count == 1 { return part }
+            (totals.chunks, totals.bytes) = (totals.chunks + part.chunks, totals.bytes + part.bytes)
+            totals.entries += part.entries
+            for stream in seen.indices where seen[stream] && streams.insert(scan.streams[stream].hashValue).inserted {
+                try StorageError.underBudget { () throws(BudgetError) in try meter.reserve(24) }
+            }
+        }
+        totals.streams = streams.count
+        return totals
+    }
+
+    func plan(_ request: ScanRequest) throws(StorageError) -> ScanPlan {
+        try lastPlan.plan(self, request)
+    }
+
+    public func extents(in time: TimeRange) -> [StoredExtent] {
+        (share?.parts.map(\.record).filter { time.overlaps(first: $0.firstTime, last: $0.lastTime) } ?? view.stored.days.records(in: time))
+            .map(extent)
+    }
+
+    private func extent(of record: SegmentRecord) -> StoredExtent {
+        let directory = 100 * record.streams + 10 * (record.storedBytes - record.tailOffset) + record.storedBytes / 32
+        return StoredExtent(
+            first: record.firstTime, last: record.lastTime, rawBytes: record.rawBytes, memoryBytes: 16 << 10 + directory,
+            isAtHand: view.stored.objects.scheduler == nil || view.cache.isOpen(record.id))
+    }
+
+    public func scan(_ request: ScanRequest, _ leeway: ScanLeeway) throws(StorageError) -> any LogScan {
+        try StoreScan(self, request, leeway)
+    }
+}
+
+/// A segment that a scan opens.
+struct ScanSource {
+    var segment: LiveSegment
+    /// Nil: all of its rows count.
+    var part: SnapshotShare.Part?
+    var isUnflushed = false
+}

@@ -1,0 +1,102 @@
+import Glibc
+import LogModel
+import LogWAL
+
+/// The log as files of a folder: a file for each head, synced as the options say.
+final class DiskLogWriter: LogWriter {
+    private let disk: any Disk
+    private let folder: String
+    private let options: StorageOptions
+    private let clock: WallClock
+    private let state: Monitor<StoreState>
+    private let report: @Sendable (StorageEvent) -> Void
+    private var file: WALFile?
+    private(set) var end: LogPlace
+    private var unsyncedSince: Timestamp?
+
+    init(
+        disk: any Disk, folder: String, end: LogPlace, options: StorageOptions, clock: WallClock, state: Monitor<StoreState>,
+        report: @escaping @Sendable (StorageEvent) -> Void
+    ) {
+        self.disk = disk
+        self.folder = folder
+        self.end = end
+        self.options = options
+        self.clock = clock
+        self.state = state
+        self.report = report
+    }
+
+    var bytesMax: Int { .max }
+    var pause: Int64 { 0 }
+
+    /// With `interval` an idle log must still be synced in time.
+    var patience: Int64? {
+        guard case .interval(let interval) = options.walSync, unsyncedSince != nil else { return nil }
+        return max(interval, 1_000_000)
+    }
+
+    func write(_ records: [[UInt8]]) throws(LogFailure) {
+        do throws(DiskError) { try append(records) } catch {
+            // What the disk holds of the file is not known (a later fdatasync may claim success for lost pages), so it is never written again: the
+            // next file's header says how much of it counts.
+            file?.cut(to: end.length)
+            file = nil
+            unsyncedSince = nil
+            throw LogFailure(
+                .refused, "cannot write the WAL (\(error)): this push was not stored; free disk space or repair the disk")
+        }
+    }
+
+    private func append(_ records: [[UInt8]]) throws(DiskError) {
+        let free = try disk.freeBytes(folder)
+        if free < options.diskReserveBytes {
+            throw DiskError(
+                "\(free) bytes are left, storage.disk_reserve keeps \(options.diskReserveBytes): write", folder, ENOSPC)
+        }
+        if file == nil {
+            // A number is used once: the file of a failed creation may have left its name behind.
+            let next = try WALFile(disk, folder: folder, number: end.number + 1, previous: end.number, previousLength: end.length)
+            file = next
+            end = LogPlace(number: end.number + 1, length: next.length)
+        }
+        let file = file!
+        for record in records { try file.append(record) }
+        switch options.walSync {
+        case .always: try sync(file)
+        case .interval(let interval):
+            let now = clock.now()
+            if let since = unsyncedSince, now - since >= interval {
+                try sync(file)
+                unsyncedSince = nil
+            } else if unsyncedSince == nil {
+                unsyncedSince = now
+            }
+        case .off: break
+        }
+        end.length = file.length
+    }
+
+    private func sync(_ file: WALFile) throws(DiskError) {
+        try file.sync()
+        state.withLock { $0.metrics.walSyncs += 1 }
+    }
+
+    func settle() throws(LogFailure) {}
+
+    func endFile() {
+        guard let file else { return }
+        idle()
+        end.length = file.length
+        self.file = nil
+    }
+
+    func idle() {
+        guard let file, unsyncedSince != nil else { return }
+        unsyncedSince = nil
+        do throws(DiskError) { try file.sync() } catch {
+            report(StorageEvent(.error, "WAL write failed", ["error": "\(error)"]))
+            self.file = nil
+        }
+    }
+}

@@ -1,0 +1,263 @@
+import LogCatalog
+import LogModel
+import LogWAL
+import Synchronization
+
+/// The one thread that writes the log: it takes all pushes that wait, writes them, syncs once, puts them into the head, and only
+/// then answers. What arrives during a sync rides the next one (group commit).
+final class LogCommitter: Sendable {
+    /// A push on its way.
+    struct Append: Sendable {
+        var record: [UInt8]
+        var tenant: String
+        var entries: PushedEntries
+        var done: @Sendable (StorageError?) -> Void
+    }
+
+    private struct Queue {
+        var appends: [Append] = []
+        var bytes = 0
+        /// The uncompressed size of their entries.
+        var rawBytes = 0
+        /// Callers that want the head sealed; they are told the last log file of what was sealed.
+        var seals: [@Sendable () -> Void] = []
+        var stopping = false
+        var stopped = false
+
+        /// The oldest pushes, no more bytes than these or one.
+        mutating func take(_ bytesMax: Int) -> [Append] {
+            if bytes <= bytesMax {
+                defer { (appends, bytes, rawBytes) = ([], 0, 0) }
+                return appends
+            }
+            var (count, taken) = (0, 0)
+            while count < appends.count, count == 0 || taken + appends[count].record.count <= bytesMax {
+                taken += appends[count].record.count
+                count += 1
+            }
+            defer {
+                rawBytes -= appends.prefix(count).reduce(0) { $0 + $1.entries.byteCount }
+                appends.removeFirst(count)
+                bytes -= taken
+            }
+            return Array(appends.prefix(count))
+        }
+    }
+
+    private let queue = Monitor(Queue())
+    private let health = Mutex(WriteHealth())
+    private let state: Monitor<StoreState>
+    private let options: StorageOptions
+    private let clock: WallClock
+    private let report: @Sendable (StorageEvent) -> Void
+    private let copies: LogCopies
+    /// Told when another server has taken the log over.
+    private let onTakenOver: @Sendable () -> Void
+
+    init(
+        state: Monitor<StoreState>, options: StorageOptions, clock: WallClock, copies: LogCopies,
+        report: @escaping @Sendable (StorageEvent) -> Void, onTakenOver: @escaping @Sendable () -> Void
+    ) {
+        self.state = state
+        self.options = options
+        self.clock = clock
+        self.copies = copies
+        self.report = report
+        self.onTakenOver = onTakenOver
+    }
+
+    /// - Parameter log: makes the writer, on the thread that uses it.
+    func start(_ log: @escaping @Sendable () -> any LogWriter) {
+        OwnThread.start { [self] in
+            var work = Work(log: log())
+            while step(&work) {}
+            queue.change { $0.stopped = true }
+        }
+    }
+
+    /// Refuses at once when too much waits already.
+    func enqueue(_ append: Append) -> StorageError? {
+        queue.change { queue in
+            if queue.stopping { return StorageError(.unavailable, "the server is stopping") }
+            guard queue.appends.isEmpty || queue.bytes + append.record.count <= options.queueBytesMax else {
+                return StorageError(
+                    .overloaded, "the WAL queue is full (\(queue.bytes) bytes): retry later, or raise storage.push_queue_max")
+            }
+            queue.bytes += append.record.count
+            queue.rawBytes += append.entries.byteCount
+            queue.appends.append(append)
+            return nil
+        }
+    }
+
+    var queuedBytes: Int { queue.withLock { $0.bytes } }
+
+    /// Whether no push has been written for a while, although it was tried.
+    var isFailing: Bool { health.withLock { $0.isFailing(at: clock.monotonic()) } }
+
+    /// Seals the head (unless it is empty), then calls `done`.
+    func seal(_ done: @escaping @Sendable () -> Void) {
+        let late = queue.change { queue in
+            if queue.stopped { return true }
+            queue.seals.append(done)
+            return false
+        }
+        if late { done() }
+    }
+
+    /// Writes what waits, then ends the thread; blocks until it has.
+    func stop() {
+        queue.change { $0.stopping = true }
+        _ = queue.wait { $0.stopped ? true : nil }
+    }
+
+    // MARK: on the thread
+
+    private struct Work {
+        let log: any LogWriter
+        /// Pushes that were refused, and may be in the log all the same.
+        var undecided: [Append] = []
+    }
+
+    private func step(_ work: inout Work) -> Bool {
+        let bytesMax = work.log.bytesMax
+        let pause = work.log.pause
+        if pause > 0 {
+            _ = queue.wait(nanoseconds: pause) {
+                $0.bytes >= bytesMax || $0.rawBytes >= options.logObjectFullBytes || !$0.seals.isEmpty || $0.stopping ? true : nil
+            }
+        }
+        let patience = work.undecided.isEmpty ? work.log.patience : Timestamp.nanosecondsPerSecond
+        let due = queue.wait(nanoseconds: patience) { queue -> ([Append], [@Sendable () -> Void], Bool)? in
+            guard !queue.appends.isEmpty || !queue.seals.isEmpty || queue.stopping else { return nil }
+            defer { queue.seals = [] }
+            return (queue.take(bytesMax), queue.seals, queue.stopping)
+        }
+        let failure = work.undecided.isEmpty ? nil : settle(&work)
+        guard let (appends, seals, stopping) = due else {
+            work.log.idle()
+            return true
+        }
+        if let failure { refuse(appends, failure) } else if !appends.isEmpty { commit(appends, &work) }
+        if !seals.isEmpty {
+            sealHead(work.log)
+            for done in seals { done() }
+        }
+        if stopping && appends.isEmpty {
+            work.log.idle()
+            return false
+        }
+        return true
+    }
+
+    private func commit(_ appends: [Append], _ work: inout Work) {
+        keepPace()
+        health.withLock { $0.begin(at: clock.monotonic()) }
+        if let refusal = waitForRoom() {
+            health.withLock { $0.fail(at: clock.monotonic()) }
+            state.withLock { $0.metrics.refusedAppends += appends.count }
+            for append in appends { append.done(refusal) }
+            return
+        }
+        do throws(LogFailure) { try work.log.write(appends.map(\.record)) } catch {
+            if error.kind == .unknown { work.undecided = appends }
+            refuse(appends, error)
+            return
+        }
+        insert(appends, work.log) { $0.done(nil) }
+    }
+
+    /// What may be in the log already comes before anything else.
+    private func settle(_ work: inout Work) -> LogFailure? {
+        health.withLock { $0.begin(at: clock.monotonic()) }
+        do throws(LogFailure) { try work.log.settle() } catch {
+            health.withLock { $0.fail(at: clock.monotonic()) }
+            return error
+        }
+        insert(work.undecided, work.log) { _ in }
+        work.undecided = []
+        return nil
+    }
+
+    private func refuse(_ appends: [Append], _ failure: LogFailure) {
+        health.withLock { $0.fail(at: clock.monotonic()) }
+        state.withLock { $0.metrics.walFailures += 1 }
+        report(StorageEvent(.error, "WAL write failed", ["error": failure.message]))
+        for append in appends { append.done(StorageError(.unavailable, failure.message)) }
+        if failure.kind == .takenOver { onTakenOver() }
+    }
+
+    /// Puts what the log has into the head, where queries find it.
+    private func insert(_ appends: [Append], _ log: any LogWriter, done: (Append) -> Void) {
+        let end = log.end
+        health.withLock { $0.succeed() }
+        copies.add(appends.map(\.record), end: end)
+        let now = clock.now()
+        var readers: [CheckedContinuation<Void, Never>] = []
+        let full = state.withLock { state in
+            for append in appends {
+                state.wal.active.insert(append.entries, tenant: append.tenant, now: now, end: state.cluster.node > 0 ? end : nil)
+                readers += state.subscribers.tell(append.entries, tenant: append.tenant)
+                state.wal.active.walBytes += append.record.count
+                state.metrics.appendedRecords += 1
+                state.metrics.walBytesWritten += append.record.count
+                state.metrics.appendedEntries += append.entries.count
+                state.metrics.appendedBytes += append.entries.byteCount
+            }
+            (state.wal.active.lastLog, state.wal.active.lastLogBytes) = (end.number, end.length)
+            return state.wal.active.size >= options.headBytesMax
+        }
+        for append in appends { done(append) }
+        for reader in readers { reader.resume() }
+        if full { sealHead(log) }
+    }
+
+    /// While flushes work but do not keep up, pushes wait the longer the fuller the last head is: filling it at once would only end in a long wait, with more memory.
+    private func keepPace() {
+        func isBehind(_ state: inout StoreState) -> Bool {
+            state.wal.sealed.count >= max(2, options.sealedHeadsMax) && state.wal.flushFailure == nil
+        }
+        let pause = state.withLock { isBehind(&$0) ? Self.pause(headBytes: $0.wal.active.size, of: options.headBytesMax) : 0 }
+        if pause > 0 && options.background { _ = state.wait(nanoseconds: pause) { isBehind(&$0) ? nil : true } }
+    }
+
+    /// Nanoseconds, up to half a second. The first quarter of the head is free: a flush that is a little late holds nobody up.
+    static func pause(headBytes: Int, of headBytesMax: Int) -> Int64 {
+        let share = min(1, Double(headBytes) / Double(headBytesMax))
+        return Int64(max(0, share - 0.25) / 0.75 * 500e6)
+    }
+
+    /// Heads that cannot be flushed must not fill the memory: waits while a flush is under way, refuses when flushes fail.
+    private func waitForRoom() -> StorageError? {
+        state.wait(nanoseconds: options.roomWaitMax) { state -> StorageError?? in
+            if let fault = state.fault { return .some(fault) }
+            // Heads overshoot by their last commit, so their total counts too. A megabyte of it does not matter.
+            let total = state.wal.sealed.reduce(state.wal.active.memoryBytes) { $0 + $1.memoryBytes }
+            let isFull =
+                state.wal.active.size >= options.headBytesMax && state.wal.sealed.count >= options.sealedHeadsMax
+                || !state.wal.sealed.isEmpty && total >= options.headBytesMax * (1 + options.sealedHeadsMax) + 1 << 20
+            if !isFull { return .some(nil) }
+            if let failure = state.wal.flushFailure {
+                return .some(
+                    StorageError(
+                        .unavailable,
+                        "cannot flush segments (\(failure)), and the flush queue is full: fix the cause, then retry this push"
+                    ))
+            }
+            return nil
+        }
+            ?? StorageError(
+                .unavailable,
+                "pushes arrive faster than they can be flushed (storage.heads_waiting_max): retry later")
+    }
+
+    private func sealHead(_ log: any LogWriter) {
+        let sealed = state.change { state in
+            guard !state.wal.active.isEmpty && state.wal.sealed.count < options.sealedHeadsMax else { return false }
+            state.wal.seal(lastLog: log.end.number)
+            return true
+        }
+        // The next generation begins in a file of its own, so that this one can go once its head is in segments.
+        if sealed { log.endFile() }
+    }
+}

@@ -1,6 +1,0 @@
-/// The columns that entries of a block were read from; nil: they are stored in another way.
-struct BlockColumns {
-    /// The entries have the ends of these lines, and not their bytes.
-    var lines: UnwrittenLines?
-    var metadata: ColumnBlock?
-}

@@ -1,0 +1,77 @@
+import LogCatalog
+import LogModel
+import LogRetention
+import LogScan
+import LogSegments
+
+/// One tenant's segments and unflushed entries at one moment, pinned for a snapshot to read.
+public struct TenantView: Sendable {
+    let tenant: String
+    public let stored: TenantSegments
+    /// Unflushed entries that are encoded as segments in memory; they arrived after all stored ones.
+    public var indexed: [LiveSegment] = []
+    /// Oldest first; their chunks are shared with the store.
+    public var heads: [HeadColumns] = []
+    /// The number of `heads` that precede `indexed`.
+    public var earlierHeads = 0
+    public let cache: SegmentCache
+    public let clock: WallClock
+    /// The time by which entries have expired.
+    public let now: Timestamp
+    /// What has expired is not there, wherever it still lies.
+    public let horizon: RetentionHorizon
+    public var history: SnapshotHistory?
+    public var gaps = KnownGaps()
+    /// Holds the reservations of `heads`.
+    private var peerLogs: [PeerLog] = []
+
+    /// - Parameter follower: gets what is committed after this view.
+    public init(_ store: LogStore, tenant: String, peers: PeerRows = PeerRows(), lacking: String? = nil, follower: BatchFeed? = nil) {
+        let now = store.clock.now()
+        (self.tenant, self.now, cache, clock) = (tenant, now, store.cache, store.clock)
+        var (nodes, needsIndexing, arrivals) = ([OtherServer](), false, Arrivals(since: 0))
+        (stored, (indexed, heads), horizon, gaps) = store.state.withLock { state in
+            if let follower {
+                follower.follow(peers, among: state.cluster.peers)
+                state.subscribers.followers[tenant, default: []].append(follower)
+            }
+            (nodes, arrivals) = (state.cluster.peers, state.subscribers.watchArrivals(of: tenant))
+            needsIndexing = state.wal.active.needsIndexing(tenant, bytesMin: store.options.headIndexBytesMin)
+            return (
+                state.segments.pinned(tenant, in: store.catalog.segmentObjects), state.unflushed(of: tenant),
+                state.retention.visible(state.cluster, now: now).horizon(of: tenant),
+                KnownGaps(state, tenant: tenant, peers: peers, lacking: lacking, clock: store.clock)
+            )
+        }
+        // What these segments have of a peer's WAL no longer counts there: some of it may have been erased.
+        peerLogs = nodes.compactMap { peers.logs[$0.node]?.after(flushed: $0.flushedLog) }
+        // By node, so that all nodes order the entries of one timestamp alike.
+        let earlier = nodes.count { [own = store.cluster.node] in $0.node < own && peers.logs[$0.node] != nil }
+        let (before, after) = (peerLogs[..<earlier].map(\.head).filter { !$0.streams.isEmpty }, peerLogs[earlier...].map(\.head))
+        (heads, earlierHeads) = (before + heads + after.filter { !$0.streams.isEmpty }, before.count)
+        if gaps.isCacheable {
+            history = SnapshotHistory(tenant: tenant, arrivals: arrivals, mark: peers.mark ?? arrivals.mark, keptSince: horizon.lastStart)
+        }
+        if needsIndexing { store.state.change { _ = $0.wal.queriedTenants.insert(tenant) } }
+    }
+
+    /// For a peer's share of a query, which names its segments itself.
+    public init(_ store: LogStore, tenant: String, shareAt now: Timestamp) {
+        self.tenant = tenant
+        self.now = now
+        cache = store.cache
+        clock = store.clock
+        stored = TenantSegments(days: [], objects: store.catalog.segmentObjects)
+        horizon = store.state.withLock { $0.retention.visible($0.cluster, now: now).horizon(of: tenant) }
+    }
+
+    /// For segments without an open store.
+    public init(tenant: String, segments: TenantSegments, cache: SegmentCache) {
+        self.tenant = tenant
+        self.cache = cache
+        stored = segments
+        clock = .system
+        now = 0
+        horizon = RetentionHorizon(RetentionRules(), now: 0)
+    }
+}

@@ -1,0 +1,134 @@
+import HTTPTransport
+import LogCatalog
+import LogModel
+import LogStorage
+import LogWAL
+import Logging
+import ServerSupport
+import Synchronization
+
+/// Asks the other servers. All calls but ``run(_:on:)`` block, and none for long.
+public final class ClusterClient: Sendable {
+    /// Who did not answer is not asked again for so long: its log is read from the bucket.
+    private static let restAfterSilence: Int64 = 10 * .nanosecondsPerSecond
+
+    /// By address: libcurl keeps few connections for each handle, and a new one costs a handshake.
+    private let clients = Mutex(RecentlyUsed<String, HTTPClient>(bytesMax: 256))
+    /// Returns nil until this node has joined.
+    private let key: @Sendable () -> ClusterKey?
+    private let clock: WallClock
+    private let timeoutSeconds: Double
+    private let log: Logger
+    private let silent = Mutex<[UInt64: Timestamp]>([:])
+    private let probed = Mutex<Set<UInt64>>([])
+    private let counts = Mutex<(answered: Int, fromBucket: Int)>((0, 0))
+
+    public init(key: @escaping @Sendable () -> ClusterKey?, clock: WallClock, timeout: Int64, log: Logger) {
+        (self.key, self.clock, self.log) = (key, clock, log)
+        timeoutSeconds = Double(timeout) / 1e9
+    }
+
+    /// How often a log was told by its server, and how often it was not.
+    public var asked: (answered: Int, fromBucket: Int) { counts.withLock { $0 } }
+
+    public func isSilent(_ node: UInt64) -> Bool {
+        let now = clock.monotonic()
+        return silent.withLock { silent in
+            silent = silent.filter { now - $0.value < Self.restAfterSilence }
+            return silent[node] != nil
+        }
+    }
+
+    /// Nil: it does not answer.
+    @Sendable public func rows(of other: OtherServer, _ request: RowRequest) -> RowExcerpt? {
+        unflushed(of: other) {
+            try RowExcerpt(send(.post, "/cluster/v2/rows?node=\(other.node)", request.bytes, to: other, seconds: timeoutSeconds))
+        }
+    }
+
+    /// The same of a node of an older release.
+    @Sendable public func log(of other: OtherServer, behind place: LogPlace) -> LogExcerpt? {
+        let target = "/cluster/v1/log?node=\(other.node)&file=\(place.number)&length=\(place.length)"
+        return unflushed(of: other) {
+            guard let excerpt = LogExcerpt(try send(.get, target, to: other, seconds: timeoutSeconds)) else {
+                throw FormatError(.badMagic, at: 0)
+            }
+            return excerpt
+        }
+    }
+
+    private func unflushed<T>(of other: OtherServer, _ ask: () throws -> T) -> T? {
+        var result: T?
+        do { if !isSilent(other.node) { result = try ask() } } catch {
+            // A query that has ended says nothing about the peer.
+            if Budget.isExhausted { return nil }
+            suspect(other, after: error)
+        }
+        counts.withLock { [isAnswered = result != nil] in if isAnswered { $0.answered += 1 } else { $0.fromBucket += 1 } }
+        return result
+    }
+
+    /// A request may have failed for the size of one tenant's data. Then the peer passes a probe, and other queries keep asking it.
+    private func suspect(_ other: OtherServer, after error: any Error) {
+        guard probed.withLock({ $0.insert(other.node).inserted }) else { return }
+        OwnThread.start { [self] in
+            defer { probed.withLock { _ = $0.remove(other.node) } }
+            let metadata: Logger.Metadata = ["node": "\(other.node)", "address": "\(other.address)", "error": "\(error)"]
+            if isAlive(other) { return log.debug("a peer has not sent its unflushed entries", metadata: metadata) }
+            silent.withLock { $0[other.node] = clock.monotonic() }
+            log.warning("a peer does not respond\(other.keepsLog ? "" : ", queries read its WAL from the bucket")", metadata: metadata)
+        }
+    }
+
+    public func isAlive(_ other: OtherServer) -> Bool {
+        (try? send(.get, "/cluster/v1/alive?node=\(other.node)", to: other, seconds: timeoutSeconds)) != nil
+    }
+
+    /// Whether all that it acknowledged before is in segments.
+    public func flush(_ other: OtherServer) -> Bool { (try? send(.post, "/cluster/v1/flush?node=\(other.node)", to: other, seconds: 60)) != nil }
+
+    /// Returns the result of a ``ShareRequest``, or nil. Cancelling the task closes the connection, which cancels the peer's work.
+    public func run(_ share: [UInt8], on other: OtherServer) async -> [UInt8]? {
+        let (results, result) = AsyncStream.makeStream(of: [UInt8].self)
+        let (wanted, budget) = (Budget(), Budget.current)
+        defer { wanted.stop(.cancelled) }
+        OwnThread.start { [self] in
+            defer { result.finish() }
+            Budget.$current.withValue(wanted) {
+                do {
+                    let seconds = budget?.nanosecondsLeft.map { Double($0) / 1e9 }
+                    result.yield(try send(.post, "/cluster/v2/share?node=\(other.node)", share, to: other, seconds: seconds))
+                } catch { log.debug("a peer has not run its share of a query", metadata: ["node": "\(other.node)", "error": "\(error)"]) }
+            }
+        }
+        return await results.first { _ in true }
+    }
+
+    private func send(_ method: HTTPRequest.Method, _ target: String, _ body: [UInt8] = [], to other: OtherServer, seconds: Double?) throws
+        -> [UInt8]
+    {
+        guard let key = key(), !other.address.isEmpty else { throw ServerError("it has no address") }
+        let signature = key.authorization(method.rawValue, target, at: clock.now())
+        let origin = (other.format >= .lifecycle ? "https://" : "http://") + other.address
+        var request = HTTPRequest(
+            method, origin + target, headers: [HTTPHeader("Authorization", signature)], body: body, timeoutSeconds: seconds)
+        (request.connectTimeoutSeconds, request.turnTimeoutSeconds, request.isDirect) = (timeoutSeconds, timeoutSeconds, true)
+        if let budget = Budget.current { request.isCancelled = { budget.failure != nil } }
+        let response = try client(origin, key).send(request)
+        guard response.isSuccess else {
+            throw ServerError("\(response.status) \(String(decoding: response.body.prefix(200), as: UTF8.self))")
+        }
+        return response.body
+    }
+
+    private func client(_ origin: String, _ key: ClusterKey) -> HTTPClient {
+        clients.withLock { clients in
+            if let known = clients.value(origin) { return known }
+            var tls = TLSOptions()
+            tls.pinnedKey = key.pin
+            let made = HTTPClient(connectionsMax: 64, tls: tls)
+            clients.keep(made, for: origin, bytes: 1)
+            return made
+        }
+    }
+}

@@ -1,0 +1,185 @@
+import LogCatalog
+import LogModel
+import Logging
+import Rules
+import Synchronization
+import WorkScheduling
+
+/// Evaluates one version of a group at its times, while the group is this node's.
+final class GroupLoop: Sendable {
+    /// What a loop works with.
+    struct Surroundings: Sendable {
+        var evaluation: RuleEvaluation
+        /// Returns the work for one evaluation.
+        var work: @Sendable () -> Work
+        var audience: Audience
+        var silences: @Sendable () -> [Silence]
+        /// The labels of the firing alerts of the tenant's other groups.
+        var firing: @Sendable () -> Set<Labels>
+        var newestLine: @Sendable (AlertLines, TimeRange) async -> String?
+        /// Reads what other nodes have changed in the catalog; false: that has failed.
+        var follow: @Sendable () async -> Bool
+        var metrics: RulerMetrics
+        var clock: WallClock
+        var log: Logger
+        var catchUpMax: Int64
+        var catchUpDelay: Int64
+    }
+
+    let state: GroupState
+    var interval: Int64 { slots.interval }
+    private let slots: EvaluationSlots
+    private let around: Surroundings
+    private let task = Mutex<Task<Void, Never>?>(nil)
+
+    /// - Parameter interval: of groups that have none.
+    init(_ state: GroupState, interval: Int64, _ around: Surroundings) {
+        let (key, own) = (state.key, state.run.group.interval)
+        slots = EvaluationSlots(interval: own > 0 ? own : interval, tenant: key.tenant, namespace: key.namespace, group: key.name)
+        (self.state, self.around) = (state, around)
+    }
+
+    /// - Parameter old: the loop whose place this one takes; it is stopped.
+    func start(after old: GroupLoop?) {
+        task.withLock { task in
+            task = Task { [self] in
+                await old?.stop()
+                await work()
+            }
+        }
+    }
+
+    func stop() async {
+        let running = task.withLock { $0 }
+        running?.cancel()
+        await running?.value
+    }
+
+    private func work() async {
+        while !Task.isCancelled && !state.isFinished {
+            // Lines may still be on their way that were pushed while nobody evaluated it.
+            var isRestart = false
+            if !state.checkOwned() && state.isOurs() {
+                isRestart = state.isFresh ? true : await around.follow()
+                if isRestart { state.acquire() }
+            }
+            if state.checkOwned() && !state.isEnded {
+                if state.isRemoved { await evaluate(at: around.clock.now(), isLate: false) } else { await evaluate(isRestart: isRestart) }
+            }
+            try? await Task.sleep(for: .seconds(1))
+        }
+    }
+
+    /// At its times, for as long as it is ours.
+    private func evaluate(isRestart: Bool) async {
+        var last = state.run.lastTime
+        if let known = last {
+            var missed = slots.missed(after: known, until: around.clock.now(), age: around.catchUpMax)
+            if isRestart, !missed.isEmpty {
+                guard (try? await Task.sleep(for: .nanoseconds(around.catchUpDelay))) != nil else { return }
+                missed = slots.missed(after: known, until: around.clock.now(), age: around.catchUpMax)
+            }
+            for time in missed {
+                if Task.isCancelled || !state.checkOwned() { return }
+                await evaluate(at: time, isLate: time != missed.last)
+                last = time
+            }
+        }
+        // The first of the consecutive evaluations in which all rules have failed, as during an outage of the catalog.
+        var blindSince: Timestamp?
+        while !Task.isCancelled, state.checkOwned() {
+            guard let time = await nextTime(after: last) else { return }
+            last = time
+            guard var draft = await draft(at: time) else { continue }
+            let isBlind = draft.run.rules.allSatisfy { $0.health == .err }
+            if let since = blindSince, !isBlind {
+                for missed in slots.missed(after: since - 1, until: time - 1, age: around.catchUpMax) {
+                    guard let again = await self.draft(at: missed), again.run.rules.contains(where: { $0.health == .ok }) else { continue }
+                    await finish(again, at: missed, isLate: true, watches: false)
+                }
+                draft = await self.draft(at: time) ?? draft
+            }
+            await finish(draft, at: time, isLate: false)
+            blindSince = isBlind ? blindSince ?? time : nil
+        }
+    }
+
+    /// Waits for the next time; those that have passed meanwhile are left out, so that alerts are never late by more than one.
+    private func nextTime(after last: Timestamp?) async -> Timestamp? {
+        var now = around.clock.now()
+        var time = slots.next(after: last ?? now)
+        if time <= now {
+            let passed = (now - time) / interval
+            around.metrics.missed(Int(passed))
+            return time + passed * interval
+        }
+        while time > now {
+            // The clock may have been set back.
+            if time - now > interval { time = slots.next(after: now) }
+            let pause = min(time - now, 5 * .nanosecondsPerSecond)
+            guard (try? await Task.sleep(for: .nanoseconds(pause), tolerance: .zero)) != nil, state.checkOwned() else { return nil }
+            now = around.clock.now()
+        }
+        return time
+    }
+
+    private func evaluate(at time: Timestamp, isLate: Bool) async {
+        if let draft = await draft(at: time) { await finish(draft, at: time, isLate: isLate) }
+    }
+
+    private func draft(at time: Timestamp) async -> GroupState.Draft? {
+        if Task.isCancelled { return nil }
+        let before = state.begin()
+        let evaluated = try? await around.work().run { [self] in
+            var draft = before
+            draft.samples = await draft.run.evaluate(at: time, around.evaluation)
+            return draft
+        }
+        // Queries that were cancelled have said nothing.
+        return Task.isCancelled ? nil : evaluated
+    }
+
+    /// - Parameter watches: false for a time before the last one, which says nothing about the rules' health now.
+    private func finish(_ draft: GroupState.Draft, at time: Timestamp, isLate: Bool, watches: Bool = true) async {
+        var draft = draft
+        logChanges(from: state.run, to: draft.run)
+        if watches { draft.run.watchRules(namespace: state.key.namespace, at: time, interval: interval) }
+        draft.run.forgetAbandoned(firing: around.firing)
+        // Another node may have accepted a silence a moment ago.
+        if draft.run.hasNews(for: around.audience, at: around.clock.now(), silences: around.silences()) { _ = await around.follow() }
+        draft.notifications = draft.run.notifications(
+            for: around.audience, at: time, interval: interval, isBackfill: isLate, silences: around.silences(), now: around.clock.now())
+        await addLines(to: &draft.notifications)
+        if Task.isCancelled { return }
+        state.commit(draft, isBackfill: isLate)
+        around.metrics.evaluated(draft.run)
+    }
+
+    /// A notification does not wait long for its lines.
+    private func addLines(to notifications: inout [Notification]) async {
+        var found: [(query: AlertNotice.LineQuery, line: String?)] = []
+        let deadline = around.clock.monotonic() + min(interval, 5 * .nanosecondsPerSecond)
+        for number in notifications.indices {
+            let wanted = notifications[number].notices.enumerated().compactMap { place, notice in notice.lineQuery.map { (place, $0) } }
+            for (place, query) in wanted.prefix(ChatMessage.entriesMax) {
+                if !found.contains(where: { $0.query == query }) && around.clock.monotonic() < deadline {
+                    found.append((query, await around.newestLine(query.lines, query.lines.times(at: query.time))?.cut(to: 4096)))
+                }
+                notifications[number].notices[place].line = found.first { $0.query == query }?.line
+            }
+        }
+    }
+
+    private func logChanges(from before: GroupRun, to after: GroupRun) {
+        for (old, new) in zip(before.rules, after.rules) where (old.health == .err) != (new.health == .err) {
+            let key = state.key
+            var metadata: Logger.Metadata = [
+                "tenant": "\(key.tenant)", "namespace": "\(key.namespace)", "group": "\(key.name)", "rule": "\(new.rule.name)",
+            ]
+            if new.health == .err { metadata["error"] = "\(new.lastError.cut(to: 1000))" }
+            around.log.log(
+                level: new.health == .err ? .warning : .info, new.health == .err ? "cannot evaluate a rule" : "a rule has stopped failing",
+                metadata: metadata)
+        }
+    }
+}

@@ -1,0 +1,76 @@
+import HTTPTransport
+import LogModel
+import ServerSupport
+
+/// Where alerts or recorded series are sent.
+public struct Receiver: Sendable {
+    enum Kind: Equatable, Sendable {
+        case alertmanager
+        case chat(ChatForm)
+        case sns(topic: String)
+        case remoteWrite
+    }
+
+    enum ChatForm: String, CaseIterable, Sendable {
+        case slack, discord, mattermost, teams, json
+    }
+
+    enum Authorization: Equatable, Sendable {
+        case basic(user: String, password: SecretSource)
+        case bearer(SecretSource)
+        case signatureV4(service: String, region: String, profile: String?)
+    }
+
+    /// For the directory of its queue, and for metrics.
+    public var name: String
+    var kind: Kind
+    var url: SecretSource
+    var headers: [HTTPHeader] = []
+    var authorization: Authorization?
+    var tls = TLSOptions()
+    var timeoutSeconds = 10.0
+    /// Empty: all.
+    var tenants: [String] = []
+    /// Applied to the labels of what it gets.
+    var relabeling: [Relabeling] = []
+    var wantsResolved = true
+
+    public func isFor(_ tenant: String) -> Bool { tenants.isEmpty || tenants.contains(tenant) }
+}
+
+/// A secret in the configuration, or the first line of a file, which is read for each request.
+enum SecretSource: Equatable, Sendable {
+    case text(Secret)
+    case file(String)
+
+    func read() throws(ConfigError) -> String {
+        switch self {
+        case .text(let secret): secret.revealed
+        case .file(let path): String(decoding: try WatchedFiles.read(path).prefix { $0 != 0x0A && $0 != 0x0D }, as: UTF8.self)
+        }
+    }
+}
+
+extension Receiver.Kind {
+    var title: String {
+        switch self {
+        case .alertmanager: "alertmanager"
+        case .chat(let form): form.rawValue
+        case .sns: "sns"
+        case .remoteWrite: "remote_write"
+        }
+    }
+}
+
+extension Receiver.ChatForm {
+    /// The form that a well-known webhook address needs, and otherwise Slack's.
+    init(url: String) {
+        let parts = url.lowercased().prefix { $0 != "?" }.split(separator: "/")
+        let host = "." + (parts.dropFirst().first?.prefix { $0 != ":" } ?? "")
+        if [".discord.com", ".discordapp.com"].contains(where: host.hasSuffix) && parts.last != "slack" {
+            self = .discord
+        } else {
+            self = [".webhook.office.com", ".logic.azure.com", ".api.powerplatform.com"].contains(where: host.hasSuffix) ? .teams : .slack
+        }
+    }
+}

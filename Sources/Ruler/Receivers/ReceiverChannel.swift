@@ -1,0 +1,125 @@
+import Delivery
+import LogModel
+import Logging
+import Synchronization
+
+/// One receiver as a sender sees it: makes attempts, and logs and counts how they go.
+public final class ReceiverChannel: Sendable {
+    struct Failure: Sendable {
+        var tenant: String
+        var reason: String
+        var since: Timestamp
+        var attempts = 0
+        /// Its message was dropped, so its lane may never send again. Any success of its tenant ends it.
+        var isSettled = false
+    }
+
+    struct Status: Sendable {
+        var accepted = 0
+        var rejected = 0
+        var failed = 0
+        /// Messages that are lost, by reason.
+        var dropped: [DropReason: Int] = [:]
+        /// By lane, since its last success.
+        var failures: [String: Failure] = [:]
+
+        func failure(of tenant: String) -> Failure? { failures.values.filter { $0.tenant == tenant }.min { $0.since < $1.since } }
+    }
+
+    enum DropReason: String, CaseIterable, Sendable {
+        case queueFull = "queue_full"
+        case rejected
+        case corrupt
+    }
+
+    /// The parts of the world that tests replace.
+    struct Surroundings: Sendable {
+        var clock: WallClock
+        var log: Logger
+        var random: @Sendable () -> Double = { .random(in: 0..<1) }
+        var connect: @Sendable (Receiver) -> @Sendable (ReceiverRequest) -> ReceiverResponse = { ReceiverConnection($0).post }
+    }
+
+    public let receiver: Receiver
+    /// A single attempt that leaves no trace.
+    let post: @Sendable (ReceiverRequest) -> ReceiverResponse
+    private let around: Surroundings
+    private let current = Mutex(Status())
+    private let observer = Mutex<(@Sendable (_ tenant: String) -> Void)?>(nil)
+
+    init(_ receiver: Receiver, _ around: Surroundings) { (self.receiver, self.around, post) = (receiver, around, around.connect(receiver)) }
+
+    var status: Status { current.withLock { $0 } }
+
+    /// - Parameter body: called after each failure and each recovery.
+    func observe(_ body: @escaping @Sendable (_ tenant: String) -> Void) { observer.withLock { $0 = body } }
+
+    func send(_ request: ReceiverRequest, lane: String) -> ReceiverResponse {
+        let response = post(request)
+        guard response.kind != .accepted else {
+            let settled = current.withLock { status in
+                status.accepted += 1
+                return status.failures.filter { $0.value.isSettled && $0.value.tenant == request.tenant }.keys
+            }
+            for lane in settled + [lane] { clear(lane: lane) }
+            return response
+        }
+        let first = Failure(tenant: request.tenant, reason: "", since: around.clock.now())
+        let isNew = current.withLock { status in
+            if response.kind == .rejected || response.kind == .tooLarge { status.rejected += 1 } else { status.failed += 1 }
+            let isNew = status.failure(of: request.tenant) == nil
+            status.failures[lane, default: first].attempts += 1
+            status.failures[lane]?.reason = response.reason
+            status.failures[lane]?.isSettled = false
+            return isNew
+        }
+        if isNew {
+            around.log.warning("cannot send to a receiver", metadata: metadata(["tenant": request.tenant, "reason": response.reason]))
+        }
+        observer.withLock { $0 }?(request.tenant)
+        return response
+    }
+
+    /// The lane's message has been accepted, or waits no more.
+    func clear(lane: String) {
+        guard let tenant = current.withLock({ $0.failures.removeValue(forKey: lane) })?.tenant, status.failure(of: tenant) == nil else {
+            return
+        }
+        around.log.info("a receiver has stopped failing", metadata: metadata(["tenant": tenant]))
+        observer.withLock { $0 }?(tenant)
+    }
+
+    /// The receiver will never accept the lane's message.
+    func giveUp(lane: String, after response: ReceiverResponse) {
+        current.withLock { $0.failures[lane]?.isSettled = true }
+        drop(1, .rejected, response.reason)
+    }
+
+    func drop(_ count: Int, _ reason: DropReason, _ detail: String) {
+        if count == 0 { return }
+        current.withLock { $0.dropped[reason, default: 0] += count }
+        let what = receiver.kind == .remoteWrite ? "recorded series" : "notifications"
+        around.log.error("\(what) are lost", metadata: metadata(["requests": "\(count)", "reason": detail]))
+    }
+
+    /// Returns a queue whose problems are reported here.
+    func makeQueue<Message>(files: QueueFiles<Message>?, retry: RetryPolicy) throws(DiskError) -> DeliveryQueue<Message> {
+        try DeliveryQueue(files: files, retry: retry, clock: around.clock, random: around.random) { [self] problem in
+            switch problem {
+            case .corruptFile(let number): drop(1, .corrupt, "file \(number) in \(files?.directory ?? "") is corrupt, and was quarantined")
+            case .disk(let error): around.log.warning("cannot use a receiver's queue, retrying", metadata: metadata(["error": "\(error)"]))
+            }
+        }
+    }
+
+    private func metadata(_ more: [String: String]) -> Logger.Metadata {
+        more.merging(["receiver": receiver.name]) { $1 }.mapValues(Logger.MetadataValue.string)
+    }
+}
+
+extension ReceiverResponse {
+    /// A multi-tenant receiver's error may concern one tenant only.
+    func retry<Message>(isPerTenant: Bool) -> DeliveryOutcome<Message> {
+        .retry(isPerTenant && status > 0 ? .lane : .receiver, afterSeconds: retryAfterSeconds)
+    }
+}

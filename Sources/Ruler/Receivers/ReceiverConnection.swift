@@ -1,0 +1,105 @@
+import AWS
+import BuildInfo
+import Delivery
+import HTTPTransport
+import LogModel
+import LokiAPI
+import Rules
+import ServerSupport
+import Synchronization
+
+/// A POST to a receiver.
+struct ReceiverRequest: Sendable {
+    var tenant: String
+    var body: [UInt8]
+    var headers = [HTTPHeader("Content-Type", "application/json")]
+    /// Appended to the receiver's address.
+    var path = ""
+}
+
+/// What came of a ``ReceiverRequest``.
+public struct ReceiverResponse: Sendable {
+    public var kind: ResponseClass
+    /// 0: there was no response.
+    var status = 0
+    /// For the operator; it has no secrets.
+    public var reason = ""
+    var retryAfterSeconds: Double?
+}
+
+/// Makes single attempts to send to one receiver, with the secrets that its files have at that moment. Calls block.
+final class ReceiverConnection: Sendable {
+    private let receiver: Receiver
+    private let client: Mutex<HTTPClient>
+    private let signer: RequestSigner?
+    private let tls: TLSOptions
+
+    init(_ receiver: Receiver) {
+        self.receiver = receiver
+        if case .signatureV4(let service, let region, let profile) = receiver.authorization {
+            signer = RequestSigner(service: service, region: region, credentials: .standard(profile: profile))
+            tls = SharedSettings().tls(receiver.tls)
+        } else {
+            (signer, tls) = (nil, receiver.tls)
+        }
+        client = Mutex(HTTPClient(connectionsMax: 2, tls: tls))
+    }
+
+    @Sendable func post(_ request: ReceiverRequest) -> ReceiverResponse {
+        do {
+            let send = { [client = client.withLock { $0 }] (request: HTTPRequest) in try client.send(request, bodyMax: 1 << 20) }
+            let request = try http(request)
+            return classify(try signer?.send(request, with: send) ?? send(request))
+        } catch {
+            // libcurl caches the authorities that it has loaded.
+            if (error as? HTTPFailure)?.kind == .untrusted { client.withLock { $0 = HTTPClient(connectionsMax: 2, tls: tls) } }
+            return ReceiverResponse(kind: .failed, reason: "\(error)")
+        }
+    }
+
+    func http(_ request: ReceiverRequest) throws(ConfigError) -> HTTPRequest {
+        var (url, headers) = (try receiver.url.read(), request.headers + receiver.headers)
+        var authorization = receiver.authorization
+        var host = url[(url.firstRange(of: "://")?.upperBound ?? url.startIndex)...].prefix { $0 != "/" && $0 != "?" }
+        if let at = host.lastIndex(of: "@") {
+            let words = host[..<at].split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(Self.unescaped)
+            authorization = authorization ?? .basic(user: words[0], password: .text(Secret(words.dropFirst().first ?? "")))
+            url = String(url[..<host.startIndex] + url[at...].dropFirst())
+            host = host[at...].dropFirst()
+        }
+        switch authorization {
+        case .basic(let user, let password):
+            headers += [HTTPHeader(line: LokiAPI.Authorization.basic(username: user, password: try password.read()))].compactMap(\.self)
+        case .bearer(let token): headers.append(HTTPHeader("Authorization", "Bearer " + (try token.read())))
+        case .signatureV4, nil: break
+        }
+        for header in [HTTPHeader("X-Scope-OrgID", request.tenant), HTTPHeader("User-Agent", "sigyn/" + SigynVersion.number)]
+        where !headers.contains(where: { $0.name.lowercased() == header.name.lowercased() }) {
+            headers.append(header)
+        }
+        if url.hasSuffix("/") && !request.path.isEmpty { url.removeLast() }
+        var http = HTTPRequest(.post, url + request.path, headers: headers, body: request.body, timeoutSeconds: receiver.timeoutSeconds)
+        http.connectTimeoutSeconds = min(receiver.timeoutSeconds, 5)
+        return http
+    }
+
+    /// A `%` that begins no escape stands for itself.
+    private static func unescaped(_ part: Substring) -> String {
+        do { return try URLEscape.unescaped(path: part) } catch { return String(part) }
+    }
+
+    private func classify(_ http: HTTPResponse) -> ReceiverResponse {
+        let body = String(decoding: http.body.prefix(2000), as: UTF8.self)
+        var response = ReceiverResponse(kind: ResponseClass(status: http.status, body: body), status: http.status)
+        switch receiver.kind {
+        case .chat: response.kind = ResponseClass(status: http.status, body: body, mayReturnPages: true)
+        // SNS returns 400 for throttling, expired credentials and errors of KMS, too.
+        case .sns: response.kind = body.contains("<MessageId>") ? .accepted : body.contains("InvalidParameter") ? .rejected : .failed
+        case .alertmanager, .remoteWrite: break
+        }
+        let text = body.split(whereSeparator: \.isWhitespace).joined(separator: " ").cut(to: 300)
+        response.reason = Secret.redactingURLs(in: "HTTP \(http.status): \(text)")
+        response.retryAfterSeconds = RetryAfter.seconds(http.headers["retry-after"])
+        return response
+    }
+}

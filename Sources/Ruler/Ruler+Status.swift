@@ -1,0 +1,104 @@
+import Delivery
+import LogModel
+import LokiAPI
+import Rules
+import ServerSupport
+import Synchronization
+
+/// What the ruler reports of itself.
+extension Ruler {
+    /// The body of `GET /sigyn/api/v1/receivers`. Notifications are counted from the groups' state, which all nodes share.
+    public func receiversJSON(_ tenant: String) -> [UInt8] {
+        let outboxes = states(of: tenant, includesRemoved: true).map(\.run.outbox)
+        var object = JSONObject()
+        object.objects("receivers", notifier.channels.filter { $0.receiver.isFor(tenant) }) { channel, object in
+            let name = channel.receiver.name
+            let error = channel.status.failure(of: tenant)?.reason ?? outboxes.lazy.compactMap { $0.errors[name] }.first
+            object.string("name", name)
+            object.string("kind", channel.receiver.kind.title)
+            object.string("health", error == nil ? "ok" : "err")
+            object.string("lastError", error ?? "")
+            if channel.receiver.kind != .remoteWrite { object.int("waiting", outboxes.reduce(0) { $0 + $1.count(for: name) }) }
+        }
+        return object.closed
+    }
+
+    /// The body of `GET /sigyn/api/v1/silences`.
+    public func silencesJSON(_ tenant: String, at now: Timestamp) -> [UInt8] {
+        let external = notifier.audience(of: tenant).externalLabels
+        let alerts = states(of: tenant).flatMap(\.run.activeLabels).map { own in
+            Labels(own.pairs + external.pairs.filter { !own.has($0.name) })
+        }
+        var object = JSONObject()
+        object.objects("silences", silences.all(of: tenant)) { silence, object in
+            silence.write(to: &object)
+            object.string("selector", silence.selector)
+            object.object("status") { $0.string("state", silence.state(at: now).rawValue) }
+            object.int("matchingAlerts", silence.state(at: now) == .expired ? 0 : alerts.count(where: silence.matching.matches))
+        }
+        return object.closed
+    }
+
+    public func write(to page: inout MetricsPage) {
+        let held = states(of: nil).map(\.run)
+        page.gauge("sigyn_rule_groups", "Rule groups loaded.", Double(held.count))
+        page.gauge("sigyn_rules", "Rules loaded.", Double(held.reduce(0) { $0 + $1.rules.count }))
+        let mistakes = fileMistakes
+        if held.isEmpty && mistakes == nil && notifier.channels.isEmpty { return }
+        page.gauge(
+            "sigyn_rules_failing", "Rules whose last evaluation failed.",
+            Double(held.reduce(0) { $0 + $1.rules.count { $0.health == .err } }))
+        page.family("sigyn_alerts", .gauge, "Alerts, by state.")
+        for state in [Alert.State.pending, .firing] {
+            let count = held.reduce(0) { $0 + $1.rules.reduce(0) { $0 + $1.alerts.count { $0.state == state } } }
+            page.sample("sigyn_alerts", Double(count), ["state": state.rawValue])
+        }
+        if let mistakes { page.gauge("sigyn_rule_files_wrong", "Invalid rule files.", Double(mistakes.count)) }
+        metrics.write(to: &page)
+        page.counter("sigyn_rule_state_failures_total", "Failures to save alert state.", stateWriter.failures)
+        writeReceivers(to: &page)
+    }
+
+    private func writeReceivers(to page: inout MetricsPage) {
+        let all = notifier.channels.map { (name: $0.receiver.name, status: $0.status) }
+        page.family("sigyn_receiver_up", .gauge, "0 if the last request to the receiver failed, and otherwise 1.")
+        for (name, status) in all { page.sample("sigyn_receiver_up", status.failures.isEmpty ? 1 : 0, ["receiver": name]) }
+        page.family("sigyn_receiver_dropped_total", .counter, "Notifications and remote-write requests that are lost, by reason.")
+        page.sample(
+            "sigyn_receiver_dropped_total", Double(notifier.unknown.load(ordering: .relaxed)),
+            ["receiver": "", "reason": "receiver_removed"])
+        for (name, status) in all {
+            for reason in ReceiverChannel.DropReason.allCases {
+                page.sample(
+                    "sigyn_receiver_dropped_total", Double(status.dropped[reason] ?? 0), ["receiver": name, "reason": reason.rawValue])
+            }
+        }
+        page.family("sigyn_alert_requests_total", .counter, "Notification requests, by receiver and result.")
+        for sender in notifier.senders {
+            let (name, status) = (sender.channel.receiver.name, sender.channel.status)
+            page.sample("sigyn_alert_requests_total", Double(status.accepted), ["receiver": name, "taken": "true"])
+            page.sample("sigyn_alert_requests_total", Double(status.rejected + status.failed), ["receiver": name, "taken": "false"])
+        }
+        page.family("sigyn_notifications_waiting_bytes", .gauge, "Notifications in this node's queue, by receiver.")
+        for sender in notifier.senders {
+            page.sample("sigyn_notifications_waiting_bytes", Double(sender.queue.bytes), ["receiver": sender.channel.receiver.name])
+        }
+        if writers.isEmpty { return }
+        page.family("sigyn_remote_write_requests_total", .counter, "Remote write requests, by receiver and result.")
+        for writer in writers {
+            let status = writer.channel.status
+            let results = [
+                ("taken", status.accepted), ("refused", status.dropped[.rejected] ?? 0), ("failed", status.failed),
+                ("dropped", status.dropped[.queueFull] ?? 0),
+            ]
+            for (result, count) in results {
+                page.sample(
+                    "sigyn_remote_write_requests_total", Double(count), ["receiver": writer.channel.receiver.name, "result": result])
+            }
+        }
+        page.family("sigyn_remote_write_waiting_bytes", .gauge, "Size of the remote write queue on disk, by receiver.")
+        for writer in writers {
+            page.sample("sigyn_remote_write_waiting_bytes", Double(writer.queue.bytes), ["receiver": writer.channel.receiver.name])
+        }
+    }
+}

@@ -1,0 +1,390 @@
+import Delivery
+import LogCatalog
+import LogModel
+import LogQL
+import Logging
+import LokiAPI
+import ObjectStores
+import Rules
+import ServerConfig
+import ServerSupport
+import Synchronization
+import WorkScheduling
+
+/// Watches the logs by rules: keeps the groups, evaluates each at its times, and tells what comes of it. Without rules it does nothing.
+public final class Ruler: Sendable {
+    /// A group that is evaluated or has just been removed, and the file it comes from, if it does.
+    private struct Held {
+        var loop: GroupLoop
+        var file: String?
+        /// As it stands in the catalog.
+        var body: String?
+    }
+
+    typealias Key = RuleGroupRecord.Key
+
+    private let config: Config
+    private let tenants: TenantTable
+    private let scheduler: WorkScheduler
+    private let clock: WallClock
+    private let log: Logger
+    private let store: RuleStore
+    let stateWriter: RuleStateWriter
+    public let notifier: Notifier
+    let writers: [RemoteWriter]
+    public let silences: SilenceTable
+    let metrics = RulerMetrics()
+    private let newestLine: @Sendable (AlertLines, TimeRange, String) async -> String?
+    private let query: @Sendable (MetricQuery, Timestamp, String) async -> RuleAnswer
+    /// Which groups this server evaluates, of several; nil: it is fenced.
+    private let work: @Sendable () -> SharedWork?
+    private let refreshWork: (@Sendable () -> Void)?
+    /// Other servers change the groups, too.
+    private let isShared: Bool
+    private let groups = Mutex<[Key: Held]>([:])
+    private let folder: Mutex<RuleFolder?>
+    private let watch = Mutex<Task<Void, Never>?>(nil)
+    /// One change after the other: what is in the catalog is what is evaluated.
+    private let changes = Mutex(())
+    private let isStopped = Atomic(false)
+    private let readings = Mutex<CatalogReadings?>(nil)
+    /// The stored groups that cannot be parsed, so that each is reported once.
+    private let invalid = Mutex<[Key: String]>([:])
+    /// The state of groups whose file is invalid or absent here, and the monotonic time since which it has not changed.
+    private let unclaimed = Mutex<[Key: (memory: String, since: Int64)]>([:])
+    /// After this time without an evaluation on any node, a group whose file is absent counts as removed.
+    private static let filePatience: Int64 = 15 * 60 * .nanosecondsPerSecond
+
+    /// - Parameters:
+    ///   - catalog: nil: the one in the data directory.
+    ///   - query: a tenant's metric query at one time.
+    ///   - newestLine: of a tenant's log query.
+    /// - Throws: ``StorageError`` when what the configuration names cannot be used.
+    public init(
+        _ config: Config, tenants: TenantTable, scheduler: WorkScheduler, log: Logger, catalog: (any RuleCatalog)?,
+        work: @escaping @Sendable () -> SharedWork?, refreshWork: (@Sendable () -> Void)?, clock: WallClock,
+        query: @escaping @Sendable (MetricQuery, Timestamp, String) async -> RuleAnswer,
+        newestLine: @escaping @Sendable (AlertLines, TimeRange, String) async -> String?
+    ) throws(StorageError) {
+        self.config = config
+        self.tenants = tenants
+        self.scheduler = scheduler
+        self.clock = clock
+        (self.work, self.refreshWork) = (work, refreshWork)
+        isShared = catalog != nil
+        self.query = query
+        self.log = log
+        self.newestLine = newestLine
+        let store = RuleStore(directory: config.storage.directory, shared: catalog)
+        let silences = SilenceTable(store: store, clock: clock, log: log)
+        do {
+            notifier = try Notifier(
+                [Receiver](config.ruler), config, ReceiverChannel.Surroundings(clock: clock, log: log), silences: { silences.all(of: $0) })
+            writers = try notifier.channels.filter { $0.receiver.kind == .remoteWrite }.map {
+                let directory = config.storage.directory + "/ruler/" + $0.receiver.name
+                return try RemoteWriter($0, disk: SystemDisk(), directory: directory, bytesMax: config.ruler.queueMax)
+            }
+        } catch { throw StorageError(.cannotOpen, error is DiskError ? "cannot open the queue of recorded series: \(error)" : "\(error)") }
+        (self.store, self.silences) = (store, silences)
+        stateWriter = RuleStateWriter(writers, interval: config.ruler.batchSendDeadline, log: log) { change throws(CatalogError) in
+            try store.commit(change)
+        }
+        folder = Mutex(
+            config.ruler.directory.isEmpty ? nil : RuleFolder(config.ruler.directory, authEnabled: config.authEnabled))
+    }
+
+    // MARK: life
+
+    /// Takes up what the catalog and the files have, and begins to evaluate it; blocks on the disk.
+    public func load() throws(StorageError) {
+        let known: RuleState
+        do throws(CatalogError) { known = try store.load() } catch { throw StorageError(.cannotOpen, error.message) }
+        notifier.start()
+        for writer in writers { writer.start() }
+        changes.withLock { _ in
+            readFolder(memories: known.memories)
+            reconcile(known)
+        }
+        if config.ruler.directory.isEmpty { return }
+        let pause = config.ruler.pollInterval
+        watch.withLock { watch in
+            watch = Task { [weak self] in
+                while (try? await Task.sleep(for: .nanoseconds(pause))) != nil {
+                    guard let self else { return }
+                    _ = await Blocking.run { [self] () throws(Never) in self.pollFolder() }
+                }
+            }
+        }
+    }
+
+    /// Blocks on the disk.
+    public func pollFolder() { changes.withLock { _ in readFolder(memories: [:]) } }
+
+    private static func place(_ key: Key, _ reason: String) -> Logger.Metadata {
+        ["tenant": "\(key.tenant)", "namespace": "\(key.namespace)", "group": "\(key.name)", "reason": "\(reason)"]
+    }
+
+    public func stop() async {
+        watch.withLock { $0?.cancel() }
+        isStopped.store(true, ordering: .relaxed)
+        let held = groups.withLock { $0.values.map(\.loop) }
+        await withTaskGroup(of: Void.self) { group in for loop in held { group.addTask { await loop.stop() } } }
+        _ = await Blocking.runDedicated { [self] () throws(Never) in
+            notifier.stop(within: .nanosecondsPerSecond)
+            stateWriter.stop()
+            for writer in writers { writer.queue.stop(within: 0) }
+        }
+    }
+
+    /// Takes groups and silences as other nodes have set them, and the state of the groups that others evaluate.
+    ///
+    /// - Returns: false if the catalog cannot be read, which the cluster's heartbeat reports.
+    @discardableResult
+    public func follow() async -> Bool {
+        if !isShared { return true }
+        let readings = readings.withLock { readings in
+            let made =
+                readings
+                ?? CatalogReadings { [weak self] () throws(StorageError) in
+                    guard let self else { return }
+                    do throws(CatalogError) { try changes.withLock { _ throws(CatalogError) in reconcile(try store.load()) } } catch {
+                        throw StorageError(wrapping: error)
+                    }
+                }
+            readings = made
+            return made
+        }
+        if case .success = await Blocking.waitForCatalog({ () throws(StorageError) in try readings.read() }) { return true }
+        return false
+    }
+
+    private func reconcile(_ known: RuleState) {
+        silences.follow(known)
+        let stored = Set(known.groups.map(\.key))
+        for record in known.groups {
+            let held = groups.withLock { $0[record.key] }
+            guard held?.file == nil, held?.body != record.body, invalid.withLock({ $0[record.key] }) != record.body else { continue }
+            do throws(RuleMistake) {
+                let run = try GroupRun(try RuleGroupReader().group(Array(record.body.utf8)).group)
+                install(run, record.key, body: record.body, memory: known.memories[record.key])
+            } catch {
+                invalid.withLock { $0[record.key] = record.body }
+                log.error("a rule group of the catalog is not evaluated", metadata: Self.place(record.key, "\(error)"))
+            }
+        }
+        for (key, held) in groups.withLock({ $0 }) {
+            if held.body != nil && !stored.contains(key) { uninstall(key) }
+            let state = held.loop.state
+            let isOwned = state.checkOwned()
+            if let memory = known.memories[key], !memory.isEmpty {
+                show(memory, to: state)
+            } else if state.isRemoved && (state.isFinished || !isOwned && !state.isOurs()),
+                let gone = groups.withLock({ $0.removeValue(forKey: key) })
+            {
+                Task { await gone.loop.stop() }
+            }
+        }
+        // What a removed group has left is sent, and its alerts are resolved.
+        for (key, memory) in known.memories where !key.namespace.isEmpty && !stored.contains(key) && groups.withLock({ $0[key] == nil }) {
+            let since = unclaimed.withLock { $0[key].flatMap { $0.memory == memory ? $0.since : nil } } ?? clock.monotonic()
+            // In a cluster, its file may not have reached this node yet.
+            let mayArrive = isShared && !config.ruler.directory.isEmpty && clock.monotonic() - since < Self.filePatience
+            if mayArrive || folder.withLock({ $0?.isInvalid(tenant: key.tenant, namespace: key.namespace) }) == true {
+                guard unclaimed.withLock({ $0.updateValue((memory, since), forKey: key) }) == nil else { continue }
+                log.warning("this node lacks the file of a rule group", metadata: Self.place(key, "its state is in the catalog"))
+            } else {
+                unclaimed.withLock { $0[key] = nil }
+                install(nil, key, memory: memory)
+            }
+        }
+    }
+
+    private func show(_ memory: String, to state: GroupState) {
+        do throws(FormatError) { if !memory.isEmpty { try state.show(memory) } } catch {
+            log.error("the state of a rule group is invalid, its alerts restart", metadata: Self.place(state.key, "\(error)"))
+        }
+    }
+
+    /// - Parameters:
+    ///   - run: nil: the group is removed.
+    ///   - memory: the catalog's, for a group that is not held yet.
+    private func install(
+        _ run: GroupRun?, _ key: Key, file: String? = nil, body: String? = nil, memory: String? = nil, endsSeries: Bool = true
+    ) {
+        if isStopped.load(ordering: .relaxed) { return }
+        let old = groups.withLock { $0[key]?.loop }
+        let state =
+            old?.state
+            ?? GroupState(
+                run ?? GroupRun(empty: key.name), key, notifier: notifier, writer: stateWriter, clock: clock, refreshOwner: refreshWork,
+                isOurs: { [work] in work()?.isOurs("\(key.tenant)/\(key.namespace)/\(key.name)") == true })
+        if old != nil || run == nil { state.replace(with: run, endsSeries: endsSeries) }
+        if old == nil, let memory { show(memory, to: state) }
+        let surroundings = GroupLoop.Surroundings(
+            evaluation: RuleEvaluation(
+                clock: clock, externalLabels: config.ruler.externalLabelSet, externalURL: config.ruler.externalBase,
+                stateMemory: scheduler.pools.state
+            ) { [query] metric, time in await query(metric, time, key.tenant) },
+            work: { [scheduler, tenants] in scheduler.work(.rule, tenant: key.tenant, limits: tenants.limits(of: [key.tenant])) },
+            audience: notifier.audience(of: key.tenant), silences: { [silences] in silences.all(of: key.tenant) },
+            firing: { [weak self] in Set(self?.states(of: key.tenant).filter { $0.key != key }.flatMap(\.run.firingLabels) ?? []) },
+            newestLine: { [newestLine] in await newestLine($0, $1, key.tenant) }, follow: { [weak self] in await self?.follow() == true },
+            metrics: metrics, clock: clock, log: log, catchUpMax: config.ruler.catchUpMax, catchUpDelay: config.ruler.catchUpDelay)
+        let loop = GroupLoop(state, interval: config.ruler.evaluationInterval, surroundings)
+        groups.withLock { $0[key] = Held(loop: loop, file: file, body: body) }
+        loop.start(after: old)
+    }
+
+    /// Its series end, unless it is the tenant's last group, as in Loki. Chats are told that its alerts have ended.
+    private func uninstall(_ key: Key) {
+        // A single node has no other occasion to forget the groups that are finished.
+        if !isShared {
+            for state in states(of: nil, includesRemoved: true) where state.isFinished && state.isForgotten {
+                groups.withLock { $0[state.key] = nil }
+            }
+        }
+        install(nil, key, endsSeries: live(key.tenant).count > 1)
+    }
+
+    private func readFolder(memories: [Key: String]) {
+        defer {
+            for known in folder.withLock({ $0?.takeErrors() ?? [] }) {
+                notifier.watchRuleFile(known.file.namespace, tenant: known.file.tenant, error: known.error)
+            }
+        }
+        guard let (found, mistakes) = folder.withLock({ $0?.read() }) else { return }
+        for mistake in mistakes {
+            log.error(
+                "a rule file is invalid: only rules that were loaded from it since the start are evaluated",
+                metadata: ["reason": "\(mistake)"])
+        }
+        var left = groups.withLock { $0.filter { $0.value.file != nil } }
+        for file in found {
+            for group in file.groups {
+                let key = Key(tenant: file.tenant, namespace: file.namespace, name: group.name)
+                if left.removeValue(forKey: key)?.loop.state.run.group == group { continue }
+                do throws(RuleMistake) {
+                    install(
+                        try GroupRun(group), key, file: file.path,
+                        memory: memories[key] ?? unclaimed.withLock { $0.removeValue(forKey: key)?.memory })
+                } catch {
+                    log.error("a rule group is not evaluated", metadata: Self.place(key, "\(error)"))
+                }
+            }
+        }
+        for key in left.keys { uninstall(key) }
+    }
+
+    var fileMistakes: [String]? { folder.withLock { $0?.mistakes } }
+
+    /// - Parameter tenant: nil: of all.
+    func states(of tenant: String?, includesRemoved: Bool = false) -> [GroupState] {
+        groups.withLock { $0.filter { tenant == nil || $0.key.tenant == tenant }.map(\.value.loop.state) }.filter {
+            includesRemoved || !$0.isRemoved
+        }
+    }
+
+    /// Sorted by namespace and name.
+    private func live(_ tenant: String) -> [GroupLoop] {
+        groups.withLock { $0.filter { $0.key.tenant == tenant }.map(\.value.loop) }.filter { !$0.state.isRemoved }.sorted { a, b in
+            let (a, b) = (a.state.key, b.state.key)
+            return a.namespace == b.namespace ? Labels.bytesLess(a.name, b.name) : Labels.bytesLess(a.namespace, b.namespace)
+        }
+    }
+
+    // MARK: what the API asks
+
+    /// Groups by namespace, both sorted by bytes; of one namespace if it is given.
+    public func list(_ tenant: String, namespace: String? = nil) -> [(name: String, groups: [RuleGroup])] {
+        let held = live(tenant).map(\.state).filter { namespace == nil || $0.key.namespace == namespace }
+        return Dictionary(grouping: held, by: \.key.namespace).sorted { Labels.bytesLess($0.key, $1.key) }.map { ($0, $1.map(\.run.group)) }
+    }
+
+    public func group(_ tenant: String, namespace: String, name: String) -> RuleGroup? {
+        groups.withLock { $0[Key(tenant: tenant, namespace: namespace, name: name)]?.loop.state }.flatMap {
+            $0.isRemoved ? nil : $0.run.group
+        }
+    }
+
+    /// Prometheus' form of each group, sorted by namespace and name.
+    public func states(_ tenant: String, _ filter: RuleFilter) -> [[UInt8]] {
+        live(tenant).compactMap { $0.state.run.json(namespace: $0.state.key.namespace, interval: $0.interval, filter: filter) }
+    }
+
+    public func alerts(_ tenant: String) -> [[UInt8]] { live(tenant).flatMap(\.state.run.alertsJSON) }
+
+    /// Durable, and evaluated from its next time on, when it returns.
+    public func set(_ group: RuleGroup, tenant: String, namespace: String) async throws(APIError) {
+        let key = Key(tenant: tenant, namespace: namespace, name: group.name)
+        let run: GroupRun
+        do throws(RuleMistake) {
+            // What is evaluated now is what a restart will read.
+            guard group.isKept(as: try RuleGroupReader().group(Array(group.yaml.utf8)).group) else {
+                throw RuleMistake("its text cannot be stored unchanged: remove unusual characters", group: group.name)
+            }
+            run = try GroupRun(group)
+        } catch { throw APIError(400, "\(error)\n") }
+        try checkLimits(group, tenant)
+        try await change { [self] () throws(APIError) in
+            try refuseFiles(tenant, namespace)
+            var change = RuleChange()
+            let record = RuleGroupRecord(key, body: group.yaml, changed: clock.now())
+            change.putting = [record]
+            try commit(change)
+            install(run, key, body: record.body)
+        }
+    }
+
+    /// With the number of groups at its limit not even one that is there can be replaced, as in Loki.
+    private func checkLimits(_ group: RuleGroup, _ tenant: String) throws(APIError) {
+        let limits = tenants.limits(of: tenant).limits
+        if limits.rulerMaxRulesPerRuleGroup > 0, group.rules.count > limits.rulerMaxRulesPerRuleGroup {
+            throw APIError(
+                400,
+                "per-user rules per rule group limit (limit: \(limits.rulerMaxRulesPerRuleGroup) actual: \(group.rules.count)) exceeded\n")
+        }
+        let count = states(of: tenant).count + 1
+        if limits.rulerMaxRuleGroupsPerTenant > 0, count > limits.rulerMaxRuleGroupsPerTenant {
+            throw APIError(400, "per-user rule groups limit (limit: \(limits.rulerMaxRuleGroupsPerTenant) actual: \(count)) exceeded\n")
+        }
+    }
+
+    /// Answers false when there was none.
+    public func remove(_ tenant: String, namespace: String, name: String?) async throws(APIError) -> Bool {
+        let removed = states(of: tenant).filter { $0.key.namespace == namespace && (name == nil || $0.key.name == name) }
+        // One that cannot be parsed can still be deleted.
+        let keys =
+            removed.map(\.key)
+            + invalid.withLock { $0.keys.filter { $0.tenant == tenant && $0.namespace == namespace && (name == nil || $0.name == name) } }
+        if keys.isEmpty { return false }
+        try await change { [self] () throws(APIError) in
+            try refuseFiles(tenant, namespace)
+            var change = RuleChange()
+            change.removing = keys
+            // The state stays until the group's last notifications are sent.
+            for state in removed { change.remembering[state.key] = state.run.memory }
+            try commit(change)
+            invalid.withLock { for key in keys { $0[key] = nil } }
+            for key in keys { uninstall(key) }
+        }
+        return true
+    }
+
+    private func refuseFiles(_ tenant: String, _ namespace: String) throws(APIError) {
+        let file = groups.withLock {
+            $0.first { $0.key.tenant == tenant && $0.key.namespace == namespace && $0.value.file != nil }?.value.file
+        }
+        if file != nil {
+            throw APIError(400, "the namespace `\(namespace)` is a file of ruler.directory: change it there, or choose another name\n")
+        }
+    }
+
+    private func commit(_ change: RuleChange) throws(APIError) {
+        do throws(CatalogError) { try store.commit(change) } catch { throw APIError(503, error.message + "\n") }
+    }
+
+    /// Runs a change of the catalog that blocks.
+    public func change<T: Sendable>(_ body: @escaping @Sendable () throws(APIError) -> T) async throws(APIError) -> T {
+        try await Blocking.run { [self] () throws(APIError) in try changes.withLock { (_) throws(APIError) in try body() } }.get()
+    }
+}

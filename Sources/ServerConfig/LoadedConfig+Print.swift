@@ -1,0 +1,107 @@
+import LogModel
+
+extension LoadedConfig {
+    /// The effective configuration as YAML that can be fed back, with the origin of each value behind it.
+    ///
+    /// - Parameter onlyChanged: leave out what has its default.
+    public func yaml(onlyChanged: Bool = false) -> String {
+        Self.sections(of: SettingsTable.all.filter { !onlyChanged || origins[$0.key] != nil }) { setting in
+            let value = setting.yaml(in: config)
+            let padding = String(repeating: " ", count: max(1, 60 - setting.yamlIndent.count - setting.yamlName.count - value.count))
+            return "\(setting.yamlIndent)\(setting.yamlName): \(value)\(padding)# \(origin(of: setting.key))\n"
+        }
+    }
+
+    private func origin(of key: String) -> String {
+        if key == "memory.max" && config.memory.isAuto && config.memory.max > 0 {
+            let source = resources.isMemoryFromCgroup ? "the cgroup's limit" : "the machine's memory"
+            return "\(origins[key] ?? "default"): \(MemoryPlan.text(config.memory.max)), derived from \(source)"
+        }
+        return origins[key] ?? (scaled.contains(key) ? "default, scaled to memory.max" : "default")
+    }
+
+    /// A YAML file with every key, its default and what it means: config/sigyn.yaml.
+    public static func template() -> String {
+        let defaults = Config()
+        var text = "# Every setting with its default. Uncomment the ones that you change.\n"
+        text +=
+            "# Sizes: 256KiB, 4MB (1 MB = 1024 KB, as in Loki). Durations: 500ms, 1h, 30d. `sigyn check --config FILE` shows the result.\n\n"
+        return text
+            + sections { setting in
+                "\(setting.yamlIndent)# \(setting.meaning) [\(setting.type)]\n\(setting.yamlIndent)# \(setting.yamlName): \(setting.yaml(in: defaults))\n"
+            }
+    }
+
+    /// The table of docs/configuration.md.
+    public static func markdown() -> String {
+        let defaults = Config()
+        var text = """
+            # Server configuration
+
+            Settings come from the defaults, a YAML file (`sigyn serve --config FILE`), environment variables and flags; later ones take
+            precedence. Unknown keys are errors.
+
+            - Sizes have a unit: `256KiB`, `4MB`. As in Loki, KB, MB and GB are multiples of 1024, like KiB, MiB and GiB.
+            - Durations: `500ms`, `1h`, `1h30m`, `30d`.
+            - `sigyn check [--config FILE]` validates the configuration and prints each value with its origin; `GET /config` does so for
+              a running server. `sigyn check --template` prints a file with every key, and `sigyn check --markdown` generates this page.
+            - Flags: `--config FILE`, `--listen HOST:PORT` (`server.listen`), `--data DIR` (`storage.directory`), `--store LOCATION`
+              (`storage.store`).
+
+            Defaults are Loki's, except where the table gives a reason. The error of a rejected push names the limit to raise.
+            With less than about 3 GiB of memory, default sizes are [scaled down](operating.md#memory).
+
+
+            """
+        var section: String?
+        for (index, setting) in SettingsTable.all.enumerated() {
+            if index == 0 || section != setting.section {
+                section = setting.section
+                text += section.map { "\n## \($0)\n\n" } ?? "## General\n\n"
+                text += "| key | default | type | environment variable | description |\n|---|---|---|---|---|\n"
+            }
+            let value = setting.text(in: defaults)
+            let shown = value.isEmpty ? "" : "`\(value.split(separator: ",").joined(separator: ", "))`"
+            let meaning = String(setting.meaning.flatMap { $0 == "|" ? ["\\", $0] : [$0] })
+            text += "| `\(setting.key)` | \(shown) | \(setting.type) | `\(setting.environmentVariable)` | \(meaning) |\n"
+        }
+        return text
+    }
+
+    private static func sections(of settings: [Setting] = SettingsTable.all, _ line: (Setting) -> String) -> String {
+        var text = ""
+        var section: String?
+        for setting in settings {
+            if section != setting.section {
+                section = setting.section
+                text += "\n\(setting.section ?? ""):\n"
+            }
+            text += line(setting)
+        }
+        return text
+    }
+}
+
+extension Setting {
+    /// `wal` of `wal.sync`; nil at the top.
+    var section: String? { key.contains(".") ? key.split(separator: ".").first.map(String.init) : nil }
+
+    fileprivate var yamlIndent: String { section == nil ? "" : "  " }
+    var yamlName: String { key.split(separator: ".").last.map(String.init) ?? key }
+
+    private static func quoted(_ text: String) -> String { "\"" + text.flatMap { $0 == "\"" || $0 == "\\" ? ["\\", $0] : [$0] } + "\"" }
+
+    public func yaml(in config: Config) -> String {
+        switch kind {
+        case .list(let path, .names): "[" + config[keyPath: path].joined(separator: ", ") + "]"
+        // Their colons and brackets mean something in YAML.
+        case .list(let path, _): "[" + config[keyPath: path].map { "\"\($0)\"" }.joined(separator: ", ") + "]"
+        case .moment: "\"\(text(in: config))\""
+        case .text, .optionalText, .url: Self.quoted(text(in: config))
+        case .urls(let path): "[" + config[keyPath: path].map { Self.quoted($0.description) }.joined(separator: ", ") + "]"
+        case .address(let path): "\"\(config[keyPath: path])\""
+        case .choice(let path, _): "\"\(config[keyPath: path])\""
+        default: text(in: config)
+        }
+    }
+}

@@ -1,0 +1,158 @@
+import LogModel
+import LogQL
+import LokiAPI
+import ServerSupport
+import YAMLInput
+import Yams
+
+/// The file of `limits.per_tenant_override_config`, in the shape of Loki's runtime configuration:
+///
+///     overrides:
+///       team-a:
+///         ingestion_rate_mb: 10
+///         retention_period: 30d
+///         retention_stream:
+///           - {selector: '{env="dev"}', priority: 1, period: 24h}
+///         otlp_config: {…}                     # see ``OTLPConfig``
+///     defaults: {…}                            # of every tenant, below its own; not in Loki's file
+struct OverridesFile {
+    /// What the file says of one tenant, on top of what holds without it.
+    private struct Draft {
+        var config: Config
+        var retentionStreams: [RetentionStream] = []
+        var otlp = OTLPConfig()
+        var ignored = Set<String>()
+    }
+
+    private let name: String
+
+    /// - Parameters:
+    ///   - name: the path as the user gave it, for messages.
+    ///   - config: what holds for a setting that the file does not give.
+    /// - Throws: ``ConfigError`` for the first thing that is wrong, with its line.
+    static func parse(_ yaml: String, name: String, over config: Config) throws(ConfigError) -> Overrides {
+        try OverridesFile(name: name).read(yaml, over: config)
+    }
+
+    /// Returns whether the file has no values: only comments, or top-level keys with nothing below them.
+    static func isBlank(_ yaml: String, name: String) throws(ConfigError) -> Bool {
+        try ConfigFile.mapping(yaml, name, example: "overrides: {}")?.values.allSatisfy(\.isNull) ?? true
+    }
+
+    private func read(_ yaml: String, over config: Config) throws(ConfigError) -> Overrides {
+        var others = Draft(config: config)
+        var tenantsNode: Node?
+        for (keyNode, node) in try ConfigFile.mapping(yaml, name, example: "overrides: {}") ?? Node.Mapping([]) {
+            switch keyNode.string {
+            case "overrides": tenantsNode = node
+            case "defaults": try apply(node, to: &others)
+            case "configs", "multi_kv_config": others.ignored.insert(keyNode.string ?? "")
+            default: throw error(keyNode, "unknown key `\(keyNode.string ?? "")`; valid keys: `overrides` and `defaults`")
+            }
+        }
+        var overrides = Overrides(others: try finished(others, nil), ignored: others.ignored)
+        if let tenantsNode, !tenantsNode.isNull {
+            for (keyNode, node) in try mapping(tenantsNode, "`overrides` must map tenant IDs to their limits") {
+                guard case .scalar(let tenant) = keyNode else { throw error(keyNode, "a tenant ID must be a string") }
+                var draft = others
+                try apply(node, to: &draft)
+                overrides.tenants[tenant.string] = try finished(draft, keyNode)
+                overrides.ignored.formUnion(draft.ignored)
+            }
+        }
+        return overrides
+    }
+
+    private func finished(_ draft: Draft, _ node: Node?) throws(ConfigError) -> TenantLimits {
+        do throws(RegexError) {
+            return try TenantLimits(draft.config, retentionStreams: draft.retentionStreams, otlp: draft.otlp)
+        } catch {
+            throw ConfigError(node.map { ConfigFile.place($0, in: name) } ?? name, error.description)
+        }
+    }
+
+    private func apply(_ node: Node, to draft: inout Draft) throws(ConfigError) {
+        if node.isNull { return }
+        for (keyNode, value) in try mapping(node, "a tenant's limits must be a mapping") {
+            let key = keyNode.string ?? ""
+            switch key {
+            case "retention_period": try set("retention.period", value, &draft.config)
+            case "retention_stream": draft.retentionStreams = try list(value, key).map { node throws(ConfigError) in try stream(node) }
+            case "otlp_config": draft.otlp = try OTLPConfigNode(name: name).config(value, ignored: &draft.ignored)
+            case "per_tenant_override_config", "per_tenant_override_period": draft.ignored.insert(key)
+            default:
+                guard SettingsTable.byKey["limits." + key] != nil else {
+                    try checkSpelling(key, keyNode)
+                    draft.ignored.insert(key)
+                    continue
+                }
+                // Loki accepts -1, without a documented meaning.
+                if value.string == "-1" {
+                    draft.ignored.insert(key + "=-1")
+                } else {
+                    try set("limits." + key, value, &draft.config)
+                }
+            }
+        }
+    }
+
+    /// Loki has over a hundred limits, and more with each release, so an unknown one is ignored. A misspelled one is not: without a tenant's
+    /// retention period, its data could be deleted.
+    private func checkSpelling(_ key: String, _ node: Node) throws(ConfigError) {
+        let known =
+            SettingsTable.all.filter { $0.section == "limits" }.map(\.yamlName) + ["retention_period", "retention_stream", "otlp_config"]
+        let isRetention = key.lowercased().contains("retention") || key == "period"
+        if let near = SettingText.nearest(to: key, in: known, within: 2) ?? (isRetention ? "retention_period" : nil) {
+            throw error(node, "unknown key `\(key)`, did you mean `\(near)`?")
+        }
+    }
+
+    private func set(_ key: String, _ node: Node, _ config: inout Config) throws(ConfigError) {
+        guard let setting = SettingsTable.byKey[key] else { throw error(node, "unknown key `\(key)`") }
+        if node.isNull { return }
+        if let problem = setting.set(try ConfigFile.value(node, of: setting, in: name), in: &config) {
+            throw error(node, problem.replacing("retention.period", with: "retention_period"))
+        }
+    }
+
+    /// `{selector: '{env="dev"}', priority: 1, period: 24h}`
+    private func stream(_ node: Node) throws(ConfigError) -> RetentionStream {
+        var stream = RetentionStream(selector: "", matchers: [], priority: 0, period: 0)
+        var hasPeriod = false
+        for (keyNode, value) in try mapping(node, "retention_stream must be a list of {selector, priority, period}") {
+            let text = value.string ?? ""
+            switch keyNode.string {
+            case "selector":
+                do throws(SyntaxError) { stream.matchers = try Query.parseMatchers(text) } catch {
+                    throw self.error(value, "invalid selector `\(text)`: expected one such as {env=\"dev\"} (\(error))")
+                }
+                stream.selector = text
+            case "priority":
+                guard let priority = Int(text) else { throw error(value, "invalid priority `\(text)`: expected an integer") }
+                stream.priority = priority
+            case "period":
+                guard let period = DurationText.parse(text), period >= 0 else {
+                    throw error(value, "invalid period `\(text)`: expected a duration such as 24h or 30d")
+                }
+                stream.period = period
+                hasPeriod = true
+            default: throw error(keyNode, "unknown key `\(keyNode.string ?? "")`; valid keys: selector, priority and period")
+            }
+        }
+        if stream.selector.isEmpty || !hasPeriod { throw error(node, "a retention_stream rule needs a selector and a period") }
+        return stream
+    }
+
+    private func list(_ node: Node, _ key: String) throws(ConfigError) -> [Node] {
+        if node.isNull { return [] }
+        guard case .sequence(let sequence) = node else { throw error(node, "invalid \(key): expected a list") }
+        return Array(sequence)
+    }
+
+    private func mapping(_ node: Node, _ otherwise: String) throws(ConfigError) -> Node.Mapping {
+        guard case .mapping(let mapping) = node else { throw error(node, otherwise) }
+        return mapping
+    }
+
+    private func error(_ node: Node, _ problem: String) -> ConfigError { ConfigError(ConfigFile.place(node, in: name), problem) }
+}

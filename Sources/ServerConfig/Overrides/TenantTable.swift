@@ -1,0 +1,139 @@
+import Glibc
+import LogModel
+import Logging
+import ServerSupport
+import Synchronization
+
+/// What each tenant may do: the server's limits, and for single tenants those of a file that is read again whenever it changes. A file
+/// that is wrong changes nothing, and says what is wrong.
+public final class TenantTable: Sendable {
+    /// How a file is told from what it was.
+    private struct Mark: Equatable {
+        var inode: UInt64
+        var bytes: Int64
+        var seconds: Int
+        var nanoseconds: Int
+    }
+
+    private struct State {
+        var overrides: Overrides
+        var seen: Mark?
+        /// Whether the file as it is now is in effect.
+        var isCurrent = true
+        var reloads = 0
+        var failures = 0
+        var listener: (@Sendable (Overrides) -> Void)?
+    }
+
+    private let config: Config
+    private let log: Logger
+    private let state: Mutex<State>
+    /// An older reading must not replace a newer one.
+    private let polling = Mutex(())
+
+    private var path: String { config.limits.perTenantOverrideConfig }
+
+    public init(_ config: Config, log: Logger) {
+        self.config = config
+        self.log = log
+        // Without rules of its own there is no pattern that could be wrong.
+        state = Mutex(State(overrides: Overrides(others: try! TenantLimits(config))))
+    }
+
+    public func limits(of tenant: String) -> TenantLimits { state.withLock { $0.overrides }.limits(of: tenant) }
+
+    /// What a query over all of them is held against.
+    public func limits(of tenants: [String]) -> Config.Limits {
+        let overrides = state.withLock { $0.overrides }
+        guard let first = tenants.first else { return overrides.others.limits }
+        return tenants.dropFirst().reduce(overrides.limits(of: first).limits) { $0.strictest(overrides.limits(of: $1).limits) }
+    }
+
+    /// Calls `listener` with what holds now, and again whenever that changes.
+    ///
+    /// It runs under the table's lock, so that an older value never arrives after a newer one. It must not call the table.
+    public func follow(_ listener: @escaping @Sendable (Overrides) -> Void) {
+        state.withLock { state in
+            state.listener = listener
+            listener(state.overrides)
+        }
+    }
+
+    /// Reads the file for the first time; from now on it is watched.
+    ///
+    /// - Throws: ``ConfigError`` when it cannot be read or is wrong: a server does not start with limits that nobody meant.
+    public func load() throws(ConfigError) {
+        if path.isEmpty { return }
+        try read(mark())
+        let pause = config.limits.perTenantOverridePeriod
+        OwnThread.start { [weak self] in
+            while true {
+                var rest = timespec(tv_sec: Int(pause / .nanosecondsPerSecond), tv_nsec: Int(pause % .nanosecondsPerSecond))
+                nanosleep(&rest, nil)
+                guard let self else { return }
+                self.poll()
+            }
+        }
+    }
+
+    /// Reads the file again if it has changed.
+    public func poll() {
+        polling.withLock { _ in if !path.isEmpty { poll(mark()) } }
+    }
+
+    private func poll(_ now: Mark?) {
+        if now == state.withLock({ $0.seen }) { return }
+        do throws(ConfigError) {
+            try read(now)
+            log.info("overrides loaded", metadata: ["file": "\(path)", "tenants": "\(state.withLock { $0.overrides.tenants.count })"])
+        } catch {
+            state.withLock { state in
+                state.seen = now
+                state.isCurrent = false
+                state.failures += 1
+            }
+            log.error("cannot reload overrides, keeping the previous ones", metadata: ["error": "\(error)"])
+        }
+    }
+
+    private func read(_ mark: Mark?) throws(ConfigError) {
+        let text = try TextFile.read(path)
+        // `generator > overrides.yaml` empties the file first, and leaves it empty if the generator fails.
+        if state.withLock({ $0.overrides }).changesRetention(of: config), try OverridesFile.isBlank(text, name: path) {
+            throw ConfigError(path, "the file is empty, which would remove all retention overrides; to remove them, write `overrides: {}`")
+        }
+        let overrides = try OverridesFile.parse(text, name: path, over: config)
+        if !config.authEnabled, overrides.tenants.keys.contains(where: { $0 != "fake" }) {
+            log.warning("without auth_enabled, only the overrides of the tenant `fake` apply to requests", metadata: ["file": "\(path)"])
+        }
+        if !overrides.ignored.isEmpty {
+            log.warning(
+                "ignoring keys that have no meaning in Sigyn",
+                metadata: ["file": "\(path)", "keys": "\(overrides.ignored.sorted().joined(separator: ","))"])
+        }
+        state.withLock { state in
+            state.overrides = overrides
+            state.seen = mark
+            state.isCurrent = true
+            state.reloads += 1
+            state.listener?(overrides)
+        }
+    }
+
+    private func mark() -> Mark? {
+        var status = stat()
+        guard stat(path, &status) == 0 else { return nil }
+        return Mark(
+            inode: UInt64(status.st_ino), bytes: Int64(status.st_size), seconds: status.st_mtim.tv_sec, nanoseconds: status.st_mtim.tv_nsec)
+    }
+
+    public func write(to page: inout MetricsPage) {
+        if path.isEmpty { return }
+        let (tenants, isCurrent, reloads, failures) = state.withLock { ($0.overrides.tenants.count, $0.isCurrent, $0.reloads, $0.failures) }
+        page.gauge(
+            "sigyn_overrides_current", "1 if the last load of the overrides file succeeded.", isCurrent ? 1 : 0)
+        page.gauge("sigyn_overrides_tenants", "Tenants with overrides.", Double(tenants))
+        page.counter("sigyn_overrides_reads_total", "Successful loads of the overrides file.", reloads)
+        page.counter("sigyn_overrides_failures_total", "Failed reloads of the overrides file.", failures)
+    }
+}

@@ -1,0 +1,44 @@
+import Glibc
+import LogModel
+import Logging
+import LokiAPI
+
+/// Log lines for an operator on stderr: `2026-08-20T10:00:00Z info ready port=3100 data=data`.
+public struct StandardErrorLog: LogHandler, Sendable {
+    public var metadata: Logger.Metadata = [:]
+    private let threshold: LogThreshold
+    /// Of a logger that was told a level of its own.
+    private var ownLevel: Logger.Level?
+
+    public init(_ threshold: LogThreshold) { self.threshold = threshold }
+
+    public var logLevel: Logger.Level {
+        get { ownLevel ?? threshold.level }
+        set { ownLevel = newValue }
+    }
+
+    public subscript(metadataKey key: String) -> Logger.Metadata.Value? {
+        get { metadata[key] }
+        set { metadata[key] = newValue }
+    }
+
+    public func log(event: LogEvent) {
+        var merged = metadata.merging(event.metadata ?? [:]) { $1 }
+        if let error = event.error { merged["error"] = merged["error"] ?? "\(error)" }
+        let values = merged.sorted { $0.key < $1.key }.map { ($0.key, "\($0.value)") }
+        var text = Self.line(time: WallClock.system.now(), level: "\(event.level)", message: "\(event.message)", values: values)
+        // One write, so that lines of several threads do not mix.
+        text.withUTF8 { bytes in
+            _ = write(STDERR_FILENO, bytes.baseAddress, bytes.count)
+        }
+    }
+
+    static func line(time: Timestamp, level: String, message: String, values: [(name: String, value: String)]) -> String {
+        let pairs = values.map { name, value in " \(name)=" + (needsQuotes(value) ? GoQuote.quoted(value) : value) }
+        return "\(TimeText.seconds(time)) \(level) \(message)\(pairs.joined())\n"
+    }
+
+    private static func needsQuotes(_ value: String) -> Bool {
+        value.isEmpty || value.utf8.contains { $0 <= 0x20 || $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "=") || $0 == 0x7F }
+    }
+}

@@ -1,0 +1,200 @@
+import Glibc
+import LogCatalog
+import LogModel
+import LogStorage
+import ObjectStores
+import ServerConfig
+import SharedCatalog
+import StoreTools
+
+/// `sigyn catalog rebuild`: replaces a missing, old or corrupt catalog with what is readable of it plus what the store holds. It deletes
+/// nothing. Blocks.
+public struct CatalogRebuild {
+    /// Takes the prefix although it belongs to another catalog or data directory.
+    public var takesOver = false
+    /// Also adopts objects that may hold lines of processed delete requests.
+    public var includesErased = false
+
+    private let config: Config
+    private let clock: WallClock
+
+    public init(_ config: Config, clock: WallClock = .system) { (self.config, self.clock) = (config, clock) }
+
+    /// Returns a report, line by line.
+    public func run() throws -> [String] {
+        try config.catalog.store.isEmpty ? rebuildLocal() : rebuildShared()
+    }
+
+    private func plan(_ reconciler: Reconciler, _ known: CatalogState, id: Int64) throws -> Reconciliation {
+        var result = try reconciler.reconcile(known, .rebuild(adoptsErased: includesErased), now: clock.now())
+        result.change.restartGracePeriods(of: known, now: clock.now())
+        result.change.lifecycle.storeID = id
+        return result
+    }
+
+    // MARK: single node
+
+    private func rebuildLocal() throws -> [String] {
+        let (store, disk) = (try SingleNodeStore(config), SystemDisk())
+        if !takesOver && !disk.exists(store.directory) {
+            throw CatalogError(
+                .incompatible, "the data directory \(store.directory) does not exist: check --data; a new one needs --take-over")
+        }
+        if BackupRepository.isAt(directory: store.directory) { throw CatalogError.isBackup(store.directory) }
+        if try store.prefix?.holdsBackups() == true { throw CatalogError.isBackup(store.location) }
+        let lock = try DirectoryLock(store.directory, disk: disk)
+        defer { lock.unlock() }
+        if store.prefix == nil, let recorded = try StoreOwner.read(directory: store.directory)?.segments, !recorded.isEmpty,
+            try store.objects.list("segments/").isEmpty
+        {
+            throw CatalogError(.incompatible, "the segments of \(store.directory) are in \(recorded): set storage.store")
+        }
+        SpaceReserve(directory: store.directory).adjust()
+        var found: CatalogState?
+        var isCorrupt = false
+        do throws(CatalogError) { found = try SQLiteCatalog.readIfPresent(path: store.catalogPath) } catch {
+            if error.kind != .corrupt { throw error }
+            isCorrupt = true
+        }
+        let owner = try store.prefix.flatMap { try StoreOwner.read(prefix: $0) } ?? StoreOwner.read(directory: store.directory)
+        let id =
+            try (takesOver ? owner?.store ?? found?.lifecycle.storeID : store.verify(found, id: store.localID(found))) ?? StoreOwner.newID()
+        if let owner, owner.catalog != StoreOwner.localCatalog, let prefix = store.prefix {
+            let survey = try ClusterSurvey(store.objects, after: CatalogState())
+            if try !survey.unflushedWALs(CatalogState()).isEmpty || !BucketJournal(prefix).beats().isEmpty {
+                let remedy = "rebuild it with catalog.store set, start and stop a node, then run `sigyn catalog export`"
+                throw CatalogError(
+                    .incompatible, "\(store.location) belongs to a cluster that is running or has unflushed WAL objects: \(remedy)")
+            }
+        }
+        let reconciler = try Reconciler(store.objects, after: found ?? CatalogState())
+        // Its records and pending deletions would apply to another store's objects of the same names.
+        let isForeign = try found.map { try takesOver && $0.lifecycle.storeID != id && !reconciler.recognizes($0) } ?? false
+        let known = isForeign ? CatalogState() : found ?? CatalogState()
+        var result = try plan(reconciler, known, id: id)
+        try result.planRestart(of: known, directory: store.directory)
+        let (rules, notes) = isCorrupt ? salvage(store.catalogPath) : (RuleState(), [])
+        var lines = notes
+        if isCorrupt || isForeign { lines.insert(try setAside(store.catalogPath), at: 0) }
+        try store.record(id: id)
+        let catalog = try SQLiteCatalog(directory: store.directory)
+        defer { catalog.close() }
+        try catalog.commit(result.change).get()
+        try catalog.commit(RuleChange(copying: rules)).get()
+        return lines + report(result, known, rules: try catalog.rules())
+    }
+
+    /// Rule groups are kept. A delete request is only listed, because a damaged one could erase the wrong lines.
+    private func salvage(_ path: String) -> (rules: RuleState, notes: [String]) {
+        var (rules, notes) = (RuleState(), [String]())
+        do {
+            rules.groups = try SQLiteCatalog.readRules(path: path).groups
+            if !rules.groups.isEmpty { notes.append("rule groups were read without a valid checksum: review them") }
+            for request in try SQLiteCatalog.read(path: path, verifies: false).deletes where request.state == .received {
+                notes.append("not recovered: delete request \(request.id), \(request.extent): \(request.query)")
+            }
+        } catch { notes.append("rule groups or delete requests cannot be read from the corrupt catalog") }
+        return (rules, notes)
+    }
+
+    private func setAside(_ path: String) throws -> String {
+        let (disk, kept) = (SystemDisk(), path + ".replaced-\(clock.now() / .nanosecondsPerSecond)")
+        // The main file last, so that SQLite never pairs a new one with the old WAL.
+        for suffix in ["-wal", "-shm", ""] where disk.exists(path + suffix) { try disk.rename(path + suffix, to: kept + suffix) }
+        try disk.syncDirectory(config.storage.directory)
+        return "the previous catalog is kept as \(kept)"
+    }
+
+    // MARK: cluster
+
+    private func rebuildShared() throws -> [String] {
+        let store = try SharedStore(config, clock: clock)
+        if try store.prefix.holdsBackups() { throw CatalogError.isBackup(store.location) }
+        let (owner, mark) = (try StoreOwner.read(prefix: store.prefix), try store.journal.storeID())
+        if let owner, owner.catalog.hasPrefix(StoreOwner.restoring) { throw owner.rejection(of: store.location) }
+        if let mark, let owner, mark != owner.store {
+            throw CatalogError(
+                .incompatible, "\(store.catalogName) holds the catalog of a different store: name an empty one in catalog.store")
+        }
+        // A restored table has a new name and the old mark.
+        if let owner, owner.catalog != store.catalogName, mark == nil || owner.catalog == StoreOwner.localCatalog, !takesOver {
+            throw owner.rejection(of: store.location)
+        }
+        if owner == nil, try store.prefix.list("catalog/checkpoints/").isEmpty {
+            if try store.journal.pointer() != nil {
+                throw CatalogError(
+                    .incompatible, "\(store.location) has no part of the catalog in \(store.catalogName): check storage.store")
+            }
+            if !takesOver { throw CatalogError.otherStore("\(store.location) has no shared catalog") }
+        }
+        try verifyStopped(store, owner: owner)
+        try store.probe()
+        return try rebuild(store, id: owner?.store ?? mark, onlyIfAbsent: false) { try store.record(id: $0) }
+    }
+
+    /// Heartbeats that change show a running node, also in the table that this one replaces.
+    private func verifyStopped(_ store: SharedStore, owner: StoreOwner?) throws {
+        var journals = [store.journal]
+        if let name = owner?.catalog, name != store.catalogName, name != StoreOwner.localCatalog {
+            let previous = try SharedStore(config, catalogName: name, clock: clock).journal
+            // The previous table may be gone; its nodes then cannot commit either.
+            do { if try !previous.beats().isEmpty { journals.append(previous) } } catch {}
+        }
+        let before = try journals.map { try $0.beats() }
+        if before.allSatisfy(\.isEmpty) { return }
+        usleep(UInt32(2 * config.cluster.heartbeatInterval / 1000) + 500_000)
+        for (journal, earlier) in zip(journals, before) {
+            guard let node = try journal.beats().filter({ earlier[$0.key] != $0.value }).keys.min() else { continue }
+            throw CatalogError(.unavailable, "node \(node) is running: stop all nodes before the rebuild")
+        }
+    }
+
+    /// - Parameter claim: receives the id of the store before the new catalog is installed.
+    func rebuild(_ store: SharedStore, id: Int64?, onlyIfAbsent: Bool, claim: (Int64) throws -> Void = { _ in }) throws -> [String] {
+        var rebuild = try JournalRebuild(store.journal, store.prefix)
+        // After an export the shared catalog has stopped following the store.
+        if rebuild.isExported { rebuild.replaceSalvaged() }
+        let known = rebuild.salvaged
+        let id = id ?? known.lifecycle.storeID ?? StoreOwner.newID()
+        let survey = try ClusterSurvey(store.objects, after: known)
+        let result = try plan(survey.reconciler, known, id: id)
+        var wals = Safeguard.walRecovery.isEnabled ? try survey.unflushedWALs(known) : [:]
+        var lines = rebuild.unreadable.map { "unreadable, its changes to rules and delete requests are lost: \($0)" }
+        if !includesErased && known.deletes.contains(where: { $0.state == .processed }) {
+            // An earlier release left these behind after their flush, and a delete request may have erased their lines since.
+            for node in try survey.unaccountedWALs(known) where known.lifecycle.endedWALs[node] == nil {
+                wals[node] = nil
+                lines.append("left alone, may hold erased lines (see --include-erased): the WAL objects of node \(node)")
+            }
+        }
+        try claim(id)
+        let highestNode = max(survey.highestNode, OtherServer.node(ofSegment: result.highestID))
+        try rebuild.install(result.change, unflushedWALs: wals, highestNode: highestNode, onlyIfAbsent: onlyIfAbsent, now: clock.now())
+        if !wals.isEmpty { lines.append("recovered the unflushed WAL of \(wals.count) nodes; the first node to start flushes it") }
+        lines += known.others.filter(\.keepsLog).map {
+            "node \($0.node) has its WAL on its own disk: start it, or run `sigyn catalog forget \($0.node)`"
+        }
+        return lines + report(result, known, rules: rebuild.rules)
+    }
+
+    private func report(_ result: Reconciliation, _ known: CatalogState, rules: RuleState) -> [String] {
+        let (added, pending) = (result.change.adding, known.deletes.count { $0.state == .received })
+        return result.findings + [
+            "rebuilt the catalog: \(known.segments.count - result.change.removing.count + added.count) segments, of which \(added.count) with "
+                + "\(added.reduce(0) { $0 + $1.rows }) entries were added; kept \(rules.groups.count) rule groups and \(pending) pending delete requests",
+            "cannot be recovered from segments: rule groups set over HTTP, alert state, and delete requests or cancellations that the catalog "
+                + "lacked; repeat recent changes to them",
+        ]
+    }
+}
+
+extension Reconciliation {
+    /// One line for each object that needs an operator's decision.
+    public var findings: [String] {
+        missing.map { "missing: \($0.objectName) (\($0.extent)); restore it, or run `sigyn catalog drop \($0.objectName)`" }
+            + unidentified.sorted { $0.key < $1.key }.map(\.value)
+            + undecided.sorted().map(SegmentRecord.objectName).map {
+                "\($0) may hold erased lines and is left alone: run `sigyn catalog drop \($0)`, or rebuild with --include-erased"
+            }
+    }
+}

@@ -1,0 +1,178 @@
+import BuildInfo
+import Glibc
+import LogCatalog
+import LogModel
+import LogStorage
+import LogWAL
+import Logging
+import ObjectStores
+import PeerClient
+import ServerConfig
+import ServerSupport
+import SharedCatalog
+import Synchronization
+
+/// One run of this server as a node of a shared catalog: joining, checking that the store is still the same, and leaving. All calls block.
+public final class SharedCatalogSession: Sendable {
+    /// Where other nodes reach this one.
+    public let address: String
+    private let config: Config
+    private let store: SharedStore
+    private let log: Logger
+    private let joined = Mutex<(catalog: JournalCatalog, owner: StoreOwner, key: ClusterKey)?>(nil)
+    private let listing = Mutex<SegmentListing?>(nil)
+    private let checkpointFailures = Atomic(0)
+
+    public init(_ config: Config, address: String, clock: WallClock, log: Logger) throws(CatalogError) {
+        (self.address, self.config, self.log) = (address, config, log)
+        store = try SharedStore(config, clock: clock)
+    }
+
+    /// Nil until the node has joined.
+    public var catalog: JournalCatalog? { joined.withLock { $0?.catalog } }
+    public var key: ClusterKey? { joined.withLock { $0?.key } }
+    public var failedCheckpoints: Int { checkpointFailures.load(ordering: .relaxed) }
+
+    /// Joins as a new node. Nothing is written to a store that the settings or the data directory do not belong to.
+    ///
+    /// The data directory has to be locked.
+    public func join() throws(CatalogError) -> any Catalog {
+        let directory = config.storage.directory
+        if SystemDisk().exists(directory + "/catalog.sqlite") {
+            throw CatalogError(
+                .unavailable,
+                "\(directory) has a local catalog: run `sigyn catalog move` with this configuration to move it to \(config.catalog.store)")
+        }
+        // The probe takes seven round trips, so it runs beside the examination.
+        var early: (owner: StoreOwner, probe: OwnThread.Job<Void, CatalogError>)?
+        defer { _ = early.map { early in Result { try early.probe.wait() } } }
+        let (condition, knownID, examined) = try CatalogError.wrapping { try store.examine { early = ($0, OwnThread.Job(store.probe)) } }
+        let firstWAL = try CatalogError.wrapping { try LogFolder.firstFile(in: directory) }
+        if firstWAL != nil, let local = try StoreOwner.read(directory: directory), local.store != knownID {
+            throw .otherStore("\(directory) has unflushed lines of a different store than \(store.location)")
+        }
+        if let early { try early.probe.wait() } else { try store.probe() }
+        let owner = StoreOwner(store: try store.claim(id: knownID, by: early?.owner), catalog: store.catalogName)
+        try owner.write(directory: directory)
+        let (catalog, key) = (try open(condition, id: owner.store), try ClusterKey(store.prefix))
+        catalog.writeCheckpoints(inBackground: true) { [weak self] error in
+            self?.checkpointFailures.add(1, ordering: .relaxed)
+            self?.log.error("cannot write a checkpoint of the catalog, its journal keeps growing", metadata: ["error": "\(error)"])
+        }
+        try begin(catalog, firstWAL: firstWAL)
+        joined.withLock { $0 = (catalog, owner, key) }
+        listing.withLock { $0 = examined }
+        try upgradeFormat()
+        return catalog
+    }
+
+    @Sendable public func takeListing() -> SegmentListing? { listing.withLock { $0.take() } }
+
+    private func open(_ condition: SharedStore.Condition, id: Int64) throws(CatalogError) -> JournalCatalog {
+        var first = JournalState()
+        first.lifecycle.storeID = id
+        switch condition {
+        case .present(let catalog): return catalog
+        case .new: return try JournalCatalog.open(store.journal, store.prefix, clock: store.clock, first: first)
+        case .lost:
+            let report = try CatalogError.wrapping {
+                try CatalogRebuild(config, clock: store.clock).rebuild(store, id: id, onlyIfAbsent: true)
+            }
+            log.warning("there was no catalog, it was rebuilt from the bucket", metadata: ["report": "\(report.joined(separator: "; "))"])
+            return try JournalCatalog.open(store.journal, store.prefix, clock: store.clock, first: nil)
+        }
+    }
+
+    private func begin(_ catalog: JournalCatalog, firstWAL: UInt64?) throws(CatalogError) {
+        let about = "\(LocalAddress.machineName) (\(SigynVersion.number))"
+        guard config.keepsLog else { return try catalog.begin(about: about, address: address) }
+        let file = NodeFile(directory: config.storage.directory)
+        let (former, state) = (try file.read(), catalog.state)
+        // A rebuilt catalog may not know this disk's previous run, or how much of its WAL was flushed.
+        let predatesRebuild = former.contains { $0 < state.epoch }
+        if firstWAL != nil && !predatesRebuild && !former.contains(where: { state.nodes[$0] != nil }) { try setLogAside() }
+        try catalog.begin(about: about, address: address, continuing: former, walPosition: predatesRebuild ? firstWAL.map { $0 - 1 } : nil)
+        {
+            (numbers) throws(CatalogError) in
+            // The old numbers stay until the new run is committed.
+            try file.write(catalog.node == 0 && predatesRebuild ? former + numbers : numbers)
+        }
+    }
+
+    /// Raises the format level if every node reads the current one.
+    public func upgradeFormat() throws(CatalogError) {
+        guard let (catalog, owner, _) = joined.withLock({ $0 }), try catalog.upgradeIfPossible(storeID: owner.store) else { return }
+        log.info("all nodes are upgraded, the storage format is raised; earlier releases can no longer join")
+    }
+
+    /// Throws unless the prefix still belongs to this catalog, and the catalog still has what this node has read.
+    public func checkOwner() throws(CatalogError) {
+        // Joining has just checked the same.
+        guard !JournalCatalog.isStarting, let (catalog, owner, _) = joined.withLock({ $0 }) else { return }
+        let found = try StoreOwner.read(prefix: store.prefix)
+        if let found, found != owner, Safeguard.storeIdentity.isEnabled {
+            throw CatalogError(
+                .incompatible, "\(store.location) now belongs to the catalog in \(found.catalog): restart this node with its settings")
+        }
+        if Safeguard.rollbackDetection.isEnabled { try catalog.verifyHistory() }
+        // Unless the whole bucket is gone, only the file is lost.
+        guard found == nil else { return }
+        if try store.prefix.list("catalog/checkpoints/").isEmpty {
+            throw .needsRebuild("\(store.location) was emptied while this node was running")
+        }
+        _ = try owner.claim(prefix: store.prefix)
+    }
+
+    /// A run that was declared lost has left lines here. Its log goes on elsewhere by number, so that these files would be taken for flushed.
+    private func setLogAside() throws(CatalogError) {
+        let (disk, directory) = (SystemDisk(), config.storage.directory)
+        let place = directory + "/wal-forgotten-\(store.clock.now() / .nanosecondsPerSecond)"
+        do throws(DiskError) {
+            try disk.rename(directory + "/wal", to: place)
+            try disk.syncDirectory(directory)
+        } catch { throw CatalogError(.unavailable, "cannot quarantine the WAL of a forgotten node: \(error)") }
+        log.warning(
+            "quarantined the WAL of a forgotten node, see docs/recovery.md to import it",
+            metadata: ["kept": "\(place)"])
+    }
+
+    /// Leaves the cluster after the last flush. If that cannot be recorded, a peer or the next start ends the node.
+    public func end() {
+        do throws(CatalogError) { try catalog?.end() } catch {
+            log.warning("cannot record that this node has left", metadata: ["error": "\(error)"])
+        }
+    }
+}
+
+/// `node` in the data directory: the numbers that this disk may have in the shared catalog.
+struct NodeFile {
+    let directory: String
+
+    func read() throws(CatalogError) -> [UInt64] {
+        do throws(DiskError) {
+            let text = String(decoding: try SystemDisk().open(directory + "/node").readAll(), as: UTF8.self)
+            return text.split(whereSeparator: \.isWhitespace).compactMap { UInt64($0) }
+        } catch {
+            if error.isNotFound { return [] }
+            throw Self.failure(error)
+        }
+    }
+
+    /// Durable when it returns.
+    func write(_ numbers: [UInt64]) throws(CatalogError) {
+        let disk = SystemDisk()
+        let part = directory + "/node.part"
+        do throws(DiskError) {
+            do throws(DiskError) { try disk.remove(part) } catch { if !error.isNotFound { throw error } }
+            let file = try disk.create(part)
+            try file.append(Array((numbers.map { "\($0)" }.joined(separator: " ") + "\n").utf8))
+            try file.sync()
+            try disk.rename(part, to: directory + "/node")
+            try disk.syncDirectory(directory)
+        } catch { throw Self.failure(error) }
+    }
+
+    private static func failure(_ error: DiskError) -> CatalogError {
+        CatalogError(.unavailable, "cannot access the node ID in the data directory: \(error)")
+    }
+}

@@ -1,0 +1,116 @@
+import LogCatalog
+import LogModel
+import ObjectStores
+import SharedCatalog
+import StoreTools
+
+/// `owner.json`, in a data directory and at a prefix: the store that it belongs to, and the catalog that decides about its objects
+/// (docs/format/owner.md).
+public struct StoreOwner: Equatable, Sendable {
+    static let fileName = "owner.json"
+    /// The value of ``catalog`` for a single node.
+    static let localCatalog = "sqlite"
+    /// Precedes ``catalog`` until `sigyn restore` has finished.
+    static let restoring = "restoring "
+    private static let version: Int64 = 1
+
+    var store: Int64
+    /// `sqlite`, or the value of `catalog.store`.
+    var catalog: String
+    /// In a data directory, the value of `storage.store` once it has been verified.
+    var segments: String?
+    /// At the prefix of a single node, a random id of its latest start.
+    var run: Int64?
+
+    static func newID() -> Int64 { .random(in: 1 ... .max) }
+
+    init(store: Int64, catalog: String, segments: String? = nil, run: Int64? = nil) {
+        (self.store, self.catalog, self.segments, self.run) = (store, catalog, segments, run)
+    }
+
+    private var bytes: [UInt8] {
+        var json = JSONMembers()
+        json.set("v", Self.version)
+        json.set("store", store)
+        json.set("catalog", .text(catalog))
+        if let segments { json.set("segments", .text(segments)) }
+        if let run { json.set("run", run) }
+        return ChecksummedJSON.encode(json.value) + [0x0A]
+    }
+
+    /// A corrupt file proves nothing, so it counts as absent: ownership is then decided from the objects.
+    private init?(parsing bytes: [UInt8]) throws(CatalogError) {
+        let json: JSONValue
+        do { json = try JSONValue(parsing: bytes) } catch { return nil }
+        guard ChecksummedJSON.isIntact(bytes.dropLast()) else { return nil }
+        guard json["v"]?.integer == Self.version, let store = json["store"]?.integer, let catalog = json["catalog"]?.string else {
+            throw CatalogError(.incompatible, "\(Self.fileName) has a later format: use a newer sigyn")
+        }
+        self.init(store: store, catalog: catalog, segments: json["segments"]?.string, run: json["run"]?.integer)
+    }
+
+    static func read(directory: String) throws(CatalogError) -> StoreOwner? {
+        let bytes: [UInt8]
+        do throws(DiskError) { bytes = try SystemDisk().open(directory + "/" + fileName).readAll() } catch {
+            if error.isNotFound { return nil }
+            throw CatalogError(.incompatible, "cannot read the owner of the data directory: \(error)")
+        }
+        return try StoreOwner(parsing: bytes)
+    }
+
+    static func read(prefix: any NamedBytes) throws(CatalogError) -> StoreOwner? {
+        guard let (bytes, _) = try prefix.get(fileName) else { return nil }
+        return try StoreOwner(parsing: bytes)
+    }
+
+    /// Writes durably, unless the directory already has this content.
+    func write(directory: String) throws(CatalogError) {
+        if try Self.read(directory: directory) == self { return }
+        do throws(ObjectStoreError) {
+            try MemoryReader(bytes: bytes, name: Self.fileName).copy(
+                to: DiskStore(disk: SystemDisk(), root: directory).write(Self.fileName))
+        } catch { throw CatalogError(.unavailable, "cannot record the owner of the data directory: \(error)") }
+    }
+
+    func write(prefix: any NamedBytes) throws(CatalogError) { _ = try prefix.put(Self.fileName, bytes, .always) }
+
+    /// Writes it unless the prefix has an owner, and returns the owner. Of several nodes that start at once, one wins.
+    func claim(prefix: any NamedBytes) throws(CatalogError) -> StoreOwner {
+        do throws(CatalogError) { if try prefix.put(Self.fileName, bytes, .ifAbsent) { return self } } catch {
+            // A single node also works on a bucket without conditional writes.
+            if error.kind != .incompatible { throw error }
+        }
+        if let owner = try Self.read(prefix: prefix) { return owner }
+        try write(prefix: prefix)
+        return self
+    }
+
+    /// Returns the error for a node whose settings name another catalog.
+    func rejection(of place: String) -> CatalogError {
+        if catalog.hasPrefix(Self.restoring) {
+            return CatalogError(.incompatible, "`sigyn restore` into \(place) is unfinished: run it again")
+        }
+        return .otherStore(
+            catalog == Self.localCatalog
+                ? "\(place) belongs to a single node, or its catalog was exported (`sigyn catalog move` brings it back)"
+                : "\(place) belongs to a cluster with `catalog.store: \(catalog)`")
+    }
+}
+
+extension NamedBytes {
+    func holdsBackups() throws -> Bool { try BackupRepository.markers.contains { try get($0) != nil } }
+}
+
+extension CatalogError {
+    /// Returns the error for settings that combine parts of different stores.
+    static func otherStore(_ problem: String) -> CatalogError {
+        CatalogError(
+            .incompatible,
+            "\(problem): check storage.store, catalog.store and --data; if this node should replace the owner, stop that one and run "
+                + "`sigyn catalog rebuild --take-over` (docs/recovery.md)")
+    }
+
+    static func isBackup(_ place: String) -> CatalogError {
+        CatalogError(.incompatible, "\(place) holds backups, which a server would modify: run `sigyn restore` to copy one elsewhere")
+    }
+}

@@ -1,0 +1,169 @@
+import Glibc
+import LogCatalog
+import LogModel
+import LogWAL
+import ObjectStores
+
+/// The backups of one store, in a directory or below a prefix of a bucket (docs/format/backup.md). All calls block.
+///
+///     sigyn-backups                                 marks the location
+///     store                                         the id of the store
+///     segments/0000000000000042.seg                 shared by all backups
+///     states/20261218T052000Z/manifest.json, wal/…  one backup
+///     states/20261218T052000Z/catalog.sqlite        written last: without it the backup does not exist
+public struct BackupRepository: Sendable {
+    /// Earlier releases know only the second name. They would replace backups that they cannot read, and reject a location without it.
+    public static let markers = [marker, earlierMarker]
+    static let marker = "sigyn-backups"
+    private static let earlierMarker = "sigyn-backup"
+    static let catalogFile = "catalog.sqlite"
+    static let manifestFile = "manifest.json"
+    private static let markerText = "Backups of a Sigyn store. `sigyn restore` reads them, `sigyn backup` adds to them.\n"
+
+    public let location: String
+    let store: any DeletableStore
+    /// Nil for a bucket.
+    let directory: String?
+
+    public init(directory: String) {
+        (location, store, self.directory) = (directory, DiskStore(disk: SystemDisk(), root: directory), directory)
+    }
+
+    public init(bucket: any DeletableStore, location: String) { (self.location, store, directory) = (location, bucket, nil) }
+
+    public static func isAt(directory: String) -> Bool { markers.contains { SystemDisk().exists(directory + "/" + $0) } }
+
+    func path(_ backup: String, _ file: String = "") -> String { "states/\(backup)/\(file)" }
+
+    public var hasSegments: Bool { get throws { try !store.list("segments/").isEmpty } }
+
+    var isInitialized: Bool { get throws { try Self.markers.contains(where: store.contains) } }
+
+    /// Marks an empty location as a repository.
+    func prepare() throws {
+        if try isInitialized { return }
+        // A new file system has `lost+found`.
+        if let other = try store.list("").first(where: { !["lost+found", Self.marker + ".part"].contains($0) }) {
+            throw StorageError(.cannotOpen, "\(location) is not empty (\(other)): backups need a directory or prefix of their own")
+        }
+        try put(Array(Self.markerText.utf8), as: Self.marker)
+    }
+
+    /// Records the store that the segments belong to, which stays known when the catalogs of its backups are lost.
+    ///
+    /// - Parameter isProven: an existing backup shows that this is the same store.
+    func claim(for id: Int64?, isProven: Bool) throws {
+        let (name, text) = ("store", Array("\(id ?? 0)\n".utf8))
+        let recorded = try store.contains(name) ? store.open(name).readAll() : nil
+        if recorded == text, try !store.contains(Self.earlierMarker) { return }
+        let isInterruptedByEarlierRelease = try recorded == nil && names().unfinished.contains { $0.hasSuffix(".part") }
+        if try !isProven && recorded != text && !isInterruptedByEarlierRelease && hasSegments && Safeguard.backupLineage.isEnabled {
+            throw StorageError(.cannotOpen, "\(location) has no complete backup, but segments of a different store: use a new location")
+        }
+        try put(text, as: name)
+        try put(Array(Self.markerText.utf8), as: Self.marker)
+        try store.delete(Self.earlierMarker)
+    }
+
+    func put(_ bytes: [UInt8], as name: String) throws { try MemoryReader(bytes: bytes, name: name).copy(to: store.overwrite(name)) }
+
+    /// Returns the names of all files below a prefix, at any depth.
+    private func files(below prefix: String) throws -> [String] {
+        let names = try store.list(prefix)
+        guard let directory else { return names }
+        return try names.flatMap { name in SystemDisk().isDirectory(directory + "/" + name) ? try files(below: name + "/") : [name] }
+    }
+
+    /// Returns the names of the complete and of the unfinished backups, oldest first.
+    func names() throws -> (complete: [String], unfinished: [String]) {
+        let listed = try store.list("states/")
+        let all = Set(listed.compactMap { $0.split(separator: "/").dropFirst().first.map(String.init) })
+        // Earlier releases wrote a backup as `NAME.part` and then renamed it.
+        let complete = try all.filter { try !$0.hasSuffix(".part") && store.contains(path($0, Self.catalogFile)) }
+        return (complete.sorted(), all.subtracting(complete).sorted())
+    }
+
+    /// Reads the catalog and manifest of a backup, and verifies their checksums.
+    func load(_ name: String) throws -> StoredBackup {
+        let manifestPath = path(name, Self.manifestFile)
+        let manifest = try store.contains(manifestPath) ? BackupManifest(parsing: store.open(manifestPath).readAll()) : nil
+        let reader = try store.open(path(name, Self.catalogFile))
+        if let manifest, try reader.checksum() != manifest.files[Self.catalogFile] {
+            throw StorageError(.corrupt, "\(Self.catalogFile) is corrupt (checksum mismatch)")
+        }
+        var snapshot: CatalogSnapshot
+        if let directory {
+            snapshot = try CatalogSnapshot(path: directory + "/" + path(name, Self.catalogFile))
+        } else {
+            snapshot = try withScratchDirectory(for: name) { scratch in
+                try reader.copy(to: DiskStore(disk: SystemDisk(), root: scratch).write(Self.catalogFile))
+                return try CatalogSnapshot(path: scratch + "/" + Self.catalogFile)
+            }
+        }
+        if manifest == nil && snapshot.state.format >= .lifecycle { throw StorageError(.corrupt, "\(Self.manifestFile) is missing") }
+        snapshot.cluster = manifest?.cluster
+        let names = try manifest.map { Array($0.files.keys) } ?? files(below: path(name)).map { String($0.dropFirst(path(name).count)) }
+        let walFiles = names.filter { $0.hasPrefix("wal/") && snapshot.isUnflushed($0) }.sorted()
+        snapshot.walEnd = LogPlace(number: snapshot.state.flushedLog, length: .max)
+        if let last = walFiles.last, let number = WALFormat.fileNumber(String(last.dropFirst("wal/".count))) {
+            snapshot.walEnd = LogPlace(number: number, length: try manifest?.files[last]?.size ?? store.open(path(name, last)).size())
+        }
+        return StoredBackup(name: name, snapshot: snapshot, manifest: manifest, walFiles: walFiles)
+    }
+
+    /// Leaves out the corrupt ones, which must not prevent a restore of another.
+    func readableBackups() throws -> [StoredBackup] {
+        try names().complete.compactMap { name in
+            do { return try load(name) } catch {
+                if (error as? ObjectStoreError)?.kind == .unavailable { throw error }
+                return nil
+            }
+        }
+    }
+
+    /// Provides a local directory, because SQLite cannot work in a bucket.
+    func withScratchDirectory<T>(for backup: String, _ body: (String) throws -> T) throws -> T {
+        let parent = directory.map { $0 + "/" + path(backup) } ?? (getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp") + "/"
+        let scratch = parent + "sigyn-backup-\(UInt64.random(in: 0 ... .max))"
+        try SystemDisk(isPrivate: true).makeDirectory(scratch)
+        defer { SystemDisk().removeTree(scratch) }
+        return try body(scratch)
+    }
+
+    func remove(_ backup: String) throws {
+        try store.delete(path(backup, Self.catalogFile))
+        try store.syncDeletions(in: path(backup))
+        if let directory { return SystemDisk().removeTree(directory + "/states/" + backup) }
+        for name in try store.list(path(backup)) { try store.delete(name) }
+    }
+
+    /// Deletes the old backups that the newest one supersedes, then the segments that no remaining backup needs.
+    ///
+    /// - Returns: the backups beyond `keeping` that stay.
+    func prune(_ all: [StoredBackup], keeping: Int) throws -> [String] {
+        // The newest backup supersedes an unbroken chain of predecessors.
+        let chainStart = all.indices.dropFirst().last { all[$0].snapshot.relation(to: all[$0 - 1].snapshot) != .successor } ?? 0
+        let old = all.dropLast(keeping).map(\.name)
+        let superseded = old.dropFirst(chainStart)
+        for name in superseded { try remove(name) }
+        let kept = all.filter { !superseded.contains($0.name) }
+        let needed = Set(kept.flatMap { $0.snapshot.state.segments.map(\.objectName) })
+        // A bucket has no lock. In this order, a backup that another process is writing shows before any of its segments does.
+        let unneeded = try store.list("segments/").filter { !needed.contains($0) }
+        let (complete, unfinished) = try names()
+        if unfinished.isEmpty && complete == kept.map(\.name) { for name in unneeded { try store.delete(name) } }
+        return Array(old.prefix(chainStart))
+    }
+}
+
+/// One complete backup.
+public struct StoredBackup {
+    public let name: String
+    public let snapshot: CatalogSnapshot
+    /// Nil if an earlier release made it.
+    let manifest: BackupManifest?
+    /// Names below `wal/`, ascending.
+    public let walFiles: [String]
+
+    public var segmentCount: Int { snapshot.state.segments.count }
+}

@@ -1,0 +1,187 @@
+import LogCatalog
+import LogModel
+import LogSegments
+import LogStorage
+import LogWAL
+import ObjectStores
+
+/// Copies one backup out of a repository, verifying every file. All calls block.
+public struct Restoring {
+    public enum SegmentTarget {
+        case directory
+        /// Receives the segments that it lacks.
+        case bucket(any ObjectStore)
+        /// The backup has left them in their bucket.
+        case alreadyInBucket
+    }
+
+    private static let part = RestoreMarker.name
+    /// What an empty data directory may hold; `lost+found` is on every new file system.
+    private static let ignoredEntries: Set = ["lock", part, "cache", "reserve", "lost+found"]
+
+    public let backup: StoredBackup
+    /// Restores what is intact instead of failing. The catalog still names the rest, so that queries do not omit it silently.
+    public var skipsDamaged = false
+
+    private let repository: BackupRepository
+    private let disk = SystemDisk()
+
+    /// - Parameter name: nil selects the newest backup.
+    public init(from repository: BackupRepository, name: String? = nil) throws {
+        self.repository = repository
+        guard try repository.isInitialized else {
+            throw StorageError(.cannotOpen, "there is no backup in \(repository.location): it lacks the file \(BackupRepository.marker)")
+        }
+        let names = try repository.names().complete
+        let available = names.isEmpty ? "there is no complete one" : "available with --at: " + names.joined(separator: ", ")
+        guard let chosen = name ?? names.last, names.contains(chosen) else {
+            throw StorageError(
+                .cannotOpen, "cannot find \(name.map { "backup " + $0 } ?? "a backup") in \(repository.location): \(available)")
+        }
+        do { backup = try repository.load(chosen) } catch {
+            throw StorageError(.corrupt, "cannot read backup \(chosen): \(error); \(available)")
+        }
+    }
+
+    public var hasSegments: Bool { get throws { try backup.manifest?.includesSegments ?? repository.hasSegments } }
+
+    /// Opens the newest backup whose catalog is intact.
+    public init(anyReadableIn repository: BackupRepository) throws {
+        guard let name = try repository.readableBackups().last?.name else {
+            try self.init(from: repository)
+            return
+        }
+        try self.init(from: repository, name: name)
+    }
+
+    /// Returns whether it had begun to move files into place.
+    private static func isCutOff(_ disk: any Disk, _ folder: String) throws(DiskError) -> Bool {
+        do throws(DiskError) { return try disk.list(folder + "/" + part).contains(BackupRepository.catalogFile) } catch {
+            if error.isNotFound { return false }
+            throw error
+        }
+    }
+
+    /// Restores a single node into an empty data directory.
+    ///
+    /// - Returns: one line for each thing that is skipped.
+    public func restoreNode(to target: String, segments: SegmentTarget = .directory, now: Timestamp) throws -> [String] {
+        let lock = try DirectoryLock(target, disk: disk)
+        defer { lock.unlock() }
+        if try Self.isCutOff(disk, target) { for entry in ["segments", "wal"] { disk.removeTree(target + "/" + entry) } }
+        if let taken = try disk.list(target).sorted().first(where: { !Self.ignoredEntries.contains($0) }) {
+            throw StorageError(.cannotOpen, "\(target) is not empty (\(taken)): restore into an empty directory, or move it away first")
+        }
+        if case .directory = segments, try !hasSegments && !backup.snapshot.state.segments.isEmpty && !skipsDamaged {
+            throw StorageError(.cannotOpen, "backup \(backup.name) leaves its segments in a bucket: set storage.store")
+        }
+        // Everything is assembled next to its place and then renamed.
+        let part = target + "/" + Self.part
+        disk.removeTree(part)
+        for entry in ["segments", "wal"] { try disk.makeDirectory(part + "/" + entry) }
+        let local = DiskStore(disk: disk, root: part)
+        let skipped =
+            switch segments {
+            case .directory: try copy(segments: local, linkingInto: part, wal: local)
+            case .bucket(let bucket): try copy(segments: bucket, linkingInto: nil, wal: local)
+            case .alreadyInBucket: try copy(segments: nil, linkingInto: nil, wal: local)
+            }
+        var change = CatalogChange()
+        // Later backups share the repository's `segments/`, so their ids must not be used again.
+        change.reservingSegments = try repository.readableBackups().map(\.snapshot.state.nextSegment).max()
+        change.restartGracePeriods(of: backup.snapshot.state, now: now)
+        try backup.snapshot.write(to: part + "/" + BackupRepository.catalogFile, then: change)
+        for path in [part + "/segments", part + "/wal", part] { try disk.syncDirectory(path) }
+        for entry in ["segments", "wal", BackupRepository.catalogFile] {
+            try disk.rename(part + "/" + entry, to: target + "/" + entry)
+            try disk.syncDirectory(target)
+        }
+        disk.removeTree(part)
+        return skipped
+    }
+
+    /// Copies a cluster's segments and WAL objects into a bucket. The caller installs the catalog.
+    ///
+    /// - Parameter begin: runs after the backup is verified, before the first write.
+    /// - Returns: what is skipped, the flushed position of each restored WAL, and the highest node number of any backup.
+    public func restoreObjects(to bucket: any ObjectStore, begin: () throws -> Void) throws -> (
+        skipped: [String], wals: [UInt64: UInt64], highestNode: UInt64
+    ) {
+        let nodes = Set(backup.walFiles.compactMap { BucketLog.parse($0)?.node })
+        return (
+            try copy(segments: bucket, linkingInto: nil, wal: bucket, begin: begin),
+            backup.snapshot.cluster?.flushedWALs.filter { nodes.contains($0.key) } ?? [:],
+            try repository.readableBackups().compactMap(\.snapshot.cluster?.nextNode).max() ?? 0
+        )
+    }
+
+    /// Replaces the corrupt or missing objects of a live store with intact copies. Servers may be running.
+    ///
+    /// - Returns: the objects that the repository has no intact copy of.
+    public func repair(_ damaged: Set<String>, of catalog: CatalogState, in store: any DeletableStore) throws -> Set<String> {
+        let backedUp = Set(try repository.readableBackups().flatMap(\.snapshot.state.segments))
+        let (byObject, byOrder) = (Dictionary(grouping: backedUp, by: \.objectName), Dictionary(grouping: backedUp, by: \.order))
+        let (objects, check) = (Dictionary(grouping: catalog.segments, by: \.objectName), DeepCheck(objects: repository.store))
+        return try damaged.filter { name in
+            guard let records = objects[name] else { return true }
+            if records.allSatisfy({ byObject[name]?.contains(where: $0.describesSameEntries) == true }), try check.isIntact(records) {
+                try repository.store.open(name).copy(to: store.overwrite(name))
+            } else if let original = try byOrder[records[0].order]?.first(where: {
+                try records[0].isMoved(from: $0) && check.isIntact([$0])
+            }) {
+                try original.part(of: repository.store.open(original.objectName)).copy(to: store.overwrite(name))
+            }
+            return try !DeepCheck(objects: store).isIntact(records)
+        }
+    }
+
+    /// Verifies everything before it writes anything.
+    private func copy(segments: (any ObjectStore)?, linkingInto directory: String?, wal: any ObjectStore, begin: () throws -> Void = {})
+        throws -> [String]
+    {
+        let (repository, checksums) = (repository, backup.manifest?.files)
+        let objects =
+            segments == nil ? [] : Dictionary(grouping: backup.snapshot.state.segments, by: \.objectName).sorted { $0.key < $1.key }
+        let isIntact = try OwnThread.map(objects, threads: 4) { name, records in
+            guard try repository.store.contains(name) else { return false }
+            guard let expected = checksums?[name] else { return try DeepCheck(objects: repository.store).isIntact(records) }
+            return try !Safeguard.backupVerification.isEnabled || repository.store.open(name).checksum() == expected
+        }
+        var damage = zip(objects, isIntact).filter { !$1 }.map {
+            "\($0.0.key) (\($0.0.value[0].extent)) is corrupt or missing in the backup"
+        }
+        let walFiles = try backup.walFiles.filter { name in
+            let path = repository.path(backup.name, name)
+            let isPresent = try repository.store.contains(path)
+            if try !isPresent || checksums.map({ try $0[name] != repository.store.open(path).checksum() }) == true {
+                damage.append("\(name) is corrupt or missing in the backup")
+            }
+            return isPresent
+        }
+        damage += backup.manifest?.problems.filter { !$0.hasPrefix("segments/") } ?? []
+        if let first = damage.first, !skipsDamaged {
+            let more = damage.count > 1 ? " (and \(damage.count - 1) more problems)" : ""
+            throw StorageError(
+                .corrupt,
+                "backup \(backup.name) is damaged: \(first)\(more); choose another with --at, or restore the rest with --skip-damaged")
+        }
+        try begin()
+        if let segments {
+            let present = Set(try segments.list("segments/"))
+            let names = zip(objects, isIntact).filter { $1 && !present.contains($0.key) }.map(\.0.key)
+            _ = try OwnThread.map(names, threads: 4) { name in
+                if let from = repository.directory, let directory,
+                    try SystemDisk().linkIfPossible(from + "/" + name, to: directory + "/" + name)
+                {
+                    return
+                }
+                try repository.store.open(name).copy(to: segments.write(name))
+            }
+        }
+        // A corrupt WAL file is restored too: the server recovers its intact records.
+        _ = try OwnThread.map(walFiles, threads: 4) { [path = repository.path(backup.name)] name in
+            try repository.store.open(path + name).copy(to: wal.write(name))
+        }
+        return damage
+    }
+}

@@ -1,0 +1,41 @@
+import LogCatalog
+import LogModel
+import LogRetention
+
+/// What the retention grace period keeps, for `sigyn retention` and `sigyn doctor`.
+public struct RetentionStatus {
+    public let held: [SegmentRecord]
+    /// Nanoseconds until the grace period of the last change ends.
+    public let remaining: Int64
+    public let hasClockJumped: Bool
+    public let nodesDisagree: Bool
+    /// The change that ends the grace period.
+    public let confirmation: CatalogChange
+
+    /// Returns the status under the policy that a server last recorded; nil if that is `policy`, or if there is none.
+    public static func ofServer(_ catalog: CatalogState, unless policy: RetentionPolicy, grace: Int64, clock: WallClock) -> Self? {
+        let current = catalog.lifecycle.retention.flatMap(RetentionHistory.init(text:))?.entries.filter { $0.ended == nil } ?? []
+        guard let recorded = current.last, !current.contains(where: { $0.policy == policy }) else { return nil }
+        return RetentionStatus(catalog, policy: recorded.policy, grace: grace, clock: clock)
+    }
+
+    /// - Parameter policy: the configured one, treated as that of a node starting now.
+    public init(_ catalog: CatalogState, policy: RetentionPolicy, grace: Int64, clock: WallClock) {
+        var (state, cluster) = (RetentionState(), Membership())
+        cluster.follow(catalog)
+        (state.policy, state.grace, state.isNewStore) = (policy, grace, catalog.segments.isEmpty)
+        state.follow(catalog.lifecycle.retention, clock: clock)
+        let (wall, trusted) = state.times(clock)
+        var history = state.updatedHistory(cluster, clock: clock) ?? RetentionHistory(time: wall)
+        state.follow(history.text, clock: clock)
+        held = state.held(catalog.segments, cluster, clock: clock)
+        hasClockJumped = wall != trusted
+        nodesDisagree = history.entries.count { $0.ended == nil } > 1
+        let ends = history.entries.map { $0.ended?.saturatingAdd(max(grace, $0.grace)) } + [history.jump?.since.saturatingAdd(grace)]
+        remaining = max(0, ends.compactMap { $0?.saturatingSubtract(trusted) }.max() ?? 0)
+        history.confirm(at: wall)
+        var change = CatalogChange()
+        (change.lifecycle.retention, change.basedOn, change.isExternal) = (history.text, catalog.number, true)
+        confirmation = change
+    }
+}

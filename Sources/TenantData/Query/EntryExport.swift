@@ -1,0 +1,43 @@
+import LogEngine
+import LogModel
+import LokiAPI
+
+/// Reads all entries of a log query, batch by batch. Each batch is a query of its own, so a slow client holds neither a slot nor a snapshot.
+public struct EntryExport: Sendable {
+    private static let firstBatch = 500
+    private static let batchMax = 5000
+    /// Batches of long lines have fewer.
+    private static let batchBytes = 8 << 20
+
+    public private(set) var status = ExportResponse.Status()
+    private var request: LogQueryRequest
+    private let limit: Int
+    private let batchMax: Int
+    private var scannedBytes = 0
+
+    /// - Parameter batchMax: `max_entries_limit_per_query`.
+    init(_ request: LogQueryRequest, after cursor: EntryCursor?, batchMax: Int) {
+        (self.request, limit, status.next) = (request, request.limit, cursor)
+        self.batchMax = batchMax > 0 ? min(batchMax, Self.batchMax) : Self.batchMax
+        self.request.limit = min(limit, self.batchMax, limit <= Self.batchMax ? limit : Self.firstBatch)
+    }
+
+    /// The request for the next batch.
+    public var page: PageRequest {
+        var page = PageRequest(request, after: status.next)
+        page.scannedBytes = scannedBytes
+        return page
+    }
+
+    public mutating func advance(by page: EntryPage, _ statistics: QueryStatistics) {
+        (status.next, scannedBytes) = (page.next, page.scannedBytes)
+        status.count += page.lines.count
+        status.bytes += statistics.bytesProcessed
+        status.seconds += statistics.seconds
+        for warning in statistics.warnings where !status.warnings.contains(warning) { status.warnings.append(warning) }
+        status.isEnd = page.next == nil || status.count >= limit
+        let bytes = page.lines.reduce(0) { $0 + $1.byteCount }
+        let fitting = page.lines.isEmpty ? request.limit : max(1, Self.batchBytes / max(1, bytes / page.lines.count))
+        request.limit = min(limit - status.count, batchMax, fitting)
+    }
+}

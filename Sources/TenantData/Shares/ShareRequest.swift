@@ -1,0 +1,82 @@
+import BuildInfo
+import LogEngine
+import LogModel
+import LogQL
+import LogSnapshots
+import LogStorage
+import ServerSupport
+
+/// The body of `POST /cluster/v2/share` (docs/format/peers.md): a part of a query's data, and what to do with it.
+public struct ShareRequest: Equatable, Sendable {
+    struct Deletion: Equatable, Sendable {
+        var query: String
+        var time: TimeRange
+    }
+
+    public struct Tenant: Equatable, Sendable {
+        public var name: String
+        var share: SnapshotShare
+        var deletions: [Deletion]
+    }
+
+    private static let magic = "SIGYNSHR"
+    public static let ownBuild = SigynVersion.number + " " + SigynVersion.commit
+
+    /// Another build might evaluate a query differently, so it declines.
+    public var build = ownBuild
+    public var tenants: [Tenant]
+    var isLabelled: Bool
+    public var task: [UInt8]
+
+    var bytes: [UInt8] {
+        PeerMessage.encode(Self.magic) { out in
+            out.append(string: build)
+            out.append(isLabelled ? 1 : 0)
+            out.append(counted: task)
+            out.append(varint: tenants.count)
+            for tenant in tenants {
+                out.append(string: tenant.name)
+                tenant.share.encode(&out)
+                out.append(varint: tenant.deletions.count)
+                for deletion in tenant.deletions {
+                    out.append(string: deletion.query)
+                    out.append(range: deletion.time)
+                }
+            }
+        }
+    }
+
+    /// Returns the rows that it names.
+    public func data(in store: LogStore) throws -> QueryData {
+        let parts = try tenants.map { tenant in
+            let tombstones = try tenant.deletions.map { deletion in
+                guard case .log(let query) = try Query(parsing: deletion.query) else { throw ServerError("invalid delete request") }
+                return try Tombstone(query, time: deletion.time)
+            }
+            return QueryData.Tenant(
+                name: tenant.name, stored: try store.snapshot(tenant: tenant.name, share: tenant.share), tombstones: tombstones)
+        }
+        return QueryData(tenants: parts, isLabelled: isLabelled)
+    }
+}
+
+extension ShareRequest {
+    public init(_ bytes: [UInt8]) throws(FormatError) {
+        self = try PeerMessage.decode(bytes, Self.magic) { reader throws(FormatError) in
+            let (build, isLabelled, task) = (
+                try reader.string(), try reader.uint8() == 1, Array(try reader.bytes(count: reader.varintCount()))
+            )
+            var request = ShareRequest(build: build, tenants: [], isLabelled: isLabelled, task: task)
+            for _ in 0..<(try reader.elementCount()) {
+                let name = try reader.string()
+                var tenant = Tenant(name: name, share: try SnapshotShare(&reader, tenant: name), deletions: [])
+                for _ in 0..<(try reader.elementCount()) {
+                    tenant.deletions.append(Deletion(query: try reader.string(), time: try reader.range()))
+                }
+                request.tenants.append(tenant)
+            }
+            guard !request.tenants.isEmpty else { throw FormatError(.invalid("no tenant"), at: reader.offset) }
+            return request
+        }
+    }
+}

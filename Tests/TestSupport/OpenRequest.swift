@@ -1,7 +1,7 @@
 import Glibc
 
 /// Bytes sent to a server over a connection that stays open, for requests that never end.
-public final class OpenRequest {
+public final class OpenRequest: Sendable {
     private let descriptor: Int32
 
     public init(port: UInt16, text: String) throws(HTTPConnection.NoAnswer) {
@@ -22,6 +22,16 @@ public final class OpenRequest {
             bytes += buffer[..<count]
         }
     }
+
+    /// The next bytes that the server sends; empty when it has closed the connection.
+    public func readSome() -> String {
+        var buffer = [UInt8](repeating: 0, count: 64 << 10)
+        let count = recv(descriptor, &buffer, buffer.count, 0)
+        return String(decoding: buffer.prefix(max(0, count)), as: UTF8.self)
+    }
+
+    /// Ends the connection as a client that goes away does.
+    public func hangUp() { shutdown(descriptor, Int32(SHUT_RDWR)) }
 
     deinit { close(descriptor) }
 }

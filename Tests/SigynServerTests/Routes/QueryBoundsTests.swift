@@ -1,4 +1,3 @@
-import Glibc
 import HTTPTypes
 import LogEngine
 import LogModel
@@ -10,8 +9,12 @@ import Testing
 
 /// Queries that would take minutes, or all memory, end as they should.
 @Suite struct QueryBoundsTests {
-    /// A template that takes a while for each line.
-    private static let slow = percentEncoded(#"{app="a"} | line_format "{{range 20000}}{{end}}""#)
+    /// Templates that take about 100 ms for each line, so that only a cancellation or a timeout ends the query.
+    /// No line passes the filter, so the limit does not end it either.
+    private static let endless: String = {
+        let stages = String(repeating: #" | line_format "{{range 100000}}{{end}}{{__line__}}""#, count: 50)
+        return "/loki/api/v1/query_range?start=0&end=1&query=" + percentEncoded(#"{app="a"}"# + stages + #" |= "absent""#)
+    }()
 
     private func harness(_ limits: String = "", lines: Int = 20_000) async throws -> TailHarness {
         let harness = try await TailHarness("limits: {reject_old_samples: false\(limits.isEmpty ? "" : ", " + limits)}")
@@ -19,26 +22,34 @@ import Testing
         return harness
     }
 
-    private func get(_ harness: TailHarness, _ target: String, seconds: Int = 600) async throws -> HTTPConnection.Answer? {
+    private func get(_ harness: TailHarness, _ target: String) async throws -> HTTPConnection.Answer? {
         let port = harness.port
-        return try await harness.blocking { try? HTTPConnection(port: port, timeoutSeconds: seconds).send("GET", target) }
+        return try await harness.blocking { try? HTTPConnection(port: port).send("GET", target) }
     }
 
-    @Test func `a query whose client has gone is cancelled`() async throws {
+    @Test(arguments: [false, true]) func `a query whose client has gone is cancelled`(waitsUntilRunning: Bool) async throws {
         let harness = try await harness()
-        #expect(try await get(harness, "/loki/api/v1/query_range?limit=5000&start=0&end=1&query=" + Self.slow, seconds: 1) == nil)
+        let client = try OpenRequest(port: harness.port, text: "GET \(Self.endless) HTTP/1.1\r\nHost: x\r\n\r\n")
+        let counted = #"sigyn_requests_total{route="/loki/api/v1/query_range",method="GET",status="#
         var metrics = ""
-        let deadline = monotonicSeconds() + 600
-        while !metrics.contains("status=\"499\"") && monotonicSeconds() < deadline {
-            metrics = try await get(harness, "/metrics")?.text ?? ""
+        if waitsUntilRunning {
+            try await eventuallyAsync {
+                metrics = try await get(harness, "/metrics")?.text ?? ""
+                return metrics.contains("sigyn_queries_running 1\n") || metrics.contains(counted)
+            }
         }
-        #expect(metrics.contains(#"sigyn_requests_total{route="/loki/api/v1/query_range",method="GET",status="499"} 1"#), "\(metrics)")
+        client.hangUp()
+        try await eventuallyAsync {
+            metrics = try await get(harness, "/metrics")?.text ?? ""
+            return metrics.contains(counted)
+        }
+        #expect(metrics.contains(counted + #""499"} 1"#), "\(metrics)")
         await harness.stop()
     }
 
     @Test func `time over is 504 with the words that Grafana looks for`() async throws {
         let harness = try await harness("query_timeout: 100ms")
-        let answer = try #require(try await get(harness, "/loki/api/v1/query_range?limit=5000&start=0&end=1&query=" + Self.slow))
+        let answer = try #require(try await get(harness, Self.endless))
         #expect(answer.status == 504)
         #expect(
             answer.text.hasPrefix("request timed out, decrease the duration of the request or add more label matchers"), "\(answer.text)")

@@ -37,17 +37,18 @@ extension EndToEnd {
         }
 
         @Test func `a second signal ends the server at once`() throws {
-            let server = ServerProcess(in: folder)
+            let server = ServerProcess(in: folder, configuration: "server: {stop_timeout: 8s}")
             try server.start()
             // A push that is never finished keeps the first signal waiting for it.
-            let unfinished = try OpenRequest(
-                port: server.port, text: "POST /loki/api/v1/push HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\n{")
-            usleep(200_000)
+            let head = "POST /loki/api/v1/push HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 100\r\n\r\n"
+            let unfinished = try OpenRequest(port: server.port, text: head)
+            #expect(unfinished.readSome().hasPrefix("HTTP/1.1 100 "))
             let process = try #require(server.process)
             process.send(SIGTERM)
-            usleep(300_000)
+            // The kernel merges a signal with one that is still pending.
+            try eventually { server.log.contains("stopping") }
             process.send(SIGTERM)
-            #expect(process.wait(seconds: 3) != nil)
+            #expect(process.wait(seconds: 60) == .status(128 + SIGTERM))
             withExtendedLifetime(unfinished) {}
         }
 

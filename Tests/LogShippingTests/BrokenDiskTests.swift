@@ -79,7 +79,6 @@ import Testing
 
     private func config(_ server: PushReceiver, _ folder: TemporaryFolder) -> String {
         FileSourceTests.config(server, folder).replacing("state_dir: \(folder.path)/state", with: "state_dir: state")
-            .replacing("shutdown_timeout: 10s", with: "shutdown_timeout: 2s")
     }
 
     @Test func `files wait for a full disk, and come once when there is space`() throws {
@@ -104,7 +103,8 @@ import Testing
             var random = SeededRandom(seed: seed)
             let (folder, server, disk) = (TemporaryFolder(isolated: true), PushReceiver(), SimulatedDisk())
             let path = folder.write("a.log", "")
-            let first = try RunningAgent(config(server, folder), disk: disk)
+            let hasty = config(server, folder).replacing("shutdown_timeout: 10s", with: "shutdown_timeout: 2s")
+            let first = try RunningAgent(hasty, disk: disk)
             let steps = Int.random(in: 0...40, using: &random)
             for part in 0..<20 {
                 File.append(FileSourceTests.lines(part * 10..<part * 10 + 10), to: path)

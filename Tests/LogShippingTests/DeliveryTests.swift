@@ -261,8 +261,7 @@ import Testing
         OwnThread.start {
             for number in 0..<5 where target.offer(Self.batch(["\(number)"]), stored: {}) { offered.add() }
         }
-        let end = monotonicSeconds() + 600
-        while server.requests.count < 3, monotonicSeconds() < end {}
+        try eventually { server.requests.count >= 3 && offered.value > 0 }
         #expect(offered.value == 1)
         opened.add()
         #expect(server.wait { $0.count == 5 })

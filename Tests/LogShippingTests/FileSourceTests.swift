@@ -213,7 +213,7 @@ import Testing
             next += 50
             folder.write("a.log", "")
         }
-        #expect(server.wait(seconds: 30) { $0.count >= next })
+        #expect(server.wait { $0.count >= next })
         run.stop()
         #expect(server.stored.map(\.text).sorted() == Self.texts(0..<next).sorted())
     }

@@ -53,10 +53,15 @@ import Testing
     }
 
     @Test func `a file that is truncated while it is read does not end the agent`() throws {
-        // The stage holds the agent in the middle of the file.
-        let agent = try ProcessTests.start(try config(", stages: [{limit: {rate: 1}}]").replacing("age: 50ms", with: "bytes: 1"), folder, 0)
-        #expect(server.wait { !$0.isEmpty })
-        File.truncate("\(folder.path)/journal/web.journal")
+        // Backpressure holds the agent in the middle of the file until its first push is answered.
+        let path = "\(folder.path)/journal/web.journal"
+        let truncating = PushReceiver { number, _ in
+            if number == 0 { File.truncate(path) }
+            return PushReceiver.Answer(204)
+        }
+        defer { truncating.stop() }
+        let text = try config().replacing(server.url, with: truncating.url + "\n    memory: 1").replacing("age: 50ms", with: "bytes: 1")
+        let agent = try ProcessTests.start(text, folder, 0)
         let end = monotonicSeconds() + 60
         while !agent.error.contains("truncated"), agent.poll() == nil, monotonicSeconds() < end { usleep(10_000) }
         agent.send(SIGTERM)

@@ -128,10 +128,12 @@ extension ObjectTests {
         /// What cannot be read again is committed when it is on our disk; it goes from there when the server has it.
         @Test func `a batch that was not removed from the buffer`() throws {
             let answered = Counter()
+            let isKilled = Monitor(false)
+            defer { isKilled.change { $0 = true } }
             let server = PushReceiver { _, _ in
                 // The server has the lines; its first answer comes when the agent is gone.
                 answered.add()
-                if answered.value == 1 { usleep(700_000) }
+                _ = isKilled.wait { $0 ? true : nil }
                 return PushReceiver.Answer(204)
             }
             let config = Configuration.text(
@@ -139,6 +141,7 @@ extension ObjectTests {
             let first = try ProcessTests.start(config, folder, 0, input: folder.write("in", "one\ntwo\n"))
             try wait(first) { answered.value == 1 }
             kill(first)
+            isKilled.change { $0 = true }
             let second = try ProcessTests.start(config, folder, 1)
             expectSame(server, ["one", "two"])
             #expect(second.wait(seconds: 20) == .status(0))

@@ -63,7 +63,10 @@ import Testing
         let worker = try worker(["LOGSHIP_FORMAT": "syslog"], url: server.url)
         var random = SeededRandom(seed: 1)
         // More than the target's memory holds.
-        let large = (0..<48).map { _ in Array(Base64.encoded((0..<150_000).map { _ in UInt8.random(in: 0...255, using: &random) }).utf8) }
+        let large = (0..<48).map { _ -> [UInt8] in
+            let words: [UInt64] = (0..<150_000 / 8).map { _ in random.next() }
+            return Array(Base64.encoded(words.withUnsafeBytes { [UInt8]($0) }).utf8)
+        }
         guard case .failed(let reason) = try worker.handle(kinesis(large), deadlineMilliseconds: after(milliseconds: 3000)) else {
             return #expect(Bool(false))
         }

@@ -99,7 +99,7 @@ extension ObjectTests {
             // A page of moto has 10,000.
             for part in 0..<2 { try put(moto, "/polled/a", (0..<6000).map { (now - 60_000 + $0, "event \(part * 6000 + Int($0))") }) }
             let first = try RunningAgent(config(moto.endpoint, "/polled/*"), clock: Self.pastClock)
-            #expect(server.wait(seconds: 60) { $0.count == 12_000 })
+            #expect(server.wait { $0.count == 12_000 })
             try put(moto, "/polled/a", [(now - 120_000, "late"), (now, "equal"), (now, "equal")])
             #expect(server.wait { $0.count >= 12_002 })
             first.stop()
@@ -136,7 +136,7 @@ extension ObjectTests {
             try put(moto, "/limited/a", [(WallClock.system.now() / 1_000_000, "one")])
             let proxy = FaultProxy(upstream: moto.port) { $0.number < 3 ? .refuse(status: 400, code: "ThrottlingException") : .none }
             let run = try RunningAgent(config(proxy.endpoint, "/no/such/group, /limited/a"))
-            #expect(server.wait(seconds: 30) { $0.count == 1 })
+            #expect(server.wait { $0.count == 1 })
             run.stop()
             #expect(run.listener.said.contains { $0.contains("/no/such/group") && $0.contains("ResourceNotFoundException") })
         }

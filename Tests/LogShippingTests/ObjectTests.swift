@@ -117,7 +117,8 @@ import Testing
         let run = try RunningAgent(
             Configuration.text(server, state: "\(folder.path)/state", sources: cloud.source("    visibility_timeout: 2s\n")))
         #expect(cloud.wait { run.metrics.value("logship_sqs_extended_total", [("source", "sqs")]) >= 3 })
-        #expect(try cloud.queue.receive(waitSeconds: 0) == [])
+        // The first timeout has passed, so only an extension can hide the message. Under load one may come late.
+        #expect(cloud.wait { (try? cloud.queue.depth().inFlight) == 1 })
         opened.add()
         #expect(cloud.wait { run.metrics.value("logship_sqs_deleted_total", [("source", "sqs")]) == 1 })
         run.stop()

@@ -60,7 +60,7 @@ import Testing
                 folder.write("a.log", "")
             }
         }
-        #expect(server.wait(seconds: 60) { $0.count >= next && isWhole($0, next) })
+        #expect(server.wait { $0.count >= next && isWhole($0, next) })
         agent.send(SIGTERM)
         #expect(agent.wait(seconds: 20) == .status(0))
         #expect(isWhole(server.stored, next))
@@ -69,10 +69,12 @@ import Testing
     @Test(arguments: [1, 2, 3, 4, 5])
     func `killed between the answer and its position, the agent sends the same entries`(after: Int) throws {
         let (folder, calls) = (TemporaryFolder(isolated: true), Counter())
+        let isKilled = Monitor(false)
+        defer { isKilled.change { $0 = true } }
         // The server has the lines; the answer comes when the agent is gone.
         let server = PushReceiver { number, _ in
             calls.add()
-            if number == after - 1 { usleep(700_000) }
+            if number == after - 1 { _ = isKilled.wait { $0 ? true : nil } }
             return PushReceiver.Answer(204)
         }
         let path = folder.write("a.log", FileSourceTests.lines(0..<50))
@@ -87,8 +89,9 @@ import Testing
         }
         first.send(SIGKILL)
         _ = first.wait(seconds: 10)
+        isKilled.change { $0 = true }
         let second = try Self.start(config, folder, 1)
-        #expect(server.wait(seconds: 20) { isWhole($0, next) })
+        #expect(server.wait { isWhole($0, next) })
         second.send(SIGTERM)
         #expect(second.wait(seconds: 20) == .status(0))
     }
@@ -106,9 +109,7 @@ import Testing
             page = (try? HTTPConnection(port: port, timeoutSeconds: 5).send("GET", "/metrics").text) ?? ""
         }
         // A source may read its lines before the agent has finished starting.
-        while try HTTPConnection(port: port, timeoutSeconds: 5).send("GET", "/ready").status != 200 {
-            try #require(monotonicSeconds() < end, "the agent does not become ready")
-        }
+        try eventually { try HTTPConnection(port: port).send("GET", "/ready").status == 200 }
         #expect(server.requests.isEmpty)
         agent.send(SIGTERM)
         #expect(agent.wait(seconds: 20) == .status(0))

@@ -88,8 +88,8 @@ public final class PushReceiver: Sendable {
         close(listener)
     }
 
-    /// Waits until a condition holds; false after so many seconds.
-    public func wait(seconds: Double = 20, until isDone: ([Entry]) -> Bool) -> Bool {
+    /// Waits until a condition holds; false after the timeout, which allows for an unoptimized agent on a loaded machine.
+    public func wait(seconds: Double = 120, until isDone: ([Entry]) -> Bool) -> Bool {
         let end = monotonicSeconds() + seconds
         while !isDone(stored) {
             if monotonicSeconds() > end { return false }

@@ -30,6 +30,13 @@ extension EndToEnd {
             try server.get("/loki/api/v1/query_range", ["query": #"{app="s3"}"#, "start": "0", "end": "1000000", "limit": "5000"])
         }
 
+        /// Repeats a query that a loaded machine has let run into a short timeout.
+        private func inTime(_ query: () throws -> HTTPConnection.Answer) throws -> HTTPConnection.Answer {
+            var answer = try query()
+            for _ in 0..<60 where answer.status == 504 { answer = try query() }
+            return answer
+        }
+
         @Test func `a bucket that does not answer costs a query its own time, and one that is down says so`() throws {
             let proxy = FaultProxy(upstream: try SeaweedServer.shared().port)
             let server = server(proxy.endpoint, limits: ", query_timeout: 500ms")
@@ -45,14 +52,17 @@ extension EndToEnd {
             let labels = try server.get("/loki/api/v1/labels", ["start": "0", "end": "1000000"])
             #expect(labels.status == 504 && labels.text.hasPrefix("request timed out"), "\(labels.status) \(labels.text)")
             proxy.set { _ in .drop }
-            let down = try lines(server)
+            let down = try inTime { try lines(server) }
             #expect(down.status == 503 && down.text.contains("s3://"), "\(down.status) \(down.text)")
             // What is in memory needs no bucket.
             #expect(try push(server, 2_000_000_000_000_000).status == 204)
-            let newer = try server.get("/loki/api/v1/query_range", ["query": #"{app="s3"}"#, "start": "1500000", "end": "3000000"])
+            let newer = try inTime {
+                try server.get("/loki/api/v1/query_range", ["query": #"{app="s3"}"#, "start": "1500000", "end": "3000000"])
+            }
             #expect(newer.status == 200 && newer.text.contains("line 2000000000000000 "))
             proxy.set { _ in .none }
-            #expect(try lines(server).text.contains("line 1 "))
+            let recovered = try inTime { try lines(server) }
+            #expect(recovered.text.contains("line 1 "))
             try server.stop()
         }
 

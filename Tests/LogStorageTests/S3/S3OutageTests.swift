@@ -125,9 +125,9 @@ import Testing
         let store = try remote.open(nil, options)
         let taken = try await remote.push(store, 40)
         #expect(taken.refusal == nil || taken.refusal?.kind == .unavailable)
-        while store.metrics.flushFailures == 0 { try await Task.sleep(for: .milliseconds(5)) }
+        try await eventuallyAsync { store.metrics.flushFailures > 0 }
         remote.proxy.set { _ in .none }
-        while store.metrics.flushes == 0 { try await Task.sleep(for: .milliseconds(5)) }
+        try await eventuallyAsync { store.metrics.flushes > 0 }
         #expect(try rows(store) == taken.rows.sorted())
         try store.close()
         #expect(try rows(remote.open()) == taken.rows.sorted())

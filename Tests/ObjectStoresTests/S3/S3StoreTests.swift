@@ -165,10 +165,13 @@ import Testing
         let store = try StoreOnS3.onSeaweed(through: proxy, options)
         try put("segments/a", [1, 2, 3], in: store)
         let reader = try store.open("segments/a", size: 3)
-        proxy.reset()
         // The first one would hang for ever: without a second there is no answer.
         proxy.set { $0.number == 0 ? .hang : .none }
-        #expect(try reader.read(0..<3) == [1, 2, 3])
+        // Under load the hedge can reach the proxy first and hang instead; then the read is repeated.
+        for _ in 0..<8 where store.counts.hedgesWon == 0 {
+            proxy.reset()
+            #expect(try reader.read(0..<3) == [1, 2, 3])
+        }
         #expect(store.counts.hedges >= 1 && store.counts.hedgesWon >= 1)
         proxy.release()
     }

@@ -23,10 +23,8 @@ import Testing
     }
 
     /// The client blocks, and so must not do it on a thread of the pool that the server's handlers run on.
-    private func client<T: Sendable>(_ port: UInt16, seconds: Int = 600, _ body: @escaping @Sendable (HTTPConnection) throws -> T)
-        async throws -> T
-    {
-        let result = await Blocking.run { () throws(any Error) in try body(HTTPConnection(port: port, timeoutSeconds: seconds)) }
+    private func client<T: Sendable>(_ port: UInt16, _ body: @escaping @Sendable (HTTPConnection) throws -> T) async throws -> T {
+        let result = await Blocking.run { () throws(any Error) in try body(HTTPConnection(port: port)) }
         return try result.get()
     }
 
@@ -93,16 +91,15 @@ import Testing
         let (listener, port) = try await self.start { _ in
             start.yield()
             let wasCancelled = try? await Connection.current?.cancelling { () async throws -> Bool in
-                try? await Task.sleep(for: .seconds(60))
+                try? await Task.sleep(for: .seconds(Loopback.patienceSeconds))
                 return Task.isCancelled
             }
             ended.yield(wasCancelled ?? false)
             return Reply(.noContent)
         }
-        async let gone: Bool = client(port, seconds: 1) { (try? $0.send("GET", "/")) == nil }
+        let request = try OpenRequest(port: port, text: "GET / HTTP/1.1\r\nHost: x\r\n\r\n")
         for await _ in started { break }
-        // The client gives up after a second and closes the connection.
-        #expect(try await gone)
+        request.hangUp()
         for await wasCancelled in ends {
             #expect(wasCancelled)
             break

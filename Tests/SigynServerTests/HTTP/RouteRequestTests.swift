@@ -82,10 +82,10 @@ import Testing
         try await harness.blocking { for text in cut { _ = try OpenRequest(port: port, text: text) } }
         let counted = #"sigyn_requests_total{route="\#(path)",method="POST",status=""#
         var lines: [Substring] = []
-        let deadline = monotonicSeconds() + 600
-        while lines != [Substring(counted + "499\"} 2")], monotonicSeconds() < deadline {
+        try await eventuallyAsync {
             let page = try await harness.blocking { try HTTPConnection(port: port).send("GET", "/metrics").text }
             lines = page.split(separator: "\n").filter { $0.hasPrefix(counted) }
+            return lines.count > 1 || lines.contains { $0.hasSuffix(" 2") }
         }
         #expect(lines == [Substring(counted + "499\"} 2")])
         await harness.stop()

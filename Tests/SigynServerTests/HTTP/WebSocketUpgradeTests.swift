@@ -73,7 +73,13 @@ import Testing
 
     @Test func `pings go both ways, and a tail without news is not idle`() async throws {
         let harness = try await TailHarness("server: {idle_timeout: 100ms}\n" + TailHarness.quiet)
-        let peer = try await harness.peer(Self.tail)
+        // Under load the timeout can also pass between connecting and sending the handshake.
+        var opened: TailHarness.Peer?
+        try await eventuallyAsync {
+            opened = try? await harness.peer(Self.tail)
+            return opened != nil
+        }
+        let peer = try #require(opened)
         peer.socket.send(opcode: 9, Array("hello".utf8))
         // A second passes until the server's ping, many times the time after which an idle connection is closed.
         let frames = try await harness.blocking {

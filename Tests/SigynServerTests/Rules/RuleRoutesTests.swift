@@ -129,9 +129,9 @@ import Testing
         let refused = await harness.send(.post, "/loki/api/v1/rules/one.yaml", headers: Self.yaml, body: Self.group)
         #expect(refused.status == 400 && refused.text.contains("ruler.directory"))
         _ = folder.write("wrong.yaml", "groups:\n- name: g\n  rules:\n  - {alert: Mended, expr: 'vector(1)'}\n")
-        while !(await harness.get("/loki/api/v1/rules").text.contains("Mended")) { try await Task.sleep(for: .milliseconds(20)) }
+        try await eventuallyAsync { await harness.get("/loki/api/v1/rules").text.contains("Mended") }
         _ = folder.write("one.yaml", "nonsense")
-        while !(await harness.get("/metrics").text.contains("sigyn_rule_files_wrong 1\n")) { try await Task.sleep(for: .milliseconds(20)) }
+        try await eventuallyAsync { await harness.get("/metrics").text.contains("sigyn_rule_files_wrong 1\n") }
         #expect(await harness.get("/loki/api/v1/rules").text.contains("FromFile"))
         await harness.services.ruler.stop()
     }

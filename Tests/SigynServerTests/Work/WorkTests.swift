@@ -53,7 +53,7 @@ import Testing
         #expect(await harness.push((0..<1000).map { ["app": "a", "pod": "\($0)-" + String(repeating: "p", count: 500)] }).status == 204)
         let answer = await harness.get("/loki/api/v1/" + target)
         #expect(answer.status == 400 && answer.text.contains("limits.max_query_memory"), "\(answer.status) \(answer.text.prefix(200))")
-        while harness.context.scheduler.pools.reads.usedBytes > 0 { await Task.yield() }
+        try await eventuallyAsync { harness.context.scheduler.pools.reads.usedBytes == 0 }
     }
 
     @Test func `a push that decodes to more than its pool is rejected with the limit`() async throws {

@@ -1,11 +1,24 @@
-# `make` alone lists the targets.
-#
-# Everything is built once, in release mode, for the tests and for the programs.
+# `make` alone lists the targets: a line with `##@` is a heading there, and a rule with `##` an entry.
 
-SWIFT_FLAGS := -c release -Xswiftc -enable-testing -Xswiftc -cross-module-optimization
-TESTS       := scripts/test/swift-test $(SWIFT_FLAGS) --skip-build
-BINARIES    := .build/release
+# Two builds (docs/decisions/0006). BUILD=dev or BUILD=release on the command line selects the programs that a target uses.
+#   dev      a debug configuration in which Package.swift optimizes the hot modules: the default of `run` and `test`
+#   release  what ships: the default of every other target
+# The Swift test bundle is always part of the development build.
+BUILD         = release
+DEV_SWIFT     := SIGYN_BUILD=dev
+DEV_FLAGS     := --scratch-path .build-dev --disable-index-store -debug-info-format none
+RELEASE_SWIFT := SIGYN_BUILD=release
+RELEASE_FLAGS := -c release -Xswiftc -cross-module-optimization
+$(if $(filter dev release,$(BUILD)),,$(error invalid BUILD "$(BUILD)": expected dev or release))
+
+IS_DEV      = $(filter dev,$(BUILD))
+BINARIES    = $(if $(IS_DEV),.build-dev/debug,.build/release)
+SWIFT_BUILD = env $(if $(IS_DEV),$(DEV_SWIFT) swift build $(DEV_FLAGS),$(RELEASE_SWIFT) swift build $(RELEASE_FLAGS))
+SWIFT_TEST  = env $(DEV_SWIFT) SIGYN_BINARIES=$(abspath $(BINARIES)) scripts/test/swift-test $(DEV_FLAGS) --skip-build
+# A target that defaults to the development build runs this after build-tests, which has compiled those programs already.
+BUILD_IF_RELEASE = $(if $(IS_DEV),,$(MAKE) build BUILD=release)
 TIMED       := scripts/lib/timed
+MAKEFLAGS   += --no-print-directory
 
 # Paths and arguments of the checkers and benchmarks.
 CHECK  ?= ../shared/conformance/check.py
@@ -30,88 +43,133 @@ MINUTES ?= 30
 SAMPLES ?= ../shared/samples
 FAULTS  ?= ../shared/faults
 INSIGHT ?= ../shared/bench/insight.py
-SHIPPING := env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m unittest
+SHIPPING = env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m unittest
 SHIPPING_TESTS := shipping.test_files shipping.test_reload shipping.test_docker
 ACCIDENTS := scripts/setup/python -m accidents
-RELEASED_STORES := scripts/setup/python scripts/test/upgrade_fixtures.py --binaries $(BINARIES) Tests/EndToEndTests/Fixtures/af7b7e8
 
 .DEFAULT_GOAL := help
-.PHONY: quick sanitize shipping-test kubernetes-test
-.PHONY: accidents accidents-safeguards upgrade-test cluster-conformance cluster-crash help build server run test test-long build-tests conformance crash bench soak dashboards fuzz references man install clean samples logship lambda bench-ship bench-rules streams tenants latency steady faults lint web-test package package-test
+.PHONY: help run test build quick lint server build-tests test-all test-rest test-long web-test shipping-test kubernetes-test
+.PHONY: conformance cluster-conformance samples faults crash cluster-crash accidents accidents-safeguards upgrade-test
+.PHONY: soak streams tenants sanitize fuzz bench latency steady install package package-test logship lambda references man dashboards clean
 
-help:             ## list the targets
-	@grep -hE '^[a-z-]+: .*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+): .*## /  make \1\t/' | expand -t 29
+help:
+	@awk -F ':.*## ' '/^##@ / { print (seen++ ? "\n" : "") substr($$0, 5) } \
+	  /^[a-z-]+:.*## / { printf "  make %-21s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@printf '\nrun and test use the development build, the others the release build. BUILD=dev or BUILD=release overrides that.\n'
 
-build: server     ## build sigyn, logq and logship into .build/release
-	@$(TIMED) logq swift build $(SWIFT_FLAGS) --product logq
-	@$(TIMED) logship swift build $(SWIFT_FLAGS) --product logship
+##@ Start here
 
-# All that `make run` needs: the first time it is what somebody waits for.
-server:
-	@scripts/setup/system-packages build
-	@[ -e $(BINARIES)/sigyn ] || echo "The first build compiles the server and its dependencies: 10 to 15 minutes on two cores. Later ones take seconds."
-	@$(TIMED) server swift build $(SWIFT_FLAGS) --product sigyn
-
-run: server       ## start a server on 127.0.0.1:3100 with demo logs [DEMO=0: no demo logs; LISTEN=host:port; NODES=3: a local cluster]
+run: BUILD = dev
+run:              ## start a server on 127.0.0.1:3100 with demo logs [DEMO=0: no demo logs; LISTEN=host:port; NODES=3: a local cluster]
+	@$(MAKE) server BUILD=$(BUILD)
+	@$(if $(IS_DEV),echo 'This is the development build; packages and benchmarks use `make build`.')
 ifneq ($(filter-out 0 1,$(NODES)),)
 	@scripts/lib/with-s3 --table scripts/setup/python scripts/demo/run_nodes.py --binaries $(BINARIES) --nodes $(NODES) --demo $(or $(DEMO),1) \
 	  $(if $(LISTEN),--listen $(LISTEN))
 else
-	@DEMO=$(DEMO) LISTEN=$(LISTEN) DATA_DIR=$(DATA_DIR) scripts/demo/run $(BINARIES)
+	@BUILD=$(BUILD) DEMO=$(DEMO) LISTEN=$(LISTEN) DATA_DIR=$(DATA_DIR) scripts/demo/run $(BINARIES)
 endif
 
-build-tests:      ## build the programs and tests
-	@$(TIMED) "system packages" scripts/setup/system-packages build tests
-	@$(TIMED) build swift build $(SWIFT_FLAGS) --build-tests
+test: BUILD = dev
+test: build-tests ## run the Swift tests, and test released stores, logship and the web UI
+	@$(BUILD_IF_RELEASE)
+	@$(TIMED) "system packages" scripts/setup/system-packages python bundle web
+	@$(TIMED) "library tests" env $(NO_OUTSIDE_SERVERS) $(SWIFT_TEST) --skip EndToEndTests --skip '$(HEAVY_TESTS)'
+	@$(CONCURRENTLY) stage-end-to-end stage-web stage-shipping stage-released-stores
+
+build:            ## build sigyn, logq and logship for release, into .build/release
+	@scripts/setup/system-packages build
+	@$(TIMED) build $(SWIFT_BUILD)
 
 quick:            ## run matching tests in a debug build [ONLY=regex]
 	$(if $(ONLY),,$(error make quick needs the name of a suite or test, as in ONLY=SeriesTests))
 	@scripts/setup/system-packages build tests
 	@$(TIMED) quick scripts/test/swift-test --filter '$(ONLY)'
 
-test: build-tests ## run every test, with fewer rounds for long ones
-	@$(TIMED) "library tests" $(TESTS) --skip EndToEndTests
-	@$(TIMED) "end-to-end tests" $(TESTS) --filter EndToEndTests
-	@$(TIMED) "stores of af7b7e8" $(RELEASED_STORES)
-	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) --seed 800
-	@$(TIMED) shipping $(SHIPPING) $(SHIPPING_TESTS)
-	@$(TIMED) migration $(SHIPPING) migration.test_import migration.test_service
-	@$(TIMED) manual $(SHIPPING) manual.test_references manual.test_tasks
-	@$(TIMED) "AWS stack" scripts/test/aws-stack $(BINARIES)
-	@$(TIMED) arm64 scripts/test/arm64-kernels
-	@$(TIMED) "web UI" scripts/test/web-test $(BINARIES)
+lint:             ## run linters and type checkers, except on the files in scripts/lint/exempt.txt [FILES=]
+	@$(TIMED) lint scripts/setup/python scripts/lint/lint.py $(FILES)
+	@$(if $(FILES),,$(TIMED) "tests of the linters" scripts/setup/python scripts/lint/test_lint.py)
 
-test-long: build-tests ## run every test, with all rounds
-	@SIGYN_TEST_LONG=1 $(TIMED) "library tests" $(TESTS) --skip EndToEndTests
-	@SIGYN_TEST_LONG=1 SIGYN_CRASH_ROUNDS=200 $(TIMED) "end-to-end tests" $(TESTS) --filter EndToEndTests
-	@$(TIMED) "stores of af7b7e8" $(RELEASED_STORES)
-	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) --seed 0 --rounds 300
-	@ROUNDS=50 $(TIMED) shipping $(SHIPPING) $(SHIPPING_TESTS)
-	@$(TIMED) soak scripts/setup/python scripts/test/soak.py --binaries $(BINARIES) --minutes 2
-	@$(TIMED) "web UI" scripts/test/web-test $(BINARIES)
-	@$(TIMED) streams scripts/setup/python scripts/test/streams.py --binaries $(BINARIES)
-	@$(TIMED) fuzz scripts/test/fuzz logql 10
+server:
+	@scripts/setup/system-packages build
+	@[ -e $(BINARIES)/sigyn ] || echo "The first build compiles the server and its dependencies, which takes minutes. Later ones compile only what has changed."
+	@$(TIMED) server $(SWIFT_BUILD) --product sigyn
+
+build-tests:
+	@scripts/setup/system-packages build tests
+	@$(TIMED) "build of the tests" env $(DEV_SWIFT) swift build $(DEV_FLAGS) --build-tests
+
+##@ More tests
+
+test-all:         ## make test, then make test-rest
+	@$(MAKE) test
+	@$(MAKE) test-rest
+
+test-rest: build-tests build ## the tests that need outside servers, WebKit, nginx, qemu or Kubernetes; accidents, migration, the manual
+	@$(TIMED) "system packages" scripts/setup/system-packages python alertmanager arm64 web web-rest
+	@$(TIMED) "test servers" sh -c 'scripts/setup/test-servers >/dev/null && scripts/test/clients/install'
+	@$(TIMED) "library tests with outside servers" $(SWIFT_TEST) --skip EndToEndTests --filter '$(HEAVY_TESTS)'
+	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) $(if $(SIGYN_TEST_LONG),--seed 0 --rounds 300,--seed 800)
+	@$(CONCURRENTLY) stage-end-to-end-rest stage-kubernetes stage-migration stage-manual stage-aws-stack stage-web-rest stage-arm64
+
+test-long:        ## make test-all with all rounds and the release programs, then soak, streams and fuzz
+	@SIGYN_TEST_LONG=1 SIGYN_CRASH_ROUNDS=200 ROUNDS=50 $(MAKE) test-all BUILD=$(BUILD)
+	@$(MAKE) soak streams fuzz MINUTES=2 TARGET=logql SECONDS=10
+
+web-test: BUILD = dev
+web-test:         ## test the web UI in Chromium and WebKit, and behind nginx [ONLY=word]
+	@$(MAKE) server BUILD=$(BUILD)
+	@$(TIMED) "web UI" scripts/test/web-test $(BINARIES) $(if $(ONLY),--only "$(ONLY)")
+
+shipping-test: BUILD = dev
+shipping-test:    ## test logship with rotations, outages, reloads, kills and a Docker mock [ROUNDS=3 SEED=1]
+	@$(MAKE) build BUILD=$(BUILD)
+	@$(TIMED) shipping $(SHIPPING) $(SHIPPING_TESTS)
+
+kubernetes-test: build ## test logship's discovery against kube-apiserver and etcd, installed with micromamba
+	@$(MAKE) stage-kubernetes
 
 sanitize:         ## run library tests under AddressSanitizer and ThreadSanitizer [SANITIZER=address|thread ONLY=regex]
 	@scripts/setup/system-packages build tests
 	@for sanitizer in $(or $(SANITIZER),address thread); do $(TIMED) "$$sanitizer sanitizer" scripts/test/sanitize $$sanitizer '$(ONLY)' || exit; done
 
-web-test: build   ## test the web UI in a browser [ONLY=word]
-	@$(TIMED) "web UI" scripts/test/web-test $(BINARIES) $(if $(ONLY),--only "$(ONLY)")
+fuzz:             ## run libFuzzer on one target of Fuzz/Corpus [TARGET=logql SECONDS=60]
+	@$(TIMED) fuzz scripts/test/fuzz $(TARGET) $(SECONDS)
 
-shipping-test: build ## test logship with rotations, outages, reloads, kills and a Docker mock [ROUNDS=3 SEED=1]
-	@$(TIMED) shipping $(SHIPPING) $(SHIPPING_TESTS)
+# The stages of test and test-rest that mostly wait. STAGE_JOBS of them run at once, each with its own log in .work/test.
+STAGE_JOBS   ?= 2
+CONCURRENTLY = $(MAKE) --jobs=$(STAGE_JOBS) --keep-going BUILD=$(BUILD)
+STAGE        = scripts/test/stage $(@:stage-%=%)
+# The Swift tests that only test-rest runs. If another test asks for an outside server during `make test`, it fails.
+HEAVY_LIST   = sed '/^\#/d' scripts/test/heavy-tests.txt
+HEAVY_TESTS  = $(shell $(HEAVY_LIST) | paste -sd '|')
+HEAVY_END_TO_END_TESTS = $(shell $(HEAVY_LIST) | grep '^EndToEnd/' | paste -sd '|')
+NO_OUTSIDE_SERVERS := SIGYN_TEST_OUTSIDE_SERVERS=0
 
-kubernetes-test: build ## test logship's discovery against kube-apiserver and etcd, installed with micromamba
-	@programs=$$(scripts/setup/conda-tools kubernetes-tools) && KUBERNETES_PROGRAMS=$$programs $(TIMED) kubernetes $(SHIPPING) shipping.kubernetes
+stage-end-to-end:
+	@$(STAGE) env $(NO_OUTSIDE_SERVERS) $(SWIFT_TEST) --filter EndToEndTests --skip '$(HEAVY_TESTS)'
+stage-web:
+	@$(STAGE) scripts/test/web-test $(BINARIES) --part core
+stage-shipping:
+	@$(STAGE) $(SHIPPING) $(SHIPPING_TESTS)
+stage-released-stores:
+	@$(STAGE) scripts/setup/python scripts/test/upgrade_fixtures.py --binaries $(BINARIES) Tests/EndToEndTests/Fixtures/af7b7e8
+stage-end-to-end-rest:
+	@$(STAGE) $(SWIFT_TEST) --filter '$(HEAVY_END_TO_END_TESTS)'
+stage-kubernetes:
+	@programs=$$(scripts/setup/conda-tools kubernetes-tools) && KUBERNETES_PROGRAMS=$$programs $(STAGE) $(SHIPPING) shipping.kubernetes
+stage-migration:
+	@$(STAGE) $(SHIPPING) migration.test_import migration.test_service
+stage-manual:
+	@$(STAGE) $(SHIPPING) manual.test_references manual.test_tasks
+stage-aws-stack:
+	@$(STAGE) scripts/test/aws-stack $(BINARIES)
+stage-web-rest:
+	@$(STAGE) scripts/test/web-test $(BINARIES) --part rest
+stage-arm64:
+	@$(STAGE) scripts/test/arm64-kernels
 
-lint:             ## run linters and type checkers, except on the files in scripts/lint/exempt.txt [FILES=]
-	@$(TIMED) lint scripts/setup/python scripts/lint/lint.py $(FILES)
-	@$(if $(FILES),,$(TIMED) "tests of the linters" scripts/setup/python scripts/lint/test_lint.py)
-
-crash: build-tests ## kill the server repeatedly, and check for lost or duplicated lines [ROUNDS=500 SEED=n STORE=s3]
-	@SIGYN_CRASH_ROUNDS=$(ROUNDS) SIGYN_CRASH_SEED=$(SEED) \
-	  $(TIMED) crash $(WITH_STORE) $(TESTS) --filter CrashTests
+##@ Checks against data outside the repository (docs/testing.md)
 
 conformance: build ## compare with responses and rules recorded from Loki [CHECK= SET= PUSH=json|proto RESTART=1 PLAIN=1 RULES=only STORE=s3 JSON=out.json ARGS='--diff']
 	@$(WITH_STORE) scripts/setup/python scripts/test/conformance.py --binaries $(BINARIES) --check $(CHECK) --set $(SET) --push $(PUSH) \
@@ -120,6 +178,20 @@ conformance: build ## compare with responses and rules recorded from Loki [CHECK
 cluster-conformance: build ## run conformance with pushes to one node and queries to another [KILLED=1: kill the first before querying; TABLE=1]
 	@scripts/lib/with-s3 $(if $(filter-out 0,$(TABLE)),--table) scripts/setup/python scripts/test/conformance.py --binaries $(BINARIES) --check $(CHECK) --set $(SET) --push $(PUSH) \
 	  --cluster $(if $(filter-out 0,$(KILLED)),killed,both) $(if $(filter-out 0,$(PLAIN)),--plain) $(if $(JSON),--json $(JSON)) -- $(ARGS)
+
+samples: logship-program ## compare logship's parsers with an independent reader [SAMPLES=../shared/samples]
+	@scripts/setup/python scripts/test/samples.py --logship $(BINARIES)/logship $(SAMPLES)
+
+faults: build     ## run the regression scripts for reported faults [FAULTS= DIR=data ONLY=name JOBS=1]
+	@scripts/setup/system-packages faults
+	@$(TIMED) faults scripts/setup/python scripts/test/faults.py --binaries $(BINARIES) --faults $(FAULTS) --directory "$(DIR)" --only "$(ONLY)" \
+	  $(if $(JOBS),--jobs $(JOBS))
+
+##@ Crashes and load
+
+crash: build-tests server ## kill the server repeatedly, and check for lost or duplicated lines [ROUNDS=500 SEED=n STORE=s3]
+	@SIGYN_CRASH_ROUNDS=$(ROUNDS) SIGYN_CRASH_SEED=$(SEED) \
+	  $(TIMED) crash $(WITH_STORE) $(SWIFT_TEST) --filter CrashTests
 
 cluster-crash: build ## kill, pause and partition cluster nodes, and check for missing lines [ROUNDS=200 SEED=n TABLE=1]
 	@$(TIMED) "cluster crash" scripts/lib/with-s3 $(if $(filter-out 0,$(TABLE)),--table) scripts/setup/python scripts/test/cluster_crash.py --binaries $(BINARIES) \
@@ -130,10 +202,12 @@ accidents: server ## simulate operator mistakes and corruption, then test the ru
 	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) --rounds $(if $(filter file,$(origin ROUNDS)),300,$(ROUNDS)) \
 	  $(if $(SEED),--seed $(SEED)) $(if $(CATALOG),--catalog $(CATALOG)) $(if $(JOBS),--jobs $(JOBS))
 
+# Only a debug configuration can disable a safeguard.
+accidents-safeguards: override BUILD = dev
 accidents-safeguards: ## check that disabling each safeguard fails an accident round [ONLY=name SEED=n JOBS=n]
-	@scripts/setup/system-packages build accidents
-	@$(TIMED) "debug build" swift build --product sigyn
-	@$(TIMED) safeguards $(ACCIDENTS).safeguards --binaries .build/debug \
+	@scripts/setup/system-packages accidents
+	@$(MAKE) server BUILD=$(BUILD)
+	@$(TIMED) safeguards $(ACCIDENTS).safeguards --binaries $(BINARIES) \
 	  $(if $(ONLY),--only $(ONLY)) $(if $(SEED),--seed $(SEED)) $(if $(JOBS),--jobs $(JOBS))
 
 upgrade-test: $(if $(OLD),server) ## test a rolling upgrade from a release under load [OLD=directory SEED=n]
@@ -141,12 +215,26 @@ upgrade-test: $(if $(OLD),server) ## test a rolling upgrade from a release under
 	@scripts/setup/system-packages accidents
 	@$(TIMED) upgrade scripts/setup/python scripts/test/upgrade.py --binaries $(BINARIES) --old $(OLD) $(if $(SEED),--seed $(SEED))
 
-faults: build     ## run the regression scripts for reported faults [FAULTS= DIR=data ONLY=name JOBS=1]
-	@scripts/setup/system-packages faults
-	@$(TIMED) faults scripts/setup/python scripts/test/faults.py --binaries $(BINARIES) --faults $(FAULTS) --directory "$(DIR)" --only "$(ONLY)" \
-	  $(if $(JOBS),--jobs $(JOBS))
+soak: build       ## overload a server with 256 MB of memory, and check its limits and data [MINUTES=30 SEED=1 STREAMS=300000]
+	@$(TIMED) soak scripts/setup/python scripts/test/soak.py --binaries $(BINARIES) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED)) \
+	  $(if $(STREAMS),--streams $(STREAMS))
 
-bench: build      ## compare CPU, memory and disk with Loki and VictoriaLogs [BYTES=2G RUNS=3 LOKI=program VLOGS=program LOGHUB=directory STORE=s3|cluster ARGS=--help]
+streams: build    ## test memory, open files and results with high cardinality [STREAMS=100000]
+	@$(TIMED) streams scripts/setup/python scripts/test/streams.py --binaries $(BINARIES) $(if $(STREAMS),--streams $(STREAMS))
+
+tenants: build    ## test the flush of many small tenants [TENANTS=10000]
+	@$(TIMED) tenants scripts/setup/python scripts/test/tenants.py --binaries $(BINARIES) $(if $(TENANTS),--tenants $(TENANTS))
+
+##@ Benchmarks (variables of each suite: docs/performance.md)
+
+SUITE  = standard
+SUITES := standard shapes remote insight ship rules latency steady
+$(if $(filter-out $(SUITES),$(SUITE))$(filter-out 1,$(words $(SUITE))),$(error invalid SUITE "$(SUITE)": expected one of $(SUITES)))
+.PHONY: $(SUITES:%=bench-%)
+
+bench: bench-$(SUITE) ## measure CPU, memory, disk and latency [SUITE=standard|shapes|remote|insight|ship|rules|latency|steady]
+
+bench-standard: server
 	@scripts/setup/system-packages bench
 ifneq ($(filter s3 cluster,$(STORE)),)
 	@scripts/lib/with-s3 $(if $(filter cluster,$(STORE)),--table) scripts/setup/python scripts/bench/store.py --binaries $(abspath $(BINARIES)) \
@@ -157,43 +245,33 @@ else
 	  $(if $(LOKI),--loki-encoding $(LOKI_ENCODINGS)) $(if $(VLOGS),--vlogs-columns) $(if $(LOGHUB),--loghub $(LOGHUB)) $(ARGS)
 endif
 
-.PHONY: bench-shapes bench-remote bench-insight
-bench-insight: server ## measure the accuracy of patterns and compare [INSIGHT=script SEED=1]
-	@$(TIMED) bench-insight scripts/setup/python $(INSIGHT) $(BINARIES) $(if $(SEED),--seed $(SEED))
-
-bench-shapes: server ## benchmark Grafana's queries on 13 log shapes [ONLY=wide,otlp MB=30 SEED=1 LOKI=program VLOGS=program]
+bench-shapes: server
 	@scripts/setup/system-packages bench
 	@$(TIMED) bench-shapes scripts/setup/python -m shapes $(BINARIES) --json $(or $(JSON),.work/bench-shapes.json) $(PEER_PROGRAMS) \
 	  $(if $(filter-out file,$(origin PEERS)),--peers $(PEERS)) $(if $(ONLY),--only $(ONLY)) $(if $(MB),--megabytes $(MB)) $(if $(SEED),--seed $(SEED)) $(ARGS)
 
-bench-remote: server ## benchmark a cluster on a bucket with 30 ms of latency [ONLY='cold push' ARGS='--segments 60']
+bench-remote: server
 	@$(TIMED) bench-remote scripts/setup/python -m remote $(BINARIES) --json $(or $(JSON),.work/bench-remote.json) $(if $(ONLY),--only $(ONLY)) $(ARGS)
 
-fuzz:             ## run libFuzzer on one target of Fuzz/Corpus [TARGET=logql SECONDS=60]
-	@$(TIMED) fuzz scripts/test/fuzz $(TARGET) $(SECONDS)
+bench-insight: server
+	@$(TIMED) bench-insight scripts/setup/python $(INSIGHT) $(BINARIES) $(if $(SEED),--seed $(SEED))
 
-.PHONY: $(BINARIES)/logship
-$(BINARIES)/logship: ; @$(TIMED) build swift build $(SWIFT_FLAGS) --product logship
-
-samples: $(BINARIES)/logship ## compare logship's parsers with an independent reader [SAMPLES=../shared/samples]
-	@scripts/setup/python scripts/test/samples.py --logship $(BINARIES)/logship $(SAMPLES)
-
-logship: $(BINARIES)/logship ## bundle the agent and its libraries in .work/logship, for machines without Swift
-	@packaging/bundle $(BINARIES) .work/logship logship
-
-lambda: $(BINARIES)/logship ## build the AWS Lambda package .work/logship-lambda.zip
-	@packaging/lambda-zip $(BINARIES)/logship .work/logship-lambda.zip
-
-bench-ship: $(BINARIES)/logship ## measure logship's CPU, memory and CloudWatch polling [MB=1000]
+bench-ship: logship-program
 	@scripts/setup/python scripts/bench/ship.py --logship $(BINARIES)/logship $(if $(MB),--megabytes $(MB))
 
-bench-rules: build ## measure the CPU of 1,000 rule evaluations per minute [BENCH= BYTES=300M]
+bench-rules: server
 	@scripts/setup/python scripts/bench/rules.py --binaries $(BINARIES) --bench $(BENCH) $(if $(BYTES),--bytes $(BYTES)) $(ARGS)
 
-references: build ## generate the settings, command and metric references, man pages and config/sigyn.yaml
-	@scripts/setup/python scripts/generate/references.py $(BINARIES)
+bench-latency: server
+	@$(TIMED) latency scripts/setup/python scripts/bench/latency.py --binaries $(BINARIES)
 
-man: references
+bench-steady: server
+	@$(TIMED) steady scripts/setup/python scripts/bench/steady.py --binaries $(BINARIES) $(if $(BYTES),--bytes $(BYTES)) $(if $(RUNS),--runs $(RUNS))
+
+latency: bench-latency
+steady: bench-steady
+
+##@ Packages
 
 install: build    ## install the programs, man pages and shell completions [PREFIX=/usr/local DESTDIR=]
 	install -d $(TO)/bin $(TO)/share/man/man1 $(TO)/share/bash-completion/completions $(TO)/share/zsh/site-functions \
@@ -210,24 +288,26 @@ package: build    ## build the Debian packages and the tarball in .work/packages
 package-test: package ## test the packages, their upgrade from 0.2.0, the Dockerfile and the tarball; needs root [RELEASED=directory]
 	@$(TIMED) "packages in a fresh Debian" packaging/test .work/packages
 
+logship: logship-program ## bundle the agent and its libraries in .work/logship, for machines without Swift
+	@packaging/bundle $(BINARIES) .work/logship logship
+
+lambda: logship-program ## build the AWS Lambda package .work/logship-lambda.zip
+	@packaging/lambda-zip $(BINARIES)/logship .work/logship-lambda.zip
+
+.PHONY: logship-program
+logship-program:
+	@scripts/setup/system-packages build
+	@$(TIMED) logship $(SWIFT_BUILD) --product logship
+
+##@ Maintenance
+
+references: build ## generate the settings, command and metric references, man pages and config/sigyn.yaml
+	@scripts/setup/python scripts/generate/references.py $(BINARIES)
+
+man: references
+
 dashboards:       ## generate dashboards/*.json
 	@scripts/setup/python scripts/generate/dashboards.py
-
-soak: build       ## overload a server with 256 MB of memory, and check its limits and data [MINUTES=30 SEED=1 STREAMS=300000]
-	@$(TIMED) soak scripts/setup/python scripts/test/soak.py --binaries $(BINARIES) --minutes $(MINUTES) $(if $(SEED),--seed $(SEED)) \
-	  $(if $(STREAMS),--streams $(STREAMS))
-
-streams: build    ## test memory, open files and results with high cardinality [STREAMS=100000]
-	@$(TIMED) streams scripts/setup/python scripts/test/streams.py --binaries $(BINARIES) $(if $(STREAMS),--streams $(STREAMS))
-
-tenants: build    ## test the flush of many small tenants [TENANTS=10000]
-	@$(TIMED) tenants scripts/setup/python scripts/test/tenants.py --binaries $(BINARIES) $(if $(TENANTS),--tenants $(TENANTS))
-
-latency: build    ## measure the latency of light queries during heavy ones
-	@$(TIMED) latency scripts/setup/python scripts/bench/latency.py --binaries $(BINARIES)
-
-steady: build     ## measure push latency at 80 MB/s, with the corpus of make bench [BYTES=3G RUNS=3]
-	@$(TIMED) steady scripts/setup/python scripts/bench/steady.py --binaries $(BINARIES) $(if $(BYTES),--bytes $(BYTES)) $(if $(RUNS),--runs $(RUNS))
 
 clean:            ## remove build products and benchmark results; keeps ./data and .venv
 	rm -rf .build .build-* .work

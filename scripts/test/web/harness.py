@@ -151,10 +151,10 @@ def push(server, lines, labels=None, headers=None, metadata=None):
         assert answer.status == 204
 
 
-def run(web, only):
+def run(web, tests, only):
     """Runs the tests, says how each went; returns how many failed."""
     failed = ran = 0
-    for function in TESTS:
+    for function in tests:
         sentence = " ".join((function.__doc__ or function.__name__).split())
         if only and only not in sentence and only not in function.__name__:
             continue

@@ -18,7 +18,7 @@ import threading
 import time
 import urllib.parse
 
-from servers import Server
+from server_process import Server
 
 NANO = 1_000_000_000
 CONFIG = "auth_enabled: true\n"

@@ -15,7 +15,7 @@ import time
 from pathlib import Path
 
 from peer_programs import existing_file
-from servers import ROOT, Server
+from server_process import ROOT, Server
 
 CORES_MAX = 0.1
 TICKS = os.sysconf("SC_CLK_TCK")

@@ -16,7 +16,7 @@ import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from servers import ROOT, Server
+from server_process import ROOT, Server
 
 CONNECTIONS = 4
 

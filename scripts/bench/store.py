@@ -24,7 +24,7 @@ import urllib.parse
 
 from cluster import Node
 from push_encoding import field, varint
-from servers import ROOT, Server
+from server_process import ROOT, Server
 
 SHARE_MAX, CLUSTER_SHARE_MAX, DASHBOARD_SHARE_MAX = 1.2, 1.3, 2.0
 PANELS = [

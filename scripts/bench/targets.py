@@ -15,7 +15,7 @@ import subprocess
 import sys
 
 from peer_programs import existing_file
-from servers import ROOT, Server, free_port
+from server_process import ROOT, Server, free_port
 from suite.results import problems_of
 
 # zstd -3 on the same bytes, when the bars below were set: CPU bars are scaled by what it takes in this run.

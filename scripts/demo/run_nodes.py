@@ -10,7 +10,7 @@ import sys
 import time
 
 from cluster import Node, Way
-from servers import ROOT, die_with_parent
+from server_process import ROOT, die_with_parent
 
 
 def main():

@@ -6,7 +6,7 @@ import threading
 import time
 
 from plain_proxy import Proxy
-from servers import Server, free_port
+from server_process import Server, free_port
 
 
 class Node(Server):
@@ -15,7 +15,7 @@ class Node(Server):
     def __init__(self, binary, config, work, name, place, **settings):
         super().__init__(binary, config, work, name)
         self.store = ["--store", "%s/%s" % (os.environ["SIGYN_TEST_STORE"], place)]
-        self.environment = {
+        self.environment |= {
             "SIGYN_CATALOG_STORE": "%s/%s" % (os.environ["SIGYN_TEST_TABLE"], place) if "SIGYN_TEST_TABLE" in os.environ else "s3",
             "SIGYN_CLUSTER_LISTEN": "127.0.0.1:%d" % free_port(),
             **settings,

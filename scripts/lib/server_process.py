@@ -1,10 +1,13 @@
-"""Starts, calls and stops an HTTP server: Sigyn, or another log store."""
+"""Starts, calls and stops an HTTP server: Sigyn, or another program. Every benchmark and test script launches its servers here."""
 import contextlib
 import ctypes
 import http.client
 import os
+import shutil
 import signal
+import socket
 import subprocess
+import sys
 import time
 from collections.abc import Callable, Container, Mapping, Sequence
 from pathlib import Path
@@ -13,6 +16,7 @@ from urllib.parse import urlsplit
 
 from processes import children_cpu_seconds
 
+ROOT = str(Path(__file__).resolve().parents[2])
 LOOPBACK = "127.0.0.1"
 NO_INSTANCE_METADATA = {"AWS_EC2_METADATA_DISABLED": "true"}
 
@@ -28,6 +32,10 @@ class Response(NamedTuple):
     @property
     def is_success(self) -> bool:
         return 200 <= self.status < 300
+
+    @property
+    def text(self) -> str:
+        return self.body.decode(errors="replace")
 
     def __str__(self) -> str:
         return " ".join([str(self.status), *self.body[:300].decode(errors="replace").split()])
@@ -80,6 +88,35 @@ def wait_for(condition: Callable[[], object], seconds: float, interval: float) -
     return True
 
 
+# Older reservations are released, to stay below the usual limit of 1,024 open files.
+RESERVATIONS_MAX = 256
+reservations: list[socket.socket] = []
+
+
+def free_port() -> int:
+    """A loopback port that refuses connections until a server binds it with SO_REUSEADDR.
+
+    A bound socket reserves it, so the kernel assigns it to nobody else before that server starts or while it restarts.
+    """
+    reservation = socket.socket()
+    reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    reservation.bind((LOOPBACK, 0))
+    reservations.append(reservation)
+    if len(reservations) > RESERVATIONS_MAX:
+        reservations.pop(0).close()
+    return int(reservation.getsockname()[1])
+
+
+def free_ports(count: int) -> list[int]:
+    return [free_port() for _ in range(count)]
+
+
+def isolated_environment(home: Path) -> dict[str, str]:
+    """Inherits nothing that could lead to other settings, credentials or hosts."""
+    inherited = {name: os.environ[name] for name in ("PATH", "LD_LIBRARY_PATH") if name in os.environ}
+    return inherited | NO_INSTANCE_METADATA | {"HOME": str(home)}
+
+
 def die_with_parent() -> None:
     """Runs in the child: it receives SIGTERM when this script is killed, so that no server is left behind (Linux)."""
     with contextlib.suppress(OSError, AttributeError):
@@ -117,6 +154,50 @@ class ServerProcess:
         try:
             self.process.wait(seconds)
         except subprocess.TimeoutExpired:
+            print(f"the server of {self.log} did not stop within {seconds} s of SIGTERM; killed")
             self.process.kill()
             self.process.wait()
         return children_cpu_seconds() - before
+
+
+class Server:
+    """A `sigyn serve` that keeps its data directory, log file and port across restarts."""
+
+    def __init__(self, binary: str, config: str, work: str, name: str) -> None:
+        self.name = name
+        self.data = os.path.join(work, name)
+        self.log_path = os.path.join(work, name + ".log")
+        self.port = free_port()
+        self.url = f"http://{LOOPBACK}:{self.port}"
+        # Below scripts/lib/with-s3, each server has a prefix of its own in the bucket.
+        bucket = os.environ.get("SIGYN_TEST_STORE")
+        self.store = ["--store", f"{bucket}/{name}-{os.getpid()}-{self.port}"] if bucket else []
+        self.environment = dict(NO_INSTANCE_METADATA)
+        self._command = [binary, "serve", "--config", config, "--listen", f"{LOOPBACK}:{self.port}", "--data", self.data]
+        self._started: ServerProcess | None = None
+        shutil.rmtree(self.data, ignore_errors=True)
+        os.makedirs(work, exist_ok=True)
+        Path(self.log_path).write_text("")
+
+    @property
+    def process(self) -> subprocess.Popen[bytes] | None:
+        return self._started.process if self._started else None
+
+    def start(self, seconds: float = 60) -> None:
+        """Ends the script if the server does not become ready."""
+        self._started = ServerProcess(self._command + self.store, self.url, Path(self.log_path), os.environ | self.environment)
+        try:
+            self._started.await_ready(seconds)
+        except ServerError as error:
+            sys.exit(str(error))
+
+    def request(self, method: str, path: str) -> int:
+        """Returns the status of the response, or 0 without one."""
+        return request(self.url, method, path).status
+
+    def stop(self, seconds: float = 30) -> int | None:
+        """Returns the exit status, or None if the server was never started."""
+        if self._started is None:
+            return None
+        self._started.stop(seconds=seconds)
+        return self._started.process.returncode

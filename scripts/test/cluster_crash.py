@@ -21,7 +21,7 @@ import time
 import urllib.parse
 
 from cluster import Node, Way
-from servers import ROOT, free_port
+from server_process import ROOT, free_port
 
 LINES_PER_PUSH = 5
 STREAMS = 7

@@ -14,7 +14,7 @@ import sys
 
 from cluster import Pair
 from plain_proxy import PlainProxy
-from servers import ROOT, Server, free_ports
+from server_process import ROOT, Server, free_ports
 
 
 def check_rules(a):

@@ -15,7 +15,7 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from servers import ROOT, Server
+from server_process import ROOT, Server
 
 INTERPRETERS = {".sh": "bash", ".py": sys.executable}
 

@@ -35,7 +35,7 @@ import time
 import urllib.parse
 
 import soak_routes
-from servers import ROOT, Server
+from server_process import ROOT, Server
 
 SLICE = 10
 NANO = 1_000_000_000

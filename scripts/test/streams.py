@@ -10,7 +10,7 @@ import sys
 import time
 import urllib.parse
 
-from servers import ROOT, Server
+from server_process import ROOT, Server
 
 LINES = 10
 PER_PUSH = 1000

@@ -11,7 +11,7 @@ import sys
 import time
 import urllib.parse
 
-from servers import ROOT, Server
+from server_process import ROOT, Server
 
 LINES = 5
 # Merging takes so many segments of a tenant.

@@ -9,8 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from listener import Listener
 from push_encoding import SECOND
-from server_process import LOOPBACK, ServerError
-from servers import free_port
+from server_process import LOOPBACK, ServerError, free_port
 
 from .figures import Figures, Options, dollars_a_month, read_mb, written_mb
 from .lab import CLUSTER, NO_MERGES, Lab, Node

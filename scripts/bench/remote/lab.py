@@ -1,6 +1,5 @@
 """Cluster nodes on an in-memory S3 and DynamoDB."""
 import json
-import os
 import re
 import shutil
 import tempfile
@@ -12,8 +11,7 @@ from urllib.parse import urlencode
 from fake_aws import FakeAWS
 from processes import cpu_seconds, memory_bytes
 from push_encoding import SECOND
-from server_process import LOOPBACK, NO_INSTANCE_METADATA, Response, ServerError, ServerProcess, request
-from servers import free_ports
+from server_process import LOOPBACK, Response, ServerError, ServerProcess, free_ports, isolated_environment, request
 
 Settings = Mapping[str, str]
 
@@ -30,9 +28,8 @@ class Node(ServerProcess):
     def __init__(self, program: Path, data: Path, settings: Settings) -> None:
         self.name = data.name
         listen, cluster_listen = (f"{LOOPBACK}:{port}" for port in free_ports(2))
-        # Nothing is inherited that could lead to other settings, credentials or hosts.
-        environment = {name: os.environ[name] for name in ("PATH", "LD_LIBRARY_PATH") if name in os.environ} | NO_INSTANCE_METADATA
-        environment.update(HOME=str(data.parent), AWS_ACCESS_KEY_ID=self.name, AWS_SECRET_ACCESS_KEY="test", AWS_REGION="us-east-1")
+        environment = isolated_environment(data.parent)
+        environment.update(AWS_ACCESS_KEY_ID=self.name, AWS_SECRET_ACCESS_KEY="test", AWS_REGION="us-east-1")
         for key, value in {"cluster.listen": cluster_listen, **settings}.items():
             environment["SIGYN_" + key.upper().replace(".", "_")] = value
         super().__init__([str(program), "serve", "--listen", listen, "--data", str(data)], f"http://{listen}", data.with_suffix(".log"),

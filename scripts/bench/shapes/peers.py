@@ -5,8 +5,7 @@ from urllib.parse import urlencode
 
 from peer_programs import VLOGS_FLUSH, VLOGS_PUSH, VLOGS_READY, Sections, loki_command, vlogs_command
 from push_encoding import SECOND
-from server_process import ServerError, wait_for
-from servers import free_ports
+from server_process import ServerError, free_ports, wait_for
 
 from .model import Query, rfc3339
 from .stores import Store, digest, lines_digest

@@ -12,8 +12,7 @@ from urllib.parse import urlencode
 from peer_programs import LOKI_PUSH
 from processes import memory_bytes, precise_cpu_seconds
 from push_encoding import SECOND
-from server_process import LOOPBACK, Connection, ServerError, ServerProcess, request
-from servers import free_port
+from server_process import LOOPBACK, Connection, ServerError, ServerProcess, free_port, request
 
 from .model import Query, Shape
 from .pushes import PUSH_HEADERS

@@ -5,8 +5,7 @@ import time
 from pathlib import Path
 
 from peer_programs import VLOGS_FLUSH, VLOGS_PUSH, VLOGS_READY, Sections, loki_command, vlogs_command
-from server_process import request, wait_for
-from servers import free_ports
+from server_process import free_ports, request, wait_for
 
 from .target import Target
 

@@ -8,8 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from peer_programs import LOKI_PUSH, VLOGS_PUSH
-from server_process import LOOPBACK, NO_INSTANCE_METADATA, ServerError, ServerProcess, request
-from servers import free_port
+from server_process import LOOPBACK, NO_INSTANCE_METADATA, ServerError, ServerProcess, free_port, request
 
 from .meter import Meter, disk_usage
 from .results import Json

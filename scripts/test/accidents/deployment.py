@@ -5,9 +5,10 @@ from enum import Enum
 from pathlib import Path
 
 from fake_aws import FakeAWS, Item, ItemKey
+from server_process import LOOPBACK
 
 from .failure import Failure
-from .node import Node, Program, Settings, own_host
+from .node import Node, Program, Settings
 from .objects import Directory, Objects, Part, Prefix
 
 
@@ -49,7 +50,7 @@ class Deployment:
     def __init__(self, program: Program, directory: Path, layout: Layout, node_count: int) -> None:
         directory.mkdir(parents=True)
         self.program, self.directory, self.layout = program, directory, layout
-        self.aws = FakeAWS(own_host())
+        self.aws = FakeAWS(LOOPBACK)
         self.prefix = Prefix(self.aws, "logs/store")
         self.settings: Settings = SETTINGS | {"s3.endpoint": self.aws.endpoint, "catalog.endpoint": self.aws.endpoint}
         self._table_name = ""

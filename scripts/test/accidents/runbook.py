@@ -3,7 +3,7 @@ import re
 import shlex
 from pathlib import Path
 
-from servers import ROOT
+from server_process import ROOT
 
 from .failure import Failure
 from .node import Node, Output

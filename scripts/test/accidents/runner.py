@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
-from servers import ROOT
+from server_process import ROOT
 
 from . import shim
 from .deployment import Deployment

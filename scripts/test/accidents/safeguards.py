@@ -6,7 +6,7 @@ import re
 import sys
 from pathlib import Path
 
-from servers import ROOT
+from server_process import ROOT
 
 from .failure import DataFailure, Failure
 from .kinds import KINDS

@@ -10,9 +10,11 @@ from collections.abc import Callable, Sequence
 from typing import Any, Literal, NamedTuple
 
 from .deployment import Deployment
+from server_process import Response
+
 from .failure import DataFailure, Failure
 from .ledger import DAY, LINES_PER_BATCH, SECOND, Batch, Ledger, State
-from .node import PATIENCE, Node, Response
+from .node import PATIENCE, Node
 
 PUSH, DELETE, RULES = "/loki/api/v1/push", "/loki/api/v1/delete", "/loki/api/v1/rules/test"
 SELECTOR = '{app="test"}'
@@ -84,7 +86,7 @@ class Workload:
 
     def retry(self, node: Node, method: str, path: str, tenant: str = "", body: object = None, **query: object) -> Response:
         """Repeats a request until it succeeds, as agents do."""
-        response = Response(0, "")
+        response = Response(0, b"")
 
         def problem() -> str | None:
             nonlocal response

@@ -16,8 +16,7 @@ from moto.sqs.models import sqs_backends
 from aws_stack.cloud import ACCOUNT, REGION, Cloud
 from listener import Listener
 from migration.harness import ProgramTest
-from server_process import LOOPBACK, ServerProcess, request, wait_for
-from servers import ROOT, free_port
+from server_process import LOOPBACK, ROOT, ServerProcess, free_port, request, wait_for
 from shipping.harness import BINARIES, Handler, timestamp
 
 TOOLS = Path(sys.executable).parent

@@ -9,8 +9,7 @@ from fake_aws import FakeAWS
 from listener import Listener
 from manual.pages import ROOT, block, blocks
 from migration.harness import ENVIRONMENT, ProgramTest, push
-from server_process import LOOPBACK, ServerProcess, request, wait_for
-from servers import free_port
+from server_process import LOOPBACK, ServerProcess, free_port, request, wait_for
 from shipping.harness import BINARIES, Handler
 from shipping.test_docker import Engine
 

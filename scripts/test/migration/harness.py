@@ -7,8 +7,7 @@ import unittest
 import urllib.parse
 from pathlib import Path
 
-from server_process import LOOPBACK, NO_INSTANCE_METADATA, ServerProcess, request
-from servers import free_port
+from server_process import LOOPBACK, NO_INSTANCE_METADATA, ServerProcess, free_port, request
 from shipping.harness import BINARIES
 
 ENVIRONMENT = NO_INSTANCE_METADATA | {"PATH": os.environ["PATH"]}

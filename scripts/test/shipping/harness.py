@@ -14,8 +14,7 @@ from collections import Counter
 from pathlib import Path
 
 from listener import Listener
-from server_process import LOOPBACK, NO_INSTANCE_METADATA, ServerProcess, die_with_parent, request, wait_for
-from servers import free_port
+from server_process import LOOPBACK, NO_INSTANCE_METADATA, ServerProcess, die_with_parent, free_port, request, wait_for
 
 BINARIES = Path(os.environ.get("SIGYN_BINARIES", ".build/release")).resolve()
 

@@ -10,8 +10,7 @@ import time
 import urllib.request
 from pathlib import Path
 
-from server_process import LOOPBACK, ServerProcess, wait_for
-from servers import free_ports
+from server_process import LOOPBACK, ServerProcess, free_ports, wait_for
 from shipping.harness import ShippingTest, timestamp
 
 ADMIN = "admin-token"

@@ -5,8 +5,7 @@ import socket
 import subprocess
 import time
 
-from server_process import LOOPBACK, Connection, request
-from servers import free_port
+from server_process import LOOPBACK, Connection, free_port, request
 from shipping.harness import BINARIES, ShippingTest
 
 

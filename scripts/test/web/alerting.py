@@ -6,7 +6,7 @@ import urllib.request
 
 from harness import WORK, test
 
-from servers import free_port
+from server_process import free_port
 
 
 @test

@@ -9,7 +9,7 @@ import time
 import traceback
 import urllib.request
 
-from servers import ROOT, Server
+from server_process import ROOT, Server
 
 WORK = os.path.join(ROOT, ".work", "web-test")
 TESTS = []

@@ -9,7 +9,7 @@ import urllib.parse
 
 from harness import push, test
 
-from servers import free_port
+from server_process import free_port
 
 PINO = '{service_name="pino"}'
 TRACE = "4bf92f3577b34da6a3ce929d0e0e4736"

@@ -8,7 +8,7 @@ import time
 
 from harness import WORK, push, test
 
-from servers import free_port
+from server_process import free_port
 
 WEBSOCKETS = "proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade;"
 

@@ -12,7 +12,7 @@ import urllib.request
 
 from harness import PATIENCE, WORK, push, test
 
-from servers import free_port
+from server_process import free_port
 
 ENTER = "\ue007"
 

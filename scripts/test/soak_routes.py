@@ -105,6 +105,7 @@ def requests() -> list[Request]:
         Request(api + "delete"),
         Request("/flush", method="POST"),
         Request("/ui/*", names=("app.js",)),
+        Request("/ui/*/*", names=("common", "api.js")),
     ]
     # Another client may have removed the group.
     for rules in (api + "rules", "/api/prom/rules"):

@@ -43,7 +43,8 @@ struct PageFiles: Sendable {
     func file(_ name: String) async -> File? {
         guard let folder else { return Self.carried[name] }
         // A name comes from outside: it must not lead out of the folder.
-        guard name.first != ".", !name.contains("/"), !name.contains("\0") else { return nil }
+        let parts = name.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
+        guard parts.allSatisfy({ !$0.isEmpty && $0.first != UInt8(ascii: ".") && !$0.contains(0) }) else { return nil }
         let read = await Blocking.run { () throws(ConfigError) in try WatchedFiles.read(folder + "/" + name) }
         // The dashboards are not in that folder.
         guard case .success(let bytes) = read else { return name.hasSuffix(".json") ? Self.carried[name] : nil }

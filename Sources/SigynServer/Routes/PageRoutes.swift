@@ -11,6 +11,7 @@ enum PageRoutes {
     static let all = [
         Route("/", [.get, .head], .status, .always) { await file("index.html", $0) },
         Route("/ui/*", [.get, .head], .status, .always) { await file($0.name, $0) },
+        Route("/ui/*/*", [.get, .head], .status, .always) { await file($0.names.joined(separator: "/"), $0) },
         Route("/explore", [.get, .head], .status, .always) { try explore($0) },
     ]
 

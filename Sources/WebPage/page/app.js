@@ -1,24 +1,24 @@
 // The page as a whole: which query runs, when, and what is shown meanwhile.
-import {credentials, getJSON, Refusal, send} from "./api.js";
-import {byId, card, el, notice, say, toast} from "./dom.js";
-import {Editor} from "./editor.js";
-import {Fields, summarise} from "./fields.js";
-import {Find, mark, wantedBy} from "./find.js";
-import {barStart, Histogram, stepFor} from "./histogram.js";
-import {openKeys, listenToKeys} from "./keys.js";
-import {openMore} from "./menu.js";
-import {Pager} from "./pager.js";
-import {everything, isPlain, parse, withMatcher, without} from "./query.js";
-import {Results} from "./results.js";
-import {address, kept, moved, range, readAddress, shownRange, view} from "./state.js";
-import {bytes, number} from "./text.js";
-import {rangeLabel, zoneName} from "./time.js";
-import {parseDuration} from "./timeinput.js";
+import {credentials, getJSON, Refusal, send} from "./common/api.js";
+import {byId, card, el, notice, say, toast} from "./common/dom.js";
+import {Editor} from "./editor/editor.js";
+import {Fields, summarise} from "./fields/fields.js";
+import {Find, mark, wantedBy} from "./lines/find.js";
+import {barStart, Histogram, stepFor} from "./charts/histogram.js";
+import {openKeys, listenToKeys} from "./shell/keys.js";
+import {openMore} from "./shell/menu.js";
+import {Pager} from "./lines/pager.js";
+import {everything, isPlain, parse, withMatcher, without} from "./logql/query.js";
+import {Results} from "./lines/results.js";
+import {address, kept, moved, range, readAddress, shownRange, view} from "./common/state.js";
+import {bytes, number} from "./common/text.js";
+import {rangeLabel, zoneName} from "./common/time.js";
+import {parseDuration} from "./common/timeinput.js";
 
 const app = {session: {}, running: null, live: null, chart: null, wanted: [], retry: 0, refresh: 0};
 
 const editor = new Editor({
-    run: () => typed(), changed: showParts, range, history: async () => (await later("saved"))?.openQueries(editor.text.trim(), query),
+    run: () => typed(), changed: showParts, range, history: async () => (await later("editor/saved"))?.openQueries(editor.text.trim(), query),
     left: () => !app.running && results.list.count > 0 && (byId("lines").focus({preventScroll: true}), true),
 });
 const results = new Results({
@@ -113,7 +113,7 @@ async function run({isBack = false, isRefresh = false} = {}) {
         // The query for a trace depends on where its ID occurs in the range, so it is made again each time.
         if (editor.text.trim() !== view.query) view.trace = "";
         if (view.trace || isPlain(editor.text)) {
-            const module = await later("translate");
+            const module = await later("logql/translate");
             view.trace ||= module?.traceOf(editor.text.trim()) ?? "";
             const text = await (view.trace ? module?.traceQuery(view.trace, view.live ? null : range(), signal) : module?.translate(editor.text.trim() || "*", range(), signal));
             if (!text || signal.aborted) return;
@@ -168,7 +168,7 @@ function arrived() {
 }
 
 async function dashboard(signal, record) {
-    const module = await later("dashboard");
+    const module = await later("dashboards/dashboard");
     if (!module || signal.aborted) return;
     view.live = false;
     show("dashboard");
@@ -180,7 +180,7 @@ async function dashboard(signal, record) {
 }
 
 async function numbers(signal) {
-    const module = await later("chart");
+    const module = await later("charts/chart");
     if (!module || signal.aborted) return;
     app.chart ??= new module.Chart({go, show: query, link: () => results.copyLink()});
     const {from, to} = range();
@@ -194,7 +194,7 @@ async function numbers(signal) {
 }
 
 async function follow(signal) {
-    const module = await later("live");
+    const module = await later("lines/live");
     if (!module || signal.aborted) return;
     arrived();
     results.show([]);
@@ -221,7 +221,7 @@ async function lines(signal) {
     // The histogram never delays the lines, and costs nothing when it is hidden.
     if (kept.get("bars", true)) count(asked, summary);
     if (!results.list.count) await nothing(asked, label, signal);
-    else if (view.tab === "patterns") await (await later("patterns"))?.showPatterns(asked, query, signal);
+    else if (view.tab === "patterns") await (await later("fields/patterns"))?.showPatterns(asked, query, signal);
 }
 
 async function count(asked, summary) {
@@ -234,17 +234,17 @@ async function count(asked, summary) {
 const hasLogs = async () => (await getJSON("labels?since=720h")).data?.length > 0;
 
 async function nothing(asked, label, signal) {
-    const [isUsed, module] = await Promise.all([hasLogs(), later("states")]);
+    const [isUsed, module] = await Promise.all([hasLogs(), later("shell/states")]);
     if (signal.aborted) return;
     if (!isUsed) return empty();
     module?.nothingHere(asked, /^Last /.test(label) ? `in the ${label.toLowerCase()}` : `from ${rangeLabel(asked.from, asked.to, view.zone)}`, go,
-        async (range) => (view.trace ? (await later("translate")).traceQuery(view.trace, range) : asked.query));
+        async (range) => (view.trace ? (await later("logql/translate")).traceQuery(view.trace, range) : asked.query));
 }
 
 /// Until the first line arrives.
 async function empty() {
     clearInterval(app.retry);
-    (await later("states"))?.emptyStore(begin, refused);
+    (await later("shell/states"))?.emptyStore(begin, refused);
     app.retry = setInterval(async () => { if (await hasLogs().catch(() => false)) begin(); }, 2000);
 }
 
@@ -259,10 +259,10 @@ function selectTenant(tenant) {
 async function refused(error) {
     const hasResult = results.list.count > 0 && document.body.dataset.view === "lines", {status, message} = error;
     byId("result").classList.toggle("stale", hasResult || document.body.dataset.view !== "lines");
-    if (status === 401 && /no org id/.test(message)) return (await later("states"))?.askTenant((await app.connecting).tenants, selectTenant);
+    if (status === 401 && /no org id/.test(message)) return (await later("shell/states"))?.askTenant((await app.connecting).tenants, selectTenant);
     const signIn = async () => {
         notice("");
-        (await later("states"))?.signIn(message, begin);
+        (await later("shell/states"))?.signIn(message, begin);
     };
     if (status === 401) return signIn();
     if (status === 403 && credentials.authorization) return notice(message, signIn, "Sign in as another user");
@@ -277,7 +277,7 @@ async function refused(error) {
 
 /// The server is replaying its WAL.
 async function wait(reason) {
-    (await later("states"))?.starting(reason);
+    (await later("shell/states"))?.starting(reason);
     setTimeout(async () => {
         try { await send("ready"); begin(); } catch (error) { wait(error.message); }
     }, 1000);
@@ -307,18 +307,18 @@ async function begin() {
 const on = (id, action) => byId(id).addEventListener("click", action);
 byId("ask").addEventListener("submit", (event) => { event.preventDefault(); if (app.running) stop(); else typed(); });
 byId("split").addEventListener("change", ({target}) => go({split: target.value}));
-on("time", async () => (await later("timebox"))?.openTimes(go));
+on("time", async () => (await later("editor/timebox"))?.openTimes(go));
 for (const direction of ["earlier", "later", "wider"]) on(direction, () => go(moved(direction)));
 for (const tab of ["lines", "patterns"]) on(`tab-${tab}`, () => go({tab}));
-on("changed", async () => (await later("changes"))?.openChanges({...question(), zone: view.zone, show: query}));
-on("alert", async () => (await later("newalert"))?.openNewAlert({query: view.query, zone: view.zone}));
+on("changed", async () => (await later("fields/changes"))?.openChanges({...question(), zone: view.zone, show: query}));
+on("alert", async () => (await later("alerts/newalert"))?.openNewAlert({query: view.query, zone: view.zone}));
 on("order", () => go({order: view.order === "newest" ? "oldest" : "newest"}));
 on("wrap", () => results.setWrapped(!results.list.isWrapped));
 on("live", () => go({live: !view.live}));
 on("mode", () => go({dashboard: view.dashboard ? "" : "first", variables: {}}));
 on("fresh", () => app.live?.resume());
-on("tenant-open", async () => (await later("tenants"))?.openTenants(byId("tenant-open"), app.session.tenants, selectTenant));
-on("export", async () => (await later("export"))?.openExport(byId("export"), {results, total: pager.total, notice}));
+on("tenant-open", async () => (await later("shell/tenants"))?.openTenants(byId("tenant-open"), app.session.tenants, selectTenant));
+on("export", async () => (await later("lines/export"))?.openExport(byId("export"), {results, total: pager.total, notice}));
 on("columns", () => results.openColumns(byId("columns")));
 on("more", () => openMore(byId("more"), {openKeys, later, run: () => go(), show: query}));
 addEventListener("popstate", () => begin());

@@ -32,7 +32,7 @@ import Testing
 
     /// What each route needs; a route that is not here fails the test, so that nobody forgets to think about it.
     private static let needs: [String: Requirement] = [
-        "/": .nothing, "/ui/*": .nothing,
+        "/": .nothing, "/ui/*": .nothing, "/ui/*/*": .nothing,
         "/ready": .ready, "/metrics": .metrics, "/config": .admin, "/flush": .admin, "/loki/api/v1/status/buildinfo": .credential,
         "/loki/api/v1/push": .push, "/api/prom/push": .push, "/otlp/v1/logs": .push, "/config/tenant/v1/limits": .read,
         "/loki/api/v1/query_range": .read, "/loki/api/v1/query": .read, "/loki/api/v1/format_query": .read, "/loki/api/v1/tail": .read,

@@ -1,3 +1,4 @@
+import Glibc
 import HTTPTypes
 import LokiAPI
 import TestSupport
@@ -12,6 +13,7 @@ import Testing
         let harness = try RouteHarness("auth_enabled: true", isOpen: false)
         for (path, type) in [
             ("/", "text/html"), ("/ui/app.js", "text/javascript"), ("/ui/page.css", "text/css"), ("/ui/icon.svg", "image/svg+xml"),
+            ("/ui/common/api.js", "text/javascript"),
         ] {
             let answer = await harness.get(path)
             #expect(answer.status == 200 && answer.contentType?.hasPrefix(type) == true, "\(path)")
@@ -42,10 +44,13 @@ import Testing
 
     @Test func `a folder gives its own files of known kinds, and no others`() async {
         let (folder, other) = (TemporaryFolder(), TemporaryFolder())
-        for file in [".hidden.js", "plain.txt", "app.js"] { _ = folder.write(file, "text") }
+        mkdir(folder.path + "/view", 0o700)
+        for file in [".hidden.js", "plain.txt", "app.js", "view/part.js", "view/.hidden.js"] { _ = folder.write(file, "text") }
         let secret = other.write("secret.js", "secret")
         let files = PageFiles(folder: folder.path)
         #expect(await files.file("app.js")?.bytes == Array("text".utf8))
+        #expect(await files.file("view/part.js")?.bytes == Array("text".utf8))
+        for name in ["view/.hidden.js", "view/../app.js", "view//part.js", "/app.js"] { #expect(await files.file(name) == nil, "\(name)") }
         for name in ["../../../../../../../../..\(secret)", secret, ".hidden.js", "./app.js", "nothing.js", "plain.txt", "app.js\u{0}", ""]
         {
             #expect(await files.file(name) == nil, "\(name)")

@@ -67,7 +67,7 @@ import Testing
     private static let withoutTenant: Set<String> = [
         "/ready", "/metrics", "/config", "/loki/api/v1/status/buildinfo", "/flush", "/loki/api/v1/format_query", "/services", "/log_level",
         "/ring", "/distributor/ring", "/ingester/ring", "/compactor/ring", "/ruler/ring", "/scheduler/ring", "/indexgateway/ring",
-        "/memberlist", "/", "/ui/*", "/explore", "/sigyn/api/v1/session",
+        "/memberlist", "/", "/ui/*", "/ui/*/*", "/explore", "/sigyn/api/v1/session",
     ]
 
     /// Routes that store, each with a body: tested by what the others then see.

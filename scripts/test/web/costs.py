@@ -1,4 +1,5 @@
 """What the page costs. Sizes and counts are held; times are printed, and fail only where something is badly wrong, as machines differ."""
+import glob
 import gzip
 import os
 import re
@@ -100,7 +101,7 @@ def much_text(web):
 @test
 def whole(web):
     """every file of the page is in the program and announced to the browser, and none is left out"""
-    names = set(os.listdir(os.path.join(FOLDER, "page")))
+    names = set(glob.glob("**/*.*", root_dir=os.path.join(FOLDER, "page"), recursive=True))
     with open(os.path.join(FOLDER, "page.c")) as file:
         source = file.read()
     assert names == set(re.findall(r'#embed "page/([^"]+)"', source)) == {name for name in re.findall(r'\{"([^"]+)", ', source) if not name.endswith(".json")}
@@ -109,13 +110,17 @@ def whole(web):
         with open(os.path.join(FOLDER, "page", name)) as file:
             sources[name] = file.read()
 
+    def named(name, pattern):
+        return {os.path.normpath(os.path.join(os.path.dirname(name), path)) for path in re.findall(pattern, sources[name], re.M)}
+
     def imported(modules):
-        more = modules | {other for name in modules for other in re.findall(r'^import .* from "\./([^"]+)";', sources[name], re.M)}
+        more = modules | {other for name in modules for other in named(name, r'^import .* from "([^"]+)";')}
         return modules if more == modules else imported(more)
 
     # What the first view imports is preloaded, and the others are requested when they are needed.
     assert imported({"app.js"}) == set(re.findall(r'"ui/([^"]+\.js)"', sources["index.html"]))
-    later = {name + ".js" for text in sources.values() for name in re.findall(r'(?:later\("|import\("\./)(\w+)(?:\.js)?"\)(?!\.)', text.replace(").then", ") "))}
+    later = {name + ".js" for text in sources.values() for name in re.findall(r'later\("([^"]+)"\)', text)}
+    later |= {other for name in names for other in named(name, r'await import\("([^"]+)"\)')}
     assert imported(later | {"app.js"}) == {name for name in names if name.endswith(".js")}
     for name in names:
         with open(os.path.join(FOLDER, "page", name), "rb") as file:

@@ -48,7 +48,7 @@ def times(web):
     with open(os.path.join(ROOT, "Tests", "LokiAPITests", "Fixtures", "time-expressions.json")) as file:
         fixture = json.load(file)
     found = view.page.evaluate("""async ({now, zone, ranges}) => {
-        const {parseRange} = await import(new URL("ui/timeinput.js", location.href)), {iso} = await import(new URL("ui/state.js", location.href));
+        const {parseRange} = await import(new URL("ui/common/timeinput.js", location.href)), {iso} = await import(new URL("ui/common/state.js", location.href));
         return ranges.map(([text]) => {
             const range = parseRange(text, zone, BigInt(Date.parse(now)) * 1000000n);
             return [text, range && iso(range.from), range && iso(range.to)];
@@ -64,18 +64,18 @@ def queries(web):
     view = web.view(web.demo().url)
     wrong = []
     for name, args, expected in QUERIES:
-        got = values(view, "query", name, args)
+        got = values(view, "logql/query", name, args)
         if got != expected:
             wrong.append("%s(%s): %r instead of %r" % (name, args, got, expected))
     for query, labels in PARTS:
-        stages = values(view, "query", "parse", [query])["stages"]
+        stages = values(view, "logql/query", "parse", [query])["stages"]
         got = [stage["label"] for stage in stages]
         if got != labels:
             wrong.append("%s: %s instead of %s" % (query, got, labels))
         # Each part can be taken away, and the rest is still a query.
         for stage in stages:
-            rest = values(view, "query", "without", [query, stage])
-            if len(values(view, "query", "parse", [rest])["stages"]) != len(stages) - 1:
+            rest = values(view, "logql/query", "without", [query, stage])
+            if len(values(view, "logql/query", "parse", [rest])["stages"]) != len(stages) - 1:
                 wrong.append("without %s: %s" % (stage["label"], rest))
     assert not wrong, "\n".join(wrong)
 
@@ -85,15 +85,15 @@ def texts(web):
     """cells of a spreadsheet, colours of terminals, JSON with large numbers and odd names"""
     view = web.view(web.demo().url)
     for text, expected in [("=1+1", "'=1+1"), ("@x", "'@x"), ("-5", "-5"), ("-5+x", "'-5+x"), ('a "b", c', '"a ""b"", c"'), ("plain", "plain")]:
-        assert values(view, "export", "cell", [text]) == expected, text
-    tree = values(view, "json", "readJSON", ['{"a":9007199254740993,"__proto__":{"x":[1,null]},"b":"\\u202e"}'])
+        assert values(view, "lines/export", "cell", [text]) == expected, text
+    tree = values(view, "common/json", "readJSON", ['{"a":9007199254740993,"__proto__":{"x":[1,null]},"b":"\\u202e"}'])
     assert tree["pairs"][0] == ["a", {"kind": "number", "text": "9007199254740993"}], tree
     assert tree["pairs"][1][0] == "__proto__" and tree["pairs"][1][1]["kind"] == "object", tree
     for text in ("{", '{"a":}', '{"a":1}x', "{'a':1}", '{"a":01}', "[" * 2000):
-        assert values(view, "json", "readJSON", [text]) is None, text[:20]
-    assert values(view, "json", "readLine", ['level=info msg="a \\"b\\"" n=1'])["tree"]["pairs"][1] == ["msg", {"kind": "string", "text": 'a "b"'}]
+        assert values(view, "common/json", "readJSON", [text]) is None, text[:20]
+    assert values(view, "common/json", "readLine", ['level=info msg="a \\"b\\"" n=1'])["tree"]["pairs"][1] == ["msg", {"kind": "string", "text": 'a "b"'}]
     shown = view.page.evaluate("""async (text) => {
-        const {appendLine} = await import(new URL("ui/text.js", location.href));
+        const {appendLine} = await import(new URL("ui/common/text.js", location.href));
         const box = document.createElement("div");
         appendLine(box, text);
         return [...box.childNodes].map((node) => [node.className ?? "", node.textContent]);
@@ -111,6 +111,6 @@ def mistakes(web):
         ("parse error at line 0, col 3: syntax error: unexpected |=", "{}\n| json\n| |= \"a\"", [12, 14]),
         ("parse error at line 1, col 99: syntax error: unexpected $end", "{}", [2, 2]),
     ]:
-        place = values(view, "editor", "mistakeAt", [message, text])
+        place = values(view, "editor/editor", "mistakeAt", [message, text])
         assert [place["start"], place["end"]] == expected, "%s: %s" % (message, place)
-    assert values(view, "editor", "mistakeAt", ["parse error : stage", "{}"]) is None
+    assert values(view, "editor/editor", "mistakeAt", ["parse error : stage", "{}"]) is None

@@ -1,0 +1,124 @@
+// Draws series over time, as lines or stacked bars: hover for values, drag to zoom, click for a point's lines.
+import {series as querySeries} from "../common/api.js";
+import {el, svg} from "../common/dom.js";
+import {barStart, stepFor} from "./histogram.js";
+import {duration, spoken} from "../common/time.js";
+
+/**
+ * @typedef {{name: string, color: string, labels: Record<string, string>, points: Map<number, number>}} Series points by their time in seconds
+ * @typedef {{start: number, end: number, step: number}} Grid seconds; a point stands for the step that ends at it
+ * @typedef {{grid: Grid, zone: string, width: number, height: number, format: (value: number) => string, isStacked?: boolean,
+ *     zoom: (from: bigint, to: bigint) => void, pick: (series: Series, from: bigint, to: bigint) => void}} Options
+ */
+
+const left = 58, right = 12, top = 10, bottom = 22;
+/** @param {number} seconds */
+export const instantOf = (seconds) => BigInt(Math.round(seconds * 1000)) * 1_000_000n;
+
+/** @type {(from: bigint, to: bigint, step: number) => Grid} the last point is at or after the end, so that the newest lines count */
+export const gridOf = (from, to, step) => ({start: Math.floor(Number(from) / 1e9 / step) * step, end: Math.ceil(Number(to) / 1e9 / step) * step, step});
+
+/**
+ * @param {string} query
+ * @param {Grid} grid
+ * @param {AbortSignal} signal
+ */
+export async function loadSeries(query, {start, end, step}, signal) {
+    const response = await querySeries("query_range", {query, start: instantOf(start + step), end: instantOf(end), step: duration(step)}, signal);
+    /** @type {{labels: Record<string, string>, points: [number, number][]}[]} */
+    const found = response.series;
+    return {...response, series: found.map(({labels, points}) => ({labels, points: new Map(points.filter(([, value]) => Number.isFinite(value)))}))};
+}
+
+/**
+ * Round values from 0, or the minimum, to the maximum: 0, 50, 100, 150.
+ * @param {number} minimum
+ * @param {number} maximum
+ */
+export function scale(minimum, maximum, wanted = 4) {
+    const low = Math.min(0, minimum), high = maximum > low ? Math.max(0, maximum) : low ? 0 : 1;
+    const rough = (high - low) / wanted, power = 10 ** Math.floor(Math.log10(rough));
+    const step = [1, 2, 2.5, 5, 10].map((factor) => factor * power).find((size) => size >= rough * 0.999) ?? rough;
+    const first = Math.floor(low / step) * step, count = Math.max(1, Math.ceil((high - first) / step - 1e-9));
+    return Array.from({length: count + 1}, (_, index) => Number((first + index * step).toPrecision(12)));
+}
+
+/**
+ * @param {Series[]} all
+ * @param {Options} options
+ */
+export function plot(all, {grid: {start, end, step}, zone, width, height, format, isStacked, zoom, pick}) {
+    /** @type {Map<number, number>} */
+    const stack = new Map();
+    // For each series and point, its time and its lower and upper value.
+    const spans = all.map(({points}) => [...points].map(([time, value]) => {
+        const base = stack.get(time) ?? 0;
+        if (isStacked) stack.set(time, base + value);
+        return [time, base, base + value];
+    }));
+    const values = spans.flat().map((span) => span[2]);
+    const ticks = scale(values.reduce((a, b) => Math.min(a, b), 0), values.reduce((a, b) => Math.max(a, b), 0));
+    /** @param {number} seconds */
+    const x = (seconds) => left + ((seconds - start) / (end - start)) * (width - left - right);
+    /** @param {number} value */
+    const y = (value) => top + (1 - (value - ticks[0]) / (ticks[ticks.length - 1] - ticks[0])) * (height - top - bottom);
+    const picture = svg("svg", {viewBox: `0 0 ${width} ${height}`, width, height, role: "img", "aria-label": `${all.length} series over time`});
+    for (const tick of ticks) {
+        picture.append(svg("line", {x1: left, x2: width - right, y1: y(tick), y2: y(tick), class: "grid"}), svg("text", {x: left - 8, y: y(tick) + 4, "text-anchor": "end"}, format(tick)));
+    }
+    const every = Math.max(1, stepFor(instantOf(start), instantOf(end), Math.max(2, Math.floor(width / 130))));
+    for (let at = Number(barStart(instantOf(start), every, zone)) / 1e9 + every; x(at) < width - 30; at += every) {
+        const time = spoken(instantOf(at), zone, {day: false, seconds: every < 60});
+        picture.append(svg("text", {x: x(at), y: height - 6, "text-anchor": "middle"}, time === "00:00" ? spoken(instantOf(at), zone).slice(0, -6) : time));
+    }
+    const bar = x(step) - x(0);
+    spans.forEach((points, index) => {
+        const d = points.map(([time, low, high], at) => {
+            const isFirst = !at || time - points[at - 1][0] > step * 1.5;
+            // A line of no length is drawn as a dot.
+            return isStacked ? `M${(x(time) - bar * 0.92).toFixed(1)} ${y(low).toFixed(1)}V${y(high).toFixed(1)}h${(bar * 0.84).toFixed(2)}V${y(low).toFixed(1)}z`
+                : `${isFirst ? "M" : "L"}${x(time).toFixed(1)} ${y(high).toFixed(1)}${isFirst && !(points[at + 1]?.[0] - time < step * 1.5) ? "m-1.5 0h3" : ""}`;
+        }).join("");
+        picture.append(svg("path", {d, class: `${isStacked ? "stacked" : "series"} ${all[index].color}`}));
+    });
+    const cross = svg("line", {y1: top, y2: height - bottom, class: "cross", visibility: "hidden"});
+    const chosen = svg("rect", {y: top, height: height - top - bottom, class: "chosen", visibility: "hidden"});
+    picture.append(cross, chosen);
+    const tip = el("div", {class: "chart-tip", hidden: true}), box = el("div", {class: "chart-plot"}, picture, tip);
+    /** @param {PointerEvent} event */
+    const timeAt = (event) => start + Math.max(0, Math.min(1, (event.clientX - picture.getBoundingClientRect().left - left) / (width - left - right))) * (end - start);
+    /** @param {PointerEvent} event the point of each series under the pointer, the nearest first */
+    const pointsAt = (event) => {
+        const time = Math.max(start + step, Math[isStacked ? "ceil" : "round"](timeAt(event) / step) * step), level = event.clientY - picture.getBoundingClientRect().top;
+        const found = spans.flatMap((points, index) => points.filter(([at]) => Math.abs(at - time) < step / 2).map(([, low, high]) =>
+            ({series: all[index], value: high - low, distance: isStacked ? Math.max(y(high) - level, level - y(low)) : Math.abs(y(high) - level)})));
+        return {time, found: found.sort((a, b) => a.distance - b.distance)};
+    };
+    /** @type {number | null} */
+    let began = null;
+    box.onpointerdown = (/** @type {PointerEvent} */ event) => { if (event.button === 0) { began = timeAt(event); box.setPointerCapture(event.pointerId); } };
+    box.onpointerup = (/** @type {PointerEvent} */ event) => {
+        if (began === null) return;
+        const [low, high] = [began, timeAt(event)].sort((a, b) => a - b), {time, found} = pointsAt(event);
+        began = null;
+        chosen.setAttribute("visibility", "hidden");
+        if (x(high) - x(low) > 5) zoom(instantOf(Math.floor(low)), instantOf(Math.ceil(high)));
+        else if (found.length) pick(found[0].series, instantOf(time - step), instantOf(time));
+    };
+    box.onpointerleave = () => { tip.hidden = true; cross.setAttribute("visibility", "hidden"); };
+    box.onpointermove = (/** @type {PointerEvent} */ event) => {
+        /** @type {(element: Element, attributes: Record<string, number>) => void} */
+        const reveal = (element, attributes) => { for (const [name, value] of Object.entries({...attributes, visibility: "visible"})) element.setAttribute(name, `${value}`); };
+        if (began !== null) reveal(chosen, {x: x(Math.min(began, timeAt(event))), width: Math.abs(x(began) - x(timeAt(event)))});
+        const {time, found} = pointsAt(event), place = x(isStacked ? time - step / 2 : time), nearest = found[0];
+        reveal(cross, {x1: place, x2: place});
+        tip.hidden = false;
+        tip.replaceChildren(el("strong", {}, spoken(instantOf(time), zone, {seconds: step < 60})),
+            ...found.slice(0, 12).sort((a, b) => b.value - a.value).map((point) =>
+                el("div", {class: point === nearest && "nearest"}, el("i", {class: point.series.color}), el("span", {}, point.series.name), el("b", {}, format(point.value)))),
+            el("div", {class: "hint"}, nearest ? "Click to show the lines" : "No data"));
+        tip.style.left = place > width * 0.5 ? "auto" : `${place + 14}px`;
+        tip.style.right = place > width * 0.5 ? `${width - place + 14}px` : "auto";
+    };
+    return box;
+}

@@ -1,0 +1,128 @@
+// Shows the log dashboards from the same JSON files that Grafana imports, with their variables.
+import {postJSON, Refusal, send} from "../common/api.js";
+import {byId, el, menuKeys, popUp} from "../common/dom.js";
+import {inSteps, renderers, showLines} from "./panels.js";
+import {escapeRegex, fieldName, quote, tokens, unquote} from "../logql/query.js";
+import {moved, view} from "../common/state.js";
+
+/**
+ * @typedef {import("./panels.js").Panel} Panel
+ * @typedef {Omit<import("./panels.js").Context, "width" | "grid">} Context
+ * @typedef {{type: string, name: string, label: string, description?: string, allValue?: string, current?: {value: string},
+ *     options?: {text: string, value: string}[], query: {label: string, stream: string}}} Variable
+ * @typedef {{title: string, templating: {list: Variable[]}, panels: Panel[]}} Dashboard
+ */
+
+/** @type {Record<string, string>} */
+const titles = {alb: "Load balancers", cloudfront: "CloudFront", errors: "Errors", logs: "Logs"};
+/** @type {Map<string, Dashboard>} */
+const files = new Map();
+const concurrency = 3;
+
+/** @param {Variable} variable */
+const chosen = ({name}) => /** @type {Record<string, string[]>} */ (view.variables)[name] ?? [];
+
+/**
+ * Fills in the variables. A value stays inside its string, whatever it contains.
+ * @param {string} expr
+ * @param {Variable[]} variables
+ */
+export function interpolate(expr, variables) {
+    /** @type {Map<string, string>} */
+    const values = new Map(variables.map((variable) => [variable.name, variable.type === "query"
+        ? chosen(variable).map(escapeRegex).join("|") || (variable.allValue ?? ".+") : chosen(variable)[0] ?? variable.current?.value ?? ""]));
+    const adhoc = variables.filter(({type}) => type === "adhoc").flatMap(chosen).join(" ");
+    const condition = /([\w.]+)\s*(?:([<>]=?)\s*(\d[\w.]*)|(=~|!~|!=|=)\s*(?:"([^"]*)"|([^\s,]*)))/g;
+    if (/[^\s,]/.test(adhoc.replace(condition, ""))) throw new Refusal(400, `Invalid filter "${adhoc}": expected conditions such as method=GET status>=500`);
+    const filters = [...adhoc.matchAll(condition)].map(([, name, comparison, number, op, quoted, bare]) =>
+        ` | ${fieldName([name])}${comparison ? ` ${comparison} ${number} | __error__=""` : op + quote(quoted ?? bare)}`);
+    return tokens(expr).map(({kind, text}) => {
+        if (text === "}") return text + filters.join("");
+        const filled = kind === "string" && unquote(text).replace(/\$\{(\w+):raw}|\$(\w+)/g,
+            (/** @type {string} */ whole, /** @type {string} */ raw, /** @type {string} */ name) => values.get(raw ?? name) ?? whole);
+        return filled === false || filled === unquote(text) ? text : quote(filled);
+    }).join("");
+}
+
+/** @type {(variable: Variable, context: Context) => HTMLElement} */
+function control(variable, {from, to, go}) {
+    const {type, name, label, description, current, options = [], query} = variable;
+    /** @param {string[]} values */
+    const set = (values) => go({variables: {...view.variables, [name]: values}});
+    const id = `variable-${name}`, value = chosen(variable)[0] ?? current?.value ?? "";
+    if (type === "custom") {
+        const select = el("select", {id, onchange: () => set([select.value])}, options.map((option) => el("option", {value: option.value, selected: option.value === value}, option.text)));
+        return el("label", {}, label, select);
+    }
+    if (type !== "query") {
+        const input = el("input", {id, value, title: description, placeholder: type === "adhoc" ? "status=502" : null, spellcheck: "false", onchange: () => set(input.value ? [input.value] : [])});
+        return el("label", {}, label, input);
+    }
+    const opener = el("button", {type: "button", id, "aria-haspopup": "true", "aria-expanded": "false", onclick: async () => {
+        const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": label}));
+        const picked = new Set(chosen(variable)), before = [...picked].join();
+        const panel = popUp(menu, opener, {onclose: () => { if ([...picked].join() !== before) set([...picked]); }});
+        const response = await postJSON(`label/${query.label}/values`, {query: query.stream || null, start: from, end: to}).catch((error) => ({error}));
+        menu.append(response.error ? el("p", {class: "wrong"}, response.error.message) : el("button", {type: "button", onclick: () => { picked.clear(); panel.close(); }}, "All"),
+            ...[...new Set([...picked, ...response.data ?? []])].map((value) => {
+                const item = el("button", {type: "button", "aria-pressed": picked.has(value), onclick: () => {
+                    if (!picked.delete(value)) picked.add(value);
+                    item.setAttribute("aria-pressed", picked.has(value));
+                }}, value);
+                return item;
+            }));
+        panel.place();
+        menu.querySelector("button")?.focus();
+    }}, el("span", {}, chosen(variable).join(", ") || "All"), "▾");
+    return el("label", {}, label, opener);
+}
+
+/**
+ * The dashboard to begin with: the load balancers' if they have logs.
+ * @param {{from: bigint, to: bigint}} range
+ */
+const firstName = async ({from, to}) => ((await postJSON("label/job/values", {start: from, end: to})).data?.includes("aws_alb") ? "alb" : "logs");
+
+/**
+ * @param {Context} context
+ * @param {(share: number) => void} progress
+ */
+export async function showDashboard(context, progress) {
+    if (!Object.hasOwn(titles, view.dashboard)) view.dashboard = await firstName(context);
+    const name = view.dashboard, {go, signal} = context, box = byId("dashboard");
+    const file = files.get(name) ?? /** @type {Dashboard} */ (await (await send(`ui/${name}.json`, {signal})).json());
+    files.set(name, file);
+    const variables = file.templating.list.filter(({type}) => type !== "datasource"), focused = document.activeElement?.id;
+    byId("boards").replaceChildren(...Object.entries(titles).map(([other, title]) =>
+        el("button", {type: "button", id: `board-${other}`, class: "quiet", "aria-pressed": other === name, onclick: () => go({dashboard: other, variables: {}})}, title)));
+    // A refresh keeps the old values in sight until the new ones are there.
+    if (box.dataset.name !== name) {
+        box.dataset.name = name;
+        box.replaceChildren(el("div", {class: "variables"}), el("div", {class: "panels"}, file.panels.map(({type, title, description, gridPos}) =>
+            el("section", {class: `panel ${type} w${gridPos.w}`}, el("h2", {}, el("button", {type: "button", title: `${description}\nClick to show the lines.`}, title)), el("div", {})))));
+    }
+    const [controls, panels] = Array.from(box.children);
+    controls.replaceChildren(...variables.map((variable) => control(variable, context)), el("button", {type: "button", class: "quiet", onclick: () => go(moved("wider"))}, "Zoom out"));
+    if (focused && document.activeElement === document.body) document.getElementById(focused)?.focus();
+    box.classList.add("invalid");
+    interpolate("", variables);
+    box.classList.remove("invalid");
+    const queue = [...file.panels.entries()];
+    let done = 0;
+    await Promise.all(Array.from({length: concurrency}, async () => {
+        for (let next = queue.shift(); next && !signal.aborted; next = queue.shift()) {
+            const [head, body] = /** @type {HTMLElement[]} */ (Array.from(panels.children[next[0]].children));
+            const panel = {...next[1], targets: next[1].targets.map((target) => ({...target, expr: interpolate(target.expr, variables)}))};
+            const own = {...context, ...inSteps(context), width: body.clientWidth};
+            head.onclick = () => showLines(own, panel.targets[0]);
+            const content = await renderers[panel.type](panel, own).catch((error) => {
+                if (error.status === 401) throw error;
+                return [el("p", {class: "wrong"}, error.message)];
+            });
+            if (signal.aborted) return;
+            body.replaceChildren(...content);
+            progress(++done / file.panels.length);
+        }
+    }));
+    return file.title;
+}

@@ -1,0 +1,127 @@
+// The panels of a Grafana dashboard file: stat, timeseries, table and logs.
+import {aggregate} from "../logql/counts.js";
+import {el} from "../common/dom.js";
+import {stepFor} from "../charts/histogram.js";
+import {makeRow} from "../lines/line.js";
+import {gridOf, instantOf, loadSeries, plot} from "../charts/plot.js";
+import {linesOf, withIntervals} from "../logql/query.js";
+import {cursorOf, read} from "../logql/search.js";
+import {appendText, bytes, number, percent, short} from "../common/text.js";
+import {parseDuration} from "../common/timeinput.js";
+
+/**
+ * @typedef {{expr: string, legendFormat?: string}} Target with the dashboard's variables filled in
+ * @typedef {{unit?: string, custom?: {drawStyle?: string}, thresholds?: {steps: {color: string, value: number | null}[]}}} Defaults
+ * @typedef {{matcher: {options: string}, properties: {value: {fixedColor?: string}}[]}} Override
+ * @typedef {{type: string, title: string, description: string, gridPos: {w: number, h: number}, targets: Target[],
+ *     fieldConfig: {defaults: Defaults, overrides: Override[]}, transformations?: {options: {renameByName?: Record<string, string>}}[]}} Panel
+ * @typedef {{from: bigint, to: bigint, zone: string, signal: AbortSignal, width: number, grid: import("../charts/plot.js").Grid, go: (changes: object) => void,
+ *     show: (query: string, changes?: object) => void}} Context
+ * @typedef {(panel: Panel, context: Context) => Promise<(Node | string)[]>} Renderer
+ */
+
+const seriesMax = 20, linesMax = 50;
+/** @type {Record<string, (value: number) => string>} */
+const units = {
+    bytes, percentunit: percent, Bps: (value) => `${bytes(value)}/s`, cps: (value) => `${short(value)}/s`,
+    s: (value) => (value && Math.abs(value) < 1 ? `${number(Number((value * 1000).toPrecision(3)))} ms` : `${short(value)} s`),
+};
+/** @type {Record<string, string>} Grafana's colors as classes */
+const colors = {red: "error", orange: "warn", purple: "critical", green: "c5", blue: "c6", text: "c9"};
+
+/** @type {(range: {from: bigint, to: bigint}) => import("../charts/plot.js").Grid} */
+const gridFor = ({from, to}) => gridOf(from, to, Math.max(1, stepFor(from, to, 60)));
+
+/** @type {(range: {from: bigint, to: bigint}) => {from: bigint, to: bigint, grid: import("../charts/plot.js").Grid}} all panels cover whole steps, so that their totals agree */
+export function inSteps(range) {
+    const grid = gridFor(range);
+    return {from: instantOf(grid.start), to: instantOf(grid.end), grid};
+}
+
+/** @param {Panel} panel */
+const formatOf = (panel) => units[panel.fieldConfig.defaults.unit ?? ""] ?? short;
+const noData = () => [el("p", {}, "No data")];
+
+/** @param {string} text */
+function safe(text) {
+    const span = el("span", {});
+    appendText(span, text);
+    return span;
+}
+
+/** @type {(context: Context, target: Target, labels?: Record<string, string>, range?: {from: bigint, to: bigint}) => void} */
+export function showLines(context, {expr}, labels = {}, range = undefined) {
+    const lines = linesOf(expr, labels), back = parseDuration(lines?.offset ?? "") ?? 0n, {from, to} = range ?? context;
+    context.show(lines?.query ?? expr, {from: from - back, to: to - back});
+}
+
+/** @type {(panel: Panel, context: Context) => ReturnType<typeof aggregate>} */
+const instant = ({targets: [{expr}]}, {from, to, signal}) => aggregate({query: expr, from, to}, (range) => withIntervals(expr, range, range), signal);
+
+/** @type {Renderer} */
+async function stat(panel, context) {
+    const value = (await instant(panel, context))[0]?.value;
+    const color = panel.fieldConfig.defaults.thresholds?.steps.filter((step) => step.value === null || value >= step.value).pop()?.color;
+    // No matching line is a count or a share of zero, but not a latency of zero.
+    if (value === undefined && /quantile/.test(panel.targets[0].expr)) return noData();
+    return [el("button", {type: "button", class: `stat ${color ?? ""}`, title: "Show the lines", onclick: () => showLines(context, panel.targets[0])}, formatOf(panel)(value ?? 0))];
+}
+
+/** @type {Renderer} */
+async function table(panel, context) {
+    const rows = (await instant(panel, context)).sort((a, b) => b.value - a.value);
+    if (!rows.length) return noData();
+    const names = [...new Set(rows.flatMap(({labels}) => Object.keys(labels)))];
+    const title = panel.transformations?.[0].options.renameByName?.["Value #A"] ?? "value";
+    return [el("table", {}, el("thead", {}, el("tr", {}, el("th", {scope: "col"}, names.join(", ")), el("th", {scope: "col"}, title))), el("tbody", {}, rows.map(({labels, value}) => {
+        const bar = el("i", {}), onclick = () => showLines(context, panel.targets[0], Object.fromEntries(names.map((name) => [name, labels[name] ?? ""])));
+        bar.style.width = `${(value / (rows[0].value || 1)) * 100}%`;
+        return el("tr", {}, el("th", {scope: "row"}, el("button", {type: "button", title: "Show the lines", onclick}, bar, safe(names.map((name) => labels[name] ?? "(none)").join(", ")))),
+            el("td", {}, formatOf(panel)(value)));
+    })))];
+}
+
+/** @type {Renderer} */
+async function timeseries(panel, context) {
+    const {grid, zone, signal, width} = context, isStacked = panel.fieldConfig.defaults.custom?.drawStyle === "bars";
+    // A step includes its start, as the range of lines does.
+    const exact = (/** @type {string} */ expr) => withIntervals(expr.replace(/\[\$__auto\](?! offset)/g, "$& offset 1ns"), grid.step, grid.end - grid.start);
+    const responses = await Promise.all(panel.targets.map(({expr}) => loadSeries(exact(expr), grid, signal)));
+    const all = responses.flatMap(({series}, index) => series.map(({labels, points}) => {
+        const target = panel.targets[index], name = target.legendFormat?.replace(/\{\{(\w+)\}\}/g, (_, label) => labels[label] ?? "(none)") ?? "all";
+        const values = [...points.values()];
+        return {name, labels, points, target, color: "", total: isStacked ? values.reduce((sum, value) => sum + value, 0) : Math.max(...values)};
+    })).sort((a, b) => b.total - a.total);
+    if (!all.length) return noData();
+    const drawn = all.slice(0, seriesMax);
+    drawn.forEach((series, index) => {
+        const fixed = panel.fieldConfig.overrides.find(({matcher}) => matcher.options === series.name)?.properties[0].value.fixedColor;
+        series.color = colors[fixed ?? ""] ?? `c${index % 10}`;
+    });
+    return [
+        plot(drawn, {
+            grid, zone, width, height: 180, isStacked, format: formatOf(panel), zoom: (from, to) => context.go({from, to}),
+            pick: (series, from, to) => showLines(context, /** @type {typeof all[0]} */ (series).target, series.labels, {from, to}),
+        }),
+        el("div", {class: "legend"}, el("span", {}, isStacked ? "total" : "max"), drawn.map(({name, color, labels, target, total}) =>
+            el("button", {type: "button", class: `key ${color}`, title: "Show the lines", onclick: () => showLines(context, target, labels)},
+                el("i", {}), safe(name), el("b", {}, formatOf(panel)(total)))), all.length > seriesMax && el("span", {}, `${all.length - seriesMax} smaller series not shown`)),
+    ];
+}
+
+/** @type {Renderer} */
+async function logs({targets: [target]}, context) {
+    const {from, to, zone, signal} = context, query = linesOf(target.expr)?.query ?? target.expr;
+    const entries = await read({query, from, to, limit: linesMax + 1}, signal);
+    if (!entries.length) return noData();
+    const columns = new Set(entries.map(({labels}) => labels.service_name)).size > 1 ? ["service_name"] : [];
+    const rows = entries.slice(0, linesMax).map((entry) => {
+        const row = makeRow(entry, {zone, hasDates: false, columns});
+        row.onclick = () => { if (getSelection()?.isCollapsed) context.show(query, {from, to, at: cursorOf(entry)}); };
+        return row;
+    });
+    return [el("div", {role: "grid", class: columns.length > 0 && "services", "aria-label": "Lines", tabindex: "0"}, rows), entries.length > linesMax ? el("p", {}, `The newest ${linesMax} lines; click the title for all.`) : ""];
+}
+
+/** @type {Record<string, Renderer>} */
+export const renderers = {stat, table, timeseries, logs};

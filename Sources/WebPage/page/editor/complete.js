@@ -1,0 +1,99 @@
+// What could stand at the caret: names and values that the server has, stages and functions of LogQL.
+import {postJSON} from "../common/api.js";
+import {isPlain, parse, quote, tokens, unquote} from "../logql/query.js";
+
+const stages = [
+    ["json", "parse JSON"], ["logfmt", "parse key=value"], ["pattern", "parse with a pattern", 'pattern "<_>"'], ["regexp", "parse with a regex", 'regexp ""'],
+    ["unpack", "lines packed by an agent"], ["line_format", "rewrite the line", 'line_format "{{.}}"'], ["label_format", "rename labels"], ["decolorize", "remove color codes"],
+    ["drop", "remove labels"], ["keep", "only these labels"], ["unwrap", "a field as number"],
+];
+const functions = [
+    ["count_over_time", "lines"], ["rate", "lines per second"], ["bytes_over_time", "bytes"], ["bytes_rate", "bytes per second"], ["sum_over_time", "of unwrapped numbers"],
+    ["avg_over_time", "of unwrapped numbers"], ["max_over_time", "of unwrapped numbers"], ["min_over_time", "of unwrapped numbers"], ["quantile_over_time", "of unwrapped numbers"],
+    ["absent_over_time", "1 if no logs"], ["sum", "over series"], ["avg", "over series"], ["max", "over series"], ["min", "over series"], ["count", "series"],
+    ["topk", "the largest series"], ["bottomk", "the smallest series"],
+];
+const ranges = ["$__auto", "1m", "5m", "10m", "1h", "1d"];
+
+const cache = new Map();
+/// An answer is kept for half a minute: typing asks for the same again and again.
+function cached(key, ask) {
+    const known = cache.get(key);
+    if (known && Date.now() - known.at < 30_000) return known.answer;
+    const answer = ask();
+    answer.catch(() => cache.delete(key));
+    if (cache.size > 200) cache.clear();
+    cache.set(key, {at: Date.now(), answer});
+    return answer;
+}
+
+const form = (selector, {from, to}) => ({query: selector || null, start: from, end: to});
+/// Ranges that move with the clock share their answers for a minute.
+const timesKey = ({from, to}) => `${from / 60_000_000_000n}-${to / 60_000_000_000n}`;
+
+export const labelNames = (selector, range) => cached(`names ${selector} ${timesKey(range)}`, async () =>
+    (await postJSON("labels", form(selector, range))).data ?? []);
+const labelValues = (name, selector, range) => cached(`values ${name} ${selector} ${timesKey(range)}`, async () =>
+    (await postJSON(`label/${encodeURIComponent(name)}/values`, form(selector, range))).data ?? []);
+const fieldNames = (selector, range) => cached(`fields ${selector} ${timesKey(range)}`, async () =>
+    (await postJSON("detected_fields", {query: selector, start: range.from, end: range.to, line_limit: 500})).fields ?? []);
+
+/// Those that begin with what is typed, then those that have it inside.
+function matching(list, typed) {
+    const want = typed.toLowerCase();
+    const text = (choice) => (choice.match ?? choice.text).toLowerCase();
+    return list.filter((choice) => text(choice).includes(want) && text(choice) !== want)
+        .sort((a, b) => text(b).startsWith(want) - text(a).startsWith(want));
+}
+
+/// - Returns: `{from, list: [{text, hint, insert, back}]}`: what is typed from `from` on is replaced; null where nothing is to be said.
+export async function candidates(text, caret, range) {
+    const before = tokens(text.slice(0, caret));
+    const last = before.at(-1);
+    const isTyping = last?.kind === "word" || last?.kind === "?" && /["`]/.test(last.text[0]);
+    const typed = isTyping ? last.text : "";
+    const from = caret - typed.length;
+    const signs = before.filter(({kind}) => kind !== "space").slice(0, isTyping ? -1 : undefined);
+    const previous = signs.at(-1)?.text;
+    const opened = signs.findLastIndex(({text}) => text === "{"), closed = signs.findLastIndex(({text}) => text === "}");
+    if (opened > closed) return inSelector(text, caret, signs.slice(opened + 1), {typed, from, previous, range});
+    if (isPlain(text) && (signs.length || typed.length < 3)) return null;
+    if (previous === "[" ) return {from, list: ranges.map((text) => ({text, insert: text + "]"}))};
+    if (typed.startsWith('"') || typed.startsWith("`")) return null;
+    if ((previous === "(" || previous === ",") && /\b(by|without)\s*\([^()]*$/.test(text.slice(0, caret))) {
+        return {from, list: matching((await labelNames("", range)).map((text) => ({text})), typed)};
+    }
+    const selector = /\{[^{}]*\}/.exec(text)?.[0];
+    if (previous === "|" && selector) {
+        const fields = await fieldNames(selector, range).catch(() => []);
+        const used = signs.map(({text}) => text).join(" ");
+        const missing = (parsers) => (parsers ?? []).filter((name) => !used.includes(`| ${name} |`)).map((name) => `${name} | `).join("");
+        const list = stages.map(([text, hint, insert]) => ({text, hint, insert, back: insert?.endsWith('"') ? 1 : 0}))
+            .concat(fields.map(({label, type, parsers}) => ({text: label, hint: type, insert: `${missing(parsers)}${label}=""`, back: 1})));
+        return {from, list: matching(list, typed)};
+    }
+    if (typed && (!previous || ["(", ",", "+", "-", "*", "/"].includes(previous))) {
+        return {from, list: matching(functions.map(([text, hint]) => ({text, hint, insert: `${text}(`})), typed)};
+    }
+    return null;
+}
+
+async function inSelector(text, caret, signs, {typed, from, previous, range}) {
+    // The other conditions narrow what can stand here.
+    const done = [];
+    for (let at = 0; at + 2 < signs.length; at += 4) if (signs[at + 2].kind === "string") done.push(signs.slice(at, at + 3).map(({text}) => text).join(""));
+    const after = parse(`{${text.slice(caret).replace(/^[^,}]*,?/, "")}`).matchers.map(({name, op, value}) => name + op + quote(value));
+    const others = [...done, ...after].filter((condition) => !/(=~?"")$/.test(condition));
+    const selector = others.length ? `{${others.join(", ")}}` : "";
+    if (["=", "!=", "=~", "!~"].includes(previous)) {
+        const start = typed.replace(/^["`]/, "");
+        const closes = /^["`]/.test(text.slice(caret)) ? 1 : 0;
+        const values = await labelValues(signs.at(-2).text, selector, range);
+        return {from, list: matching(values.map((value) => ({text: value, match: value, insert: closes ? quote(value).slice(0, -1) : quote(value)})), unquote(`"${start}"`))};
+    }
+    if (previous === "{" || previous === ",") {
+        const names = await labelNames(selector, range);
+        return {from, list: matching(names.map((text) => ({text, insert: `${text}=`})), typed)};
+    }
+    return null;
+}

@@ -1,0 +1,89 @@
+// Finds text in all loaded lines, also in those that are no elements now, and marks it where it is seen.
+import {byId, el} from "../common/dom.js";
+import {parse, unquote} from "../logql/query.js";
+import {plural} from "../common/text.js";
+
+const canMark = typeof Highlight === "function" && CSS.highlights;
+
+/// Marks texts in the rows that are drawn; no element is made for it.
+export function mark(rows, texts, name) {
+    if (!canMark) return;
+    const ranges = [];
+    const wanted = texts.map((text) => text.toLowerCase()).filter(Boolean);
+    if (wanted.length) for (const row of rows) {
+        const line = row.querySelector(":scope > .line");
+        const walk = document.createTreeWalker(line, NodeFilter.SHOW_TEXT);
+        for (let node = walk.nextNode(); node; node = walk.nextNode()) {
+            const text = node.data.toLowerCase();
+            // Some letters are longer in lower case: then places would be wrong.
+            if (text.length !== node.length) continue;
+            for (const want of wanted) for (let at = text.indexOf(want); at >= 0 && ranges.length < 5000; at = text.indexOf(want, at + want.length)) {
+                const range = document.createRange();
+                range.setStart(node, at);
+                range.setEnd(node, at + want.length);
+                ranges.push(range);
+            }
+        }
+    }
+    CSS.highlights.set(name, new Highlight(...ranges));
+}
+
+/// The texts that a query looks for.
+export const wantedBy = (query) => parse(query).stages.filter(({op}) => op === "|=").flatMap(({words}) => words.filter(({kind}) => kind === "string").map(({text}) => unquote(text)));
+
+export class Find {
+    text = "";
+    #found = [];
+
+    constructor(list) {
+        this.list = list;
+        this.box = byId("find");
+        this.input = el("input", {type: "search", "aria-label": "Find in the loaded lines", placeholder: "Find in the loaded lines"});
+        this.tell = el("span", {"aria-live": "polite"});
+        this.input.addEventListener("input", () => { this.text = this.input.value; this.#search(); if (this.#found.length) this.next(0); });
+        this.input.addEventListener("keydown", (event) => {
+            if (event.key === "Enter") { event.preventDefault(); this.next(event.shiftKey ? -1 : 1); }
+            if (event.key === "Escape") { event.preventDefault(); this.close(); }
+        });
+        const button = (text, label, action) => el("button", {type: "button", class: "small quiet", "aria-label": label, title: label, onclick: action}, text);
+        this.box.append(this.input, this.tell, button("↑", "Previous", () => this.next(-1)), button("↓", "Next", () => this.next(1)), button("×", "Close", () => this.close()));
+        byId("find-open").addEventListener("click", () => (this.box.hidden ? this.open() : this.close()));
+    }
+
+    open() {
+        this.box.hidden = false;
+        this.input.focus();
+        this.input.select();
+        this.#search();
+    }
+
+    close() {
+        this.box.hidden = true;
+        this.text = "";
+        this.draw();
+        byId("lines").focus({preventScroll: true});
+    }
+
+    #search() {
+        const want = this.text.toLowerCase();
+        this.#found = [];
+        if (want) this.list.entries.forEach((entry, index) => { if (entry.text.toLowerCase().includes(want)) this.#found.push(index); });
+        this.count = this.list.count;
+        this.tell.textContent = want ? (this.#found.length ? plural(this.#found.length, "line") : "Not in the loaded lines") : "";
+        this.draw();
+    }
+
+    /// - Parameter step: 1 the next line that has the text, -1 the one before, 0 the nearest from here on.
+    next(step) {
+        if (!this.text) return this.open();
+        if (this.count !== this.list.count) this.#search();
+        if (!this.#found.length) return;
+        const {current} = this.list;
+        let at = step < 0 ? this.#found.findLastIndex((index) => index < current) : this.#found.findIndex((index) => index >= current + step);
+        if (at < 0) at = step < 0 ? this.#found.length - 1 : 0;
+        this.list.select(this.#found[at], {center: true});
+        this.tell.textContent = `${at + 1} of ${plural(this.#found.length, "line")}`;
+    }
+
+    draw() { mark(this.list.rows, [this.text], "here"); }
+}

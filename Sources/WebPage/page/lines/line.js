@@ -1,0 +1,164 @@
+// One line: its row, and everything that it has once it is open.
+import {copy, el, icon} from "../common/dom.js";
+import {readLine} from "../common/json.js";
+import {isLevelKey, leaves, levelOf, messageOf, numericLevel} from "./message.js";
+import {fieldName} from "../logql/query.js";
+import {appendLine, appendText, bytes, levelClass, lineMax} from "../common/text.js";
+import {clock, lasting, nowNanoseconds, written, zoneName} from "../common/time.js";
+
+/// Longer values get the full width of an open line.
+const longValue = 160;
+/// An open line shows so much without being asked.
+const openMax = 100_000;
+const traceKey = /(^|[_./])((trace|request|req|correlation)[_.-]?id|trace(parent)?|@tr)$/i;
+
+/// What a column shows of a line: a label, metadata, or a field that stands in the line itself; "" for none.
+export function valueOf(entry, name) {
+    for (const part of [entry.labels, entry.metadata, entry.parsed]) if (Object.hasOwn(part, name)) return part[name];
+    // Read once, and kept as long as the line.
+    entry.fields ??= new Map(fieldsOf(entry));
+    return entry.fields.get(name) ?? "";
+}
+
+/// Names and values that a parser of the server would find in the line.
+export function* fieldsOf(entry) {
+    const read = readLine(entry.text);
+    if (!read) return;
+    const walk = function* (pairs, path) {
+        for (const [name, value] of pairs) {
+            const at = [...path, name];
+            if (value.kind === "object") yield* walk(value.pairs, at);
+            else if (value.kind !== "array") yield [nameIn(entry, fieldName(at)), parsedText(value)];
+        }
+    };
+    yield* walk(read.tree.pairs, []);
+}
+
+/// The json parser makes no label of a null.
+const parsedText = ({kind, text}) => (kind === "literal" && text === "null" ? "" : text);
+
+/// Of a name that labels or metadata have, the server calls the one in the line so.
+const nameIn = (entry, name) => (Object.hasOwn(entry.labels, name) || Object.hasOwn(entry.metadata, name) ? `${name}_extracted` : name);
+
+/// The message first and the other fields after it, or the raw text; cut after `length` characters.
+function fillLine(line, entry, structured, length, breaks) {
+    const text = structured?.message ?? entry.text;
+    line.replaceChildren();
+    appendLine(line, text.slice(0, length), breaks);
+    if (text.length > length) {
+        const all = breaks && el("button", {type: "button", class: "small", onclick: () => fillLine(line, entry, structured, Infinity, true)}, `Show all ${bytes(text.length)}`);
+        return line.append(el("span", {class: "rest"}, " … ", all || `${bytes(text.length - length)} more`));
+    }
+    if (!structured?.rest.length || breaks) return;
+    const rest = el("span", {class: "rest"});
+    appendText(rest, `  ${structured.rest.map((pair) => pair.join("=")).join(" ")}`.replace(/(?<=^.{2000}).+/s, "…"));
+    line.append(rest);
+}
+
+/// - Parameter view: `{zone, hasDates, columns, isRaw}`.
+export function makeRow(entry, view) {
+    const fields = leaves(entry.text), level = levelOf(entry, fields);
+    const line = el("span", {role: "gridcell", class: "line"});
+    fillLine(line, entry, view.isRaw ? null : messageOf(fields), lineMax, false);
+    return el("div", {role: "row", class: `row ${levelClass(level)}`},
+        el("span", {role: "gridcell", class: "time"}, clock(BigInt(entry.time), view.zone, {date: view.hasDates})),
+        el("span", {role: "gridcell", class: "level"}, level === "unknown" ? "–" : level.length > 5 ? levelClass(level).replace("critical", "crit") : level.toLowerCase()),
+        view.columns.map((name) => {
+            const cell = el("span", {role: "gridcell", class: "column"});
+            appendText(cell, valueOf(entry, name).slice(0, lineMax));
+            return cell;
+        }),
+        line);
+}
+
+/// A stack trace or another long value, complete and at full width.
+function block(name, text) {
+    const title = el("h2", {}), content = el("pre", {});
+    appendText(title, name);
+    fillLine(content, {text}, null, openMax, true);
+    return el("section", {class: "block"}, title, content);
+}
+
+/// Fills an open row.
+///
+/// - Parameter act: `{filter(name, value, source, isNot), column(name), link(entry), around(entry, row), trace(entry, name, id), hasColumn(name)}`.
+export function fillDetails(entry, row, view, act) {
+    const line = row.querySelector(".line"), fields = leaves(entry.text), structured = messageOf(fields);
+    let isRaw = view.isRaw || !structured;
+    const fill = () => {
+        fillLine(line, entry, isRaw ? null : structured, openMax, true);
+        row.classList.toggle("tall", line.textContent.includes("\n"));
+    };
+    fill();
+    const texts = [...fields.filter(([name]) => name !== structured?.key).map(([name, value]) =>
+        [name, value.kind !== "array" ? value.text : value.items.every(({kind}) => kind === "string") ? value.items.map(({text}) => text).join("\n") : "", value.kind]), ...Object.entries(entry.metadata)];
+    const blocks = texts.filter(([, text, kind]) => text.length > longValue || (kind !== "array" && text.trimEnd().includes("\n"))).map(([name, text]) => block(name, text));
+    const ids = texts.filter(([name, text]) => traceKey.test(name) && /^\S{6,200}$/.test(text));
+    const id = ids.find(([name]) => /tr(ace|$)/i.test(name)) ?? ids[0] ?? /(?:trace[_-]?id["=: ]+|,(?=[0-9a-f]{16,32},[0-9a-f]{16}[,\]]))([\w-]{8,})/i.exec(entry.text.slice(0, lineMax))?.with(0, "trace_id");
+    const time = BigInt(entry.time);
+    const age = nowNanoseconds() - time;
+    const nanoseconds = entry.time.slice(-9);
+    const head = el("div", {class: "acts"},
+        el("button", {type: "button", onclick: () => copy(entry.text, "Line copied")}, "Copy"),
+        el("button", {type: "button", onclick: () => act.link(entry)}, "Copy link"),
+        el("button", {type: "button", onclick: () => act.around(entry, row)}, "Show context"),
+        id && el("button", {type: "button", title: `All lines with this ${id[0]}, in all services`, onclick: () => act.trace(entry, fieldName([id[0]]), /(?:^00-|\/)([0-9a-f]{32})\b/.exec(id[1])?.[1] ?? id[1])}, "Follow trace"),
+        !isRaw && el("button", {type: "button", "aria-pressed": false, onclick: ({target}) => { target.setAttribute("aria-pressed", isRaw = !isRaw); fill(); }}, "Raw"),
+        el("span", {class: "when"}, `${written(time - (time % 60_000_000_000n), view.zone)}:${clock(time, "UTC", {digits: 0}).slice(-2)}.${nanoseconds} ${zoneName(view.zone)}`,
+            age > 0n ? `, ${lasting(age)} ago` : ""));
+    const read = readLine(entry.text);
+    const groups = [];
+    const group = (title, rows) => rows.length && groups.push(el("section", {}, el("h2", {}, title), el("dl", {}, rows)));
+    if (read) group("Fields", tree(read.tree.pairs, [], read.parser, entry, act));
+    const flat = (pairs, source) => Object.entries(pairs).map(([name, value]) => field(name, name, value, source, act));
+    const inLine = new Map(fieldsOf(entry));
+    group("Parsed", flat(Object.fromEntries(Object.entries(entry.parsed).filter(([name, value]) => inLine.get(name) !== value)), "parsed"));
+    group("Metadata", flat(entry.metadata, "metadata"));
+    group("Labels", flat(entry.labels, "label"));
+    row.append(el("div", {role: "gridcell", class: "details", onclick: (event) => event.stopPropagation()}, head, blocks, el("div", {class: "groups"}, groups)));
+}
+
+function tree(pairs, path, parser, entry, act) {
+    return pairs.map(([name, value]) => {
+        const at = [...path, name];
+        if (value.kind === "object" || value.kind === "array") return folded(name, value, at, parser, entry, act);
+        return field(name, nameIn(entry, fieldName(at)), value.text, parser, act, value.kind);
+    });
+}
+
+/// A value with more inside, made only when it is opened.
+function folded(name, value, path, parser, entry, act) {
+    const names = value.kind === "object" ? value.pairs.map(([name]) => name) : [];
+    const summary = value.kind === "array" ? `[ ${value.items.length} ]` : `{ ${names.slice(0, 4).join(", ")}${names.length > 4 ? ", …" : ""} }`;
+    const label = el("dt", {}), short = el("summary", {});
+    appendText(label, name);
+    appendText(short, summary);
+    const box = el("details", {}, short);
+    box.addEventListener("toggle", () => {
+        if (box.childElementCount > 1) return;
+        // Elements of lists have no name for a filter.
+        const inner = value.kind === "object" ? tree(value.pairs, path, parser, entry, act)
+            : value.items.map((item, index) => (item.kind === "object" || item.kind === "array"
+                ? folded(String(index), item, [...path, String(index)], null, entry, act)
+                : field(String(index), null, item.text, null, act, item.kind)));
+        box.append(el("dl", {}, inner));
+    });
+    return el("div", {class: "field"}, label, el("dd", {}, box));
+}
+
+function field(shown, name, value, source, act, kind = "string") {
+    const label = el("dt", {});
+    appendText(label, shown);
+    const text = el("dd", {class: kind});
+    const level = isLevelKey(shown) && numericLevel(value);
+    appendText(text, value === "" ? "\"\"" : value.length > longValue ? `${value.slice(0, longValue / 2)}…` : level ? `${value} (${level})` : value);
+    const canFilter = source && name && value.length <= lineMax;
+    const button = (sign, title, action) => el("button", {type: "button", title, "aria-label": title, onclick: action}, sign);
+    text.append(el("span", {class: "do"},
+        canFilter && button("=", `Include this ${shown}`, () => act.filter(name, parsedText({kind, text: value}), source, false)),
+        canFilter && button("≠", `Exclude this ${shown}`, () => act.filter(name, parsedText({kind, text: value}), source, true)),
+        name && source && button(icon("column"), act.hasColumn(name) ? `Remove the column ${shown}` : `Show ${shown} as a column`, () => act.column(name)),
+        button(icon("copy"), `Copy ${shown}`, () => copy(value, "Value copied"))));
+    // A finger has no hover: it picks the field whose buttons it wants.
+    return el("div", {class: "field", onclick: ({currentTarget}) => currentTarget.classList.toggle("picked")}, label, text);
+}

@@ -1,0 +1,184 @@
+// The lines as they are shown: columns, wrapping, open lines, what one can do with them.
+import {byId, copy, el, popUp, menuKeys, toast} from "../common/dom.js";
+import {fillDetails, makeRow, valueOf} from "./line.js";
+import {List} from "./list.js";
+import {levelOf} from "./message.js";
+import {withField, withStage, quote} from "../logql/query.js";
+import {cursorOf} from "../logql/search.js";
+import {address, kept, range, shownRange, view} from "../common/state.js";
+import {bare, levelClass} from "../common/text.js";
+import {written} from "../common/time.js";
+
+const columnMax = 60, traceReach = 900_000_000_000n;
+
+export class Results {
+    columns = [];
+    hasDates = false;
+
+    /// - Parameter hooks: `{query(text) runs another query, nearEnd(), nearStart(), columns() were changed}`.
+    constructor(hooks) {
+        this.hooks = hooks;
+        this.list = new List(byId("scroller"), byId("lines"), {
+            row: (entry) => makeRow(entry, this.shown),
+            details: (entry, row) => fillDetails(entry, row, this.shown, this.acts),
+            charactersPerLine: () => this.#charactersPerLine(),
+            onscroll: (first, last) => {
+                if (last > this.list.count - 200) hooks.nearEnd();
+                if (first < 100) hooks.nearStart();
+                hooks.drawn?.();
+            },
+        });
+        this.acts = {
+            filter: (name, value, source, isNot) => hooks.query(withField(view.query, name, value, source, isNot)),
+            column: (name) => this.toggleColumn(name),
+            hasColumn: (name) => this.columns.includes(name),
+            link: (entry) => this.copyLink(entry),
+            trace: (entry, name, id) => {
+                const time = BigInt(entry.time);
+                hooks.query(view.query, {trace: `${id} ${name}`, from: time - traceReach, to: time + traceReach, order: "oldest", columns: null, split: "service_name"});
+            },
+            around: async (entry, row) => (await hooks.later("lines/around"))?.around(entry, row, this.shown, (change) => this.list.stay(entry, change)),
+        };
+        this.setWrapped(kept.get("wrap", false));
+        byId("lines").addEventListener("click", (event) => this.#click(event));
+        document.addEventListener("selectionchange", () => this.#selected());
+        byId("scroller").addEventListener("scroll", () => this.#offer?.close(), {passive: true});
+    }
+
+    get shown() { return {zone: view.zone, hasDates: this.hasDates, columns: this.columns, isRaw: kept.get("raw", false), isForward: view.live || view.order === "oldest"}; }
+
+    /// Shows other lines; columns that nobody chose are those that tell the lines apart.
+    show(entries) {
+        const {from, to} = range();
+        this.hasDates = written(from, view.zone).slice(0, 10) !== written(to, view.zone).slice(0, 10);
+        this.#chooseColumns(entries);
+        this.list.replace(entries);
+    }
+
+    #chooseColumns(entries) {
+        const services = new Set(entries.slice(0, 500).map((entry) => entry.labels.service_name));
+        this.columns = view.columns ?? (services.size > 1 ? ["service_name"] : []);
+        this.#template(entries);
+    }
+
+    #template(entries) {
+        const hasLine = kept.get("line", true) || !view.columns?.length;
+        const widths = this.columns.map((name) => {
+            const longest = entries.slice(0, 300).reduce((most, entry) => Math.max(most, valueOf(entry, name).length), Math.min(name.length + 1, 14));
+            return `minmax(0, ${Math.min(columnMax, longest)}ch)`;
+        });
+        byId("scroller").style.setProperty("--template", [this.hasDates ? "18ch" : "12ch", "5ch", ...(hasLine ? widths : widths.slice(0, -1)), "minmax(0, 1fr)"].join(" "));
+        byId("scroller").classList.toggle("columns-only", !hasLine);
+        byId("heads").replaceChildren(el("span", {}, "time"), el("span", {}, "level"),
+            ...this.columns.map((name) => el("button", {type: "button", title: `Remove the column ${name}`, onclick: () => this.toggleColumn(name)}, el("span", {}, name), el("i", {"aria-hidden": "true"}, "×"))), hasLine ? el("span", {}, "line") : "");
+        byId("heads").hidden = !this.columns.length;
+    }
+
+    toggleColumn(name) {
+        view.columns = this.columns.includes(name) ? this.columns.filter((other) => other !== name) : [...this.columns, name];
+        this.redraw();
+        this.hooks.columns();
+    }
+
+    /// After another zone or other columns.
+    redraw() {
+        this.#chooseColumns(this.list.entries);
+        this.list.layout({redraw: true});
+    }
+
+    setWrapped(isWrapped) {
+        kept.set("wrap", isWrapped);
+        this.list.isWrapped = isWrapped;
+        byId("lines").classList.toggle("wrap", isWrapped);
+        byId("wrap").setAttribute("aria-pressed", isWrapped);
+        this.list.layout({redraw: true});
+    }
+
+    #charactersPerLine() {
+        const line = el("span", {class: "line"}), letters = el("span", {}, "0".repeat(100));
+        const probe = el("div", {class: "row", "aria-hidden": "true"}, el("span", {class: "time"}), el("span", {class: "level"}), this.columns.map(() => el("span", {class: "column"})), line);
+        byId("lines").append(probe);
+        const width = line.clientWidth;
+        line.append(letters);
+        letters.style.whiteSpace = "pre";
+        const letter = letters.getBoundingClientRect().width / 100;
+        probe.remove();
+        return Math.max(10, Math.floor((width + 0.01) / (letter || 7)));
+    }
+
+    #click(event) {
+        const row = event.target.closest(".row");
+        if (!row || row.index === undefined || event.target.closest("button, a, summary, .details, .around")) return;
+        // Who selects text does not want the line to open.
+        if (!getSelection().isCollapsed || event.detail > 1) return;
+        this.list.select(row.index);
+        this.list.toggle(row.index);
+    }
+
+    get entry() { return this.list.entries[this.list.current]; }
+
+    copyLink(entry = null) {
+        const {from, to} = shownRange();
+        copy(new URL(address({from, to, refresh: "", at: entry ? cursorOf(entry) : null, live: false}), location.href).href, "Link copied");
+    }
+
+    /// The next line from the current one that is at least as grave.
+    next(levels, step) {
+        const {entries, current} = this.list;
+        for (let at = current + step; at >= 0 && at < entries.length; at += step) {
+            if (levels.includes(levelClass(levelOf(entries[at])))) return this.list.select(at, {center: true});
+        }
+        toast(step > 0 ? `No further ${levels[0]} among the loaded lines` : `No ${levels[0]} before this line`);
+    }
+
+    /// What is selected in a line can be asked for.
+    #offer = null;
+    #offerTimer = 0;
+    #selected() {
+        clearTimeout(this.#offerTimer);
+        this.#offerTimer = setTimeout(() => {
+            this.#offer?.remove();
+            this.#offer = null;
+            const selection = getSelection();
+            if (selection.isCollapsed || !selection.anchorNode) return;
+            const lineOf = (node) => (node.nodeType === 1 ? node : node.parentElement)?.closest("#lines .line");
+            const line = lineOf(selection.anchorNode);
+            const text = selection.toString();
+            if (!line || line !== lineOf(selection.focusNode) || !text.trim() || text.length > 500) return;
+            // What the eye sees may be other than the bytes: then there is nothing to ask for.
+            const entry = line.closest(".row").entry;
+            if (!entry || !entry.text.includes(text) && !bare(entry.text).includes(text)) return;
+            const ask = (op) => () => { selection.removeAllRanges(); this.hooks.query(withStage(view.query, `${op} ${quote(text)}`)); };
+            const place = selection.getRangeAt(0).getBoundingClientRect();
+            const bar = el("div", {id: "offer", role: "toolbar", "aria-label": "Selected text", onpointerdown: (event) => event.preventDefault()},
+                el("button", {type: "button", onclick: ask("|=")}, "Include"), el("button", {type: "button", onclick: ask("!=")}, "Exclude"),
+                el("button", {type: "button", onclick: () => copy(text)}, "Copy"));
+            byId("result").append(bar);
+            const box = byId("result").getBoundingClientRect();
+            bar.style.left = `${Math.max(8, Math.min(place.left - box.left, box.width - bar.offsetWidth - 8))}px`;
+            bar.style.top = `${place.top - box.top > 44 ? place.top - box.top - 38 : place.bottom - box.top + 6}px`;
+            bar.close = () => { bar.remove(); this.#offer = null; };
+            this.#offer = bar;
+        }, 150);
+    }
+
+    /// Which columns there are to choose from: what the first lines have.
+    openColumns(opener) {
+        const names = new Map();
+        for (const {labels, metadata, parsed} of this.list.entries.slice(0, 200)) {
+            for (const part of [labels, metadata, parsed]) for (const name of Object.keys(part)) names.set(name, (names.get(name) ?? 0) + 1);
+        }
+        for (const entry of this.list.entries.slice(0, 100)) { valueOf(entry, ""); for (const name of entry.fields?.keys() ?? []) names.set(name, (names.get(name) ?? 0) + 1); }
+        const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "Columns"}));
+        const refill = () => { const at = document.activeElement.textContent; fill(); [...menu.children].find((item) => item.textContent === at)?.focus(); };
+        const option = (title, name, standard) => el("button", {type: "button", "aria-pressed": kept.get(name, standard) !== standard, disabled: name === "line" && !view.columns?.length,
+            onclick: () => { kept.set(name, !kept.get(name, standard)); this.redraw(); refill(); }}, title);
+        const fill = () => menu.replaceChildren(option("Raw lines", "raw", false), option("Columns only", "line", true), el("hr", {}), ...[...new Set([...this.columns, ...[...names].sort((a, b) => b[1] - a[1]).map(([name]) => name)])].slice(0, 200).map((name) =>
+            el("button", {type: "button", "aria-pressed": this.columns.includes(name), onclick: () => { this.toggleColumn(name); refill(); }}, name)));
+        const panel = popUp(menu, opener, {align: "right"});
+        fill();
+        panel.place();
+        menu.firstChild?.focus();
+    }
+}
+

@@ -1,0 +1,150 @@
+// The lines of one query in one range, page by page. The server's cursor makes the pages exact.
+import {Refusal, send} from "../common/api.js";
+
+/**
+ * @typedef {Record<string, string>} Labels
+ * @typedef {{time: string, id: string, text: string, labels: Labels, metadata: Labels, parsed: Labels}} Entry
+ * @typedef {{query: string, from: bigint, to: bigint}} Question a log query; `to` is exclusive
+ * @typedef {Question & {forward?: boolean, limit?: number, cursor?: string | null}} Request
+ * @typedef {{next: string | null, bytes: number, seconds: number, warnings: string[], end: boolean}} Status
+ * @typedef {(entries: Entry[], status: Status) => void} Receiver
+ */
+
+export const firstPage = 500, laterPage = 2000;
+
+/** @param {Entry} entry */
+export const cursorOf = ({time, id}) => `${time}.${id}`;
+
+/**
+ * Streams the entries of a request to `take`, batch by batch. Rejects unless the response is complete.
+ * @param {Request} request
+ * @param {AbortSignal | undefined} signal
+ * @param {Receiver} take
+ */
+export async function stream({query, from, to, forward = false, limit, cursor}, signal, take) {
+    const response = await send("sigyn/api/v1/export", {form: {query, start: from, end: to, direction: forward ? "forward" : "backward", limit, cursor}, signal});
+    const reader = /** @type {ReadableStream<Uint8Array>} */ (response.body).getReader(), decoder = new TextDecoder();
+    /** @type {Entry[]} */
+    let batch = [];
+    let rest = "", isComplete = false;
+    for (;;) {
+        const {value} = await reader.read().catch(() => ({value: undefined}));
+        signal?.throwIfAborted();
+        if (!value && isComplete) return;
+        if (!value) throw new Refusal(0, "The connection was lost before the result was complete.");
+        const lines = decoder.decode(value, {stream: true}).split("\n");
+        lines[0] = rest + lines[0];
+        rest = lines.pop() ?? "";
+        for (const line of lines) {
+            const object = JSON.parse(line);
+            if (object.error) throw new Refusal(object.status, object.error);
+            if (object.id) {
+                batch.push({time: object.time, id: object.id, text: object.line, labels: object.labels, metadata: object.metadata, parsed: object.parsed});
+            } else {
+                take(batch, object);
+                batch = [];
+                isComplete = object.end;
+            }
+        }
+    }
+}
+
+/**
+ * @param {Request & {limit: number}} request
+ * @param {AbortSignal} [signal]
+ */
+export async function read(request, signal) {
+    /** @type {Entry[]} */
+    let entries = [];
+    await stream(request, signal, (batch) => { entries = entries.concat(batch); });
+    return entries;
+}
+
+/** A window of a result that can grow at both ends. */
+export class Search {
+    /** No entries follow the window. */
+    isDone = false;
+    /** Entries may precede the window. */
+    hasPrevious = false;
+    bytes = 0;
+    seconds = 0;
+    /** @type {Set<string>} */
+    warnings = new Set();
+    /** @type {string | null} */
+    #cursor = null;
+
+    /** @param {Question & {forward: boolean}} question */
+    constructor(question) {
+        this.question = question;
+    }
+
+    /** The part of the range that has been searched, from 0 to 1. */
+    get share() {
+        const {from, to, forward} = this.question;
+        if (this.isDone || !this.#cursor) return Number(this.isDone);
+        const time = BigInt(this.#cursor.split(".")[0]);
+        return Number(forward ? time - from : to - time) / Number(to - from);
+    }
+
+    /** @param {Entry} entry the window ends with it */
+    endAt(entry) {
+        this.#cursor = cursorOf(entry);
+        this.isDone = false;
+    }
+
+    /**
+     * @param {number} limit
+     * @param {AbortSignal} signal
+     * @param {(entries: Entry[]) => void} take
+     */
+    async next(limit, signal, take) {
+        const {bytes, seconds} = this;
+        await stream({...this.question, limit, cursor: this.#cursor}, signal, (entries, status) => {
+            this.#cursor = status.next;
+            this.isDone = status.next === null;
+            this.bytes = bytes + status.bytes;
+            this.seconds = seconds + status.seconds;
+            for (const warning of status.warnings) this.warnings.add(warning);
+            take(entries);
+        });
+    }
+
+    /**
+     * Returns the entries that precede a cursor, in the order of the window.
+     * @param {string} cursor
+     * @param {number} limit
+     * @param {AbortSignal} signal
+     */
+    async previous(cursor, limit, signal) {
+        const entries = await read({...this.question, forward: !this.question.forward, limit, cursor}, signal);
+        this.hasPrevious = entries.length === limit;
+        return entries.reverse();
+    }
+
+    /**
+     * Moves the window to the line of a link, and returns its ID (null if it is gone) and the entries before it.
+     * @param {string} link `TIME.ID`, or `TIME.HASH` from a release without IDs
+     * @param {AbortSignal} signal
+     */
+    async seek(link, signal) {
+        const [digits, name] = link.split("."), time = BigInt(digits);
+        /** @type {string | null} */
+        let id = null;
+        await stream({query: this.question.query, from: time, to: time + 1n}, signal, (entries) => {
+            id ??= entries.find((entry) => (name.length > 7 ? entry.id : hash(entry.text)) === name)?.id ?? null;
+        });
+        const before = await this.previous(id ? `${time}.${id}` : `${time + (this.question.forward ? -1n : 1n)}`, firstPage / 2, signal);
+        if (before.length) this.endAt(before[before.length - 1]);
+        return {id, before};
+    }
+}
+
+/**
+ * FNV-1a, 32 bits.
+ * @param {string} text
+ */
+function hash(text) {
+    let value = 0x811c9dc5;
+    for (let at = 0; at < text.length; at++) value = Math.imul(value ^ text.charCodeAt(at), 0x01000193);
+    return (value >>> 0).toString(36);
+}

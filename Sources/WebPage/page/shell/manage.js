@@ -1,0 +1,54 @@
+// Rarely needed, and only where the server has it: deleting what a query finds.
+import {getJSON, send} from "../common/api.js";
+import {countLines} from "../logql/counts.js";
+import {dialog, el, toast} from "../common/dom.js";
+import {parse} from "../logql/query.js";
+import {iso} from "../common/state.js";
+import {number, plural} from "../common/text.js";
+import {lasting, rangeLabel} from "../common/time.js";
+
+const address = "loki/api/v1/delete";
+
+/// Whether the server accepts delete requests from this user.
+export const offersDeletes = () => getJSON("delete").then(() => true, () => false);
+
+/// Deletes the lines of a query in a range, after their number was typed; below it what was deleted before, and can be had back for a while.
+export async function openDelete({query, from, to, zone, done}) {
+    const ask = el("div", {}, el("p", {}, "Counting…")), before = el("div", {});
+    const box = dialog("Delete matching logs", [ask, before]);
+    const list = async () => {
+        const requests = await getJSON("delete").catch(() => []);
+        before.replaceChildren(...(requests.length ? [el("h3", {}, "Delete requests"), el("table", {}, el("tbody", {}, requests.slice(-20).reverse().map((request) => el("tr", {},
+            el("th", {scope: "row"}, el("code", {}, request.query), el("small", {}, rangeLabel(BigInt(request.start_time) * 1_000_000_000n, BigInt(request.end_time) * 1_000_000_000n, zone))),
+            el("td", {}, request.status === "received" ? el("button", {type: "button", class: "small", onclick: async () => {
+                try {
+                    await send(`${address}?request_id=${encodeURIComponent(request.request_id)}`, {method: "DELETE"});
+                    toast("Lines restored");
+                    done();
+                } catch (error) { toast(error.message); }
+                list();
+            }}, "Restore") : request.status)))))] : []));
+    };
+    list();
+    try {
+        const count = await countLines({query, from, to});
+        if (!count) return ask.replaceChildren(el("p", {}, "This query finds no lines in this range."));
+        const typed = el("input", {"aria-label": `Type ${count} to delete`, inputmode: "numeric", autocomplete: "off", oninput: () => { run.disabled = typed.value.replace(/\D/g, "") !== String(count); }});
+        const run = el("button", {class: "danger", disabled: true}, `Delete ${plural(count, "line")}`);
+        ask.replaceChildren(el("p", {}, el("code", {}, query)), el("p", {}, `${rangeLabel(from, to, zone)} (${lasting(to - from)}). The lines are hidden at once, and can be restored until they are permanently removed, after deletes.cancel_period (24 hours by default).`),
+            el("form", {class: "confirm", onsubmit: async (event) => {
+                event.preventDefault();
+                try {
+                    // Both ends belong to what is deleted.
+                    await send(address, {form: {query, start: iso(from), end: iso(to - 1n)}});
+                    box.close();
+                    toast(`${plural(count, "line")} deleted`);
+                    done();
+                } catch (error) { ask.append(el("p", {class: "wrong", role: "alert"}, error.message)); }
+            }}, el("label", {}, `To confirm, type ${number(count)}`, typed), run));
+        typed.focus();
+    } catch (error) { ask.replaceChildren(el("p", {class: "wrong"}, error.message)); }
+}
+
+/// Only log queries can say what to delete.
+export const canDelete = (query) => parse(query).isLog;

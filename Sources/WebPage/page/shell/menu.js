@@ -1,0 +1,49 @@
+// What is needed rarely.
+import {authorizationKey, credentials} from "../common/api.js";
+import {dialog, el, menuKeys, popUp} from "../common/dom.js";
+import {kept, shownRange, view} from "../common/state.js";
+
+const themes = {system: "", light: "light", dark: "dark"};
+const applyTheme = () => { document.documentElement.style.colorScheme = themes[kept.get("theme", "system")] ?? ""; };
+applyTheme();
+
+const examples = [
+    ["timeout -healthcheck", "lines with one word and without another, in any case"], ['"connection refused" OR reset', "a phrase, or a word"],
+    ["status>=500 path=/api/*", "conditions on labels, metadata, and JSON or logfmt fields"], ["level=error duration>1.5s", "error or worse; durations and sizes have units"],
+    ["4bf92f3577b34da6a3ce929d0e0e4736", "a trace or request ID, in lines and metadata"],
+    ['{service_name=~".+"} |= "error" | json', "LogQL: a selector, a line filter, a parser"], ['sum by (service_name) (rate({service_name=~".+"}[$__auto]))', "LogQL: lines per second, as a chart"],
+];
+
+function openHelp(show) {
+    const box = dialog("Query help", [el("p", {}, "Type words and conditions to search all services. The query box then shows the LogQL they became."),
+        el("table", {class: "help"}, el("tbody", {}, examples.map(([text, meaning]) =>
+            el("tr", {}, el("th", {scope: "row"}, el("button", {type: "button", class: "quiet", onclick: () => { box.close(); show(text); }}, el("code", {}, text))), el("td", {}, meaning)))))]);
+}
+
+/// - Parameter page: `{openKeys(), later(module), run(), show(query)}`.
+export async function openMore(opener, {openKeys, later, run, show}) {
+    const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "More"}));
+    const panel = popUp(menu, opener, {align: "right"});
+    const item = (text, action, note) => el("button", {type: "button", onclick: () => { panel.close(); action(); }}, text, note && el("small", {}, note));
+    const more = el("div", {});
+    menu.append(
+        item("Query help", () => openHelp(show)), item("Keyboard shortcuts", openKeys, "?"), item(kept.get("bars", true) ? "Hide histogram" : "Show histogram", () => { kept.set("bars", !kept.get("bars", true)); run(); }), item("Server status", async () => (await later("shell/server"))?.openServer()), more,
+        el("hr", {}),
+        ...Object.keys(themes).map((name) => el("button", {type: "button", "aria-pressed": kept.get("theme", "system") === name, onclick: () => { kept.set("theme", name); applyTheme(); panel.close(); }},
+            {system: "System theme", light: "Light theme", dark: "Dark theme"}[name])));
+    if (credentials.authorization) menu.append(el("hr", {}), item("Sign out", () => {
+        sessionStorage.removeItem(authorizationKey);
+        // Nothing of what was read stays in the page.
+        location.reload();
+    }));
+    panel.place();
+    menu.firstChild.focus();
+    const [manage, alerting] = await Promise.all([later("shell/manage"), later("alerts/alerting")]);
+    const [deletes, rules] = await Promise.all([manage?.offersDeletes(), alerting?.status().catch(() => null)]);
+    if (rules && (rules.groups.length || rules.receivers.length)) {
+        const failing = alerting.failing(rules);
+        more.append(item("Rules", () => alerting.openRules(rules, show), failing ? `${failing} failing` : String(rules.groups.length)));
+    }
+    if (deletes && manage.canDelete(view.query)) more.append(item("Delete matching logs…", () => manage.openDelete({query: view.query, ...shownRange(), zone: view.zone, done: run})));
+    panel.place();
+}

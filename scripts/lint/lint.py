@@ -24,6 +24,7 @@ class Language(Enum):
     PYTHON = ".py"
     JAVASCRIPT = ".js"
     SHELL = ".sh"
+    WORKFLOW = ".github/workflows"
 
 
 @dataclass(frozen=True)
@@ -45,10 +46,13 @@ CHECKS = (
           ("tsc", "--checkJs", "--noEmit", "--strict", "--pretty", "false", "--target", "es2022", "--module", "es2022"),
           includes_tests=False, follows_imports=True),
     Check("shellcheck", Language.SHELL, ("shellcheck", "--format=gcc")),
+    Check("actionlint", Language.WORKFLOW, ("actionlint", "-no-color")),
 )
 
 
 def language_of(path: Path) -> Language | None:
+    if path.parent.match(Language.WORKFLOW.value):
+        return Language.WORKFLOW
     suffix = {".mjs": ".js", ".cjs": ".js", ".bash": ".sh"}.get(path.suffix, path.suffix)
     if suffix in (language.value for language in Language):
         return Language(suffix)

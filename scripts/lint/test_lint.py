@@ -35,6 +35,7 @@ class LintTests(unittest.TestCase):
             "biome": {"Tests/a.js": "debugger;\n"},
             "tsc": {"a.js": UNTYPED_JS},
             "shellcheck": {"a": "#!/bin/sh\nrm $1\n"},
+            "actionlint": {".github/workflows/a.yml": "on: push\njobs: {a: {steps: [{run: date}]}}\n"},
         }
         self.assertEqual(list(defects), [check.name for check in lint.CHECKS])
         for name, files in defects.items():

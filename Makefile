@@ -1,6 +1,6 @@
 # `make` alone lists the targets: a line with `##@` is a heading there, and a rule with `##` an entry.
 
-# Two builds (docs/decisions/0006). BUILD=dev or BUILD=release on the command line selects the programs that a target uses.
+# Two builds (docs/decisions/0006-two-builds.md). BUILD=dev or BUILD=release on the command line selects the programs that a target uses.
 #   dev      a debug configuration in which Package.swift optimizes the hot modules: the default of `run` and `test`
 #   release  what ships: the default of every other target
 # The Swift test bundle is always part of the development build.

@@ -1,6 +1,6 @@
 """Ordinary but awkward logs, and the queries that Grafana sends: Sigyn compared with Loki and VictoriaLogs.
 
-    __main__                the command `make bench-shapes`
+    __main__                the command `make bench SUITE=shapes`
     model, generators       entries, queries and shapes; the thirteen shapes
     queries, pushes         the queries of a shape; its push bodies
     stores, peers           Sigyn and Loki's API; Loki and VictoriaLogs

@@ -52,7 +52,7 @@ def main() -> int:
         sys.exit("shapes: cannot measure the machine's speed without zstd; `scripts/setup/system-packages bench` installs it")
     recorded = json.loads(options.peers.read_text())
     if "shapes" not in recorded:
-        sys.exit(f"shapes: invalid peers file {options.peers}: expected the results of make bench-shapes")
+        sys.exit(f"shapes: invalid peers file {options.peers}: expected the results of make bench SUITE=shapes")
     if recorded["megabytes"] != options.megabytes:
         print(f"The recorded peers are not used: their shapes have {recorded['megabytes']} MB.")
     options.json.parent.mkdir(parents=True, exist_ok=True)

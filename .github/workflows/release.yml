@@ -46,7 +46,8 @@ jobs:
       - name: Run the programs of the tarball
         run: |
           tar -xzf .work/packages/sigyn-*.tar.gz -C /tmp
-          for program in sigyn logq logship; do /tmp/sigyn-*-linux-*/"$program" --version; done
+          cd /tmp/sigyn-*-linux-*
+          for program in sigyn logq logship; do "./$program" --version; done
       - uses: actions/upload-artifact@v7
         with:
           name: packages-${{ matrix.arch }}

@@ -9,9 +9,9 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from typing import Any, Literal, NamedTuple
 
-from .deployment import Deployment
 from server_process import Response
 
+from .deployment import Deployment
 from .failure import DataFailure, Failure
 from .ledger import DAY, LINES_PER_BATCH, SECOND, Batch, Ledger, State
 from .node import PATIENCE, Node

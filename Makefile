@@ -1,20 +1,19 @@
 # `make` alone lists the targets: a line with `##@` is a heading there, and a rule with `##` an entry.
 
 # Two builds (docs/decisions/0006-two-builds.md). BUILD=dev or BUILD=release on the command line selects the programs that a target uses.
-#   dev      a debug configuration in which Package.swift optimizes the hot modules: the default of `run` and `test`
+#   dev      only the hot modules of Package.swift are optimized: the default of `run` and `test`
 #   release  what ships: the default of every other target
 # The Swift test bundle is always part of the development build.
 BUILD         = release
-DEV_SWIFT     := SIGYN_BUILD=dev
-DEV_FLAGS     := --scratch-path .build-dev --disable-index-store -debug-info-format none
-RELEASE_SWIFT := SIGYN_BUILD=release
-RELEASE_FLAGS := -c release -Xswiftc -cross-module-optimization
+RELEASE_FLAGS := -c release -Xswiftc -cross-module-optimization -Xswiftc -no-emit-module-separately-wmo
+DEV_FLAGS     := $(RELEASE_FLAGS) --scratch-path .build-dev -debug-info-format none -Xswiftc -Onone -Xswiftc -enable-testing \
+                 -Xswiftc -assert-config -Xswiftc Release
 $(if $(filter dev release,$(BUILD)),,$(error invalid BUILD "$(BUILD)": expected dev or release))
 
 IS_DEV      = $(filter dev,$(BUILD))
-BINARIES    = $(if $(IS_DEV),.build-dev/debug,.build/release)
-SWIFT_BUILD = env $(if $(IS_DEV),$(DEV_SWIFT) swift build $(DEV_FLAGS),$(RELEASE_SWIFT) swift build $(RELEASE_FLAGS))
-SWIFT_TEST  = env $(DEV_SWIFT) SIGYN_BINARIES=$(abspath $(BINARIES)) scripts/test/swift-test $(DEV_FLAGS) --skip-build
+BINARIES    = $(if $(IS_DEV),.build-dev/release,.build/release)
+SWIFT_BUILD = swift build $(if $(IS_DEV),$(DEV_FLAGS),$(RELEASE_FLAGS))
+SWIFT_TEST  = env SIGYN_BINARIES=$(abspath $(BINARIES)) scripts/test/swift-test $(DEV_FLAGS) --skip-build
 # A target that defaults to the development build runs this after build-tests, which has compiled those programs already.
 BUILD_IF_RELEASE = $(if $(IS_DEV),,$(MAKE) build BUILD=release)
 TIMED       := scripts/lib/timed
@@ -79,7 +78,7 @@ test: build-tests ## run the Swift tests, and test released stores, logship and 
 
 build:            ## build sigyn, logq and logship for release, into .build/release
 	@scripts/setup/system-packages build
-	@$(TIMED) build $(SWIFT_BUILD)
+	@$(TIMED) build $(SWIFT_BUILD) --target Programs
 
 quick:            ## run matching tests in a debug build [ONLY=regex]
 	$(if $(ONLY),,$(error make quick needs the name of a suite or test, as in ONLY=SeriesTests))
@@ -97,7 +96,7 @@ server:
 
 build-tests:
 	@scripts/setup/system-packages build tests
-	@$(TIMED) "build of the tests" env $(DEV_SWIFT) swift build $(DEV_FLAGS) --build-tests
+	@$(TIMED) "build of the tests" swift build $(DEV_FLAGS) --build-tests
 
 ##@ More tests
 
@@ -203,8 +202,9 @@ accidents: server ## simulate operator mistakes and corruption, then test the ru
 	  $(if $(SEED),--seed $(SEED)) $(if $(CATALOG),--catalog $(CATALOG)) $(if $(JOBS),--jobs $(JOBS))
 
 # Only a debug configuration can disable a safeguard.
-accidents-safeguards: override BUILD = dev
-accidents-safeguards: ## check that disabling each safeguard fails an accident round [ONLY=name SEED=n JOBS=n]
+system-packages accidents
+	@$(MAKE) server BUILD=$(BUILD)
+	@$(TIMED) safeguards $(ACCIDENTS).safeguards --binaries $(BINARIES)accidents-safeguards: ## check that disabling each safeguard fails an accident round [ONLY=name SEED=n JOBS=n]
 	@scripts/setup/system-packages accidents
 	@$(MAKE) server BUILD=$(BUILD)
 	@$(TIMED) safeguards $(ACCIDENTS).safeguards --binaries $(BINARIES) \

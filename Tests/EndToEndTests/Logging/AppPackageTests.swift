@@ -65,9 +65,8 @@ extension EndToEnd {
         }
 
         private func build(_ arguments: [String]) throws {
-            // Apps read the manifest without the Makefile's variable.
-            let command = ["-u", "SIGYN_BUILD", "swift", "build"] + arguments
-            let build = try ChildProcess("/usr/bin/env", command, output: "\(folder.path)/build.out", error: "\(folder.path)/build.err")
+            let build = try ChildProcess(
+                "/usr/bin/env", ["swift", "build"] + arguments, output: "\(folder.path)/build.out", error: "\(folder.path)/build.err")
             let exit = build.wait(seconds: 1800)
             try #require(exit == .status(0), "\(build.output.suffix(3000))\(build.error.suffix(3000))")
         }

@@ -1,3 +1,4 @@
+import LogModel
 import LogParsing
 import LogShipping
 
@@ -11,16 +12,10 @@ enum ReportText {
     }
 
     static func json(_ report: Backfill.Report) -> String {
-        var path: [UInt8] = []
-        JSONQuote.append(report.path.utf8, to: &path)
         let dropped = report.dropped.sorted { $0.key < $1.key }.map { "\"\($0.key)\":\($0.value)" }.joined(separator: ",")
-        var text = "{\"file\":\(String(decoding: path, as: UTF8.self)),\"lines\":\(report.lines),\"records\":\(report.records),"
+        var text = "{\"file\":\(JSONValue.text(report.path).text),\"lines\":\(report.lines),\"records\":\(report.records),"
         text += "\"parsed\":\(report.records - report.unparsed),\"dropped\":{\(dropped)}"
-        if let failure = report.failure {
-            var quoted: [UInt8] = []
-            JSONQuote.append(failure.utf8, to: &quoted)
-            text += ",\"failure\":\(String(decoding: quoted, as: UTF8.self))"
-        }
+        if let failure = report.failure { text += ",\"failure\":\(JSONValue.text(failure).text)" }
         return text + "}"
     }
 }

@@ -1,3 +1,5 @@
+import LogModel
+
 /// Writes a record's fields as a line of JSON or logfmt, in their order.
 struct LineRendering {
     let style: RecordOptions.LineStyle
@@ -10,14 +12,14 @@ struct LineRendering {
         case .raw: return
         case .json:
             out.append(UInt8(ascii: isFirst ? "{" : ","))
-            JSONQuote.append(name, to: &out)
+            JSONText.append(string: name, escaping: .minimal, to: &out)
             out.append(UInt8(ascii: ":"))
-            if Self.isNumber(value) { out.append(contentsOf: value) } else { JSONQuote.append(value, to: &out) }
+            if Self.isNumber(value) { out.append(contentsOf: value) } else { JSONText.append(string: value, escaping: .minimal, to: &out) }
         case .logfmt:
             if !isFirst { out.append(0x20) }
             for byte in name { out.append(byte <= 0x20 || byte == UInt8(ascii: "=") || byte == UInt8(ascii: "\"") ? 0x5F : byte) }
             out.append(UInt8(ascii: "="))
-            if Self.isPlain(value) { out.append(contentsOf: value) } else { JSONQuote.append(value, to: &out) }
+            if Self.isPlain(value) { out.append(contentsOf: value) } else { JSONText.append(string: value, escaping: .minimal, to: &out) }
         }
         isFirst = false
     }

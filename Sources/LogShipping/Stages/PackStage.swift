@@ -1,3 +1,4 @@
+import LogModel
 import LogParsing
 
 /// `pack`: puts the line and labels into one JSON object, which LogQL's `unpack` opens.
@@ -20,15 +21,15 @@ struct PackStage: Stage {
         var out: [UInt8] = [UInt8(ascii: "{")]
         for name in names.sorted() {
             guard let value = StageText.value(name, record) else { continue }
-            JSONQuote.append(Array(name.utf8), to: &out)
+            JSONText.append(string: name, escaping: .minimal, to: &out)
             out.append(UInt8(ascii: ":"))
-            JSONQuote.append(value, to: &out)
+            JSONText.append(string: value, escaping: .minimal, to: &out)
             out.append(UInt8(ascii: ","))
             record.labels.remove(name)
         }
-        JSONQuote.append(Array("_entry".utf8), to: &out)
+        JSONText.append(string: "_entry", escaping: .minimal, to: &out)
         out.append(UInt8(ascii: ":"))
-        JSONQuote.append(record.line, to: &out)
+        JSONText.append(string: record.line, escaping: .minimal, to: &out)
         out.append(UInt8(ascii: "}"))
         record.line = out
         if takesNow { record.time = context.now }

@@ -84,7 +84,7 @@ struct OTLPValue {
     private func appendJSON(to out: inout [UInt8]) throws(APIError) {
         switch kind {
         case .none: JSONText.append("null", to: &out)
-        case .string(let text): JSONText.append(exact: text, to: &out)
+        case .string(let text): JSONText.append(string: text, escaping: .verbatim, to: &out)
         case .bool(let value): if value { JSONText.append("true", to: &out) } else { JSONText.append("false", to: &out) }
         case .int(let value): NumberText.append(value, to: &out)
         case .double(let value):
@@ -119,7 +119,7 @@ struct OTLPValue {
             while let pair = try pairs.next() {
                 if !isFirst { out.append(UInt8(ascii: ",")) }
                 isFirst = false
-                JSONText.append(exact: pair.key, to: &out)
+                JSONText.append(string: pair.key, escaping: .verbatim, to: &out)
                 out.append(UInt8(ascii: ":"))
                 try OTLPValue(pair.value, depth: depth + 1).appendJSON(to: &out)
             }

@@ -1,3 +1,5 @@
+import LogModel
+
 /// Writes the members of one JSON object, in the order they are added.
 ///
 ///     var object = JSONObject()
@@ -6,13 +8,19 @@
 package struct JSONObject {
     package private(set) var out: [UInt8]
     private var isFirst = true
+    private let escaping: JSONEscaping
 
-    package init() { out = [UInt8(ascii: "{")] }
+    package init() { self.init(escaping: .html) }
+
+    package init(escaping: JSONEscaping) {
+        self.escaping = escaping
+        out = [UInt8(ascii: "{")]
+    }
 
     private mutating func name(_ name: String) {
         if !isFirst { out.append(UInt8(ascii: ",")) }
         isFirst = false
-        JSONText.append(string: name, to: &out)
+        JSONText.append(string: name, escaping: escaping, to: &out)
         out.append(UInt8(ascii: ":"))
     }
 
@@ -33,12 +41,17 @@ package struct JSONObject {
 
     package mutating func string(_ name: String, _ value: String) {
         self.name(name)
-        JSONText.append(string: value, to: &out)
+        JSONText.append(string: value, escaping: escaping, to: &out)
     }
 
     package mutating func strings(_ name: String, _ values: [String]) {
         self.name(name)
-        JSONText.append(strings: values, to: &out)
+        JSONText.append(strings: values, escaping: escaping, to: &out)
+    }
+
+    package mutating func labels(_ name: String, _ labels: Labels) {
+        self.name(name)
+        JSONText.append(labels: labels, escaping: escaping, to: &out)
     }
 
     package mutating func null(_ name: String) {
@@ -53,7 +66,7 @@ package struct JSONObject {
     }
 
     package mutating func object(_ name: String, _ body: (inout JSONObject) -> Void) {
-        var inner = JSONObject()
+        var inner = JSONObject(escaping: escaping)
         body(&inner)
         self.name(name)
         out += inner.closed

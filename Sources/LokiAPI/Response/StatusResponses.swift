@@ -1,3 +1,5 @@
+import LogModel
+
 /// Answers about the server's own log level.
 public enum StatusResponses {
     public static func logLevel(_ level: String) -> [UInt8] { message(nil, "Current log level is \(level)") }

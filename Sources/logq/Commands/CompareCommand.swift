@@ -53,16 +53,16 @@ struct CompareCommand: ParsableCommand {
         switch output {
         case .jsonl:
             for change in found.changes {
-                var object = JSONLine()
+                var object = JSONObject(escaping: .terminal)
                 object.string("kind", change.kind.rawValue)
                 object.string("name", change.name)
                 object.string("value", change.value)
-                object.number("share", change.share)
-                object.number("before", change.baseShare)
+                object.raw("share", Array("\(change.share)".utf8))
+                object.raw("before", Array("\(change.baseShare)".utf8))
                 object.string("change", change.change.rawValue)
                 object.int("count", change.count)
                 object.int("expected", change.expected)
-                out.write(object.closed)
+                out.write(line: object)
             }
         case .csv:
             if !found.changes.isEmpty { out.write(CSVRow.text(["kind", "name", "value", "share", "before"])) }

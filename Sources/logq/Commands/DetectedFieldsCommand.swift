@@ -65,12 +65,12 @@ struct DetectedFieldsCommand: ParsableCommand {
         switch output {
         case .jsonl:
             for field in fields {
-                var object = JSONLine()
+                var object = JSONObject(escaping: .terminal)
                 object.string("field", field.label)
                 object.string("type", field.type)
                 object.int("cardinality", field.cardinality)
                 object.string("source", source(field))
-                out.write(object.closed)
+                out.write(line: object)
             }
         case .csv:
             if !fields.isEmpty { out.write(CSVRow.text(["field", "type", "cardinality", "source"])) }

@@ -38,11 +38,11 @@ struct PatternsCommand: ParsableCommand {
         switch output {
         case .jsonl:
             for row in rows {
-                var object = JSONLine()
+                var object = JSONObject(escaping: .terminal)
                 object.int("count", row.count)
                 object.string("level", row.level)
                 object.string("pattern", row.text)
-                out.write(object.closed)
+                out.write(line: object)
             }
         case .csv:
             if !rows.isEmpty { out.write(CSVRow.text(["count", "level", "pattern"])) }

@@ -1,4 +1,5 @@
 import Glibc
+import LokiAPI
 
 /// Bytes on their way to stdout. No control character but tab and line feed reaches a terminal, whatever the format.
 struct OutputBuffer {
@@ -9,6 +10,8 @@ struct OutputBuffer {
     mutating func write(control sequence: String) { bytes += sequence.utf8 }
 
     mutating func write(_ text: String) { write(Array(text.utf8)[...]) }
+
+    mutating func write(line object: JSONObject) { write(ArraySlice(object.closed + [UInt8(ascii: "\n")])) }
 
     mutating func write(_ more: ArraySlice<UInt8>) {
         bytes += isTerminal ? Terminal.escaped(more, keepsNewlines: true) : more

@@ -19,11 +19,11 @@ extension ResultPrinter {
     private mutating func printJSON(_ series: [ResultSeries]) {
         for one in series {
             for (time, value) in zip(one.times, one.values) {
-                var object = JSONLine()
+                var object = JSONObject(escaping: .terminal)
                 object.string("timestamp", self.time.nanoseconds(time))
                 object.labels("metric", one.labels)
                 object.string("value", SampleText.number(value))
-                out.write(object.closed)
+                out.write(line: object)
             }
         }
     }

@@ -58,12 +58,12 @@ struct ResultPrinter {
     private mutating func print(_ row: LogRow, isContext: Bool) {
         switch format {
         case .jsonl:
-            var object = JSONLine()
+            var object = JSONObject(escaping: .terminal)
             object.string("timestamp", time.nanoseconds(row.entry.time))
             object.labels("labels", labels.shown(row.allLabels))
             object.string("line", String(decoding: row.entry.line, as: UTF8.self))
             if isContext { object.bool("context", true) }
-            out.write(object.closed)
+            out.write(line: object)
         case .csv:
             let line = String(decoding: row.entry.line, as: UTF8.self)
             out.write(CSVRow.text([time.nanoseconds(row.entry.time), "\(labels.shown(row.allLabels))", line]))

@@ -1,4 +1,6 @@
 import ArgumentParser
+import LogModel
+import LokiAPI
 
 /// Rows of text with named columns.
 struct Table {
@@ -15,9 +17,9 @@ struct Table {
         switch format {
         case .jsonl:
             for row in rows {
-                var object = JSONLine()
+                var object = JSONObject(escaping: .terminal)
                 for (name, value) in zip(names, row) { object.string(name, value) }
-                out.write(object.closed)
+                out.write(line: object)
             }
         case .csv:
             if !rows.isEmpty { out.write(CSVRow.text(names)) }

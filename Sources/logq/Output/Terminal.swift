@@ -1,5 +1,6 @@
 import ArgumentParser
 import Glibc
+import LogModel
 
 /// Whether stdout is a terminal, and what may be done with it.
 struct Terminal {
@@ -43,19 +44,13 @@ struct Terminal {
             lines.map { Self.escaped($0.dropLast($0.last == 0x0D ? 1 : 0), keepsNewlines: false) }.joined(separator: "\n  | ".utf8))
     }
 
-    /// C0 and C1 controls, and the marks that reorder text.
-    static func isControl(_ scalar: Unicode.Scalar) -> Bool {
-        scalar.value < 0x20 || (0x7F...0x9F).contains(scalar.value) || (0x202A...0x202E).contains(scalar.value)
-            || (0x2066...0x2069).contains(scalar.value)
-    }
-
     static func escaped(_ text: ArraySlice<UInt8>, keepsNewlines: Bool) -> ArraySlice<UInt8> {
         func isKept(_ value: UInt32) -> Bool { value == 0x09 || keepsNewlines && value == 0x0A }
         if text.allSatisfy({ $0 >= 0x20 && $0 < 0x7F || isKept(UInt32($0)) }) { return text }
         var out: [UInt8] = []
         // Invalid UTF-8 is replaced: some terminals obey single bytes as C1 controls.
         for scalar in String(decoding: text, as: UTF8.self).unicodeScalars {
-            guard isControl(scalar) && !isKept(scalar.value) else {
+            guard JSONEscaping.isTerminalControl(scalar.value) && !isKept(scalar.value) else {
                 out += scalar.utf8
                 continue
             }

@@ -43,6 +43,17 @@ public enum Bytes {
 
     @inline(__always) @inlinable public static func isDigit(_ byte: UInt8) -> Bool { byte &- 0x30 < 10 }
 
+    /// The number that the `digits` bytes at `start` spell; nil if one of them is missing or is not a digit.
+    @inlinable public static func decimal(_ bytes: UnsafeRawBufferPointer, at start: Int, digits: Int) -> Int? {
+        guard bytes.count - start >= digits else { return nil }
+        var value = 0
+        for at in start..<start + digits {
+            guard isDigit(bytes[at]) else { return nil }
+            value = value * 10 + Int(bytes[at] - UInt8(ascii: "0"))
+        }
+        return value
+    }
+
     /// Whether the byte is an ASCII letter, a digit or `_`.
     @inline(__always) @inlinable public static func isNameByte(_ byte: UInt8) -> Bool {
         isDigit(byte) || (byte | 0x20) &- 0x61 < 26 || byte == UInt8(ascii: "_")

@@ -41,6 +41,14 @@
         return era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
     }
 
+    /// Seconds since 1970 of a time on this day in UTC; nil if the date or time does not exist. A leap second counts as the next second.
+    @inlinable
+    public func unixSeconds(hour: Int, minute: Int, second: Int) -> Int64? {
+        guard (1...12).contains(month), day >= 1, day <= Self.days(inMonth: month, year: year) else { return nil }
+        guard (0..<24).contains(hour), (0..<60).contains(minute), (0...60).contains(second) else { return nil }
+        return dayNumber * 86_400 + Int64(hour * 3600 + minute * 60 + second)
+    }
+
     @inlinable
     public static func isLeap(_ year: Int64) -> Bool { year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) }
 

@@ -7,6 +7,14 @@ extension Int64 {
         self = product
     }
 
+    /// Converts Unix seconds and a fraction to a ``Timestamp``; nil if it is out of range.
+    @inlinable public init?(unixSeconds: Int64, nanoseconds: Int64) {
+        let whole = unixSeconds.multipliedReportingOverflow(by: .nanosecondsPerSecond)
+        let sum = whole.partialValue.addingReportingOverflow(nanoseconds)
+        if whole.overflow || sum.overflow { return nil }
+        self = sum.partialValue
+    }
+
     /// Returns the sum, clamped to the range of `Int64`.
     @inlinable public func saturatingAdd(_ other: Int64) -> Int64 {
         let (sum, overflow) = addingReportingOverflow(other)

@@ -39,7 +39,7 @@ public struct ObjectKey: Equatable, Sendable {
                 let month = TimeText.digits(text, 4, 2), let day = TimeText.digits(text, 6, 2), let hour = TimeText.digits(text, 9, 2),
                 let minute = TimeText.digits(text, 11, 2)
             else { return nil }
-            return TimeText.seconds(year, month, day, hour, minute, 0).flatMap { TimeText.nanosecondsSince1970($0, 0) }
+            return TimeText.seconds(year, month, day, hour, minute, 0).flatMap { Timestamp(unixSeconds: $0, nanoseconds: 0) }
         }
     }
 

@@ -58,7 +58,7 @@ struct SyslogTime {
         let current = TimeText.year(of: now)
         for candidate in year.map({ [$0] }) ?? [current + 1, current, current - 1] {
             guard let seconds = TimeText.seconds(candidate, month + 1, day, hour, minute, second),
-                let time = TimeText.nanosecondsSince1970(seconds - Int64(zone), Int(nanoseconds))
+                let time = Timestamp(unixSeconds: seconds - Int64(zone), nanoseconds: Int64(nanoseconds))
             else { continue }
             if year != nil || time <= now + UTCDay.nanoseconds { return SyslogTime(time: time, end: behind(text, at)) }
         }

@@ -21,11 +21,7 @@ public enum AlertmanagerBody {
         return out + [UInt8(ascii: "]")]
     }
 
-    private static func milliseconds(_ time: Timestamp) -> String {
-        let seconds = TimeText.seconds(time)
-        let part = String(1000 + (time / 1_000_000 % 1000 + 1000) % 1000).dropFirst()
-        return seconds.dropLast() + "." + part + "Z"
-    }
+    private static func milliseconds(_ time: Timestamp) -> String { RFC3339.text(time, fractionDigits: 3) }
 
     /// Grafana's page of a query: `http://grafana.example/explore?left=…`.
     ///

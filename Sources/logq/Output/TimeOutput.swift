@@ -45,14 +45,11 @@ struct TimeOutput {
     func millisecondsWidth(_ times: some Sequence<Timestamp>) -> Int { times.map { milliseconds($0).count }.max() ?? 0 }
 
     private func text(_ time: Timestamp, digits: Int) -> String {
-        var rest = time % Timestamp.nanosecondsPerSecond
-        if rest < 0 { rest += Timestamp.nanosecondsPerSecond }
-        let fraction = Self.padded(rest, 9).prefix(digits)
         let offset = offset(at: time)
         // Nothing that nanoseconds hold comes near the end of the range by a zone's few hours, but a bad time may.
         let (shifted, overflow) = time.addingReportingOverflow(offset * Timestamp.nanosecondsPerSecond)
-        let seconds = TimeText.seconds(overflow ? time : shifted).dropLast()
-        return "\(seconds)" + (digits > 0 ? ".\(fraction)" : "") + (zone == .utc ? "Z" : Self.offsetText(overflow ? 0 : offset))
+        let local = RFC3339.text(overflow ? time : shifted, fractionDigits: digits)
+        return zone == .utc ? local : String(local.dropLast()) + Self.offsetText(overflow ? 0 : offset)
     }
 
     func offset(at time: Timestamp) -> Int64 { zone == .local ? Self.localOffset(at: time) : 0 }

@@ -4,14 +4,14 @@ import LogModel
 /// Times as the composed lines write them, in UTC.
 struct DemoTime {
     private let parts: tm
-    private let nanoseconds: Int64
+    private let time: Timestamp
 
     init(_ time: Timestamp) {
         var seconds = time_t(time / Timestamp.nanosecondsPerSecond)
         var parts = tm()
         gmtime_r(&seconds, &parts)
         self.parts = parts
-        nanoseconds = time % Timestamp.nanosecondsPerSecond
+        self.time = time
     }
 
     /// `2026-07-01`
@@ -25,10 +25,10 @@ struct DemoTime {
     }
 
     /// `2026-07-01T10:00:01.186641Z`
-    var microseconds: String { "\(date)T\(clock).\(padded(Int(nanoseconds / 1000), 6))Z" }
+    var microseconds: String { RFC3339.text(time, fractionDigits: 6) }
 
     /// `2026-07-01T10:00:01.186Z`
-    var milliseconds: String { "\(date)T\(clock).\(padded(Int(nanoseconds / 1_000_000), 3))Z" }
+    var milliseconds: String { RFC3339.text(time, fractionDigits: 3) }
 
     /// `01/Jul/2026:10:00:01 +0000`, as web servers write it.
     var accessLog: String {

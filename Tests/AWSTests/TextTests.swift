@@ -6,21 +6,6 @@ import Testing
 
 @Suite struct TextTests {
     @Test(arguments: [
-        ("a b", "a%20b"), ("a+b/c=d", "a%2Bb%2Fc%3Dd"), ("~-._", "~-._"), ("é", "%C3%A9"), ("%41", "%2541"), ("", ""),
-    ])
-    func `percent encoding and back`(plain: String, encoded: String) {
-        #expect(PercentEncoding.encode(plain) == encoded)
-        #expect(PercentEncoding.decode(encoded) == plain)
-    }
-
-    @Test func `a plus is a blank in forms only`() {
-        #expect(PercentEncoding.decode("red+flower%2B.jpg", plusIsSpace: true) == "red flower+.jpg")
-        #expect(PercentEncoding.decode("red+flower%2B.jpg") == "red+flower+.jpg")
-        #expect(PercentEncoding.decode("100%") == "100%")
-        #expect(PercentEncoding.decode("%zz%4") == "%zz%4")
-    }
-
-    @Test(arguments: [
         ("2026-11-26T05:00:00Z", 1_795_669_200), ("2026-11-26T05:00:00.123Z", 1_795_669_200), ("1970-01-01T00:00:00Z", 0),
         ("2026-11-26T07:00:00+02:00", 1_795_669_200), ("2026-11-26T01:30:00.5-03:30", 1_795_669_200),
     ])

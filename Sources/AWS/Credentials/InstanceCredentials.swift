@@ -1,4 +1,5 @@
 import HTTPTransport
+import LogModel
 
 /// The instance metadata service of EC2, version 2: a token first, then the role's keys.
 struct InstanceCredentials: CredentialSource {

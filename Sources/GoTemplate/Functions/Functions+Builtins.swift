@@ -21,7 +21,7 @@ extension TemplateFunction {
             return .text(escaped)
         },
         "urlquery": TemplateFunction([], rest: .any) { values, context throws(Failure) in
-            .text(GoURL.queryEscaped(try joined(values, &context)))
+            .text(PercentEncoding.encode(bytes: try joined(values, &context), spaceIsPlus: true))
         },
         "not": TemplateFunction([.any]) { values, _ throws(Failure) in .bool(!values[0].isTrue) },
         "len": TemplateFunction([.any]) { values, context throws(Failure) in

@@ -4,7 +4,7 @@ extension TemplateFunction {
     /// Go's url.QueryEscape.
     public static let urlEncode = TemplateFunction([.string]) { values, context throws(Failure) in
         try context.spend(bytes: bytes(values[0]).count * 3)
-        return .text(GoURL.queryEscaped(bytes(values[0])))
+        return .text(PercentEncoding.encode(bytes: bytes(values[0]), spaceIsPlus: true))
     }
 
     static let data: [String: TemplateFunction] = [
@@ -27,7 +27,10 @@ extension TemplateFunction {
         "urlencode": urlEncode,
         "urldecode": TemplateFunction([.string]) { values, context throws(Failure) in
             try context.spend(bytes: bytes(values[0]).count)
-            return .text(try GoURL.queryUnescaped(bytes(values[0])))
+            var decoded: [UInt8] = []
+            let invalid = bytes(values[0]).withUnsafeBytes { PercentEncoding.decode($0, plusIsSpace: true, to: &decoded) }
+            if let invalid { throw Failure("invalid URL escape \(String(decoding: GoFormat.quoted(invalid), as: UTF8.self))") }
+            return .text(decoded)
         },
     ]
 }

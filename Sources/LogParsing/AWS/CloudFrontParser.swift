@@ -134,16 +134,16 @@ struct CloudFrontParser: Sendable {
     private func append(_ name: String, _ text: UnsafeRawBufferPointer, to metadata: inout Fields) {
         if metadata.index(of: name) != nil { return }
         guard text.contains(where: { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "\\") }) else { return metadata.append(name, text) }
-        metadata.append(name) { PercentEscapes.append(text, to: &$0) }
+        metadata.append(name) { PercentEncoding.decode(text, decodesBackslashX: true, to: &$0) }
     }
 
     /// Decoded once; user agents of before 2019 twice.
     private static func decodedText(_ text: UnsafeRawBufferPointer, isUserAgent: Bool) -> [UInt8] {
         var once: [UInt8] = []
-        PercentEscapes.append(text, to: &once)
-        guard isUserAgent, PercentEscapes.isEncodedStill(once) else { return once }
+        PercentEncoding.decode(text, decodesBackslashX: true, to: &once)
+        guard isUserAgent, !once.contains(UInt8(ascii: " ")), once.withUnsafeBytes(PercentEncoding.containsEscape) else { return once }
         var twice: [UInt8] = []
-        PercentEscapes.append(once, to: &twice)
+        _ = once.withUnsafeBytes { PercentEncoding.decode($0, decodesBackslashX: true, to: &twice) }
         return twice
     }
 

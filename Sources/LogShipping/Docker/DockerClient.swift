@@ -1,4 +1,3 @@
-import AWS
 import Glibc
 import HTTPTransport
 import LogModel

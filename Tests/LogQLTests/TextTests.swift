@@ -30,17 +30,6 @@ import Testing
 
     @Test(
         arguments: [
-            (#""a\tb""#, Array("a\tb".utf8)), (#""\xff\377\u00e9\U0001F680""#, [0xFF, 0xFF] + Array("é🚀".utf8)),
-            ("`a\\n\r`", Array("a\\n".utf8)), (#""\"\\""#, Array("\"\\".utf8)),
-        ] as [(String, [UInt8])])
-    func `string literals of Go`(_ text: String, _ bytes: [UInt8]) throws {
-        var position = 0
-        #expect(try GoString.read(Array(text.utf8), at: &position) == bytes)
-        #expect(position == text.utf8.count)
-    }
-
-    @Test(
-        arguments: [
             (1e6, "1000000"), (1e-9, "0.000000001"), (-2.5, "-2.5"), (0, "0"), (1e23, "100000000000000000000000"), (123.456, "123.456"),
             (.nan, "NaN"), (-.infinity, "-Inf"),
         ] as [(Double, String)])

@@ -29,7 +29,7 @@ extension TemplateFunction {
             try context.spend(bytes: bytes(values[0]).count)
             var decoded: [UInt8] = []
             let invalid = bytes(values[0]).withUnsafeBytes { PercentEncoding.decode($0, plusIsSpace: true, to: &decoded) }
-            if let invalid { throw Failure("invalid URL escape \(String(decoding: GoFormat.quoted(invalid), as: UTF8.self))") }
+            if let invalid { throw Failure("invalid URL escape \(String(decoding: GoQuote.quoted(bytes: invalid), as: UTF8.self))") }
             return .text(decoded)
         },
     ]

@@ -5,7 +5,7 @@ extension TemplateFunction {
     static let sprigText: [String: TemplateFunction] = [
         "toString": TemplateFunction([.any]) { values, context throws(Failure) in .text(try GoFormat.plain(values[0], &context)) },
         "cat": joining { $0 },
-        "quote": joining { GoFormat.quoted($0) },
+        "quote": joining { GoQuote.quoted(bytes: $0) },
         "squote": joining { [UInt8(ascii: "'")] + $0 + [UInt8(ascii: "'")] },
         "nospace": map { GoText.utf8(GoText.runes($0).filter { !GoUnicode.isSpace($0) }) },
         "abbrev": TemplateFunction([.int, .string]) { values, context throws(Failure) in

@@ -57,7 +57,7 @@ extension TemplateFunction {
             guard let number = GoNumber.int(text, base: 10) else {
                 let isRange =
                     !text.isEmpty && text.drop { $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "+") }.allSatisfy { Bytes.isDigit($0) }
-                let quoted = String(decoding: GoFormat.quoted(text), as: UTF8.self)
+                let quoted = String(decoding: GoQuote.quoted(bytes: text), as: UTF8.self)
                 throw Failure(complaint + "strconv.ParseInt: parsing \(quoted): " + (isRange ? "value out of range" : "invalid syntax"))
             }
             // The number of digits says what is counted.

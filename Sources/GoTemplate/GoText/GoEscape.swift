@@ -30,7 +30,7 @@ enum GoEscape {
             case 0x3C, 0x3E, 0x26, 0x3D, 0..<0x20: out += ("\\u" + GoPrinter.hex(UInt64(rune.value), width: 4, upper: true)).utf8
             case 0x20..<0x80: out.append(UInt8(rune.value))
             default:
-                if let scalar = Unicode.Scalar(rune.value), GoUnicode.isPrint(scalar) {
+                if let scalar = Unicode.Scalar(rune.value), GoQuote.isPrintable(scalar) {
                     out += bytes[at..<at + rune.count]
                 } else {
                     out += ("\\u" + GoPrinter.hex(UInt64(rune.value), width: 4, upper: true)).utf8

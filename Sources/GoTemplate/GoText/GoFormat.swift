@@ -77,31 +77,4 @@ enum GoFormat {
         }
         return out + [0x0A]
     }
-
-    /// strconv.Quote of bytes: what is no UTF-8 becomes `\xff`.
-    static func quoted(_ bytes: [UInt8], asciiOnly: Bool = false) -> [UInt8] {
-        var out: [UInt8] = [UInt8(ascii: "\"")]
-        var at = 0
-        while at < bytes.count {
-            let rune = GoRune.decode(bytes, at: at)
-            if (0x20..<0x7F).contains(rune.value) {
-                if bytes[at] == UInt8(ascii: "\"") || bytes[at] == UInt8(ascii: "\\") { out.append(UInt8(ascii: "\\")) }
-                out.append(bytes[at])
-            } else if rune.count == 1, rune.value == GoRune.error {
-                out += "\\x".utf8
-                out += GoPrinter.hex(UInt64(bytes[at]), width: 2).utf8
-            } else if asciiOnly, rune.value >= 0x80 {
-                out +=
-                    (rune.value < 0x10000
-                    ? "\\u" + GoPrinter.hex(UInt64(rune.value), width: 4) : "\\U" + GoPrinter.hex(UInt64(rune.value), width: 8)).utf8
-            } else if let scalar = Unicode.Scalar(rune.value), GoUnicode.isPrint(scalar) {
-                out += bytes[at..<at + rune.count]
-            } else {
-                let text = GoQuote.quoted(String(decoding: bytes[at..<at + rune.count], as: UTF8.self)).utf8
-                out += text.dropFirst().dropLast()
-            }
-            at += rune.count
-        }
-        return out + [UInt8(ascii: "\"")]
-    }
 }

@@ -247,7 +247,7 @@ struct GoPrinter {
         switch letter {
         case UInt8(ascii: "v"), UInt8(ascii: "s"):
             if letter == UInt8(ascii: "v"), flags.sharp {
-                pad(GoFormat.quoted(bytes), flags)
+                pad(GoQuote.quoted(bytes: bytes), flags)
             } else {
                 pad(Self.prefix(bytes, runes: flags.precision), flags)
             }
@@ -256,7 +256,7 @@ struct GoPrinter {
             if flags.sharp, !shown.contains(where: { $0 == UInt8(ascii: "`") || $0 < 0x20 && $0 != 0x09 || $0 == 0x7F }) {
                 pad([UInt8(ascii: "`")] + shown + [UInt8(ascii: "`")], flags)
             } else {
-                pad(GoFormat.quoted(shown, asciiOnly: flags.plus), flags)
+                pad(GoQuote.quoted(bytes: shown, asciiOnly: flags.plus), flags)
             }
         case UInt8(ascii: "x"), UInt8(ascii: "X"):
             let digits = letter == UInt8(ascii: "X") ? Hex.upper : Hex.lower
@@ -287,14 +287,17 @@ struct GoPrinter {
             var rune: [UInt8] = []
             GoRune.append(UInt32(exactly: value) ?? GoRune.error, to: &rune)
             if letter == UInt8(ascii: "q") {
-                let inner = value == 0x27 ? Array("\\'".utf8) : value == 0x22 ? [0x22] : Array(GoFormat.quoted(rune).dropFirst().dropLast())
+                let inner =
+                    value == 0x27 ? Array("\\'".utf8) : value == 0x22 ? [0x22] : Array(GoQuote.quoted(bytes: rune).dropFirst().dropLast())
                 rune = [UInt8(ascii: "'")] + inner + [UInt8(ascii: "'")]
             }
             pad(rune, flags)
             return true
         case UInt8(ascii: "U"):
             var text = "U+" + Self.hex(UInt64(bitPattern: value), width: max(4, min(flags.precision ?? 4, 64)), upper: true)
-            if flags.sharp, let rune = UInt32(exactly: value).flatMap(Unicode.Scalar.init), GoUnicode.isPrint(rune) { text += " '\(rune)'" }
+            if flags.sharp, let rune = UInt32(exactly: value).flatMap(Unicode.Scalar.init), GoQuote.isPrintable(rune) {
+                text += " '\(rune)'"
+            }
             pad(Array(text.utf8), flags)
             return true
         default: return false

@@ -9,14 +9,6 @@ enum GoUnicode {
         }
     }
 
-    static func isPrint(_ scalar: Unicode.Scalar) -> Bool {
-        if scalar.value < 0x7F { return scalar.value >= 0x20 }
-        switch scalar.properties.generalCategory {
-        case .control, .format, .surrogate, .privateUse, .unassigned, .lineSeparator, .paragraphSeparator, .spaceSeparator: return false
-        default: return true
-        }
-    }
-
     static func upper(_ value: UInt32) -> UInt32 {
         if value < 0x80 { return value &- 0x61 < 26 ? value - 32 : value }
         guard let scalar = Unicode.Scalar(value) else { return value }

@@ -22,7 +22,7 @@ enum GoUnits {
         let digits = text.prefix { Bytes.isDigit($0) || $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: ",") }
         let number = digits.filter { $0 != UInt8(ascii: ",") }
         guard !number.isEmpty, let value = GoNumber.float(Array(number)) else {
-            throw TemplateFunction.Failure("strconv.ParseFloat: parsing \(string(GoFormat.quoted(Array(number)))): invalid syntax")
+            throw TemplateFunction.Failure("strconv.ParseFloat: parsing \(string(GoQuote.quoted(bytes: Array(number)))): invalid syntax")
         }
         let unit = string(GoUnicode.map(GoText.trimmedSpace(Array(text[digits.endIndex...])), GoUnicode.lower))
         guard let factor = sizes[unit] else { throw TemplateFunction.Failure("unhandled size name: \(unit)") }
@@ -37,7 +37,7 @@ enum GoUnits {
 
     /// Go's time.ParseDuration, in seconds.
     static func seconds(_ text: [UInt8]) throws(TemplateFunction.Failure) -> Double {
-        var quoted: String { string(GoFormat.quoted(text)) }
+        var quoted: String { string(GoQuote.quoted(bytes: text)) }
         var invalid: TemplateFunction.Failure { TemplateFunction.Failure("time: invalid duration \(quoted)") }
         var rest = text[...]
         var isNegative = false
@@ -59,7 +59,7 @@ enum GoUnits {
             let unit = rest.prefix { $0 != UInt8(ascii: ".") && !Bytes.isDigit($0) }
             guard !unit.isEmpty else { throw TemplateFunction.Failure("time: missing unit in duration \(quoted)") }
             guard let factor = nanoseconds[string(Array(unit))] else {
-                throw TemplateFunction.Failure("time: unknown unit \(string(GoFormat.quoted(Array(unit)))) in duration \(quoted)")
+                throw TemplateFunction.Failure("time: unknown unit \(string(GoQuote.quoted(bytes: Array(unit)))) in duration \(quoted)")
             }
             rest = rest.dropFirst(unit.count)
             let wholeValue = UInt64(GoNumber.int(Array(whole), base: 10) ?? 0)

@@ -286,7 +286,7 @@ struct TemplateLexer {
     static func unicode(_ value: UInt32) -> String {
         let digits = String(value, radix: 16, uppercase: true)
         let code = "U+" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits
-        guard let scalar = Unicode.Scalar(value), GoUnicode.isPrint(scalar) else { return code }
+        guard let scalar = Unicode.Scalar(value), GoQuote.isPrintable(scalar) else { return code }
         return code + " '\(scalar)'"
     }
 }

@@ -12,7 +12,7 @@ extension TemplateNumber {
     init(parsing token: TemplateToken) throws(TemplateSyntaxError) {
         text = token.text
         if token.kind == .characterConstant {
-            guard let bytes = GoUnquote.unquote(token.bytes), !bytes.isEmpty, GoRune.decode(bytes, at: 0).count == bytes.count else {
+            guard let bytes = GoLiteral.unquote(token.bytes), !bytes.isEmpty, GoRune.decode(bytes, at: 0).count == bytes.count else {
                 throw TemplateSyntaxError("malformed character constant: \(text)")
             }
             int = Int64(GoRune.decode(bytes, at: 0).value)

@@ -121,7 +121,7 @@ struct TemplateParser {
         let context = "define clause"
         let token = nextNonSpace()
         guard token.kind == .string || token.kind == .rawString else { throw unexpected(token, context) }
-        guard let defined = GoUnquote.unquote(token.bytes) else { throw error("invalid syntax") }
+        guard let defined = GoLiteral.unquote(token.bytes) else { throw error("invalid syntax") }
         _ = try expect(.rightDelimiter, context)
         // A definition sees no variables of the text around it.
         let outer = (variables, rangeDepth)
@@ -231,7 +231,7 @@ struct TemplateParser {
     private mutating func templateName(_ context: String) throws(TemplateSyntaxError) -> (TemplateToken, [UInt8]) {
         let token = nextNonSpace()
         guard token.kind == .string || token.kind == .rawString else { throw unexpected(token, context) }
-        guard let name = GoUnquote.unquote(token.bytes) else { throw error("invalid syntax") }
+        guard let name = GoLiteral.unquote(token.bytes) else { throw error("invalid syntax") }
         return (token, name)
     }
 
@@ -404,7 +404,7 @@ struct TemplateParser {
             }
         case .leftParenthesis: return .pipe(try pipeline("parenthesized pipeline", until: .rightParenthesis))
         case .string, .rawString:
-            guard let bytes = GoUnquote.unquote(token.bytes) else { throw error("invalid syntax") }
+            guard let bytes = GoLiteral.unquote(token.bytes) else { throw error("invalid syntax") }
             return .string(position: at, quoted: token.bytes, bytes)
         default:
             next -= 1

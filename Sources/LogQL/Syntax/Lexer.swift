@@ -86,7 +86,7 @@ struct Lexer {
         guard let byte = peek() else { return .end }
         switch byte {
         case UInt8(ascii: "\""), UInt8(ascii: "`"):
-            do { return .string(try GoString.read(text, at: &position)) } catch { return .invalid(error.reason) }
+            do { return .string(try GoLiteral.read(text, at: &position)) } catch { return .invalid(error.rawValue) }
         case UInt8(ascii: "'"):
             return character()
         case UInt8(ascii: "["):

@@ -1,3 +1,5 @@
+import LogModel
+
 /// Why the path of an extraction cannot be read.
 public struct PathFault: Error, Equatable, CustomStringConvertible {
     public var description: String
@@ -40,7 +42,7 @@ struct PathReader {
             position += 1
             return .sign(Character(Unicode.Scalar(text[start])))
         case UInt8(ascii: "\""):
-            guard let value = try? GoString.read(text, at: &position) else { return end(at: start) }
+            guard let value = try? GoLiteral.read(text, at: &position) else { return end(at: start) }
             return .string(String(decoding: value, as: UTF8.self))
         case UInt8(ascii: "0")...UInt8(ascii: "9"):
             while position < text.count, text[position] >= 48, text[position] <= 57 { position += 1 }

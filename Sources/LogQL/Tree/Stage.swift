@@ -100,7 +100,7 @@ extension LineFilter: CustomStringConvertible {
     public var description: String {
         let operands = alternatives.map { operand in
             switch operand {
-            case .text(let bytes): GoString.quoted(bytes)
+            case .text(let bytes): String(decoding: GoQuote.quoted(bytes: bytes), as: UTF8.self)
             case .ip(let pattern): "ip(\(GoQuote.quoted(pattern)))"
             }
         }

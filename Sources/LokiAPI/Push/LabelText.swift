@@ -137,7 +137,7 @@ public struct LabelText {
                 throw failure(start, "unterminated quoted string")
             } else if byte == UInt8(ascii: "\\") {
                 at += 1
-                guard try escape(quote, &out) else { throw failure(at, "unknown escape sequence \(quotedCharacter(at))") }
+                try escape(quote, &out)
             } else {
                 out.append(byte)
                 at += 1
@@ -146,44 +146,14 @@ public struct LabelText {
     }
 
     /// Reads what follows a backslash, as in Go strings.
-    private mutating func escape(_ quote: UInt8, _ out: inout [UInt8]) throws(APIError) -> Bool {
-        guard at < bytes.count else { throw failure(at, "escape sequence not terminated") }
-        let byte = bytes[at]
-        func number(_ start: Int, _ count: Int, radix: UInt32) -> UInt32? {
-            guard bytes.count - start >= count else { return nil }
-            var value: UInt32 = 0
-            for index in start..<start + count {
-                guard let digit = Hex.value(bytes[index]), UInt32(digit) < radix else { return nil }
-                value = value &* radix &+ UInt32(digit)
-            }
-            return value
+    private mutating func escape(_ quote: UInt8, _ out: inout [UInt8]) throws(APIError) {
+        let start = at
+        do {
+            try GoLiteral.appendEscape(bytes, at: &at, quote: quote, replacesSurrogates: true, to: &out)
+        } catch {
+            if error == .unterminated { throw failure(start, "escape sequence not terminated") }
+            throw failure(start, "unknown escape sequence \(quotedCharacter(start))")
         }
-        switch byte {
-        case UInt8(ascii: "a"): out.append(0x07)
-        case UInt8(ascii: "b"): out.append(0x08)
-        case UInt8(ascii: "f"): out.append(0x0C)
-        case UInt8(ascii: "n"): out.append(0x0A)
-        case UInt8(ascii: "r"): out.append(0x0D)
-        case UInt8(ascii: "t"): out.append(0x09)
-        case UInt8(ascii: "v"): out.append(0x0B)
-        case UInt8(ascii: "\\"), quote: out.append(byte)
-        case UInt8(ascii: "x"):
-            guard let value = number(at + 1, 2, radix: 16) else { return false }
-            out.append(UInt8(truncatingIfNeeded: value))
-            at += 2
-        case UInt8(ascii: "u"), UInt8(ascii: "U"):
-            let count = byte == UInt8(ascii: "u") ? 4 : 8
-            guard let value = number(at + 1, count, radix: 16), value < 0x110000 else { return false }
-            UTF8Text.append(scalar: value, to: &out)
-            at += count
-        case UInt8(ascii: "0")...UInt8(ascii: "7"):
-            guard let value = number(at, 3, radix: 8), value < 256 else { return false }
-            out.append(UInt8(value))
-            at += 2
-        default: return false
-        }
-        at += 1
-        return true
     }
 
     private func quotedCharacter(_ position: Int) -> String {

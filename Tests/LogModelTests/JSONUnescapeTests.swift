@@ -19,4 +19,26 @@ struct JSONUnescapeTests {
             #expect(end == 1 + text.count && out == [7] + chosen.map(\.1).joined().utf8)
         }
     }
+
+    @Test(arguments: [
+        (#"n"#, "\n", 1), (#"u00e9"#, "é", 5), (#"ud83d\ude00"#, "😀", 11), (#"ud83d\u0041"#, "\u{FFFD}", 5), (#"ude00"#, "\u{FFFD}", 5),
+    ])
+    func `one escape is decoded, and a surrogate pair counts as one`(text: String, decoded: String, end: Int) throws {
+        var out: [UInt8] = []
+        var at = 0
+        try Array(text.utf8).withUnsafeBytes { try JSONUnescape.appendEscape($0, at: &at, to: &out) }
+        #expect(out == Array(decoded.utf8))
+        #expect(at == end)
+    }
+
+    @Test(
+        arguments: [
+            ("", .unterminated), ("u00", .unterminated), ("q", .unknownEscape), ("u00zz", .invalidDigits),
+            (#"ud83d\uzzzz"#, .invalidDigits),
+        ] as [(String, JSONUnescape.Fault)])
+    func `an invalid escape names its fault`(text: String, fault: JSONUnescape.Fault) {
+        var out: [UInt8] = []
+        var at = 0
+        #expect(throws: fault) { try Array(text.utf8).withUnsafeBytes { try JSONUnescape.appendEscape($0, at: &at, to: &out) } }
+    }
 }

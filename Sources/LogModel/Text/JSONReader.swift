@@ -195,39 +195,16 @@ public struct JSONReader {
     }
 
     private mutating func escape(_ out: inout [UInt8]) throws(FormatError) {
-        guard offset < bytes.count else { throw failure("unterminated string") }
-        let byte = bytes[offset]
-        offset += 1
-        switch byte {
-        case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): out.append(byte)
-        case UInt8(ascii: "b"): out.append(0x08)
-        case UInt8(ascii: "f"): out.append(0x0C)
-        case UInt8(ascii: "n"): out.append(0x0A)
-        case UInt8(ascii: "r"): out.append(0x0D)
-        case UInt8(ascii: "t"): out.append(0x09)
-        case UInt8(ascii: "u"):
-            var scalar = try fourHex()
-            let back = offset
-            if scalar & 0xFC00 == 0xD800, bytes.count - offset >= 6, bytes[offset] == UInt8(ascii: "\\"),
-                bytes[offset + 1] == UInt8(ascii: "u")
-            {
-                offset += 2
-                let low = try fourHex()
-                if low & 0xFC00 == 0xDC00 { scalar = 0x10000 + (scalar & 0x3FF) << 10 + low & 0x3FF } else { offset = back }
+        var at = offset
+        do throws(JSONUnescape.Fault) {
+            defer { offset = at }
+            try bytes.withBytes { (bytes) throws(JSONUnescape.Fault) in try JSONUnescape.appendEscape(bytes, at: &at, to: &out) }
+        } catch {
+            switch error {
+            case .unterminated: throw failure("unterminated string")
+            case .unknownEscape: throw failure("unknown escape in a string")
+            case .invalidDigits: throw failure("expected four hexadecimal digits")
             }
-            UTF8Text.append(scalar: scalar, to: &out)
-        default: throw failure("unknown escape in a string")
         }
-    }
-
-    private mutating func fourHex() throws(FormatError) -> UInt32 {
-        guard bytes.count - offset >= 4 else { throw failure("unterminated string") }
-        var value: UInt32 = 0
-        for index in offset..<offset + 4 {
-            guard let digit = Hex.value(bytes[index]) else { throw failure("expected four hexadecimal digits") }
-            value = value << 4 | UInt32(digit)
-        }
-        offset += 4
-        return value
     }
 }

@@ -1,4 +1,4 @@
-import LogParsing
+import LogModel
 
 /// A step of a path into a JSON value.
 enum JSONPathStep: Equatable, Sendable {
@@ -59,32 +59,51 @@ enum JSONPathStep: Equatable, Sendable {
         return steps
     }
 
-    static func isObject(_ bytes: UnsafeRawBufferPointer) -> Bool {
-        var members = JSONFields(bytes)
-        while members.next() != nil {}
-        return members.isComplete
+    /// Whether the text is exactly one valid JSON object.
+    static func isObject(_ bytes: [UInt8]) -> Bool {
+        var reader = JSONReader(bytes)
+        guard reader.peek() == UInt8(ascii: "{") else { return false }
+        do {
+            try reader.skip()
+            try reader.end()
+            return true
+        } catch { return false }
     }
 
     /// The value at a path: a string's text, anything else as it stands; nil where there is none, or null.
-    static func find(_ path: ArraySlice<JSONPathStep>, in bytes: UnsafeRawBufferPointer) -> [UInt8]? {
-        guard let step = path.first else { return Array(bytes) }
-        let rest = path.dropFirst()
-        switch step {
-        case .member(let name):
-            var members = JSONFields(bytes)
-            while let member = members.next() {
-                if member.key == name { return value(member.text, UnsafeRawBufferPointer(rebasing: bytes[member.range]), rest) }
+    static func find(_ path: [JSONPathStep], in bytes: [UInt8]) -> [UInt8]? {
+        var reader = JSONReader(bytes)
+        do {
+            for step in path {
+                guard try step.advance(&reader) else { return nil }
             }
-            return nil
-        case .index(let index):
-            guard let element = JSONList.element(index, of: bytes) else { return nil }
-            return value(element.text, UnsafeRawBufferPointer(rebasing: bytes[element.range]), rest)
-        }
+            if reader.null() { return nil }
+            if reader.peek() == UInt8(ascii: "\"") { return try reader.stringBytes() }
+            let start = reader.offset
+            try reader.skip()
+            return Array(bytes[start..<reader.offset])
+        } catch { return nil }
     }
 
-    private static func value(_ text: [UInt8]?, _ raw: UnsafeRawBufferPointer, _ rest: ArraySlice<JSONPathStep>) -> [UInt8]? {
-        if !rest.isEmpty { return find(rest, in: raw) }
-        if let text { return text }
-        return raw.elementsEqual("null".utf8) ? nil : Array(raw)
+    /// Moves the reader to this member or element of its next value. Returns false if there is none.
+    private func advance(_ reader: inout JSONReader) throws(FormatError) -> Bool {
+        switch self {
+        case .member(let name):
+            guard reader.peek() == UInt8(ascii: "{") else { return false }
+            try reader.openObject()
+            while let key = try reader.nextKey() {
+                if key == name { return true }
+                try reader.skip()
+            }
+            return false
+        case .index(let index):
+            guard reader.peek() == UInt8(ascii: "[") else { return false }
+            try reader.openArray()
+            for _ in 0..<index {
+                guard try reader.nextElement() else { return false }
+                try reader.skip()
+            }
+            return try reader.nextElement()
+        }
     }
 }

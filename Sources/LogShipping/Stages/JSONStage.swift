@@ -42,20 +42,14 @@ struct JSONStage: Stage {
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
         guard let text = StageText.source(source, record) else { return .keep }
-        var isObject = false
-        text.withUnsafeBytes { bytes in
-            isObject = JSONPathStep.isObject(bytes)
-            guard isObject else { return }
-            for expression in expressions {
-                for path in expression.paths {
-                    guard let value = JSONPathStep.find(path[...], in: bytes), !value.isEmpty || expression.paths.count == 1 else {
-                        continue
-                    }
-                    record.extracted.set(expression.name, value)
-                    break
-                }
+        guard JSONPathStep.isObject(text) else { return dropsMalformed ? .drop(reason: "malformed_json") : .keep }
+        for expression in expressions {
+            for path in expression.paths {
+                guard let value = JSONPathStep.find(path, in: text), !value.isEmpty || expression.paths.count == 1 else { continue }
+                record.extracted.set(expression.name, value)
+                break
             }
         }
-        return isObject || !dropsMalformed ? .keep : .drop(reason: "malformed_json")
+        return .keep
     }
 }

@@ -113,37 +113,11 @@ extension PushJSON {
     }
 
     mutating func escape() throws(Problem) {
-        guard at < bytes.count else { throw .inStream(Self.noString) }
-        let byte = bytes[at]
-        at += 1
-        switch byte {
-        case _ where JSONUnescape.simple[Int(byte)] != 0: decoded.append(JSONUnescape.simple[Int(byte)])
-        case UInt8(ascii: "u"):
-            var scalar = try fourHex()
-            if scalar & 0xFC00 == 0xD800, bytes.count - at >= 6, bytes[at] == UInt8(ascii: "\\"), bytes[at + 1] == UInt8(ascii: "u") {
-                let back = at
-                at += 2
-                let low = try fourHex()
-                if low & 0xFC00 == 0xDC00 {
-                    scalar = 0x10000 + (scalar & 0x3FF) << 10 + low & 0x3FF
-                } else {
-                    at = back  // A surrogate without its partner: U+FFFD, and the next escape stands for itself.
-                }
-            }
-            UTF8Text.append(scalar: scalar, to: &decoded)
-        default: throw .inStream(Self.malformed)
+        do {
+            try JSONUnescape.appendEscape(bytes, at: &at, to: &decoded)
+        } catch {
+            throw .inStream(error == .unterminated ? Self.noString : Self.malformed)
         }
-    }
-
-    mutating func fourHex() throws(Problem) -> UInt32 {
-        guard bytes.count - at >= 4 else { throw .inStream(Self.noString) }
-        var value: UInt32 = 0
-        for index in at..<at + 4 {
-            guard let digit = Hex.value(bytes[index]) else { throw .inStream(Self.malformed) }
-            value = value << 4 | UInt32(digit)
-        }
-        at += 4
-        return value
     }
 
     /// Passes over any value without reading it; nesting costs no stack.

@@ -24,8 +24,8 @@ let package = Package(
         .target(
             name: "FuzzTargets",
             dependencies: [
-                "AWS", "CShims", "GoTemplate", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogStorage", "LokiAPI",
-                "Rules", "TestSupport",
+                "AWS", "CShims", "GoTemplate", "LineStages", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogStorage",
+                "LokiAPI", "Rules", "TestSupport",
             ],
             path: "FuzzTargets", swiftSettings: house),
         // Links to the files of Tests/TestSupport that targets use; the whole module needs Swift Testing.
@@ -35,9 +35,10 @@ let package = Package(
             ["GoTemplate", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "YAMLInput", .product(name: "Yams", package: "Yams")]),
         library("YAMLInput", ["LogModel", .product(name: "Yams", package: "Yams")]),
         library(
-            "LogEngine", ["CShims", "GoTemplate", "LogModel", "LogQL", "LogStorage"], exclude: ["Parse/README.md"]),
+            "LogEngine", ["CShims", "GoTemplate", "LineStages", "LogModel", "LogQL", "LogStorage"], exclude: ["Parse/README.md"]),
         library("LokiAPI", ["CShims", "HTTPTransport", "LogModel"]),
         library("GoTemplate", ["LogModel"], exclude: ["README.md"]),
+        library("LineStages", ["CShims", "LogModel", "LogQL"]),
         library("LogQL", ["CShims", "LogModel"]),
         library("LogStorage", ["CShims", "LogCatalog", "LogModel", "ObjectStores"], exclude: ["Columns/README.md"]),
         library("LogCatalog", ["CShims", "CSQLite", "LogModel"]),

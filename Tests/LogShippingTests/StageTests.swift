@@ -191,7 +191,7 @@ import Testing
             ("- regex: {expression: '('}", "is invalid"),
             ("- drop: {}", "needs a condition"), ("- labels: {'a-b': }", "is not a valid label name"),
             ("- output: {}", "source is missing"),
-            ("- match: {selector: 'app'}", "begins with {"), ("- template: {source: a, template: '{{'}", "is invalid"),
+            ("- match: {selector: 'app'}", "expecting {"), ("- template: {source: a, template: '{{'}", "is invalid"),
             ("- timestamp: {source: a, format: RFC3339, unknown: 1}", "unknown is an unknown key"),
             ("- pattern: {pattern: '<a><b>'}", "needs a capture"),
             ("- timestamp: {source: a, format: '2006', location: Nowhere/X}", "unknown time zone"),

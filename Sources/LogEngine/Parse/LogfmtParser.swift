@@ -1,3 +1,4 @@
+import LineStages
 import LogModel
 
 /// `| logfmt`, with its flags and expressions.

@@ -1,3 +1,4 @@
+import LineStages
 import LogModel
 
 /// Gives each line of some samples one pattern, in time linear in the lines.

@@ -1,3 +1,5 @@
+import LineStages
+
 /// `decolorize`: removes ANSI color sequences from the line.
 struct DecolorizeStage: PipelineStage {
     let effects = StageEffects(readsLine: true, writesLine: true)

@@ -1,3 +1,4 @@
+import LineStages
 import LogModel
 import LogQL
 import LogScan

@@ -26,3 +26,15 @@ extension Query {
         return log.matchers
     }
 }
+
+extension LogQuery {
+    /// Parses a selector and its stages as a test for single entries. No index is searched, so the selector may match every stream.
+    public init(parsingFilter text: String) throws(SyntaxError) {
+        var parser = try Parser(text)
+        let matchers = try parser.selector(expected: ["{"])
+        let stages = try parser.pipeline(in: .logQuery)
+        guard parser.current == .end else { throw parser.unexpected() }
+        if let fault = stages.lazy.compactMap(StageCheck.fault).first { throw fault }
+        self.init(matchers: matchers, stages: stages)
+    }
+}

@@ -1,3 +1,4 @@
+import LineStages
 import LogParsing
 
 /// `logfmt`: takes values out of `level=info msg="all well"`.
@@ -22,9 +23,23 @@ struct LogfmtStage: Stage {
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
         guard let text = StageText.source(source, record) else { return .keep }
-        for pair in LogfmtPairs.read(text) {
-            for (name, key) in mapping where key == pair.key { record.extracted.set(name, pair.value) }
-        }
+        text.withUnsafeBytes { extract(from: $0, into: &record.extracted) }
         return .keep
+    }
+
+    private func extract(from line: UnsafeRawBufferPointer, into extracted: inout Fields) {
+        var scanner = LogfmtScanner(line)
+        while true {
+            switch scanner.next() {
+            case .end: return
+            case .fault: continue
+            case .pair(let pair):
+                for (name, key) in mapping where key.utf8.elementsEqual(line[pair.key]) {
+                    var value: [UInt8] = []
+                    if pair.isEscaped { LogfmtScanner.decode(line, pair.value, into: &value) } else { value += line[pair.value] }
+                    extracted.set(name, value)
+                }
+            }
+        }
     }
 }

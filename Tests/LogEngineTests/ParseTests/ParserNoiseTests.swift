@@ -1,3 +1,4 @@
+import LineStages
 import LogEngine
 import TestSupport
 import Testing

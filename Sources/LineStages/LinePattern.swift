@@ -21,9 +21,6 @@ public struct LinePattern: Sendable {
         (self.literals, beginsWithCapture, endsInCapture) = (literals, isCapture(pattern.parts.first), isCapture(pattern.parts.last))
     }
 
-    /// What every line that it matches contains.
-    var requiredTexts: [[UInt8]] { (0..<literals.count).map { Array(literals.bytes[literals.range($0)]) } }
-
     public func matches(_ line: UnsafeRawBufferPointer) -> Bool {
         let isEmpty = literals.count == 0 && !endsInCapture
         if line.isEmpty || isEmpty { return line.isEmpty && isEmpty }

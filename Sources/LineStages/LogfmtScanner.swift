@@ -1,23 +1,23 @@
 import LogModel
 
 /// Cuts a line of logfmt into pairs. Any byte up to the space separates.
-struct LogfmtScanner {
-    struct Pair {
-        var key: Range<Int>
+public struct LogfmtScanner {
+    public struct Pair {
+        public var key: Range<Int>
         /// Without quotes; empty for a bare key.
-        var value: Range<Int>
+        public var value: Range<Int>
         /// The value has escapes that ``decode(_:_:into:)`` resolves; they were found to be good.
-        var isEscaped = false
+        public var isEscaped = false
     }
 
-    struct Fault: CustomStringConvertible {
+    public struct Fault: CustomStringConvertible {
         /// Counts from 1.
         var position: Int
         var reason: String
-        var description: String { "logfmt syntax error at pos \(position) : \(reason)" }
+        public var description: String { "logfmt syntax error at pos \(position) : \(reason)" }
     }
 
-    enum Step {
+    public enum Step {
         case pair(Pair)
         case fault(Fault)
         case end
@@ -26,10 +26,10 @@ struct LogfmtScanner {
     private let line: UnsafeRawBufferPointer
     private var at = 0
 
-    init(_ line: UnsafeRawBufferPointer) { self.line = line }
+    public init(_ line: UnsafeRawBufferPointer) { self.line = line }
 
     /// The next pair. After a fault the scanner stands behind the next separator.
-    mutating func next() -> Step {
+    public mutating func next() -> Step {
         while at < line.count, line[at] <= 0x20 { at += 1 }
         guard at < line.count else { return .end }
         let start = at
@@ -92,6 +92,15 @@ struct LogfmtScanner {
         return .fault(Fault(position: position, reason: reason))
     }
 
+    /// The value of four hexadecimal digits at `at`.
+    private static func hex4(_ line: UnsafeRawBufferPointer, _ at: Int, _ end: Int) -> UInt32? {
+        guard end - at >= 4 else { return nil }
+        return line[at..<at + 4].reduce(0 as UInt32?) { value, byte in
+            guard let value, let digit = Hex.value(byte) else { return nil }
+            return value << 4 | UInt32(digit)
+        }
+    }
+
     /// Whether every escape in `range` is known.
     private static func isGood(_ line: UnsafeRawBufferPointer, _ range: Range<Int>) -> Bool {
         var at = range.lowerBound
@@ -101,9 +110,9 @@ struct LogfmtScanner {
                 guard at + 1 < range.upperBound else { return false }
                 let c = line[at + 1]
                 if c == UInt8(ascii: "u") {
-                    guard JSONEscapes.hex4(line, at + 2, range.upperBound) != nil else { return false }
+                    guard hex4(line, at + 2, range.upperBound) != nil else { return false }
                     at += 4
-                } else if c != UInt8(ascii: "'") && JSONEscapes.simple(c) == nil {
+                } else if c != UInt8(ascii: "'") && JSONUnescape.simple[Int(c)] == 0 {
                     return false
                 }
                 at += 1
@@ -114,23 +123,24 @@ struct LogfmtScanner {
     }
 
     /// Appends the text of a value whose escapes are good; half a surrogate pair and invalid UTF-8 become U+FFFD.
-    static func decode(_ line: UnsafeRawBufferPointer, _ range: Range<Int>, into out: inout [UInt8]) {
+    public static func decode(_ line: UnsafeRawBufferPointer, _ range: Range<Int>, into out: inout [UInt8]) {
         var at = range.lowerBound
         let end = range.upperBound
         while at < end {
             let byte = line[at]
             if byte == UInt8(ascii: "\\"), at + 1 < end {
-                if line[at + 1] == UInt8(ascii: "u"), var value = JSONEscapes.hex4(line, at + 2, end) {
+                if line[at + 1] == UInt8(ascii: "u"), var value = hex4(line, at + 2, end) {
                     at += 6
                     if value >= 0xD800 && value < 0xDC00, at + 1 < end, line[at] == UInt8(ascii: "\\"), line[at + 1] == UInt8(ascii: "u"),
-                        let low = JSONEscapes.hex4(line, at + 2, end), low >= 0xDC00, low <= 0xDFFF
+                        let low = hex4(line, at + 2, end), low >= 0xDC00, low <= 0xDFFF
                     {
                         value = 0x10000 + (value - 0xD800) << 10 + (low - 0xDC00)
                         at += 6
                     }
                     GoRune.append(value, to: &out)
                 } else {
-                    out.append(JSONEscapes.simple(line[at + 1]) ?? line[at + 1])
+                    let decoded = JSONUnescape.simple[Int(line[at + 1])]
+                    out.append(decoded == 0 ? line[at + 1] : decoded)
                     at += 2
                 }
             } else if byte < 0x80 {

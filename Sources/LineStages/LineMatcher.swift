@@ -9,14 +9,12 @@ enum LineMatcher: Sendable {
     case pattern(LinePattern)
     case address(IPPattern)
 
-    init(_ operation: LineFilter.Operation, _ operand: LineFilter.Operand) throws(QueryError) {
+    init(_ operation: LineFilter.Operation, _ operand: LineFilter.Operand) throws(StageSetupError) {
         switch operand {
         case .ip(let text):
             guard let pattern = IPPattern(parsing: text) else {
-                throw QueryError(
-                    .badRequest,
-                    "parse error : stage '\(operation.rawValue) ip(\(GoQuote.quoted(text)))' : ip: invalid pattern: \(GoQuote.quoted(text))"
-                )
+                let quoted = GoQuote.quoted(text)
+                throw StageSetupError("stage '\(operation.rawValue) ip(\(quoted))' : ip: invalid pattern: \(quoted)")
             }
             self = .address(pattern)
         case .text(let bytes):
@@ -24,12 +22,9 @@ enum LineMatcher: Sendable {
             case .contains, .notContains: self = .contains(bytes)
             case .matches, .notMatches:
                 do throws(RegexError) { self = .regex(try Regex2(String(decoding: bytes, as: UTF8.self))) } catch {
-                    throw QueryError(.badRequest, "parse error : \(error)")
+                    throw StageSetupError(error.description)
                 }
-            case .pattern, .notPattern:
-                do throws(StageSetupError) { self = .pattern(try LinePattern(bytes)) } catch {
-                    throw QueryError(.badRequest, "parse error : \(error.message)")
-                }
+            case .pattern, .notPattern: self = .pattern(try LinePattern(bytes))
             }
         }
     }
@@ -37,15 +32,10 @@ enum LineMatcher: Sendable {
     func matches(_ line: UnsafeRawBufferPointer) -> Bool {
         switch self {
         case .contains(let needle):
-            needle.withUnsafeBytes { shim_find(line.baseAddress, line.count, 0, $0.baseAddress, $0.count) } != Int.notFound
+            needle.withUnsafeBytes { shim_find(line.baseAddress, line.count, 0, $0.baseAddress, $0.count) } >= 0
         case .regex(let regex): regex.matches(line)
         case .pattern(let pattern): pattern.matches(line)
         case .address(let pattern): AddressScanner.contains(line, pattern)
         }
     }
-}
-
-extension Int {
-    /// What the search functions answer for "not found": SIZE_MAX.
-    static let notFound = Int(bitPattern: UInt.max)
 }

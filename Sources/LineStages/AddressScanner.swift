@@ -1,9 +1,9 @@
 import LogQL
 
 /// Finds IP addresses inside a line or a label's value.
-enum AddressScanner {
+public enum AddressScanner {
     /// Whether an address inside `line` is one of `pattern`.
-    static func contains(_ line: UnsafeRawBufferPointer, _ pattern: IPPattern) -> Bool {
+    public static func contains(_ line: UnsafeRawBufferPointer, _ pattern: IPPattern) -> Bool {
         let version4 = pattern.isVersion4
         var at = 0
         while at < line.count {

@@ -11,6 +11,7 @@ extension Metrics {
         "logship_dropped_entries_total": "Entries dropped by a source or rejected by a target.",
         "logship_failed_objects_total": "Failures to ship an S3 object.",
         "logship_file_failures_total": "Failures to open or read a file or directory.",
+        "logship_geoip_failures_total": "Lookups that failed because a MaxMind database is corrupt.",
         "logship_journal_failures_total": "Failures to read the systemd journal.",
         "logship_last_success_seconds": "Time of the last accepted push, in Unix seconds.",
         "logship_listing_failures_total": "Failed polls of a bucket or of CloudWatch Logs.",

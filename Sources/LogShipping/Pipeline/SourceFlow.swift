@@ -164,7 +164,8 @@ struct SourceFlow {
     }
 
     private var context: StageContext {
-        StageContext(now: world.clock.now(), random: world.random, pause: pause, metrics: metrics, lineBytesMax: readBytesMax)
+        StageContext(
+            now: world.clock.now(), random: world.random, pause: pause, metrics: metrics, lineBytesMax: readBytesMax, say: world.say)
     }
 
     private mutating func flush(all: Bool) {

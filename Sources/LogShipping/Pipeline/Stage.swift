@@ -36,7 +36,8 @@ struct StageContext: Sendable {
     var random: @Sendable () -> Double
     /// Waits until there may be room again; only the stage `limit` uses it.
     var pause: @Sendable (Double) -> Void
-    /// Only the stage `metrics` writes there.
     var metrics: Metrics?
     var lineBytesMax = 256 << 10
+    /// Logs a message for the operator.
+    var say: @Sendable (String) -> Void = { _ in }
 }

@@ -10,6 +10,8 @@ struct GeoIPStage: Stage {
     var source = ""
     var kind = Kind.city
     private var database: MaxMindDatabase?
+    private var databasePath = ""
+    private var hasLoggedFailure = false
 
     static let type = StageType(
         "geoip", "Adds Promtail's `geoip_*` labels for an IP address.", GeoIPStage(),
@@ -19,12 +21,14 @@ struct GeoIPStage: Stage {
             Setting("db", as: "path", "A MaxMind database, which is loaded into memory.", standard: "required") {
                 (section, stage) throws(ConfigError) in
                 guard let bytes = try section.file("db") else { return }
-                stage.database = MaxMindDatabase(bytes)
-                if stage.database == nil { throw section.error("db", "is not a MaxMind database") }
+                stage.databasePath = try section.required("db")
+                do throws(MaxMindDatabase.Failure) { stage.database = try MaxMindDatabase(bytes) } catch {
+                    throw section.error("db", "is not a MaxMind database: \(error)")
+                }
             },
         ])
 
-    private static let paths: [Kind: [(label: String, path: ArraySlice<String>)]] = [
+    private static let paths: [Kind: [(label: String, path: [String])]] = [
         .city: [
             ("geoip_city_name", ["city", "names", "en"]), ("geoip_country_name", ["country", "names", "en"]),
             ("geoip_continent_name", ["continent", "names", "en"]), ("geoip_continent_code", ["continent", "code"]),
@@ -39,10 +43,15 @@ struct GeoIPStage: Stage {
     ]
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
-        guard let database, let address = StageText.value(source, record),
-            let found = database.find(String(decoding: address, as: UTF8.self))
-        else { return .keep }
-        for (label, path) in Self.paths[kind] ?? [] { if let value = database.text(at: found, path) { record.labels.set(label, value) } }
+        guard let database, let address = StageText.value(source, record), let fields = Self.paths[kind] else { return .keep }
+        do throws(MaxMindDatabase.Failure) {
+            let values = try database.values(of: String(decoding: address, as: UTF8.self), at: fields.map(\.path))
+            for case (let field, let value?) in zip(fields, values ?? []) { record.labels.set(field.label, value) }
+        } catch {
+            context.metrics?.add("logship_geoip_failures_total", [("db", databasePath)])
+            if !hasLoggedFailure { context.say("cannot read \(databasePath): \(error); affected lines get no geoip labels") }
+            hasLoggedFailure = true
+        }
         return .keep
     }
 }

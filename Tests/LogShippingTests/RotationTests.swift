@@ -168,16 +168,13 @@ import Testing
         #expect(Set(server.stored.map(\.text)) == ["starting", "out of memory", "first half, ", "second half"])
     }
 
-    @Test func `a file that cannot be opened is told once and counted`() throws {
+    @Test func `a file that cannot be opened is told once and counted`() {
         let listener = Listener()
-        let delivery = try Delivery([], world: listener.world, metrics: Metrics())
-        let config = try Configuration.read(config())
-        let flow = SourceFlow(config.sources[0], delivery: delivery, limits: config.batch, lineBytesMax: 100, isStopping: { false })
-        let files = try FileSource(
-            FileOptions(), SourcePlace(flow: flow, stateFolder: folder.path, lineBytesMax: 100, isDelivered: { false }))
+        let metrics = Metrics()
+        let files = FileAccess(source: "file", world: listener.world, metrics: metrics)
         for _ in 0..<3 { files.report("/x", "cannot be opened: Permission denied") }
         #expect(listener.said == ["source file: /x: cannot be opened: Permission denied"])
-        #expect(delivery.metrics.value("logship_file_failures_total", [("source", "file")]) == 1)
+        #expect(metrics.value("logship_file_failures_total", [("source", "file")]) == 1)
     }
 
     @Test(arguments: [

@@ -87,7 +87,8 @@ import Testing
 
     @Test(arguments: [
         (#"{app=~"sho"}"#, false), (#"{app=~"x|shop"}"#, true), (#"{two=~"a.b"}"#, true), (#"{none=""}"#, true), (#"{none=~".+"}"#, false),
-        (#"{app="\x73hop"} # comment"#, true), (#"{} |~ "\\d ms""#, true), (#"{} !~ "x" or "ms$""#, false), (#"{} |> "<_> took <_>""#, true),
+        (#"{app="\x73hop"} # comment"#, true), (#"{} |~ "\\d ms""#, true), (#"{} !~ "x" or "ms$""#, false),
+        (#"{} |> "<_> took <_>""#, true),
         (#"{} !> "<_> took <_>""#, false), (#"{} |= ip("10.0.0.0/8")"#, true), (#"{} != ip("10.0.0.0/8")"#, false),
         // Released versions accepted these, although they are not LogQL.
         (#"{app="shop",}"#, true), (#"{app="shop" JSON="1"}"#, true), (#"{app="shop" json="1"}"#, false), (#"{1st=""}"#, true),

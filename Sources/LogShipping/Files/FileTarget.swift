@@ -27,6 +27,18 @@ struct FileTarget: Equatable {
     }
 }
 
+/// All targets of a source.
+struct FileTargets {
+    var all: [FileTarget] = []
+    /// The source's own globs of excluded files.
+    let exclude: [String]
+
+    /// The labels of the target that a path belongs to; nil if it has no target, or the labels are not known yet.
+    func labels(of path: String) -> Fields? { isExcluded(path) ? nil : all.first { $0.matches(path) }?.labels }
+
+    func isExcluded(_ path: String) -> Bool { exclude.flatMap(Glob.alternatives).contains { Glob.matches(path, $0) } }
+}
+
 /// Tells a ``FileSource`` what to follow. Only the source's thread calls it.
 protocol FileDiscovery: AnyObject {
     /// Called several times a second. Returns all targets, or nil if they have not changed.
@@ -37,4 +49,8 @@ protocol FileDiscovery: AnyObject {
     var folder: String? { get }
     /// Whether the targets that existed at the start are known.
     var isSettled: Bool { get }
+}
+
+extension FileOptions {
+    func isTooOld(modified: Timestamp, now: Timestamp) -> Bool { ignoreOlderSeconds.map { Double(now - modified) / 1e9 > $0 } ?? false }
 }

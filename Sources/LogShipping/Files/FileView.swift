@@ -3,7 +3,7 @@ import LogModel
 import LogParsing
 
 /// What of a file on disk says which one it is: its first bytes, and those before any place; of a packed file, unpacked ones.
-final class FileView {
+final class FileView: ObservedFile {
     let descriptor: Int32
     let info: stat
     let packing: Packing?
@@ -28,6 +28,10 @@ final class FileView {
     deinit { if ownsDescriptor { close(descriptor) } }
 
     var isPacked: Bool { packing != nil }
+    var node: FileNode { FileNode(info) }
+    var size: Int64 { Int64(info.st_size) }
+    var modified: Timestamp { info.modified }
+    var changed: Timestamp { info.changed }
 
     /// The descriptor, which the caller closes from now on.
     func take() -> Int32 {
@@ -120,4 +124,13 @@ final class FileView {
 struct FileFailure: Error {
     var code: Int32
     var text: String { String(cString: strerror(code)) }
+}
+
+extension stat {
+    var modified: Timestamp { Self.time(st_mtim) }
+    var changed: Timestamp { Self.time(st_ctim) }
+
+    private static func time(_ time: timespec) -> Timestamp {
+        Int64(max(0, time.tv_sec)).saturatingMultiply(by: .nanosecondsPerSecond).saturatingAdd(Int64(time.tv_nsec))
+    }
 }

@@ -3,7 +3,7 @@ import LogModel
 import LogParsing
 
 /// One file that is open: where reading is, what is stored, and what is held of its last line.
-final class TailedFile {
+final class TailedFile: FollowedFile {
     let slot: Int
     let descriptor: Int32
     /// Where it is; after a rotation elsewhere than at first.
@@ -72,6 +72,10 @@ final class TailedFile {
     }
 
     deinit { close(descriptor) }
+
+    var isPacked: Bool { unpacker != nil }
+
+    func bytes(_ count: Int, at offset: Int64) -> [UInt8] { FileView.read(descriptor, count, at: offset) }
 
     /// What is to be known of it after a restart.
     func entry(seenAt: Int64) -> Positions.Entry {

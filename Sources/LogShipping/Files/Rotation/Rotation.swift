@@ -13,6 +13,12 @@ enum Rotation {
     /// The name before it was rotated.
     static func root(_ name: String) -> String { earlierNames(of: name).last?.name ?? name }
 
+    /// Whether only rotation makes `name` of `origin`.
+    static func isCertain(_ name: String, rotatedFrom origin: String) -> Bool { earlierNames(of: name).contains { $0 == (origin, true) } }
+
+    /// Whether only rotation writes such a name: `app.log.1`, but not `app-20260701.log`.
+    static func hasRotatedEnding(_ name: String) -> Bool { earlierNames(of: name).contains { $0.isCertain && name.hasPrefix($0.name) } }
+
     /// The names that a file may have had before, the latest first. A number in the middle, or `.bak`, may not be rotation's work.
     ///
     ///     app.log.2.gz → app.log.2, app.log        app-2026-07-01T10-00.5.log → app.log        app.1.log → app.log, not certain

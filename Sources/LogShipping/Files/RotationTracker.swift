@@ -1,0 +1,135 @@
+import Glibc
+import LogModel
+import LogParsing
+
+/// Collects observations for the rotation decisions, and carries them out on the followed files.
+final class RotationTracker {
+    var policy: RotationPolicy
+    var schemes: RotationSchemes
+    let lineage: FileLineage<FileAccess>
+    /// Names may have changed since the last scan.
+    var hasNewNames = false
+    private let followed: FollowedFiles
+    private let access: FileAccess
+    /// Names whose entries from before the start have not been continued yet.
+    private var unresumed: Set<String>
+
+    /// - Throws: if the file of `positions_from` is needed and cannot be read.
+    init(_ options: FileOptions, followed: FollowedFiles, access: FileAccess) throws {
+        let isNew = followed.memory.isNew
+        let inherited = try isNew ? options.positionsFrom.map { try PromtailPositions.read($0) } : nil
+        policy = RotationPolicy(isFirstScan: isNew, start: options.start, inherited: inherited ?? [:])
+        schemes = RotationSchemes(includesHidden: options.includesHidden)
+        lineage = FileLineage(files: access)
+        unresumed = Set(followed.memory.known.map(\.name))
+        self.followed = followed
+        self.access = access
+    }
+
+    private var now: Timestamp { followed.now }
+
+    /// - Parameter name: the followed path that it was rotated from, if that is known.
+    func sighting(of view: FileView, at path: String, name: String? = nil, _ closed: KnownFiles) -> RotationPolicy.Sighting {
+        let past = lineage.past(of: view, at: path, closed, name: name)
+        return RotationPolicy.Sighting(file: view, path: path, past: past, isRead: followed.memory.isRead(view, past))
+    }
+
+    /// Returns false while rotation may still be at work on a file. Otherwise the entries of its predecessors are up to date afterwards.
+    ///
+    /// - Parameter closed: reset if those have changed.
+    func canDecide(_ view: FileView, rotatedFrom name: String, _ closed: inout KnownFiles?) -> Bool {
+        guard let related = policy.predecessors(of: view, rotatedFrom: name, open: followed.files, now: now) else { return false }
+        // Only now, so that a truncation cannot fall between this and the comparison above.
+        for file in related where file.wasTruncated {
+            continueAfterTruncation(file)
+            closed = nil
+        }
+        return true
+    }
+
+    /// Continues where the entries end, under their name; without any, from the beginning.
+    @discardableResult
+    func follow(_ view: FileView, at path: String, name: String, labels: Fields, after entries: [Positions.Entry]) -> TailedFile {
+        let first = entries.min { $0.offset < $1.offset }
+        var marks = TimeMarks()
+        for entry in entries { marks.merge(entry.marks) }
+        followed.memory.remove(entries)
+        // A copy may end before what was read.
+        let position = min(first?.offset ?? 0, view.isPacked ? .max : view.size)
+        let from = Reached(position: position, place: first?.place)
+        return add(view, at: path, name: first?.name ?? name, labels: labels, from: from, marks: marks)
+    }
+
+    private func add(_ view: FileView, at path: String, name: String, labels: Fields, from: Reached, marks: TimeMarks) -> TailedFile {
+        if path != name { learn(name, wasRotatedTo: path) }
+        return followed.add(view, at: path, name: name, labels: labels, from: from, marks: marks)
+    }
+
+    /// A file was truncated, and perhaps written again (copytruncate). Its unread lines may be in a copy.
+    func continueAfterTruncation(_ file: TailedFile) {
+        var past = file.entry(seenAt: now / Timestamp.nanosecondsPerSecond)
+        past.offset = file.parser.heldStart ?? file.text.position
+        past.tail = FileTail(file.last, end: file.readOffset)
+        if let (path, copy) = lineage.copy(of: past) {
+            // The incomplete line continues there.
+            let from = Reached(position: past.offset, place: followed.reader.flow.place(slot: file.slot, at: past.offset))
+            followed.leave(file)
+            followed.memory.supersede(slot: file.slot)
+            add(copy, at: path, name: file.name, labels: file.targetLabels, from: from, marks: file.marks).rotatedAt = now
+        } else {
+            followed.close(file)
+        }
+        // There may be further copies.
+        policy.noteRotation(of: file.name, at: now)
+        hasNewNames = true
+        guard let view = access.duplicate(file.descriptor, path: file.path) else { return }
+        let again = add(view, at: file.path, name: file.name, labels: file.targetLabels, from: Reached(position: 0), marks: TimeMarks())
+        again.rotatedAt = file.rotatedAt
+    }
+
+    /// After a start: opens the files that were renamed, moved, copied or compressed meanwhile, and that no glob may name.
+    func resume(_ targets: FileTargets) {
+        let labels = Dictionary(uniqueKeysWithValues: unresumed.compactMap { name in targets.labels(of: name).map { (name, $0) } })
+        if labels.isEmpty { return }
+        unresumed.subtract(labels.keys)
+        var closed = followed.memory.closed
+        var nodes: [String: [FileNode: String]] = [:]
+        for entry in followed.memory.known where !closed.isUsed(entry) && !entry.wasSkipped {
+            guard let labels = labels[entry.name] else { continue }
+            let inPlace = access.file(at: entry.path).flatMap {
+                entry.identity.node == $0.node && $0.holds(entry.identity, entry.tail) ? (entry.path, $0) : nil
+            }
+            // The scan continues with it.
+            if inPlace != nil && entry.path == entry.name { continue }
+            guard let (path, view) = inPlace ?? access.moved(entry, &nodes) ?? lineage.copy(of: entry),
+                !followed.files.contains(where: { $0.identity.node == view.node })
+            else { continue }
+            learn(entry.name, wasRotatedTo: path)
+            let found = sighting(of: view, at: path, name: entry.name, closed)
+            closed.use(found.past)
+            // It is read to its end and closed, unless a glob leads there.
+            if !found.past.isEmpty && !found.isRead {
+                follow(view, at: path, name: entry.name, labels: labels, after: found.past).rotatedAt = now
+            }
+        }
+    }
+
+    /// Finds out where an open file was rotated to.
+    func trace(_ file: TailedFile) {
+        let path = file.currentPath
+        learn(file.name, wasRotatedTo: path)
+        guard file.info()?.st_nlink == 0 else { return }
+        file.isTraced = true
+        // It was removed under another name than rotation's, so it may have been copied (logrotate's `renamecopy`).
+        guard file.identity.headCount > 0, !Rotation.areRelated(path, file.name) || Rotation.name(path) == Rotation.name(file.name),
+            let (copy, _) = access.nearbyFile(namedAfter: file.name, near: file.name, where: { $1.holds(file.identity, nil) })
+        else { return }
+        learn(file.name, wasRotatedTo: copy)
+    }
+
+    private func learn(_ name: String, wasRotatedTo path: String) {
+        let folder = Nearby.realpath(Rotation.folder(path))
+        let own = [Rotation.folder(name), Rotation.folder(Nearby.realpath(name))].map(Nearby.realpath)
+        schemes.learn(name, wasRotatedTo: path, archive: own.contains(folder) ? nil : folder)
+    }
+}

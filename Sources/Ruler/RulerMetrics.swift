@@ -1,3 +1,4 @@
+import LogModel
 import Rules
 import ServerSupport
 import Synchronization

@@ -1,3 +1,4 @@
+import LogModel
 import Synchronization
 
 /// The agent's own counters and gauges, as Prometheus reads them (text format 0.0.4).
@@ -16,12 +17,12 @@ public final class Metrics: Sendable {
     /// Adds to a counter: `add("logship_sent_entries_total", ["target": "main"], 7)`.
     public func add(_ name: String, _ labels: [(String, String)] = [], _ amount: Int = 1) {
         if amount == 0 { return }
-        let key = Self.text(labels)
+        let key = MetricsPage.labelText(labels)
         state.withLock { $0.values[name, default: [:]][key, default: 0] += Double(amount) }
     }
 
     func add(_ name: String, _ labels: [(String, String)], number: Double) {
-        let key = Self.text(labels)
+        let key = MetricsPage.labelText(labels)
         state.withLock { $0.values[name, default: [:]][key, default: 0] += number }
     }
 
@@ -38,7 +39,7 @@ public final class Metrics: Sendable {
     }
 
     public func set(_ name: String, _ labels: [(String, String)] = [], _ value: Double) {
-        let key = Self.text(labels)
+        let key = MetricsPage.labelText(labels)
         state.withLock { state in
             state.gauges.insert(name)
             state.values[name, default: [:]][key] = value
@@ -66,7 +67,7 @@ public final class Metrics: Sendable {
 
     /// The value of one series, 0 where there is none.
     public func value(_ name: String, _ labels: [(String, String)] = []) -> Double {
-        state.withLock { $0.values[name]?[Self.text(labels)] ?? 0 }
+        state.withLock { $0.values[name]?[MetricsPage.labelText(labels)] ?? 0 }
     }
 
     /// All series of a name: label text and value, sorted.
@@ -80,8 +81,8 @@ public final class Metrics: Sendable {
         for (source, targets) in records {
             for (target, counts) in targets {
                 func set(_ name: String, _ count: Int, _ more: [(String, String)] = []) {
-                    values["logship_records_" + name, default: [:]][Self.text(more + [("source", source), ("target", target)])] = Double(
-                        count)
+                    let labels = MetricsPage.labelText(more + [("source", source), ("target", target)])
+                    values["logship_records_" + name, default: [:]][labels] = Double(count)
                 }
                 set("read_total", counts.read)
                 set("delivered_total", counts.delivered)
@@ -90,32 +91,11 @@ public final class Metrics: Sendable {
                 for (reason, count) in counts.dropped { set("dropped_total", count, [("reason", reason)]) }
             }
         }
-        var out = ""
+        var page = MetricsPage()
         for (name, series) in values.sorted(by: { $0.key < $1.key }) {
-            if let help = Self.help[name] { out += "# HELP \(name) \(help)\n" }
-            out += "# TYPE \(name) \(gauges.contains(name) ? "gauge" : "counter")\n"
-            for (labels, value) in series.sorted(by: { $0.key < $1.key }) {
-                let number = value == value.rounded() && value.magnitude < 1e15 ? "\(Int64(value))" : "\(value)"
-                out += "\(name)\(labels) \(number)\n"
-            }
+            page.family(name, gauges.contains(name) ? .gauge : .counter, Self.help[name])
+            for (labels, value) in series.sorted(by: { $0.key < $1.key }) { page.sample(name + labels, value) }
         }
-        return out
-    }
-
-    private static func text(_ labels: [(String, String)]) -> String {
-        if labels.isEmpty { return "" }
-        let pairs = labels.map { name, value in
-            var quoted = ""
-            for character in value {
-                switch character {
-                case "\\": quoted += "\\\\"
-                case "\"": quoted += "\\\""
-                case "\n": quoted += "\\n"
-                default: quoted.append(character)
-                }
-            }
-            return "\(name)=\"\(quoted)\""
-        }
-        return "{\(pairs.joined(separator: ","))}"
+        return page.text
     }
 }

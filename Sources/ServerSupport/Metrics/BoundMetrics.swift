@@ -1,3 +1,4 @@
+import LogModel
 import Synchronization
 
 /// What was refused because a bound was reached, by the setting that moves it.

@@ -1,3 +1,5 @@
+import LogModel
+
 /// Seconds counted into buckets.
 struct Histogram: Sendable {
     static let bounds: [Double] = [0.001, 0.005, 0.025, 0.1, 0.5, 1, 5, 25, 60]

@@ -1,3 +1,4 @@
+import LogModel
 import Logging
 import LokiAPI
 import ServerConfig

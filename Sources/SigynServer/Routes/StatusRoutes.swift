@@ -1,6 +1,7 @@
 import BuildInfo
 import HTTPServer
 import HTTPTypes
+import LogModel
 import LogStorage
 import LokiAPI
 import Ruler

@@ -7,7 +7,7 @@ import ServerSupport
 import SharedCatalog
 
 extension SettingsTable {
-    static let catalog = [
+    static let catalog: [Setting<Config>] = [
         Setting(
             key: "catalog.store", kind: .optionalText(\.catalog.store, type: "location"),
             meaning:
@@ -21,7 +21,7 @@ extension SettingsTable {
             meaning: "Region of the DynamoDB table; empty uses the bucket's region."),
     ]
 
-    static let cluster = [
+    static let cluster: [Setting<Config>] = [
         Setting(
             key: "cluster.listen", kind: .address(\.cluster.listen),
             meaning: "Listen address for peers, over TLS with a key from the bucket; not for clients."),

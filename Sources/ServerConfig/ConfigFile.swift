@@ -59,22 +59,22 @@ public struct ConfigFile: Sendable {
     }
 
     /// The text of a setting's value, as ``Setting/set(_:in:)`` reads it.
-    static func value(_ node: Node, of setting: Setting, in name: String) throws(ConfigError) -> String {
+    static func value(_ node: Node, of setting: Setting<Config>, in name: String) throws(ConfigError) -> String {
         switch node {
         case .scalar(let scalar): return scalar.string
         case .sequence(let sequence):
-            guard setting.isList else {
-                throw ConfigError(place(node, in: name), "invalid \(setting.key): expected \(setting.type), not a list")
+            guard setting.kind.isList else {
+                throw ConfigError(place(node, in: name), "invalid \(setting.key): expected \(setting.kind.type), not a list")
             }
             var items: [String] = []
             for item in sequence {
                 guard case .scalar(let scalar) = item, !scalar.string.contains(",") else {
-                    throw ConfigError(place(item, in: name), "invalid \(setting.key): expected a \(setting.type)")
+                    throw ConfigError(place(item, in: name), "invalid \(setting.key): expected a \(setting.kind.type)")
                 }
                 items.append(scalar.string)
             }
             return items.joined(separator: ",")
-        default: throw ConfigError(place(node, in: name), "invalid \(setting.key): expected \(setting.type), not a mapping")
+        default: throw ConfigError(place(node, in: name), "invalid \(setting.key): expected \(setting.kind.type), not a mapping")
         }
     }
 

@@ -28,7 +28,7 @@ extension LoadedConfig {
             "# Sizes: 256KiB, 4MB (1 MB = 1024 KB, as in Loki). Durations: 500ms, 1h, 30d. `sigyn check --config FILE` shows the result.\n\n"
         return text
             + sections { setting in
-                "\(setting.yamlIndent)# \(setting.meaning) [\(setting.type)]\n\(setting.yamlIndent)# \(setting.yamlName): \(setting.yaml(in: defaults))\n"
+                "\(setting.yamlIndent)# \(setting.meaning) [\(setting.kind.type)]\n\(setting.yamlIndent)# \(setting.yamlName): \(setting.yaml(in: defaults))\n"
             }
     }
 
@@ -63,12 +63,12 @@ extension LoadedConfig {
             let value = setting.text(in: defaults)
             let shown = value.isEmpty ? "" : "`\(value.split(separator: ",").joined(separator: ", "))`"
             let meaning = String(setting.meaning.flatMap { $0 == "|" ? ["\\", $0] : [$0] })
-            text += "| `\(setting.key)` | \(shown) | \(setting.type) | `\(setting.environmentVariable)` | \(meaning) |\n"
+            text += "| `\(setting.key)` | \(shown) | \(setting.kind.type) | `\(setting.environmentVariable)` | \(meaning) |\n"
         }
         return text
     }
 
-    private static func sections(of settings: [Setting] = SettingsTable.all, _ line: (Setting) -> String) -> String {
+    private static func sections(of settings: [Setting<Config>] = SettingsTable.all, _ line: (Setting<Config>) -> String) -> String {
         var text = ""
         var section: String?
         for setting in settings {
@@ -82,7 +82,7 @@ extension LoadedConfig {
     }
 }
 
-extension Setting {
+extension Setting<Config> {
     /// `wal` of `wal.sync`; nil at the top.
     var section: String? { key.contains(".") ? key.split(separator: ".").first.map(String.init) : nil }
 
@@ -92,16 +92,7 @@ extension Setting {
     private static func quoted(_ text: String) -> String { "\"" + text.flatMap { $0 == "\"" || $0 == "\\" ? ["\\", $0] : [$0] } + "\"" }
 
     public func yaml(in config: Config) -> String {
-        switch kind {
-        case .list(let path, .names): "[" + config[keyPath: path].joined(separator: ", ") + "]"
-        // Their colons and brackets mean something in YAML.
-        case .list(let path, _): "[" + config[keyPath: path].map { "\"\($0)\"" }.joined(separator: ", ") + "]"
-        case .moment: "\"\(text(in: config))\""
-        case .text, .optionalText, .url: Self.quoted(text(in: config))
-        case .urls(let path): "[" + config[keyPath: path].map { Self.quoted($0.description) }.joined(separator: ", ") + "]"
-        case .address(let path): "\"\(config[keyPath: path])\""
-        case .choice(let path, _): "\"\(config[keyPath: path])\""
-        default: text(in: config)
-        }
+        let items = kind.items(config).map { kind.isQuoted ? Self.quoted($0) : $0 }.joined(separator: ", ")
+        return kind.isList ? "[\(items)]" : items
     }
 }

@@ -3,134 +3,102 @@ import LokiAPI
 import ServerSupport
 import YAMLInput
 
-/// Text in and out of one setting.
-extension Setting {
-    /// Sets the value in `config`; what is wrong with the text is answered, else nil.
-    func set(_ text: String, in config: inout Config) -> String? {
-        switch kind {
-        case .flag(let path):
-            guard let flag = SettingText.flag(text) else { return wants("true or false", text) }
-            config[keyPath: path] = flag
-        case .text(let path):
-            if text.isEmpty { return wants("text", text) }
-            config[keyPath: path] = text
-        case .optionalText(let path, _): config[keyPath: path] = text
-        case .moment(let path):
-            // Loki also accepts 0, a date, and a time without seconds.
-            let parsed = ["", ":00Z", "T00:00:00Z"].lazy.compactMap { TimeText.rfc3339(text + $0) }.first
-            guard let time = text.isEmpty || text == "0" ? .min : parsed else {
-                return wants("a time such as 2026-08-20T10:00:00Z", text)
-            }
-            config[keyPath: path] = time
-        case .address(let path):
-            if ListenAddress(text) == nil { return wants("an address such as 127.0.0.1:3100", text) }
-            config[keyPath: path] = text
-        case .choice(let path, let choices):
-            // Loki's name of this log level.
-            let word = text.lowercased() == "warn" ? "warning" : text.lowercased()
-            guard let choice = choices.first(where: { $0.lowercased() == word }) else {
-                return wants("one of \(choices.joined(separator: ", "))", text)
-            }
-            config[keyPath: path] = choice
-        case .list(let path, let kind):
-            let items = text.split(separator: ",").map(Self.trimmed).filter { !$0.isEmpty }
-            if kind == .origins, let wrong = items.first(where: { WebOrigin($0) == nil }) {
-                return wants("origins such as https://logs.example:3000, without a path", wrong)
-            }
-            if kind == .hosts,
-                let wrong = items.first(where: { $0 != "*" && WebOrigin(scheme: "http", authority: $0.trimmingPrefix("*.")) == nil })
-            {
-                return wants("host names such as logs.example, without a scheme", wrong)
-            }
-            if kind == .labels, let wrong = items.first(where: { ($0.firstIndex(of: "=") ?? $0.startIndex) == $0.startIndex }) {
-                return wants("labels such as site=lab", wrong)
-            }
-            config[keyPath: path] = items
-        case .url(let path, let isWebhook):
-            if text.contains(Secret.mask) { return redacted }
-            config[keyPath: path] = Secret(url: text, isWebhook: isWebhook)
-        case .urls(let path):
-            if text.contains(Secret.mask) { return redacted }
-            let urls = text.split(separator: ",").map(Self.trimmed).filter { !$0.isEmpty }
+/// The kinds of value in ``SettingsTable``.
+extension Setting.Field where Root == Config {
+    static func flag(_ path: Place<Config, Bool>) -> Self { Self(.flag, path, type: "true or false") }
+    static func text(_ path: Place<Config, String>) -> Self { Self(.checked(expected: "text") { !$0.isEmpty }, path) }
+
+    static func size(_ path: Place<Config, Int>, in range: ClosedRange<Int>) -> Self {
+        Self(.bytes.within(range), path, type: "size, e.g. 256KiB")
+    }
+
+    static func duration(_ path: Place<Config, Int64>, in range: ClosedRange<Int64>) -> Self {
+        Self(.duration.within(range), path, type: "duration, e.g. 1h")
+    }
+
+    static func count(_ path: Place<Config, Int>, in range: ClosedRange<Int>) -> Self {
+        Self(.integer.within(range), path, type: range.upperBound == .max ? nil : "integer, \(range.lowerBound) to \(range.upperBound)")
+    }
+
+    /// `warn` is Loki's name of that log level.
+    static func choice(_ path: Place<Config, String>, of choices: [String]) -> Self {
+        Self(.choice(of: choices, aliases: ["warn": "warning"]), path)
+    }
+
+    static func address(_ path: Place<Config, String>) -> Self {
+        Self(.checked("address, HOST:PORT", expected: "an address such as 127.0.0.1:3100") { ListenAddress($0) != nil }, path)
+    }
+
+    /// A string that may be empty. Endpoints take no credentials, but an operator may have tried, so they are redacted.
+    static func optionalText(_ path: Place<Config, String>, type: String = "path") -> Self {
+        let kind = ValueKind<String>.text.map({ $0 }, back: { $0.contains("://") && $0.contains("@") ? Secret(url: $0).description : $0 })
+        return Self(kind, path, type: type + ", or empty")
+    }
+
+    static func list(_ path: Place<Config, [String]>, of item: ValueKind<String> = ValueKind("names", parse: { $0 })) -> Self {
+        Self(item.list, path, type: "list of \(item.name)")
+    }
+
+    /// A URL that may be empty. Its credentials and query are never printed, nor a webhook's path.
+    static func url(_ path: Place<Config, Secret>, isWebhook: Bool = false) -> Self {
+        let kind = ValueKind<String>.text.validated { _, text in rejectMask(text) }
+        return Self(kind.map({ Secret(url: $0, isWebhook: isWebhook) }, back: { $0.description }), path, type: "URL, or empty")
+    }
+
+    static func urls(_ path: Place<Config, [Secret]>) -> Self {
+        let kind = ValueKind<String>.text.map({ Secret(url: $0) }, back: { $0.description }).list.validated { urls, text in
+            let isValid = urls.allSatisfy { $0.revealed.hasPrefix("http://") || $0.revealed.hasPrefix("https://") }
             // A comma in a password splits its URL, so no item can be shown.
-            guard urls.allSatisfy({ $0.hasPrefix("http://") || $0.hasPrefix("https://") }) else {
-                return wants("URLs such as http://127.0.0.1:9093", Secret(url: text).description)
-            }
-            config[keyPath: path] = urls.map { Secret(url: $0) }
-        case .memoryMax:
-            guard let value = text.lowercased() == "auto" ? 0 : SettingText.size(text), value >= 0 else {
-                return wants("a size such as 256MiB or 4GB, or auto", text)
-            }
-            (config.memory.max, config.memory.isAuto) = (value, text.lowercased() == "auto")
-        case .count(let path, let range):
-            // YAML's other spellings; Helm writes a million as 1e+06.
-            let digits = text.filter { $0 != "_" }
-            guard let value = Int(digits) ?? Double(digits).flatMap(Int.init(exactly:)) else { return wants("an integer", text) }
-            guard range.contains(value) else {
-                return outside(text, "\(range.lowerBound)", "\(range.upperBound)", isOpen: range.upperBound == .max)
-            }
-            config[keyPath: path] = value
-        case .mebibytes(let path):
-            guard let value = Double(text), value.isFinite, value >= 0 else {
-                return wants("a number of MiB such as 4 or 0.5", text)
-            }
-            // Operators write a row of nines for "unlimited".
-            config[keyPath: path] = min(value, 1e9)
-        case .size(let path, let range):
-            guard let value = SettingText.size(text) else { return wants("a size such as 256KiB or 4MB", text) }
-            guard range.contains(value) else {
-                return outside(
-                    text, SettingText.text(size: range.lowerBound), SettingText.text(size: range.upperBound),
-                    isOpen: range.upperBound == .max)
-            }
-            config[keyPath: path] = value
-        case .duration(let path, let range):
-            guard let value = SettingText.duration(text) else { return wants("a duration such as 500ms, 1h or 30d", text) }
-            guard range.contains(value) else {
-                return outside(
-                    text, DurationText.prometheus(range.lowerBound), DurationText.prometheus(range.upperBound),
-                    isOpen: range.upperBound == .max)
-            }
-            config[keyPath: path] = value
+            let invalid = InvalidValue.unexpected(Secret(url: text).description, expected: "URLs such as http://127.0.0.1:9093")
+            return rejectMask(text) ?? (isValid ? nil : invalid)
         }
-        return nil
+        return Self(kind, path, type: "list of URLs, e.g. http://127.0.0.1:9093")
     }
 
-    /// The value in the form that ``set(_:in:)`` reads, except that secrets are redacted.
-    func text(in config: Config) -> String {
-        switch kind {
-        case .flag(let path): "\(config[keyPath: path])"
-        case .moment(let path): config[keyPath: path] == .min ? "" : TimeText.seconds(config[keyPath: path])
-        // Endpoints take no credentials, but an operator may have tried.
-        case .optionalText(let path, _) where config[keyPath: path].contains("://") && config[keyPath: path].contains("@"):
-            Secret(url: config[keyPath: path]).description
-        case .text(let path), .optionalText(let path, _), .address(let path), .choice(let path, _): config[keyPath: path]
-        case .list(let path, _): config[keyPath: path].joined(separator: ",")
-        case .url(let path, _): config[keyPath: path].description
-        case .urls(let path): config[keyPath: path].map(\.description).joined(separator: ",")
-        case .memoryMax: config.memory.isAuto ? "auto" : SettingText.text(size: config.memory.max)
-        case .count(let path, _): "\(config[keyPath: path])"
-        case .mebibytes(let path):
-            config[keyPath: path].rounded() == config[keyPath: path] ? "\(Int(config[keyPath: path]))" : "\(config[keyPath: path])"
-        case .size(let path, _): SettingText.text(size: config[keyPath: path])
-        case .duration(let path, _): DurationText.prometheus(config[keyPath: path])
-        }
+    /// An RFC 3339 time, or empty for `.min`. Loki also accepts 0, a date, and a time without seconds.
+    static func moment(_ path: Place<Config, Timestamp>) -> Self {
+        let kind = ValueKind<Timestamp>(
+            "time, e.g. 2026-08-20T10:00:00Z", expected: "a time such as 2026-08-20T10:00:00Z", isQuoted: true,
+            parse: { text in
+                if text.isEmpty || text == "0" { return Timestamp.min }
+                return ["", ":00Z", "T00:00:00Z"].compactMap { TimeText.rfc3339(text + $0) }.first
+            }, text: { $0 == .min ? "" : TimeText.seconds($0) })
+        return Self(kind, path)
     }
 
-    /// Without spaces at either end.
-    private static func trimmed(_ item: Substring) -> String {
-        var item = item.drop { $0 == " " }
-        while item.last == " " { item.removeLast() }
-        return String(item)
+    /// Mebibytes with a fraction, as Loki's `…_mb` settings. Operators write a row of nines for "unlimited".
+    static func mebibytes(_ path: Place<Config, Double>) -> Self {
+        let kind = ValueKind<Double>(
+            "number of MiB", expected: "a number of MiB such as 4 or 0.5",
+            parse: { Double($0).flatMap { $0.isFinite && $0 >= 0 ? min($0, 1e9) : nil } },
+            text: { $0.rounded() == $0 ? "\(Int($0))" : "\($0)" })
+        return Self(kind, path)
     }
 
-    private var redacted: String { "\(key) contains `\(Secret.mask)`, as `sigyn check` and /config print it: put the secret in its place" }
-
-    private func wants(_ what: String, _ text: String) -> String {
-        "invalid \(key) `\(text)`: expected \(what)"
+    static var memoryMax: Self {
+        let kind = ValueKind<Config.Memory>(
+            "size, or auto", expected: "a size such as 256MiB or 4GB, or auto",
+            parse: { $0.lowercased() == "auto" ? Config.Memory() : SettingText.size($0).map { Config.Memory(max: $0, isAuto: false) } },
+            text: { $0.isAuto ? "auto" : SettingText.text(size: $0.max) })
+        return Self(kind, \.memory)
     }
 
-    private func outside(_ text: String, _ low: String, _ high: String, isOpen: Bool) -> String {
-        isOpen ? "\(key) must be at least \(low), not `\(text)`" : "\(key) must be between \(low) and \(high), not `\(text)`"
+    private static func rejectMask(_ text: String) -> InvalidValue? {
+        guard text.contains(Secret.mask) else { return nil }
+        return .other("contains `\(Secret.mask)`, as `sigyn check` and /config print it: put the secret in its place")
     }
+}
+
+/// The items of lists.
+extension ValueKind<String> {
+    static let origins = checked(
+        "origins, e.g. https://logs.example:3000", expected: "origins such as https://logs.example:3000, without a path"
+    ) { WebOrigin($0) != nil }
+
+    static let hosts = checked("host names, e.g. logs.example or *.example", expected: "host names such as logs.example, without a scheme")
+    {
+        $0 == "*" || WebOrigin(scheme: "http", authority: $0.trimmingPrefix("*.")) != nil
+    }
+
+    static let labels = checked("labels, e.g. site=lab", expected: "labels such as site=lab") { $0.contains("=") && $0.first != "=" }
 }

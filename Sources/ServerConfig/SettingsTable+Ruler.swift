@@ -1,5 +1,5 @@
 extension SettingsTable {
-    static let ruler = [
+    static let ruler: [Setting<Config>] = [
         Setting(
             key: "ruler.enable_api", kind: .flag(\.ruler.enableAPI),
             meaning: "Enables the HTTP API for rule groups. If disabled, its routes return 404, and rules come from `ruler.directory`."),

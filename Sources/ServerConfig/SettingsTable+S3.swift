@@ -1,5 +1,5 @@
 extension SettingsTable {
-    static let s3 = [
+    static let s3: [Setting<Config>] = [
         Setting(
             key: "s3.region", kind: .optionalText(\.s3.region, type: "region"),
             meaning: "Region of the bucket. Empty uses AWS_REGION, the profile or instance metadata, and us-east-1 with `s3.endpoint`."),

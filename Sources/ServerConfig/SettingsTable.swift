@@ -3,7 +3,7 @@ import ServerSupport
 
 /// Every setting there is, in the order in which it is printed.
 public enum SettingsTable {
-    public static let all: [Setting] =
+    public static let all: [Setting<Config>] =
         server + tls + auth + storage + s3 + catalog + cluster + wal + retention + deletes + query + memory + ruler + limits
 
     static let byKey = Dictionary(uniqueKeysWithValues: all.map { ($0.key, $0) })
@@ -12,7 +12,7 @@ public enum SettingsTable {
     private static let anySize = 0...Int.max
     private static let anyDuration: ClosedRange<Int64> = 0...Int64.max
 
-    private static let server = [
+    private static let server: [Setting<Config>] = [
         Setting(
             key: "auth_enabled", kind: .flag(\.authEnabled),
             meaning:
@@ -94,7 +94,7 @@ public enum SettingsTable {
             meaning: "Interval for checking the certificate and credentials files for changes."),
     ]
 
-    private static let tls = [
+    private static let tls: [Setting<Config>] = [
         Setting(
             key: "tls.certificate_file", kind: .optionalText(\.tls.certificateFile),
             meaning: "PEM file with the server certificate and its intermediates. It enables TLS, and disables plain HTTP."
@@ -113,7 +113,7 @@ public enum SettingsTable {
             meaning: "Minimum TLS version."),
     ]
 
-    private static let auth = [
+    private static let auth: [Setting<Config>] = [
         Setting(
             key: "auth.credentials_file", kind: .optionalText(\.auth.credentialsFile),
             meaning: "Credentials and permissions, see docs/security.md; reloaded when it changes. Empty disables authentication."),
@@ -125,7 +125,7 @@ public enum SettingsTable {
             meaning: "Allows `/metrics` without authentication. Otherwise it needs the `metrics` permission."),
     ]
 
-    private static let storage = [
+    private static let storage: [Setting<Config>] = [
         Setting(
             key: "storage.directory", kind: .text(\.storage.directory),
             meaning: "Data directory, for the catalog, segments and WAL unless they are in object storage. Only one "
@@ -176,7 +176,7 @@ public enum SettingsTable {
             meaning: "Minimum free disk space; below it pushes get 503 with Retry-After."),
     ]
 
-    private static let wal = [
+    private static let wal: [Setting<Config>] = [
         Setting(
             key: "wal.ack", kind: .choice(\.wal.ack, of: ["auto", "disk", "object"]),
             meaning:
@@ -201,7 +201,7 @@ public enum SettingsTable {
             meaning: "Maximum size of a WAL object with several pushes."),
     ]
 
-    private static let retention = [
+    private static let retention: [Setting<Config>] = [
         Setting(
             key: "retention.period", kind: .duration(\.retention.period, in: anyDuration),
             meaning: "Retention period: older entries are hidden immediately, and deleted in the background. 0 keeps logs forever."),
@@ -213,7 +213,7 @@ public enum SettingsTable {
             meaning: "Delay before a shorter retention or a clock jump deletes anything; 0 disables it. See docs/recovery.md."),
     ]
 
-    private static let deletes = [
+    private static let deletes: [Setting<Config>] = [
         Setting(
             key: "deletes.enabled", kind: .flag(\.deletes.enabled),
             meaning: "Enables delete requests at `/loki/api/v1/delete`. If disabled, the route returns 400 `Retention is not enabled`."),
@@ -222,7 +222,7 @@ public enum SettingsTable {
             meaning: "Time during which a delete request can be cancelled. Its entries are hidden immediately, and erased afterwards."),
     ]
 
-    private static let query = [
+    private static let query: [Setting<Config>] = [
         Setting(
             key: "query.threads", kind: .count(\.query.threads, in: 0...1024),
             meaning:
@@ -262,7 +262,7 @@ public enum SettingsTable {
             meaning: "Maximum size of the lines buffered for a live tail; further ones are reported in `dropped_entries`."),
     ]
 
-    private static let memory = [
+    private static let memory: [Setting<Config>] = [
         Setting(
             key: "memory.max", kind: .memoryMax,
             meaning:
@@ -272,7 +272,7 @@ public enum SettingsTable {
 
     private static let limits = ingestionLimits + queryLimits + ruleLimits
 
-    private static let ingestionLimits = [
+    private static let ingestionLimits: [Setting<Config>] = [
         Setting(
             key: "limits.ingestion_rate_mb", kind: .mebibytes(\.limits.ingestionRateMB),
             meaning:
@@ -347,7 +347,7 @@ public enum SettingsTable {
             meaning: "Interval for checking the overrides file for changes."),
     ]
 
-    private static let ruleLimits = [
+    private static let ruleLimits: [Setting<Config>] = [
         Setting(
             key: "limits.ruler_max_rules_per_rule_group", kind: .count(\.limits.rulerMaxRulesPerRuleGroup, in: anyCount),
             meaning: "Maximum rules per rule group; 0 disables the limit."),
@@ -356,7 +356,7 @@ public enum SettingsTable {
             meaning: "Maximum rule groups per tenant; 0 disables the limit."),
     ]
 
-    private static let queryLimits = [
+    private static let queryLimits: [Setting<Config>] = [
         Setting(
             key: "limits.max_entries_limit_per_query", kind: .count(\.limits.maxEntriesLimitPerQuery, in: anyCount),
             meaning: "Maximum `limit` of a log query; 0 disables the limit."),

@@ -1,3 +1,4 @@
+import LogModel
 import YAMLInput
 import Yams
 
@@ -33,5 +34,12 @@ public struct ConfigReader {
         try ShipConfig.settings.read(section, into: &config)
         try section.finish()
         return config
+    }
+}
+
+extension ConfigError {
+    /// The text of a configuration file.
+    static func text(of bytes: [UInt8]) throws(ConfigError) -> String {
+        do throws(SavedText.Fault) { return try SavedText.decode(bytes) } catch { throw ConfigError(error.description) }
     }
 }

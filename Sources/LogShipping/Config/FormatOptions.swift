@@ -45,23 +45,6 @@ public struct FormatOptions: Sendable {
     ]
 }
 
-extension Form where Value == TextEncoding {
-    static var encoding: Form {
-        Form(
-            name: "utf-8, utf-16le, utf-16be, latin1, or a code page of `iconv -l`",
-            read: { (section, key) throws(ConfigError) in
-                guard let name = try section.string(key) else { return nil }
-                guard let encoding = TextEncoding(name) else {
-                    throw section.error(
-                        key,
-                        "must be utf-8, utf-16le, utf-16be, latin1, or a code page of `iconv -l` such as windows-1252, cp932, gbk, big5 or euc-kr, not `\(name)`"
-                    )
-                }
-                return encoding
-            }, show: { "\($0)" })
-    }
-}
-
 extension RecordOptions {
     static let settings: [Setting<RecordOptions>] = [
         Setting("line", .choice, \.line, "Line format for AWS records: unchanged, or JSON or logfmt with AWS's field names."),

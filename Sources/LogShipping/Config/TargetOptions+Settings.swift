@@ -77,7 +77,7 @@ extension TargetOptions {
             (section, target) throws(ConfigError) in
             guard let buffer = try section.section("buffer") else { return }
             target.bufferFolder = try buffer.string("dir") ?? ""
-            target.bufferBytes = try buffer.bytes("bytes") ?? target.bufferBytes
+            target.bufferBytes = try buffer.value("bytes", .size) ?? target.bufferBytes
             try buffer.finish()
         },
     ]

@@ -69,8 +69,8 @@ struct MetricsStage: Stage {
         _ = try (section.string("description"), section.string("max_idle_duration"))
         if let config = try section.section("config") {
             metric.value = try config.string("value")
-            metric.matchesAll = try config.bool("match_all") ?? false
-            metric.countsBytes = try config.bool("count_entry_bytes") ?? false
+            metric.matchesAll = try config.value("match_all", .flag) ?? false
+            metric.countsBytes = try config.value("count_entry_bytes", .flag) ?? false
             if let action = try config.string("action") {
                 guard let known = Action(rawValue: action) else {
                     throw config.error("action", "must be inc, dec, set, add or sub, not `\(action)`")

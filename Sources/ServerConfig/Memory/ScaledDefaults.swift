@@ -7,6 +7,8 @@ enum ScaledDefaults {
         var minimum: Int
         /// A balanced value for 256 MiB.
         var compact: Int
+        /// Scaled values are multiples of this.
+        var granule = 1
     }
 
     private static let settings: [Scaled] =
@@ -17,7 +19,9 @@ enum ScaledDefaults {
             ("storage.block_cache", 1024, 6144), ("s3.part_size", 5120, 5120), ("cluster.heads_max", 8192, 24_576),
             ("query.memory_max", 12_288, 45_056), ("query.parts_cache", 1024, 2048), ("query.tail_buffer", 256, 1024),
             ("limits.max_query_memory", 12_288, 36_864),
-        ].map { (key: String, minimumKiB: Int, compactKiB: Int) in Scaled(key: key, minimum: minimumKiB << 10, compact: compactKiB << 10) }
+        ].map { (key: String, minimumKiB: Int, compactKiB: Int) in
+            Scaled(key: key, minimum: minimumKiB << 10, compact: compactKiB << 10, granule: 32 << 10)
+        }
         + [
             Scaled(key: "server.connections_max", minimum: 100, compact: 500), Scaled(key: "query.concurrent_max", minimum: 2, compact: 4),
         ]
@@ -47,25 +51,14 @@ enum ScaledDefaults {
     private static func scaled(_ config: Config, to level: Int, except explicit: Set<String>) -> Config {
         var config = config
         for setting in settings where !explicit.contains(setting.key) {
-            guard let (path, granule) = SettingsTable.byKey[setting.key]?.number else {
+            guard let path = SettingsTable.byKey[setting.key]?.kind.path as? WritableKeyPath<Config, Int> else {
                 preconditionFailure("\(setting.key) is not a number")
             }
             let (low, high) = level < steps ? (setting.minimum, setting.compact) : (setting.compact, Config()[keyPath: path])
             let value = low + (high - low) * (level % steps) / steps
-            let unit = granule > 1 && value >= 4 << 20 ? 1 << 20 : granule
+            let unit = setting.granule > 1 && value >= 4 << 20 ? 1 << 20 : setting.granule
             config[keyPath: path] = value / unit * unit
         }
         return config
-    }
-}
-
-extension Setting {
-    /// Where a size or count is stored, and what its scaled values are multiples of.
-    fileprivate var number: (path: any WritableKeyPath<Config, Int> & Sendable, granule: Int)? {
-        switch kind {
-        case .size(let path, _): (path, 32 << 10)
-        case .count(let path, _): (path, 1)
-        default: nil
-        }
     }
 }

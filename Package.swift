@@ -123,7 +123,7 @@ let package = Package(
             "ServerConfig", .cold,
             uses: [
                 "AWS", "Delivery", "HTTPTransport", "LogCatalog", "LogModel", "LogQL", "LogRetention", "LogSegments", "LogStorage",
-                "Logging", "LokiAPI", "NIOCore", "ObjectStores", "ServerSupport", "SharedCatalog", "YAMLInput", "Yams",
+                "Logging", "LokiAPI", "NIOCore", "ObjectStores", "ServerSupport", "Settings", "SharedCatalog", "YAMLInput", "Yams",
             ]),
         module(
             "HTTPServer", .warm,
@@ -137,16 +137,18 @@ let package = Package(
         module(
             "LogShipping", .warm,
             uses: [
-                "AWS", "CShims", "Delivery", "GoTemplate", "HTTPTransport", "LogModel", "LogParsing", "LogQL", "LokiAPI", "ObjectStores",
-                "YAMLInput", "Yams",
+                "AWS", "CMaxMind", "CShims", "Delivery", "GoTemplate", "HTTPTransport", "LineStages", "LogModel", "LogParsing", "LogQL",
+                "LokiAPI", "ObjectStores", "Settings", "YAMLInput", "Yams",
             ]),
         module("LogParsing", .warm, uses: ["CShims", "LogModel"]),
 
         // Queries.
         module("Rules", .warm, uses: ["GoTemplate", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "YAMLInput", "Yams"]),
-        module("LogEngine", .hot, uses: ["CShims", "GoTemplate", "LogModel", "LogQL", "LogScan"], exclude: ["Parse/README.md"]),
+        module(
+            "LogEngine", .hot, uses: ["CShims", "GoTemplate", "LineStages", "LogModel", "LogQL", "LogScan"], exclude: ["Parse/README.md"]),
+        module("LineStages", .hot, uses: ["CShims", "LogModel", "LogQL"]),
         module("LogQL", .warm, uses: ["LogModel"]),
-        module("GoTemplate", .hot, uses: ["LogModel"], exclude: ["README.md"]),
+        module("GoTemplate", .warm, uses: ["LogModel"], exclude: ["README.md"]),
 
         // Storage.
         module(
@@ -157,14 +159,20 @@ let package = Package(
             ]),
         module(
             "LogSnapshots", .hot,
-            uses: ["LogCatalog", "LogColumns", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogStorage", "ObjectStores"]),
+            uses: [
+                "LogCatalog", "LogColumns", "LogHead", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogStorage", "ObjectStores",
+            ]),
         module(
             "LogStorage", .hot,
-            uses: ["CShims", "LogCatalog", "LogColumns", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogWAL", "ObjectStores"]),
+            uses: [
+                "CShims", "LogCatalog", "LogColumns", "LogHead", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogWAL",
+                "ObjectStores",
+            ]),
+        module("LogHead", .hot, uses: ["LogCatalog", "LogColumns", "LogModel", "LogSegments", "LogWAL"]),
         module("LogRetention", .warm, uses: ["LogCatalog", "LogModel"]),
         module("LogWAL", .hot, uses: ["CShims", "LogCatalog", "LogModel", "ObjectStores"]),
         module("LogSegments", .hot, uses: ["LogCatalog", "LogColumns", "LogModel", "LogScan", "ObjectStores"]),
-        module("LogColumns", .hot, uses: ["CShims", "LogModel", "LogScan", "ObjectStores"], exclude: ["README.md"]),
+        module("LogColumns", .hot, uses: ["CShims", "LogModel", "LogScan"], exclude: ["README.md"]),
         module("LogScan", .hot, uses: ["CShims", "LogModel"]),
         module("SharedCatalog", .warm, uses: ["AWS", "CShims", "LogCatalog", "LogModel", "ObjectStores"]),
         module("LogCatalog", .warm, uses: ["CSQLite", "CShims", "LogModel"]),
@@ -175,13 +183,15 @@ let package = Package(
         module("AWS", .warm, uses: ["CShims", "Delivery", "HTTPTransport", "LogModel"]),
         module("Delivery", .warm, uses: ["LogModel"]),
         module("HTTPTransport", .warm, uses: ["CShims", "LogModel"]),
+        module("Settings", .cold, uses: ["LogModel", "YAMLInput", "Yams"]),
         module("YAMLInput", .cold, uses: ["LogModel", "Yams"]),
         module("LogModel", .hot, uses: ["CShims"]),
         .target(name: "BuildInfo", swiftSettings: house, plugins: ["CommitPlugin"]),
         .plugin(name: "CommitPlugin", capability: .buildTool()),
 
-        // C: the web UI's files by #embed; SQLite, apart so that only the server links it; compression, RE2, curl, OpenSSL, byte search.
+        // C: the web UI's files by #embed; libraries that only logship or only the server links; those of all programs.
         .target(name: "WebPage", exclude: ["page"]),
+        .target(name: "CMaxMind", cSettings: [.define("_GNU_SOURCE")], linkerSettings: [.linkedLibrary("maxminddb")]),
         .target(name: "CSQLite", linkerSettings: [.linkedLibrary("sqlite3")]),
         .target(
             name: "CShims",
@@ -190,12 +200,12 @@ let package = Package(
                 .linkedLibrary($0)
             }),
 
-        testLibrary("TestSupport", uses: ["AWS", "Delivery", "LogModel", "ObjectStores"]),
+        testLibrary("TestSupport", uses: ["AWS", "Delivery", "LogCatalog", "LogModel", "ObjectStores", "SharedCatalog"]),
         testLibrary(
             "FuzzTargets",
             uses: [
-                "AWS", "CShims", "GoTemplate", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogStorage", "LokiAPI",
-                "Rules", "StoreTools", "TestSupport",
+                "AWS", "CShims", "GoTemplate", "LineStages", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogParsing", "LogQL",
+                "LogScan", "LogStorage", "LokiAPI", "Rules", "TestSupport",
             ]),
         tests("AWSTests", uses: ["AWS", "Delivery", "HTTPTransport", "LogModel", "TestSupport"]),
         tests("DeliveryTests", uses: ["Delivery", "LogModel", "TestSupport"]),
@@ -208,8 +218,8 @@ let package = Package(
         tests(
             "LogEngineTests",
             uses: [
-                "GoTemplate", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogQL", "LogScan", "LogSegments", "LogSnapshots",
-                "LogStorage", "ObjectStores", "TestSupport",
+                "GoTemplate", "LineStages", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogQL", "LogScan", "LogSegments",
+                "LogSnapshots", "LogStorage", "ObjectStores", "TestSupport",
             ],
             exclude: ["Scripts"]),
         tests("LogModelTests", uses: ["CShims", "LogModel", "TestSupport"]),
@@ -229,6 +239,7 @@ let package = Package(
         tests("LokiAPITests", uses: ["CShims", "Delivery", "LogModel", "LokiAPI", "TestSupport"], exclude: ["Fixtures"]),
         tests("ObjectStoresTests", uses: ["AWS", "Delivery", "LogModel", "ObjectStores", "TestSupport"]),
         tests("RulesTests", uses: ["LogEngine", "LogModel", "LogQL", "LokiAPI", "Rules", "TestSupport"]),
+        tests("SettingsTests", uses: ["Settings", "TestSupport", "YAMLInput"]),
         tests("SharedCatalogTests", uses: ["AWS", "LogCatalog", "LogModel", "ObjectStores", "SharedCatalog", "TestSupport"]),
         tests("SigynLoggingTests", uses: ["Logging", "ServiceLifecycle", "SigynLogging"]),
         tests(

@@ -1,8 +1,9 @@
 // swift-tools-version:6.2
+import Foundation
 import PackageDescription
 
 // A package of its own: everything in it is built with libFuzzer's instrumentation (scripts/test/fuzz). It reads the project's sources through
-// links and lists them again, because a dependency on the project would bring all that the server depends on.
+// links, because a dependency on the project would bring all that the server depends on. Dependencies are derived from the imports.
 
 /// As in the project's own Package.swift.
 let house: [SwiftSetting] = [
@@ -11,49 +12,48 @@ let house: [SwiftSetting] = [
     .enableUpcomingFeature("MemberImportVisibility"),
 ]
 
-func library(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
-    .target(name: name, dependencies: dependencies, path: "Libraries/\(name)", exclude: exclude, swiftSettings: house)
+let cTargets: [Target] = [
+    .target(name: "CSQLite", path: "Libraries/CSQLite", linkerSettings: [.linkedLibrary("sqlite3")]),
+    .target(
+        name: "CShims", path: "Libraries/CShims", exclude: ["README.md"],
+        cSettings: [.define("_GNU_SOURCE")],
+        linkerSettings: ["zstd", "lz4", "snappy", "z", "bz2", "lzma", "re2", "curl", "crypt", "crypto", "ssl"].map { .linkedLibrary($0) }),
+]
+
+/// Returns the directory of one of our modules. TestSupport has links to the files that targets use; the whole module needs Swift Testing.
+func path(of module: String) -> String? {
+    [module, "Sources/\(module)", "Libraries/\(module)"].first {
+        FileManager.default.fileExists(atPath: "\(Context.packageDirectory)/\($0)")
+    }
+}
+
+/// Returns the targets of a Swift module and of all that it imports.
+@MainActor func targets(from root: String) throws -> [Target] {
+    var found: [String: Target] = Dictionary(uniqueKeysWithValues: cTargets.map { ($0.name, $0) })
+    var pending = [root]
+    while let name = pending.popLast() {
+        guard found[name] == nil, let relativePath = path(of: name) else { continue }
+        let directory = "\(Context.packageDirectory)/\(relativePath)/"
+        let files = try FileManager.default.subpathsOfDirectory(atPath: directory)
+        let sources = try files.filter { $0.hasSuffix(".swift") }.map { try String(contentsOfFile: directory + $0, encoding: .utf8) }
+        let lines = sources.flatMap { $0.split(separator: "\n") }
+        let imports = Set(lines.filter { $0.hasPrefix("import ") }.map { String($0.dropFirst("import ".count)) })
+        let own = imports.filter { path(of: $0) != nil }.sorted()
+        let others: [Target.Dependency] = imports.contains("Yams") ? [.product(name: "Yams", package: "Yams")] : []
+        found[name] = .target(
+            name: name, dependencies: own.map { .byName(name: $0) } + others, path: relativePath,
+            exclude: files.filter { $0.hasSuffix(".md") }, swiftSettings: house)
+        pending += own
+    }
+    return found.values.sorted { $0.name < $1.name }
 }
 
 let package = Package(
     name: "fuzz",
     platforms: [.macOS(.v15)],
     dependencies: [.package(url: "https://github.com/jpsim/Yams", from: "6.2.2")],
-    targets: [
-        .executableTarget(name: "fuzz", dependencies: ["FuzzTargets"], swiftSettings: house + [.unsafeFlags(["-parse-as-library"])]),
-        .target(
-            name: "FuzzTargets",
-            dependencies: [
-                "AWS", "CShims", "GoTemplate", "LineStages", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogStorage",
-                "LokiAPI", "Rules", "TestSupport",
-            ],
-            path: "FuzzTargets", swiftSettings: house),
-        // Links to the files of Tests/TestSupport that targets use; the whole module needs Swift Testing.
-        .target(name: "TestSupport", swiftSettings: house),
-        library(
-            "Rules",
-            ["GoTemplate", "LogEngine", "LogModel", "LogQL", "LogStorage", "LokiAPI", "YAMLInput", .product(name: "Yams", package: "Yams")]),
-        library("YAMLInput", ["LogModel", .product(name: "Yams", package: "Yams")]),
-        library(
-            "LogEngine", ["CShims", "GoTemplate", "LineStages", "LogModel", "LogQL", "LogStorage"], exclude: ["Parse/README.md"]),
-        library("LokiAPI", ["CShims", "HTTPTransport", "LogModel"]),
-        library("GoTemplate", ["LogModel"], exclude: ["README.md"]),
-        library("LineStages", ["CShims", "LogModel", "LogQL"]),
-        library("LogQL", ["CShims", "LogModel"]),
-        library("LogStorage", ["CShims", "LogCatalog", "LogModel", "ObjectStores"], exclude: ["Columns/README.md"]),
-        library("LogCatalog", ["CShims", "CSQLite", "LogModel"]),
-        library("ObjectStores", ["AWS", "CShims", "HTTPTransport", "LogModel"]),
-        library("AWS", ["CShims", "HTTPTransport", "LogModel"]),
-        library("HTTPTransport", ["CShims", "LogModel"]),
-        library("LogParsing", ["CShims", "LogModel"]),
-        library("LogModel", ["CShims"]),
-        .target(name: "CSQLite", path: "Libraries/CSQLite", linkerSettings: [.linkedLibrary("sqlite3")]),
-        .target(
-            name: "CShims", path: "Libraries/CShims", exclude: ["README.md"],
-            cSettings: [.define("_GNU_SOURCE")],
-            linkerSettings: ["zstd", "lz4", "snappy", "z", "bz2", "lzma", "re2", "curl", "crypt", "crypto", "ssl"].map {
-                .linkedLibrary($0)
-            }),
+    targets: try targets(from: "FuzzTargets") + [
+        .executableTarget(name: "fuzz", dependencies: ["FuzzTargets"], swiftSettings: house + [.unsafeFlags(["-parse-as-library"])])
     ],
     cxxLanguageStandard: .cxx17
 )

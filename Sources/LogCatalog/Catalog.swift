@@ -90,7 +90,7 @@ public struct CatalogChange: Sendable {
     }
 
     /// What ``CatalogState/nextSegment`` is at least behind this change.
-    var nextSegment: UInt64? {
+    public var nextSegment: UInt64? {
         let added = adding.map(\.id).max().map { min($0, UInt64(Int64.max) - 1) + 1 }
         return [added, reservingSegments].compactMap { $0 }.max()
     }
@@ -171,5 +171,13 @@ extension Catalog {
     public func load(after number: UInt64) throws(CatalogError) -> CatalogState? {
         let state = try load()
         return state.number == number ? nil : state
+    }
+}
+
+extension CatalogError {
+    public static let changedConcurrently = CatalogError(.unavailable, "the catalog was changed concurrently: try again")
+
+    public static func notThere(_ id: UInt64) -> CatalogError {
+        CatalogError(.unavailable, "cannot replace segment \(id): it is not in the catalog")
     }
 }

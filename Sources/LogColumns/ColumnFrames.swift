@@ -1,5 +1,4 @@
 import LogModel
-import ObjectStores
 
 /// Gathers the packed bytes of a block's columns: small ones share a frame, so that zstd has something to work with.
 struct FrameBuilder {
@@ -71,7 +70,9 @@ public final class ColumnFrames {
     /// - Parameters:
     ///   - cache: where unpacked frames are kept, and the key of the range. Those that nobody asks for take no room there.
     ///   - read: gives all frames, once one is needed that is not kept.
-    public init(_ ranges: [Range], storedBytes: Int, zstd: Zstd, cache: (BlockCache, BlockCache.Key)?, read: @escaping () throws -> SharedBytes)
+    public init(
+        _ ranges: [Range], storedBytes: Int, zstd: Zstd, cache: (BlockCache, BlockCache.Key)?, read: @escaping () throws -> SharedBytes
+    )
         throws(FormatError)
     {
         var starts: [Int] = []
@@ -143,8 +144,6 @@ public final class ColumnFrames {
             let bytes = try stored ?? read()
             stored = bytes
             return bytes.base + starts[frame]
-        } catch let error as ObjectStoreError where error.kind == .notFound {
-            throw FormatError(.invalid(error.message), at: 0)
         } catch { throw error as? FormatError ?? FormatError(.unread("\(error)"), at: 0) }
     }
 }

@@ -6,7 +6,9 @@ public struct RetentionView: Sendable {
     var policies: [RetentionPolicy]
     var now: Timestamp
 
-    public func horizon(of tenant: String) -> RetentionHorizon { RetentionHorizon(longestOf: policies.map { $0.rules(of: tenant) }, now: now) }
+    public func horizon(of tenant: String) -> RetentionHorizon {
+        RetentionHorizon(longestOf: policies.map { $0.rules(of: tenant) }, now: now)
+    }
 
     /// Returns the segments that have expired as a whole.
     public func expired(_ segments: SegmentIndex) -> [SegmentRecord] {

@@ -235,9 +235,14 @@ public final class SegmentReader: Sendable {
         let cache = id == nil || range.storedBytes == 0 ? nil : scratch.cache
         let key = BlockCache.Key(segment: id ?? 0, offset: range.offset)
         func read() throws -> SharedBytes { try SharedBytes(range.storedBytes) { try load(range, into: $0) } }
+        func readOnDemand() throws -> SharedBytes {
+            do { return try read() } catch let error as ObjectStoreError where error.kind == .notFound {
+                throw FormatError(.invalid(error.message), at: 0)
+            }
+        }
         let frames =
             if let cache {
-                try ColumnFrames(block.frames, storedBytes: range.storedBytes, zstd: scratch.zstd, cache: (cache, key), read: read)
+                try ColumnFrames(block.frames, storedBytes: range.storedBytes, zstd: scratch.zstd, cache: (cache, key), read: readOnDemand)
             } else {
                 try ColumnFrames(block.frames, stored: read(), zstd: scratch.zstd)
             }

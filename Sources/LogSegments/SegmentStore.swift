@@ -20,7 +20,9 @@ public final class SegmentStore: ObjectStore {
         do throws(DiskError) { return try local.disk.freeBytes(local.directory) } catch { throw StorageError(.unavailable, "\(error)") }
     }
 
-    public func write(_ name: String) throws(ObjectStoreError) -> any ObjectWriter { Writer(try store.write(name), name: name, store: self) }
+    public func write(_ name: String) throws(ObjectStoreError) -> any ObjectWriter {
+        Writer(try store.write(name), name: name, store: self)
+    }
     public func open(_ name: String) throws(ObjectStoreError) -> any ObjectReader { try store.open(name) }
     public func open(_ name: String, size: Int) throws(ObjectStoreError) -> any ObjectReader { try store.open(name, size: size) }
     public func contains(_ name: String) throws(ObjectStoreError) -> Bool { try store.contains(name) }

@@ -1,7 +1,7 @@
 import LogColumns
+import LogHead
 import LogModel
 import LogSegments
-import LogStorage
 
 /// One task: the rows of some streams, of all sources that have them.
 extension DuplicateFinder {

@@ -1,7 +1,7 @@
 import LogColumns
+import LogHead
 import LogModel
 import LogSegments
-import LogStorage
 import ObjectStores
 
 /// Finds rows that an earlier source holds too: exact duplicates (stream, time, line, metadata) count once, also across segments.

@@ -1,4 +1,5 @@
 import LogCatalog
+import LogHead
 import LogModel
 import LogRetention
 import LogScan
@@ -112,7 +113,8 @@ final class ScanPlan: Sendable {
             try Budget.check()
             index = HashIndex()
             return try DuplicateFinder(
-                readers: readers, segments: segments.map(\.record.id), numbers: numbers, places: places, time: time, cache: snapshot.view.cache,
+                readers: readers, segments: segments.map(\.record.id), numbers: numbers, places: places, time: time,
+                cache: snapshot.view.cache,
                 isPlain: isPlain, meter: &meter)
         }
         streams =
@@ -120,7 +122,8 @@ final class ScanPlan: Sendable {
         for (source, owned) in owned.enumerated() {
             if let owned { numbers[source] = zip(numbers[source], owned).map { $1 ? $0 : -1 } }
         }
-        self.ranks = ranks + snapshot.view.heads.indices.map { $0 < snapshot.view.earlierHeads ? 1 << 30 + $0 : unflushedRank + sources.count + $0 }
+        self.ranks =
+            ranks + snapshot.view.heads.indices.map { $0 < snapshot.view.earlierHeads ? 1 << 30 + $0 : unflushedRank + sources.count + $0 }
         (self.readers, self.segments, self.numbers, self.starts) = (readers, segments, numbers, starts)
         (self.owned, self.prefetched) = (owned, prefetched)
         (self.skips, self.sharedBytes) = (skips, sharedBytes)

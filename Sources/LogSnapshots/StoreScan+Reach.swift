@@ -1,7 +1,7 @@
+import LogHead
 import LogModel
 import LogScan
 import LogSegments
-import LogStorage
 
 extension StoreScan {
     /// Looks at times only, and at no more of them than it must.

@@ -1,7 +1,7 @@
+import LogHead
 import LogModel
 import LogScan
 import LogSegments
-import LogStorage
 
 extension StoreScan {
     /// A stream whose entries all lie in one bucket counts as its directory says; the others' blocks are to be read.

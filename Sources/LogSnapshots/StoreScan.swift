@@ -1,4 +1,5 @@
 import LogColumns
+import LogHead
 import LogModel
 import LogScan
 import LogSegments

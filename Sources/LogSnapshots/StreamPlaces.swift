@@ -1,6 +1,6 @@
+import LogHead
 import LogModel
 import LogSegments
-import LogStorage
 
 /// Where the streams of a scan are stored: for each, its number in every source that has rows of it. Sources are segments, then heads.
 struct StreamPlaces: Sendable {

@@ -1,4 +1,5 @@
 import LogCatalog
+import LogHead
 import LogModel
 import LogRetention
 import LogSegments
@@ -125,7 +126,8 @@ public final class LogStore: Sendable {
         cluster = ClusterMember(state: state, committer: committer, peers: peers, copies: copies, failover: failover, clock: clock)
         tails = Tails(state: state, peers: peers, clock: clock)
         background = BackgroundWork(
-            state: state, committer: committer, flusher: flusher, indexer: indexer, merger: merger, summarizer: summarizer, catalog: catalog,
+            state: state, committer: committer, flusher: flusher, indexer: indexer, merger: merger, summarizer: summarizer,
+            catalog: catalog,
             following: following, repair: repair, collector: collector, retention: retention, cluster: cluster, options: options,
             clock: clock, report: report)
 

@@ -130,7 +130,9 @@ public struct BucketLog: Sendable {
         return contents
     }
 
-    public func quarantineName(_ number: UInt64, offset: Int) -> String { "wal-damaged" + name(number).dropFirst("wal".count) + "-\(offset)" }
+    public func quarantineName(_ number: UInt64, offset: Int) -> String {
+        "wal-damaged" + name(number).dropFirst("wal".count) + "-\(offset)"
+    }
 
     /// Copies a corrupt range to `wal-damaged/`, where nothing reads or deletes it.
     public func quarantine(_ bytes: ArraySlice<UInt8>, of number: UInt64) throws(StorageError) {

@@ -58,7 +58,8 @@ public struct WALReplay: Sendable {
     ///   - limit: bytes that count, as the next file's header says; nil for the last file.
     ///   - isLast: only the last file may end in a torn record without being damaged.
     ///   - take: receives each record and its position instead of ``Contents/records``. Together, decoded records can be far larger than the file.
-    public static func read(_ bytes: [UInt8], file: String, limit: Int?, isLast: Bool, take: ((WALRecord, Range<Int>) -> Void)? = nil) -> Contents
+    public static func read(_ bytes: [UInt8], file: String, limit: Int?, isLast: Bool, take: ((WALRecord, Range<Int>) -> Void)? = nil)
+        -> Contents
     {
         var contents = Contents()
         let end = min(bytes.count, limit ?? bytes.count)

@@ -85,7 +85,9 @@ public final class ClusterClient: Sendable {
     }
 
     /// Whether all that it acknowledged before is in segments.
-    public func flush(_ other: OtherServer) -> Bool { (try? send(.post, "/cluster/v1/flush?node=\(other.node)", to: other, seconds: 60)) != nil }
+    public func flush(_ other: OtherServer) -> Bool {
+        (try? send(.post, "/cluster/v1/flush?node=\(other.node)", to: other, seconds: 60)) != nil
+    }
 
     /// Returns the result of a ``ShareRequest``, or nil. Cancelling the task closes the connection, which cancels the peer's work.
     public func run(_ share: [UInt8], on other: OtherServer) async -> [UInt8]? {

@@ -1,3 +1,5 @@
+import LogModel
+
 /// Where in `Root` a value is stored.
 public typealias Place<Root, Value> = any WritableKeyPath<Root, Value> & Sendable
 

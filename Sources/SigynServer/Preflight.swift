@@ -1,4 +1,5 @@
 import Glibc
+import LogModel
 import Logging
 import NIOCore
 import ObjectStores

@@ -115,7 +115,8 @@ final class Services: Sendable {
     /// Brings what other nodes have changed in the catalog, such as their delete requests.
     func readCatalog() async throws(APIError) {
         if store.cluster.node == 0 { return }
-        if case .failure(let error) = await Blocking.waitForCatalog({ [store] () throws(StorageError) in try store.cluster.readCatalog() }) {
+        if case .failure(let error) = await Blocking.waitForCatalog({ [store] () throws(StorageError) in try store.cluster.readCatalog() })
+        {
             throw APIError(error)
         }
     }

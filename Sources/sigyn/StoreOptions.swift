@@ -1,5 +1,6 @@
 import ArgumentParser
 import FoundationEssentials
+import LogModel
 import ServerConfig
 import ServerSupport
 

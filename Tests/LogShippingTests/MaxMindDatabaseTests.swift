@@ -75,7 +75,7 @@ import Testing
         let metrics = Metrics()
         let context = StageContext(now: 0, random: { 0 }, pause: { _ in }, metrics: metrics, say: listener.world.say)
         for _ in 0..<3 { #expect(country(&stage, context) == nil) }
-        #expect(listener.said.count == 1 && listener.said.allSatisfy { $0.contains(path) })
-        #expect(metrics.value("logship_geoip_failures_total", [("db", path)]) == 3)
+        #expect(listener.said.count == 1 && listener.said.allSatisfy { $0.hasPrefix("cannot read the geoip city database") })
+        #expect(metrics.value("logship_geoip_failures_total", [("db_type", "city")]) == 3)
     }
 }

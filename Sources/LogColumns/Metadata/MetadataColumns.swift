@@ -65,7 +65,8 @@ public struct MetadataColumns {
     }
 
     /// Why no row can pass; nil: some may.
-    public static func ruledOut(_ block: BlockIndex, by filter: MetadataFilter, _ index: ColumnIndex, filters: any SkipFilters) -> BlockSkips
+    public static func ruledOut(_ block: BlockIndex, by filter: MetadataFilter, _ index: ColumnIndex, filters: any SkipFilters)
+        -> BlockSkips
         .Reason?
     {
         if filter.mayPass(nil) { return nil }

@@ -1,5 +1,3 @@
-import LogModel
-
 /// An error in the configuration: where it is, and what to write instead.
 public struct ConfigError: Error, Equatable, Sendable, CustomStringConvertible {
     /// `config/sigyn.yaml:12:3`, `line 12`, `environment variable SIGYN_WAL_SYNC`, `--listen`; empty for the file as a whole.

@@ -1,4 +1,5 @@
 import Glibc
+import LogModel
 
 /// Sockets that listen.
 enum Sockets {

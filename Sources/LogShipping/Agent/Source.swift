@@ -1,3 +1,4 @@
+import LogModel
 import LogParsing
 
 /// Reads lines from somewhere into a flow, on a thread of its own.

@@ -1,3 +1,4 @@
+import LogModel
 import LogParsing
 
 /// The HTTP endpoint that Amazon Data Firehose delivers to.

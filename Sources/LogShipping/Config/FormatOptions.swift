@@ -1,3 +1,4 @@
+import LogModel
 import LogParsing
 
 /// How the lines of a source are read.

@@ -1,3 +1,4 @@
+import LogModel
 import LogParsing
 
 /// Files that are followed.

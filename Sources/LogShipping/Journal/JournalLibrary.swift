@@ -1,4 +1,5 @@
 import Glibc
+import LogModel
 
 /// The system's library for the journal, libsystemd, found when it is needed: machines without systemd need no such file.
 final class JournalLibrary: @unchecked Sendable {

@@ -1,3 +1,4 @@
+import LogModel
 import LogParsing
 
 /// The journal of systemd.

@@ -1,4 +1,5 @@
 import HTTPTransport
+import LogModel
 import LogParsing
 
 /// The containers of this node's pods.

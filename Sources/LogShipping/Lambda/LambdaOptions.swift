@@ -1,3 +1,4 @@
+import LogModel
 import LogParsing
 
 /// Events of AWS Lambda, which `logship lambda` takes.

@@ -1,6 +1,7 @@
 import AWS
 import Delivery
 import HTTPTransport
+import LogModel
 
 /// Clients of AWS' services for one place.
 struct AWSClients: Sendable {

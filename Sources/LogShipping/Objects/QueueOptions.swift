@@ -1,3 +1,4 @@
+import LogModel
 import LogParsing
 
 /// Objects that a queue announces.

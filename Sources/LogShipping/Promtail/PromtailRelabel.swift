@@ -1,3 +1,4 @@
+import LogModel
 import Yams
 
 /// Converts `relabel_configs`.

@@ -1,3 +1,4 @@
+import LogModel
 import Yams
 
 /// A YAML document that is put together, its keys in the order in which they come.

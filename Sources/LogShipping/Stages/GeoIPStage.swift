@@ -10,7 +10,6 @@ struct GeoIPStage: Stage {
     var source = ""
     var kind = Kind.city
     private var database: MaxMindDatabase?
-    private var databasePath = ""
     private var hasLoggedFailure = false
 
     static let type = StageType(
@@ -21,7 +20,6 @@ struct GeoIPStage: Stage {
             Setting("db", as: "path", "A MaxMind database, which is loaded into memory.", standard: "required") {
                 (section, stage) throws(ConfigError) in
                 guard let bytes = try section.file("db") else { return }
-                stage.databasePath = try section.required("db")
                 do throws(MaxMindDatabase.Failure) { stage.database = try MaxMindDatabase(bytes) } catch {
                     throw section.error("db", "is not a MaxMind database: \(error)")
                 }
@@ -48,8 +46,8 @@ struct GeoIPStage: Stage {
             let values = try database.values(of: String(decoding: address, as: UTF8.self), at: fields.map(\.path))
             for case (let field, let value?) in zip(fields, values ?? []) { record.labels.set(field.label, value) }
         } catch {
-            context.metrics?.add("logship_geoip_failures_total", [("db", databasePath)])
-            if !hasLoggedFailure { context.say("cannot read \(databasePath): \(error); affected lines get no geoip labels") }
+            context.metrics?.add("logship_geoip_failures_total", [("db_type", kind.rawValue)])
+            if !hasLoggedFailure { context.say("cannot read the geoip \(kind) database: \(error); affected lines get no labels from it") }
             hasLoggedFailure = true
         }
         return .keep

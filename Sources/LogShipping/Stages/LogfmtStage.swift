@@ -1,4 +1,5 @@
 import LineStages
+import LogModel
 import LogParsing
 
 /// `logfmt`: takes values out of `level=info msg="all well"`.

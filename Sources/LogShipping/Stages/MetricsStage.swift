@@ -60,10 +60,7 @@ struct MetricsStage: Stage {
         guard LabelName.isValid(metric.name) else {
             throw section.error("", "invalid metric name `\(metric.name)`: expected letters, digits and `_`")
         }
-        let type = try section.required("type")
-        guard let kind = Kind.allCases.first(where: { $0.rawValue.lowercased() == type.lowercased() }) else {
-            throw section.error("type", "must be Counter, Gauge or Histogram, not `\(type)`")
-        }
+        guard let kind = try section.value("type", ValueKind<Kind>.choice) else { throw section.error("type", "is missing") }
         metric.kind = kind
         metric.source = try section.string("source") ?? name
         _ = try (section.string("description"), section.string("max_idle_duration"))
@@ -71,12 +68,7 @@ struct MetricsStage: Stage {
             metric.value = try config.string("value")
             metric.matchesAll = try config.value("match_all", .flag) ?? false
             metric.countsBytes = try config.value("count_entry_bytes", .flag) ?? false
-            if let action = try config.string("action") {
-                guard let known = Action(rawValue: action) else {
-                    throw config.error("action", "must be inc, dec, set, add or sub, not `\(action)`")
-                }
-                metric.action = known
-            }
+            metric.action = try config.value("action", ValueKind<Action>.choice) ?? .inc
             for text in try config.strings("buckets") ?? [] {
                 guard let bound = Double(text) else { throw config.error("buckets", "must be numbers, not `\(text)`") }
                 metric.buckets.append(bound)

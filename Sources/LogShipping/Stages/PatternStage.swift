@@ -1,4 +1,5 @@
 import LineStages
+import LogModel
 import LogParsing
 import LogQL
 

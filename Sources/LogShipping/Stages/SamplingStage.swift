@@ -1,3 +1,4 @@
+import LogModel
 import LogParsing
 
 /// `sampling`: keeps a share of the lines, at random.

@@ -1,4 +1,5 @@
 import GoTemplate
+import LogModel
 import LogParsing
 
 /// `template`: sets an extracted value to what a Go template makes; `.Value` is the value before, `.Entry` the line, other names are

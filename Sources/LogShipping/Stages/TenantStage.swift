@@ -1,3 +1,4 @@
+import LogModel
 import LogParsing
 
 /// `tenant`: sends the line for another tenant than the target's.

@@ -1,5 +1,6 @@
 import CShims
 import LogCatalog
+import LogHead
 import LogModel
 import LogSegments
 import LogWAL

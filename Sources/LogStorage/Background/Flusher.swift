@@ -1,5 +1,6 @@
 import LogCatalog
 import LogColumns
+import LogHead
 import LogModel
 import LogSegments
 import ObjectStores
@@ -64,7 +65,9 @@ struct Flusher: Sendable {
             var names = NumberedTexts()
             for stream in entries.streams { stream.labels.forEach({ name, _ in _ = names.number(of: name) }) }
             let version = SegmentFormat.version(names: names.count, streams: entries.streams.count, hasOlderReaders: hasOlderReaders)
-            return Self.dayGroups(entries).map { Part(tenant: tenant, time: $0, bytes: bytes, version: version) }
+            return entries.dayGroups(countMax: Self.segmentsPerTenantMax).map {
+                Part(tenant: tenant, time: $0, bytes: bytes, version: version)
+            }
         }
         // Small ones share objects, and stand together for it.
         let large = parts.partition { $0.bytes >= SegmentBatch.smallBytes }
@@ -74,7 +77,9 @@ struct Flusher: Sendable {
             return try budgets.run(.flush, memoryBytes: head.memoryBytes, rawBytes: head.bytes) {
                 for part in parts {
                     let origin = { (id: UInt64) in SegmentOrigin.flushed(id, log: head.lastLog, logBytes: head.lastLogBytes, order: order) }
-                    _ = try batch.write(tenant: part.tenant, bytes: part.bytes, options: options.writing, version: part.version, origin: origin) {
+                    _ = try batch.write(
+                        tenant: part.tenant, bytes: part.bytes, options: options.writing, version: part.version, origin: origin
+                    ) {
                         try head.tenants[part.tenant]!.write(time: part.time, to: $0)
                     }
                 }
@@ -83,25 +88,6 @@ struct Flusher: Sendable {
         } catch {
             batch.abandon()
             throw StorageError(.unavailable, "\(error)")
-        }
-    }
-
-    /// Ranges of whole UTC days that cover the entries, one segment each: days go as a whole when retention ends them.
-    static func dayGroups(_ head: HeadColumns) -> [TimeRange] {
-        var days = Set<Int64>()
-        var current = TimeRange(start: 0, end: 0)
-        for chunk in head.chunks {
-            for time in chunk.timestamps where !current.contains(time) {
-                let day = UTCDay.number(time)
-                current = TimeRange(start: UTCDay.start(day), end: UTCDay.end(day))
-                days.insert(day)
-            }
-        }
-        let sorted = days.sorted()
-        let perGroup = (sorted.count + segmentsPerTenantMax - 1) / segmentsPerTenantMax
-        return stride(from: 0, to: sorted.count, by: max(1, perGroup)).map { at in
-            let last = sorted[min(at + perGroup, sorted.count) - 1]
-            return TimeRange(start: UTCDay.start(sorted[at]), end: UTCDay.end(last))
         }
     }
 }

@@ -237,68 +237,14 @@ struct Merger: Sendable {
                 let cursors = try zip(readers, readAhead).map { try SegmentCursor($0, readAhead: $1) }
                 let parts = zip(group.sources, cursors).map { ($0.record.id, $0.record.order, $1.reader.directory.origin) }
                 let origin = SegmentOrigin(replacing: parts, level: group.level, log: log)
-                let fill = { (writer: SegmentWriter) in
-                    while let labels = cursors.filter({ !$0.atEnd }).map(\.labels).min() {
-                        let ofStream = cursors.filter { !$0.atEnd && $0.labels == labels }
-                        try mergeStream(ofStream, labels, from: horizon.start(of: labels), into: writer)
-                    }
+                _ = try batch.write(tenant: tenant, bytes: bytes, options: options.writing, version: version, origin: { _ in origin }) {
+                    try SegmentMerge.write(cursors, to: $0, keptSince: horizon.start(of:))
                 }
-                _ = try batch.write(tenant: tenant, bytes: bytes, options: options.writing, version: version, origin: { _ in origin }, fill: fill)
             }
             return try batch.finish()
         } catch {
             batch.abandon()
             throw error
-        }
-    }
-
-    /// Rows of one stream ascending by time; at one time in the order of the segments, which is the order of arrival.
-    /// Rows before `start` have expired and stay behind.
-    private func mergeStream(_ cursors: [SegmentCursor], _ labels: Labels, from start: Timestamp, into writer: SegmentWriter) throws {
-        var open = cursors
-        var hasBegun = false
-        while !open.isEmpty {
-            // The one with the earliest row, and up to where it has rows before any other.
-            var (cursor, next) = (open[0], Timestamp?.none)
-            for other in open.dropFirst() {
-                next = min(next ?? .max, max(other.time, cursor.time))
-                if other.time < cursor.time { cursor = other }
-            }
-            if cursor.time < start {
-                try cursor.pass(cursor.rows(through: start - 1))
-            } else {
-                if !hasBegun { writer.begin(labels) }
-                hasBegun = true
-                if next == cursor.time {
-                    try Self.appendRows(of: cursor.time, open, labels, to: writer)
-                } else {
-                    let rows = cursor.rows(through: next.map { $0 - 1 } ?? .max)
-                    try writer.append(cursor.entries, rows: rows, from: cursor.columns)
-                    try cursor.pass(rows)
-                }
-            }
-            open.removeAll { $0.atEnd || $0.labels != labels }
-        }
-    }
-
-    /// What several segments have of one time, exact copies once; the cursors stand behind it.
-    private static func appendRows(of time: Timestamp, _ cursors: [SegmentCursor], _ labels: Labels, to writer: SegmentWriter) throws {
-        var (seen, entry) = (NumberedTexts(), [UInt8]())
-        for cursor in cursors {
-            while !cursor.atEnd && cursor.labels == labels && cursor.time == time {
-                let rows = cursor.rows(through: time)
-                for row in rows {
-                    let line = try cursor.line(row)
-                    entry.removeAll(keepingCapacity: true)
-                    entry.append(varint: line.count)
-                    entry += line
-                    entry += cursor.entries.metadata[cursor.entries.metadataRange(row)]
-                    if entry.withUnsafeBytes({ seen.number(of: $0).isNew }) {
-                        try writer.append(cursor.entries, rows: row..<row + 1, from: cursor.columns)
-                    }
-                }
-                try cursor.pass(rows)
-            }
         }
     }
 }

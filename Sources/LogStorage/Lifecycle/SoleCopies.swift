@@ -36,7 +36,9 @@ extension CatalogChange {
     /// deletion of replaced segments; unprocessed requests need ``restartErasures(of:)``.
     ///
     /// - Returns: the reinstated segments.
-    public mutating func reinstate(_ retired: [Retirement], from objects: any ObjectStore, where isWanted: (SegmentRecord) -> Bool = { _ in true })
+    public mutating func reinstate(
+        _ retired: [Retirement], from objects: any ObjectStore, where isWanted: (SegmentRecord) -> Bool = { _ in true }
+    )
         throws(StorageError) -> [SegmentRecord]
     {
         let ids = Set(retired.map(\.segment)).subtracting(lifecycle.deletedSegments)

@@ -1,3 +1,4 @@
+import LogHead
 import LogModel
 
 /// Heads that were flushed a moment ago. The tails of peers poll several times a second, and must find the entries that were written and flushed

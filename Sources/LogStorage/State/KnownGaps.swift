@@ -1,4 +1,5 @@
 import LogCatalog
+import LogHead
 import LogModel
 import LogRetention
 import LogWAL
@@ -44,7 +45,9 @@ public struct KnownGaps: Sendable {
         }
     }
 
-    public func warnings(in time: TimeRange) -> [String] { warnings.filter { $0.time.start < time.end && time.start < $0.time.end }.map(\.text) }
+    public func warnings(in time: TimeRange) -> [String] {
+        warnings.filter { $0.time.start < time.end && time.start < $0.time.end }.map(\.text)
+    }
 
     public func check(_ time: TimeRange) throws(StorageError) {
         for (extent, text) in failures where time.overlaps(first: extent.first, last: extent.last) { throw StorageError(.corrupt, text) }

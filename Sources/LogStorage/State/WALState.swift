@@ -1,3 +1,4 @@
+import LogHead
 import LogModel
 
 /// The entries that are in this node's WAL and in no segment, and the progress of their flush.

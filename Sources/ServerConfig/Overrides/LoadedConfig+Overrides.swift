@@ -1,3 +1,4 @@
+import LogModel
 import LogRetention
 import ServerSupport
 

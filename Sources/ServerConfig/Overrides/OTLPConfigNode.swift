@@ -1,3 +1,4 @@
+import LogModel
 import LokiAPI
 import ServerSupport
 import YAMLInput

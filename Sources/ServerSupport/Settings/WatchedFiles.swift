@@ -1,4 +1,5 @@
 import Glibc
+import LogModel
 
 /// Tells when one of some files is another than before: by inode, size and times, so that a file that was moved into place counts too.
 public struct WatchedFiles: Sendable {

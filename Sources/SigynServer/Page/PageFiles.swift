@@ -1,5 +1,6 @@
 import HTTPServer
 import HTTPTypes
+import LogModel
 import ServerSupport
 import WebPage
 

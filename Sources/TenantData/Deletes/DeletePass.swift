@@ -84,7 +84,8 @@ struct DeletePass: Sendable {
             guard let segment = remaining.joined().first(where: { !failed.contains($0) }) else {
                 for (known, left) in zip(due, remaining) where left.isEmpty {
                     requests.advance(
-                        known.record.id, tenant, to: .purging(store.erasure.retiredObjects(overlapping: known.record.extent), isFinal: false))
+                        known.record.id, tenant,
+                        to: .purging(store.erasure.retiredObjects(overlapping: known.record.extent), isFinal: false))
                 }
                 return
             }

@@ -178,7 +178,8 @@ public final class DeleteRequests: Sendable {
 
     /// A clock that jumps forward does not end the cancel period, and one that lags after downtime does not extend it.
     private func isDue(_ known: Known) -> Bool {
-        max(store.retention.trustedTime.saturatingSubtract(known.record.created), clock.monotonic().saturatingSubtract(known.seen)) >= cancelPeriod
+        max(store.retention.trustedTime.saturatingSubtract(known.record.created), clock.monotonic().saturatingSubtract(known.seen))
+            >= cancelPeriod
     }
 
     private func blocking<T: Sendable>(_ body: @escaping @Sendable () throws(StorageError) -> T) async throws(APIError) -> T {

@@ -92,7 +92,8 @@ struct KeptPartsTests {
 
     /// The first rows of the oldest segment go.
     private static func delete(from store: LogStore) throws {
-        guard let first = store.erasure.segments(tenant: "t", in: .all).first, let rewriting = try store.erasure.rewriting(segment: first, tenant: "t")
+        guard let first = store.erasure.segments(tenant: "t", in: .all).first,
+            let rewriting = try store.erasure.rewriting(segment: first, tenant: "t")
         else { return }
         var batch = LogBatch()
         while try rewriting.next(&batch) { try rewriting.drop([0]) }

@@ -85,7 +85,8 @@ import Testing
         try await push(store, 0)
         let before = try files()
         do {
-            let rewriting = try #require(try store.erasure.rewriting(segment: store.erasure.segments(tenant: "t7", in: .all)[0], tenant: "t7"))
+            let rewriting = try #require(
+                try store.erasure.rewriting(segment: store.erasure.segments(tenant: "t7", in: .all)[0], tenant: "t7"))
             var batch = LogBatch()
             while try rewriting.next(&batch) { try rewriting.drop((0..<UInt32(batch.count)).map { $0 }) }
             #expect(try rewriting.commit() == .rewritten(nil))

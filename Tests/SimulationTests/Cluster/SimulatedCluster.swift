@@ -268,7 +268,9 @@ final class SimulatedCluster: @unchecked Sendable {
     }
 
     private func settle(_ last: SimulatedServer) throws {
-        guard eventually({ last.store.cluster.neighbours.isEmpty }) else { return fault("dead nodes stay: \(last.store.cluster.neighbours)") }
+        guard eventually({ last.store.cluster.neighbours.isEmpty }) else {
+            return fault("dead nodes stay: \(last.store.cluster.neighbours)")
+        }
         check(last)
         guard broken == nil else { return }
         var leaks: [String] = []

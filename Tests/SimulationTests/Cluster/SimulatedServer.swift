@@ -163,7 +163,8 @@ final class SimulatedServer: @unchecked Sendable {
                 var share = share
                 if cluster.broken == .sharesSeeEarlierSegments { share.parts.removeAll(where: \.owned.isEmpty) }
                 let fromPeer =
-                    node == store.cluster.node ? nil : cluster.run(share, on: node) { try Self.lines(of: $0, matching, without: tombstones) }
+                    node == store.cluster.node
+                    ? nil : cluster.run(share, on: node) { try Self.lines(of: $0, matching, without: tombstones) }
                 if fromPeer == nil && node != store.cluster.node && cluster.broken == .lostSharesAreRunAgain { return [String]() }
                 return try fromPeer ?? Self.lines(of: snapshot.restricted(to: share), matching, without: tombstones)
             }

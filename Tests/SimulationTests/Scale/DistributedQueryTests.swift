@@ -110,7 +110,8 @@ import Testing
                 let expected = try await Self.engine.run(plan, over: Self.data(home, .everything).snapshot).0
                 let peer = random.oneIn(3) ? Peer.allCases[Int.random(in: 0...3, using: &random)] : .responds
                 let distributor = ClusterDistributor(
-                    data, home: home.cluster.node, peers: home.cluster.neighbours.map(\.node), bytesMin: 0, patience: peer == .hangs ? 0 : 60 * Self.second,
+                    data, home: home.cluster.node, peers: home.cluster.neighbours.map(\.node), bytesMin: 0,
+                    patience: peer == .hangs ? 0 : 60 * Self.second,
                     send: { await Self.run($0, on: nodes[$1], as: $1 == home.cluster.node + 1 ? peer : .responds) },
                     finished: { if $0 { nodes.sharesOnPeers.add(1, ordering: .relaxed) } })
                 let result = try await Self.engine.run(plan, over: data.snapshot, distributor: distributor).0

@@ -7,7 +7,7 @@ import LogWAL
 /// and a later push copies at most the one that still grows.
 public struct HeadColumns: Sendable {
     /// A chunk that pushes share takes no more rows once it holds so many bytes.
-    static let chunkBytesMax = 64 << 10
+    public static let chunkBytesMax = 64 << 10
 
     public struct Stream: Sendable {
         public let labels: Labels
@@ -38,18 +38,18 @@ public struct HeadColumns: Sendable {
     }
 
     /// The extent of the chunks at one moment.
-    struct Mark: Sendable {
+    public struct Mark: Sendable {
         fileprivate var chunks: Int32 = 0
         fileprivate var open: Int32 = -1
         fileprivate var openRows: Int32 = 0
 
         /// Before all rows.
-        init() {}
+        public init() {}
 
         fileprivate init(chunks: Int32, open: Int32, openRows: Int32) { (self.chunks, self.open, self.openRows) = (chunks, open, openRows) }
 
         /// The rows of a run that were appended afterwards.
-        func newRows(of run: Run) -> Range<Int> {
+        public func newRows(of run: Run) -> Range<Int> {
             run.chunk >= Int(chunks) ? run.rows : run.chunk == Int(open) ? run.rows.clamped(to: Int(openRows)..<Int.max) : 0..<0
         }
     }
@@ -61,13 +61,13 @@ public struct HeadColumns: Sendable {
     public private(set) var streams: [Stream] = []
     public private(set) var chunks: [EntryColumns] = []
     /// An estimate of the memory of rows, labels and indexes.
-    private(set) var memoryBytes = 0
+    public private(set) var memoryBytes = 0
     private var index = HashIndex()
     private var links: [Link] = []
     /// The chunk that takes small pushes.
     private var open = -1
 
-    init(isDigested: Bool = false) { self.isDigested = isDigested }
+    public init(isDigested: Bool = false) { self.isDigested = isDigested }
 
     /// Call it before appending the entries of a WAL write.
     mutating func mark(end: LogPlace) {
@@ -77,7 +77,7 @@ public struct HeadColumns: Sendable {
     }
 
     /// Where the entries after a place of the WAL begin; nil: there are none.
-    func mark(after place: LogPlace) -> Mark? { marks[marks.partition { $0.end <= place }...].first?.before }
+    public func mark(after place: LogPlace) -> Mark? { marks[marks.partition { $0.end <= place }...].first?.before }
 
     /// Lines and metadata.
     public func byteCount(of run: Run) -> Int { byteCount(of: run.rows, in: chunks[run.chunk]) }
@@ -86,11 +86,11 @@ public struct HeadColumns: Sendable {
         isDigested ? LineDigest.byteCount(of: rows, in: entries) : entries.byteCount(of: rows)
     }
 
-    func has(_ labels: Labels) -> Bool { number(of: labels, hash: labels.hashValue) != nil }
+    public func has(_ labels: Labels) -> Bool { number(of: labels, hash: labels.hashValue) != nil }
 
-    func number(of labels: Labels, hash: Int) -> Int? { index.number(hash) { streams[$0].labels == labels } }
+    public func number(of labels: Labels, hash: Int) -> Int? { index.number(hash) { streams[$0].labels == labels } }
 
-    mutating func append(_ pushed: PushedEntries) {
+    public mutating func append(_ pushed: PushedEntries) {
         let (chunk, start) = place(pushed.columns)
         memoryBytes += pushed.columns.memoryBytes + MemoryLayout<Link>.stride * pushed.streams.count
         for stream in pushed.streams {

@@ -10,18 +10,6 @@ public enum ColumnProbe {
     static let start: Timestamp = 1_768_435_200_000_000_000
     private static let rowsMax = 1 << 12
 
-    static func bytes(_ index: BlockIndex, templates: [LineTemplate], filters: [UInt8], stored: [UInt8]) -> [UInt8] {
-        var out: [UInt8] = []
-        out.append(varint: index.codes.count)
-        out.append(varint: templates.count)
-        for template in templates { out.append(counted: template.bytes) }
-        out.append(counted: filters)
-        var head: [UInt8] = []
-        index.encode(&head)
-        out.append(counted: head)
-        return out + stored
-    }
-
     /// The lines, and the rows that hold `needle` as the columns see it.
     ///
     /// - Throws: where the bytes do not make sense. Bytes that do may still lie about what they hold.

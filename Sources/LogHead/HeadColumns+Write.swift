@@ -5,7 +5,7 @@ extension HeadColumns {
     /// Hands the entries in `time` to a segment, stream by stream.
     ///
     /// - Parameter check: called now and then; it may end the work.
-    func write(time: TimeRange, to writer: SegmentWriter, check: () throws -> Void = {}) throws {
+    public func write(time: TimeRange, to writer: SegmentWriter, check: () throws -> Void = {}) throws {
         for number in Labels.order(of: streams.lazy.map(\.labels))
         where time.overlaps(first: streams[number].first, last: streams[number].last) {
             let stream = streams[number]
@@ -23,6 +23,25 @@ extension HeadColumns {
             writer.begin(stream.labels)
             try writer.append(entries, rows: 0..<entries.count)
             try check()
+        }
+    }
+
+    /// Ranges of whole UTC days that cover the entries, one segment each: days go as a whole when retention ends them.
+    public func dayGroups(countMax: Int) -> [TimeRange] {
+        var days = Set<Int64>()
+        var current = TimeRange(start: 0, end: 0)
+        for chunk in chunks {
+            for time in chunk.timestamps where !current.contains(time) {
+                let day = UTCDay.number(time)
+                current = TimeRange(start: UTCDay.start(day), end: UTCDay.end(day))
+                days.insert(day)
+            }
+        }
+        let sorted = days.sorted()
+        let perGroup = (sorted.count + countMax - 1) / countMax
+        return stride(from: 0, to: sorted.count, by: max(1, perGroup)).map { at in
+            let last = sorted[min(at + perGroup, sorted.count) - 1]
+            return TimeRange(start: UTCDay.start(sorted[at]), end: UTCDay.end(last))
         }
     }
 }

@@ -1,4 +1,5 @@
 import LogCatalog
+import SharedCatalog
 import Synchronization
 
 /// Named bytes without a bucket, for tests, which break calls by answering here.

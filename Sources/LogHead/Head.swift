@@ -3,41 +3,41 @@ import LogSegments
 import LogWAL
 
 /// One generation of entries in memory: what stands in certain files of the write-ahead log and in no segment.
-struct Head: Sendable {
+public struct Head: Sendable {
     /// Counts up with each head.
-    let generation: UInt64
+    public let generation: UInt64
     /// Log files up to this number hold the entries; flushing them all frees those files.
-    var lastLog: UInt64
+    public var lastLog: UInt64
     /// How much of that file does.
-    var lastLogBytes = 0
+    public var lastLogBytes = 0
     /// When the first entry came; nil while empty.
-    var since: Timestamp?
-    private(set) var tenants: [String: HeadColumns] = [:]
+    public var since: Timestamp?
+    public private(set) var tenants: [String: HeadColumns] = [:]
     /// Of the tenants that were queried.
-    private(set) var indexes: [String: HeadIndex] = [:]
+    public private(set) var indexes: [String: HeadIndex] = [:]
     /// Lines and metadata.
-    private(set) var bytes = 0
+    public private(set) var bytes = 0
     /// With labels, timestamps and indexes.
-    private(set) var memoryBytes = 0
+    public private(set) var memoryBytes = 0
     /// The size of its WAL records, which repeat the labels in every push.
-    var walBytes = 0
-    private(set) var rows = 0
+    public var walBytes = 0
+    public private(set) var rows = 0
 
-    init(generation: UInt64, lastLog: UInt64) {
+    public init(generation: UInt64, lastLog: UInt64) {
         self.generation = generation
         self.lastLog = lastLog
     }
 
-    var isEmpty: Bool { rows == 0 }
+    public var isEmpty: Bool { rows == 0 }
 
     /// In the WAL, after its last entry.
-    var end: LogPlace { LogPlace(number: lastLog, length: lastLogBytes) }
+    public var end: LogPlace { LogPlace(number: lastLog, length: lastLogBytes) }
 
     /// What `storage.head_max` is compared with. It also bounds the WAL, which a replay reads into memory.
-    var size: Int { max(memoryBytes, walBytes / 2) }
+    public var size: Int { max(memoryBytes, walBytes / 2) }
 
     /// - Parameter end: of their write in the WAL, if peers may ask for what is new.
-    mutating func insert(_ entries: PushedEntries, tenant: String, now: Timestamp, end: LogPlace? = nil) {
+    public mutating func insert(_ entries: PushedEntries, tenant: String, now: Timestamp, end: LogPlace? = nil) {
         if entries.isEmpty { return }
         // A new tenant costs its dictionary entry and the headers of its arrays.
         let before = tenants[tenant]?.memoryBytes ?? -512
@@ -50,18 +50,18 @@ struct Head: Sendable {
         if indexes[tenant] != nil { changeIndex(tenant) { $0?.append(entries) } }
     }
 
-    func needsIndexing(_ tenant: String, bytesMin: Int) -> Bool {
+    public func needsIndexing(_ tenant: String, bytesMin: Int) -> Bool {
         indexes[tenant]?.isDue(bytesMin: bytesMin) ?? (tenants[tenant]?.memoryBytes ?? 0 >= bytesMin)
     }
 
     /// Returns the entries to encode; ``finishIndexing(_:_:)`` follows.
-    mutating func beginIndexing(_ tenant: String, bytesMin: Int) -> HeadColumns? {
+    public mutating func beginIndexing(_ tenant: String, bytesMin: Int) -> HeadColumns? {
         guard needsIndexing(tenant, bytesMin: bytesMin), let all = tenants[tenant] else { return nil }
         return indexes[tenant, default: HeadIndex(all)].beginEncoding()
     }
 
     /// - Parameter segment: nil drops the index.
-    mutating func finishIndexing(_ tenant: String, _ segment: LiveSegment?) {
+    public mutating func finishIndexing(_ tenant: String, _ segment: LiveSegment?) {
         changeIndex(tenant) { index in if let segment { index?.finishEncoding(segment) } else { index = nil } }
     }
 

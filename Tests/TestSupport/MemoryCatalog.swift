@@ -1,3 +1,4 @@
+import LogCatalog
 import Synchronization
 
 /// A catalog without a file, for tests: what is committed survives as long as the object.
@@ -89,13 +90,5 @@ extension CatalogState {
         if let next = change.nextSegment { state.nextSegment = max(state.nextSegment, next) }
         if let flushed = change.flushedLog { state.flushedLog = max(state.flushedLog, flushed) }
         return state
-    }
-}
-
-extension CatalogError {
-    public static let changedConcurrently = CatalogError(.unavailable, "the catalog was changed concurrently: try again")
-
-    static func notThere(_ id: UInt64) -> CatalogError {
-        CatalogError(.unavailable, "cannot replace segment \(id): it is not in the catalog")
     }
 }

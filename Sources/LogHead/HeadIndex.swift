@@ -5,9 +5,9 @@ import LogSegments
 /// A second view of one tenant's unflushed entries, for queries: older entries encoded as segments in memory, and the newest as they arrived.
 ///
 /// It exists only once the tenant is queried. The flush and the WAL do not depend on it.
-struct HeadIndex: Sendable {
+public struct HeadIndex: Sendable {
     /// Oldest first.
-    private(set) var segments: [LiveSegment] = []
+    public private(set) var segments: [LiveSegment] = []
     /// The entries after those, while they are being encoded.
     private(set) var encoding: HeadColumns?
     private(set) var newest: HeadColumns
@@ -18,7 +18,7 @@ struct HeadIndex: Sendable {
 
     init(_ all: HeadColumns) { newest = all }
 
-    var heads: [HeadColumns] { (encoding.map { [$0] } ?? []) + (newest.streams.isEmpty ? [] : [newest]) }
+    public var heads: [HeadColumns] { (encoding.map { [$0] } ?? []) + (newest.streams.isEmpty ? [] : [newest]) }
 
     /// Segments grow with the head, so that there are never many of them.
     func isDue(bytesMin: Int) -> Bool {

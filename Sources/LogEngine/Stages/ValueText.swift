@@ -1,5 +1,4 @@
 import LogModel
-import LogQL
 
 /// Why a label's value is no number, duration or size; `details` as Go words it.
 struct ValueFault: Error {
@@ -74,8 +73,9 @@ enum ValueText {
     static func duration(_ bytes: UnsafeRawBufferPointer) -> Result<Int64, ValueFault> {
         if let value = plainDuration(bytes) { return .success(value) }
         let text = String(decoding: bytes, as: UTF8.self)
-        if let value = DurationText.parseGo(text) { return .success(value) }
-        return .failure(ValueFault(details: durationFault(text)))
+        do throws(DurationText.Fault) { return .success(try DurationText.parseGo(bytes: Array(text.utf8))) } catch {
+            return .failure(ValueFault(details: error.description))
+        }
     }
 
     /// `3.932ms`, as nearly all durations in logs are: one number, one unit. It computes as ``DurationText/parseGo(_:)`` does.
@@ -129,27 +129,6 @@ enum ValueText {
         case 3 where first == 0xC2 && text[1] == 0xB5 && last == UInt8(ascii: "s"): return 1_000
         default: return nil
         }
-    }
-
-    private static func durationFault(_ text: String) -> String {
-        var rest = text.utf8[...]
-        if let sign = rest.first, sign == UInt8(ascii: "-") || sign == UInt8(ascii: "+") { rest = rest.dropFirst() }
-        while !rest.isEmpty {
-            let number = rest.prefix { ($0 >= 48 && $0 <= 57) || $0 == UInt8(ascii: ".") }
-            if !number.contains(where: { $0 >= 48 && $0 <= 57 }) { break }
-            // Go reports an overflow before it looks at the unit.
-            let whole = number.prefix(while: Bytes.isDigit)
-            if !whole.isEmpty && UInt64(Substring(whole)) ?? .max > 1 << 63 { break }
-            rest = rest.dropFirst(number.count)
-            let unit = rest.prefix { !(($0 >= 48 && $0 <= 57) || $0 == UInt8(ascii: ".")) }
-            if unit.isEmpty { return "time: missing unit in duration \(GoQuote.quoted(text))" }
-            let name = String(Substring(unit))
-            if !["ns", "us", "µs", "μs", "ms", "s", "m", "h"].contains(name) {
-                return "time: unknown unit \(GoQuote.quoted(name)) in duration \(GoQuote.quoted(text))"
-            }
-            rest = rest.dropFirst(unit.count)
-        }
-        return "time: invalid duration \(GoQuote.quoted(text))"
     }
 
     /// Bytes: `5KB`, `1.5 MiB`, `12`.

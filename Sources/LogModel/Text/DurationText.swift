@@ -1,6 +1,6 @@
 /// Durations as text: Go's form (`1h30m0s`, `1.5s`) and Prometheus' form (`2d3h`, `1w`, whole numbers).
 public enum DurationText {
-    /// Why a Prometheus duration is none, in Prometheus' words.
+    /// Why a text is not a duration, in the words of Go or Prometheus.
     public struct Fault: Error, Equatable, CustomStringConvertible {
         public var description: String
     }
@@ -21,28 +21,57 @@ public enum DurationText {
     ///
     ///     parseGo("1m30s") == 90_000_000_000        parseGo(".5ms") == 500_000        parseGo("5") == nil
     public static func parseGo(_ text: String) -> Int64? {
-        var rest = text.utf8[...]
+        var text = text
+        return text.withUTF8 { try? readGo(UnsafeRawBufferPointer($0)) }
+    }
+
+    /// Nanoseconds of a Go duration.
+    ///
+    /// - Throws: ``Fault`` with Go's message (`time: missing unit in duration "5"`).
+    public static func parseGo(bytes text: [UInt8]) throws(Fault) -> Int64 {
+        do throws(GoProblem) {
+            return try text.withBytes { (bytes) throws(GoProblem) in try readGo(bytes) }
+        } catch {
+            func quoted(_ bytes: [UInt8]) -> String { String(decoding: GoQuote.quoted(bytes: bytes), as: UTF8.self) }
+            switch error {
+            case .invalid: throw Fault(description: "time: invalid duration \(quoted(text))")
+            case .missingUnit: throw Fault(description: "time: missing unit in duration \(quoted(text))")
+            case .unknownUnit(let unit):
+                throw Fault(description: "time: unknown unit \(quoted(Array(text[unit]))) in duration \(quoted(text))")
+            }
+        }
+    }
+
+    /// Has no message, because field detection tries many values that are not durations.
+    private enum GoProblem: Error {
+        case invalid
+        case missingUnit
+        case unknownUnit(Range<Int>)
+    }
+
+    private static func readGo(_ text: UnsafeRawBufferPointer) throws(GoProblem) -> Int64 {
+        var rest = text[...]
         let negative = rest.first == UInt8(ascii: "-")
         if let sign = rest.first, sign == UInt8(ascii: "-") || sign == UInt8(ascii: "+") { rest = rest.dropFirst() }
         if rest.elementsEqual("0".utf8) { return 0 }
-        if rest.isEmpty { return nil }
+        if rest.isEmpty { throw .invalid }
         var total: UInt64 = 0
         while !rest.isEmpty {
             var whole: UInt64 = 0
             var fraction: UInt64 = 0
             var scale = 1.0
             var digitCount = 0
-            while let byte = rest.first, isDigit(byte) {
+            while let byte = rest.first, Bytes.isDigit(byte) {
                 let (tens, tooBig) = whole.multipliedReportingOverflow(by: 10)
                 let (sum, tooBigToo) = tens.addingReportingOverflow(UInt64(byte - 48))
-                if tooBig || tooBigToo { return nil }
+                if tooBig || tooBigToo || sum > 1 << 63 { throw .invalid }
                 whole = sum
                 digitCount += 1
                 rest = rest.dropFirst()
             }
             if rest.first == UInt8(ascii: ".") {
                 rest = rest.dropFirst()
-                while let byte = rest.first, isDigit(byte) {
+                while let byte = rest.first, Bytes.isDigit(byte) {
                     // Digits beyond the 18th are far below a nanosecond.
                     if scale < 1e18 {
                         fraction = fraction &* 10 &+ UInt64(byte - 48)
@@ -52,22 +81,25 @@ public enum DurationText {
                     rest = rest.dropFirst()
                 }
             }
-            let unitText = rest.prefix { $0 != UInt8(ascii: ".") && !isDigit($0) }
-            guard digitCount > 0, let unit = goUnit(unitText) else { return nil }
+            let unitText = rest.prefix { $0 != UInt8(ascii: ".") && !Bytes.isDigit($0) }
+            if digitCount == 0 { throw .invalid }
+            if unitText.isEmpty { throw .missingUnit }
+            guard let unit = goUnit(unitText) else { throw .unknownUnit(unitText.startIndex..<unitText.endIndex) }
             rest = rest.dropFirst(unitText.count)
             let (product, overflow) = whole.multipliedReportingOverflow(by: UInt64(unit))
             let part = UInt64(Double(fraction) * (Double(unit) / scale))
             let (sum, overflowToo) = product.addingReportingOverflow(part)
             let (next, overflowAtLast) = total.addingReportingOverflow(sum)
-            if overflow || overflowToo || overflowAtLast || next > 1 << 63 { return nil }
+            if overflow || overflowToo || overflowAtLast || next > 1 << 63 { throw .invalid }
             total = next
         }
         if negative { return total == 1 << 63 ? .min : -Int64(total) }
-        return Int64(exactly: total)
+        guard let nanoseconds = Int64(exactly: total) else { throw .invalid }
+        return nanoseconds
     }
 
-    private static func goUnit(_ text: Substring.UTF8View) -> Int64? {
-        switch Substring(text) {
+    private static func goUnit(_ text: Slice<UnsafeRawBufferPointer>) -> Int64? {
+        switch String(decoding: UnsafeRawBufferPointer(rebasing: text), as: UTF8.self) {
         case "ns": nanosecond
         case "us", "µs", "μs": 1_000
         case "ms": 1_000_000
@@ -95,10 +127,10 @@ public enum DurationText {
         var total: Int64 = 0
         var lastUnit = -1
         while !rest.isEmpty {
-            let digits = rest.prefix(while: isDigit)
+            let digits = rest.prefix(while: Bytes.isDigit)
             guard let number = UInt64(Substring(digits)) else { throw invalid }
             rest = rest.dropFirst(digits.count)
-            let unitText = rest.prefix { !isDigit($0) }
+            let unitText = rest.prefix { !Bytes.isDigit($0) }
             if unitText.isEmpty { throw invalid }
             rest = rest.dropFirst(unitText.count)
             guard let unit = prometheusUnits.firstIndex(where: { $0.name.utf8.elementsEqual(unitText) }) else {
@@ -162,6 +194,4 @@ public enum DurationText {
         }
         return "\(value / unit).\(digits)"
     }
-
-    private static func isDigit(_ byte: UInt8) -> Bool { byte >= 48 && byte <= 57 }
 }

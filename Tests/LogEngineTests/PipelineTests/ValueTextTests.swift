@@ -61,6 +61,17 @@ struct ValueTextTests {
         #expect(throws: TemplateFunction.Failure.self) { try GoUnits.seconds(Array(text.utf8)) }
     }
 
+    @Test(arguments: [
+        ("1h5", #"time: missing unit in duration "1h5""#), ("1.2.3s", #"time: missing unit in duration "1.2.3s""#),
+        ("-1h2d", #"time: unknown unit "d" in duration "-1h2d""#), (".s", #"time: invalid duration ".s""#),
+    ])
+    func `filters and templates reject a duration with the same message`(text: String, message: String) {
+        let fault = #expect(throws: ValueFault.self) { try Array(text.utf8).withUnsafeBytes(ValueText.duration).get() }
+        #expect(fault?.details == message)
+        let shared = #expect(throws: DurationText.Fault.self) { try DurationText.parseGo(bytes: Array(text.utf8)) }
+        #expect(shared?.description == message)
+    }
+
     @Test(arguments: ["", ".", "0.", "-"], ["", ".", "ns", "µs", "s", "h"])
     func `the fast path agrees with the general parser at every length`(prefix: String, suffix: String) {
         for length in 1...40 {

@@ -1,5 +1,3 @@
-import LogModel
-
 /// Sizes in bytes as text: `5KB` (1000), `1.5MiB` (1024²), `100B`, `42`.
 public enum ByteSizeText {
     /// Why a text is no size.

@@ -22,11 +22,11 @@ extension JSONUnescape {
             at += 2
             let trail = try codeUnit(bytes, at: &at)
             if UTF16.isTrailSurrogate(trail) {
-                return UTF8Text.append(scalar: 0x10000 + UInt32(unit & 0x3FF) << 10 + UInt32(trail & 0x3FF), to: &out)
+                return GoRune.append(0x10000 + UInt32(unit & 0x3FF) << 10 + UInt32(trail & 0x3FF), to: &out)
             }
             at = end
         }
-        UTF8Text.append(scalar: UInt32(unit), to: &out)
+        GoRune.append(UInt32(unit), to: &out)
     }
 
     /// Reads four hexadecimal digits.

@@ -57,7 +57,7 @@ public enum GoLiteral {
             position += 1
             let scalar = try number(text, at: &position, digits: letter == UInt8(ascii: "u") ? 4 : 8, radix: 16)
             guard Unicode.Scalar(scalar) != nil || replacesSurrogates && surrogates.contains(scalar) else { throw .outOfRange }
-            UTF8Text.append(scalar: scalar, to: &out)
+            GoRune.append(scalar, to: &out)
         default:
             guard let byte = letter == quote ? quote : escapedByte(letter) else { throw .invalidEscape }
             out.append(byte)

@@ -1,3 +1,5 @@
+import LogModel
+
 /// Input that is not text, recognized by its first bytes after decompression.
 public struct BinaryInput: Error, Equatable, CustomStringConvertible {
     /// The format's name and the remedy.
@@ -33,9 +35,12 @@ public struct BinaryInput: Error, Equatable, CustomStringConvertible {
             if byte == 0 { holes += 1 }
         }
         let known = Self.signatures.first { head.dropFirst($0.offset).starts(with: $0.bytes) }
-        if let known, known.bytes.count > 4 && known.offset == 0 || controls > 0 || !UTF8Repair.isValid(Array(head.prefix(4))) {
+        if let known, known.bytes.count > 4 && known.offset == 0 || controls > 0 || !Array(head.prefix(4)).withUnsafeBytes(UTF8Text.isValid)
+        {
             description = "cannot read \(known.name): \(known.remedy)"
-        } else if head.first == 0x78, head.count > 2, [0x9C, 0xDA].contains(head[1]), !UTF8Repair.isValid(Array(head.prefix(3))) {
+        } else if head.first == 0x78, head.count > 2, [0x9C, 0xDA].contains(head[1]),
+            !Array(head.prefix(3)).withUnsafeBytes(UTF8Text.isValid)
+        {
             description = "cannot read zlib: compress with gzip or zstd"
         } else if kinds.nonzeroBitCount >= (head.count < 200 ? 2 : 4) && controls * 20 >= count && (controls >= 8 || holes == 0)
             || holes >= 8 && holes * 5 >= count

@@ -103,9 +103,9 @@ public struct Fields: Equatable, Sendable {
 
     /// Makes every value UTF-8.
     public mutating func repairText() {
-        if bytes.isEmpty || UTF8Repair.isValid(bytes) { return }
+        if bytes.isEmpty || bytes.withUnsafeBytes(UTF8Text.isValid) { return }
         var repaired = Fields()
-        for index in 0..<count { repaired.append(name(index), UTF8Repair.repaired(bytes[valueRange(index)])) }
+        for index in 0..<count { repaired.append(name(index), Array(String(decoding: bytes[valueRange(index)], as: UTF8.self).utf8)) }
         self = repaired
     }
 

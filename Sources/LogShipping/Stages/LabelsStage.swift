@@ -1,3 +1,4 @@
+import LogModel
 import LogParsing
 
 /// `labels`: makes extracted values labels of the stream. A name without a source takes the value of that name.
@@ -13,7 +14,8 @@ struct LabelsStage: Stage {
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
         for (name, source) in mapping {
             if let value = StageText.value(source, record) {
-                record.labels.set(name, UTF8Repair.isValid(value) ? value : UTF8Repair.repaired(value))
+                record.labels.set(
+                    name, value.withUnsafeBytes(UTF8Text.isValid) ? value : Array(String(decoding: value, as: UTF8.self).utf8))
             }
         }
         return .keep

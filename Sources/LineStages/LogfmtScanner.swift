@@ -92,15 +92,6 @@ public struct LogfmtScanner {
         return .fault(Fault(position: position, reason: reason))
     }
 
-    /// The value of four hexadecimal digits at `at`.
-    private static func hex4(_ line: UnsafeRawBufferPointer, _ at: Int, _ end: Int) -> UInt32? {
-        guard end - at >= 4 else { return nil }
-        return line[at..<at + 4].reduce(0 as UInt32?) { value, byte in
-            guard let value, let digit = Hex.value(byte) else { return nil }
-            return value << 4 | UInt32(digit)
-        }
-    }
-
     /// Whether every escape in `range` is known.
     private static func isGood(_ line: UnsafeRawBufferPointer, _ range: Range<Int>) -> Bool {
         var at = range.lowerBound
@@ -110,7 +101,7 @@ public struct LogfmtScanner {
                 guard at + 1 < range.upperBound else { return false }
                 let c = line[at + 1]
                 if c == UInt8(ascii: "u") {
-                    guard hex4(line, at + 2, range.upperBound) != nil else { return false }
+                    guard Hex.codeUnit(line, at: at + 2, end: range.upperBound) != nil else { return false }
                     at += 4
                 } else if c != UInt8(ascii: "'") && JSONUnescape.simple[Int(c)] == 0 {
                     return false
@@ -129,10 +120,10 @@ public struct LogfmtScanner {
         while at < end {
             let byte = line[at]
             if byte == UInt8(ascii: "\\"), at + 1 < end {
-                if line[at + 1] == UInt8(ascii: "u"), var value = hex4(line, at + 2, end) {
+                if line[at + 1] == UInt8(ascii: "u"), var value = Hex.codeUnit(line, at: at + 2, end: end) {
                     at += 6
                     if value >= 0xD800 && value < 0xDC00, at + 1 < end, line[at] == UInt8(ascii: "\\"), line[at + 1] == UInt8(ascii: "u"),
-                        let low = hex4(line, at + 2, end), low >= 0xDC00, low <= 0xDFFF
+                        let low = Hex.codeUnit(line, at: at + 2, end: end), low >= 0xDC00, low <= 0xDFFF
                     {
                         value = 0x10000 + (value - 0xD800) << 10 + (low - 0xDC00)
                         at += 6

@@ -120,7 +120,7 @@ struct SignatureCase: Sendable, CustomTestStringConvertible {
     @Test(arguments: cases) func `a signature is what others compute`(example: SignatureCase) throws {
         let call = SignatureV4.Call(
             method: example.method, host: example.host, path: example.path, query: example.query, headers: example.headers,
-            payloadDigest: Digest.hex(Digest.sha256(Array(example.body.utf8))))
+            payloadDigest: CryptoHash.sha256.hexDigest(Array(example.body.utf8)))
         let signed = SignatureV4(region: example.region, service: example.service)
             .sign(call, example.keys, at: try #require(AmazonTime.parse(iso: example.time)))
         #expect(signed.target == example.target)

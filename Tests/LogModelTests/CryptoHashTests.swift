@@ -18,6 +18,6 @@ import Testing
             ),
         ] as [(CryptoHash, String, String)])
     func `a digest equals the published test vector`(hash: CryptoHash, text: String, expected: String) {
-        #expect(String(decoding: hash.hexDigest(Array(text.utf8)), as: UTF8.self) == expected)
+        #expect(hash.hexDigest(Array(text.utf8)) == expected)
     }
 }

@@ -125,7 +125,7 @@ final class AWSCaller: Sendable {
     ) -> Result<HTTPResponse, HTTPFailure> {
         let bare = SignatureV4.Call(
             method: call.method, host: call.endpoint.host, path: call.path, query: call.query, headers: call.headers,
-            payloadDigest: Digest.hex(Digest.sha256(call.body)))
+            payloadDigest: CryptoHash.sha256.hexDigest(call.body))
         let signed =
             credentials.map {
                 SignatureV4(region: call.region, service: service).sign(bare, $0, at: chain.clock.now(surroundings.clock))

@@ -23,7 +23,7 @@ public struct RequestSigner: Sendable {
         }
         let call = SignatureV4.Call(
             method: request.method, host: endpoint.host, path: path.isEmpty ? "/" : PercentEncoding.decode(String(path)), query: query,
-            headers: request.headers, payloadDigest: Digest.hex(Digest.sha256(request.body)))
+            headers: request.headers, payloadDigest: CryptoHash.sha256.hexDigest(request.body))
         let signed = signature.sign(call, credentials, at: chain.clock.now(clock))
         var request = request
         (request.url, request.headers) = (endpoint.origin + signed.target, signed.headers)

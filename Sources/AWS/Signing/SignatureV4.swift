@@ -44,10 +44,10 @@ struct SignatureV4: Sendable {
 
         let (canonical, signedNames) = canonicalRequest(call, headers)
         let scope = "\(stamp.prefix(8))/\(region)/\(service)/aws4_request"
-        let text = "AWS4-HMAC-SHA256\n\(stamp)\n\(scope)\n" + Digest.hex(Digest.sha256(Array(canonical.utf8)))
-        var key = Digest.hmac(key: Array("AWS4\(credentials.secretAccessKey)".utf8), String(stamp.prefix(8)))
-        for part in [region, service, "aws4_request"] { key = Digest.hmac(key: key, part) }
-        let signature = Digest.hex(Digest.hmac(key: key, text))
+        let text = "AWS4-HMAC-SHA256\n\(stamp)\n\(scope)\n" + CryptoHash.sha256.hexDigest(Array(canonical.utf8))
+        var key = Array("AWS4\(credentials.secretAccessKey)".utf8)
+        for part in [String(stamp.prefix(8)), region, service, "aws4_request"] { key = CryptoHash.hmacSHA256(Array(part.utf8), key: key) }
+        let signature = Hex.text(CryptoHash.hmacSHA256(Array(text.utf8), key: key))
         headers.append(
             HTTPHeader(
                 "Authorization",

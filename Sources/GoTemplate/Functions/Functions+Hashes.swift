@@ -17,7 +17,7 @@ extension TemplateFunction {
             for value in values {
                 if case .null = value { input += "<no value>".utf8 } else { input += try GoFormat.plain(value, &context) }
             }
-            return .text(algorithm.hexDigest(input))
+            return .text(Array(algorithm.hexDigest(input).utf8))
         }
     }
 }

@@ -57,7 +57,7 @@ enum ValueText {
         let isHexadecimal = GoNumber.isHexadecimal(text)
         func isDigit(_ at: Int) -> Bool {
             guard text.indices.contains(at) else { return false }
-            return isHexadecimal ? JSONEscapes.hexDigit(text[at]) != nil : Bytes.isDigit(text[at])
+            return isHexadecimal ? Hex.value(text[at]) != nil : Bytes.isDigit(text[at])
         }
         return text.indices.allSatisfy { at in
             if text[at] != underscore { return true }

@@ -10,6 +10,7 @@ public enum CryptoHash: String, Sendable {
     case sha3 = "SHA3-256"
 
     private static let digestBytesMax = 64
+    private static let sha256Bytes = 32
 
     public func digest(_ bytes: [UInt8]) -> [UInt8] {
         var digest = [UInt8](repeating: 0, count: Self.digestBytesMax)
@@ -20,13 +21,13 @@ public enum CryptoHash: String, Sendable {
     }
 
     /// Returns the digest as lowercase hexadecimal digits.
-    public func hexDigest(_ bytes: [UInt8]) -> [UInt8] {
-        var digits: [UInt8] = []
-        digits.reserveCapacity(2 * Self.digestBytesMax)
-        for byte in digest(bytes) {
-            digits.append(Hex.lower[Int(byte >> 4)])
-            digits.append(Hex.lower[Int(byte & 15)])
-        }
-        return digits
+    public func hexDigest(_ bytes: [UInt8]) -> String { Hex.text(digest(bytes)) }
+
+    /// HMAC (RFC 2104) over SHA-256.
+    public static func hmacSHA256(_ bytes: [UInt8], key: [UInt8]) -> [UInt8] {
+        var digest = [UInt8](repeating: 0, count: sha256Bytes)
+        let isDone = shim_hmac_sha256(key, key.count, bytes, bytes.count, &digest)
+        precondition(isDone, "libcrypto does not provide HMAC")
+        return digest
     }
 }

@@ -32,12 +32,8 @@ extension JSONUnescape {
     /// Reads four hexadecimal digits.
     private static func codeUnit(_ bytes: UnsafeRawBufferPointer, at: inout Int) throws(Fault) -> UInt16 {
         guard bytes.count - at >= 4 else { throw .unterminated }
-        var unit: UInt16 = 0
-        for index in at..<at + 4 {
-            guard let digit = Hex.value(bytes[index]) else { throw .invalidDigits }
-            unit = unit << 4 | UInt16(digit)
-        }
+        guard let unit = Hex.codeUnit(bytes, at: at, end: bytes.count) else { throw .invalidDigits }
         at += 4
-        return unit
+        return UInt16(unit)
     }
 }

@@ -12,7 +12,27 @@ public enum Hex {
         }
     }
 
-    @inline(__always)
+    /// `6162` for `ab`.
+    public static func text(_ bytes: [UInt8]) -> String {
+        var out: [UInt8] = []
+        out.reserveCapacity(2 * bytes.count)
+        for byte in bytes { append(UInt32(byte), digits: 2, to: &out) }
+        return String(decoding: out, as: UTF8.self)
+    }
+
+    /// The value of the four digits of a `\u` escape; nil unless they all lie before `end`.
+    @inlinable
+    public static func codeUnit(_ bytes: UnsafeRawBufferPointer, at start: Int, end: Int) -> UInt32? {
+        guard end - start >= 4 else { return nil }
+        var unit: UInt32 = 0
+        for byte in bytes[start..<start + 4] {
+            guard let digit = value(byte) else { return nil }
+            unit = unit << 4 | UInt32(digit)
+        }
+        return unit
+    }
+
+    @inline(__always) @inlinable
     public static func value(_ byte: UInt8) -> UInt8? {
         switch byte {
         case UInt8(ascii: "0")...UInt8(ascii: "9"): byte - UInt8(ascii: "0")

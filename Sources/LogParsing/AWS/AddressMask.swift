@@ -1,4 +1,4 @@
-import CShims
+import LogModel
 
 #if canImport(Glibc)
     import Glibc
@@ -84,11 +84,9 @@ public enum AddressMask: Equatable, Sendable {
             inet_ntop(family, binary, &shown, 64)
             out.append(contentsOf: shown.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) })
         case .hash(let key):
-            var digest = [UInt8](repeating: 0, count: 32)
-            let key = Array(key.utf8)
-            _ = shim_hmac_sha256(key, key.count, binary, family == AF_INET6 ? 16 : 4, &digest)
-            let digits = Array("0123456789abcdef".utf8)
-            for byte in digest[..<8] { out += [digits[Int(byte >> 4)], digits[Int(byte & 15)]] }
+            let address = Array(binary.prefix(family == AF_INET6 ? 16 : 4))
+            let digest = CryptoHash.hmacSHA256(address, key: Array(key.utf8))
+            out += Hex.text(Array(digest[..<8])).utf8
         }
     }
 }

@@ -1,3 +1,5 @@
+import LogModel
+
 /// Reads one document of ``XMLElement``'s kind.
 struct XMLParser {
     private let bytes: [UInt8]
@@ -22,7 +24,7 @@ struct XMLParser {
     /// Blanks, comments and `<?…?>`.
     private mutating func skipMarkup() throws(XMLElement.Problem) {
         while at < bytes.count {
-            if Self.isSpace(bytes[at]) {
+            if Bytes.isSpace(bytes[at]) {
                 at += 1
             } else if starts("<?") {
                 try skip(past: "?>")
@@ -55,7 +57,7 @@ struct XMLParser {
             if starts("</") {
                 at += 2
                 guard try tagName() == element.name else { throw problem }
-                while at < bytes.count, Self.isSpace(bytes[at]) { at += 1 }
+                while at < bytes.count, Bytes.isSpace(bytes[at]) { at += 1 }
                 guard take(">") else { throw problem }
                 element.text = String(decoding: text, as: UTF8.self)
                 return element
@@ -79,7 +81,7 @@ struct XMLParser {
     /// Without a prefix: `aws:Key` → `Key`.
     private mutating func tagName() throws(XMLElement.Problem) -> String {
         let start = at
-        while at < bytes.count, !Self.isSpace(bytes[at]), bytes[at] != UInt8(ascii: ">"), bytes[at] != UInt8(ascii: "/") { at += 1 }
+        while at < bytes.count, !Bytes.isSpace(bytes[at]), bytes[at] != UInt8(ascii: ">"), bytes[at] != UInt8(ascii: "/") { at += 1 }
         guard at > start, bytes[start] != UInt8(ascii: "!"), bytes[start] != UInt8(ascii: "?") else { throw problem }
         let name = bytes[start..<at]
         return String(decoding: name.lastIndex(of: UInt8(ascii: ":")).map { name[($0 + 1)...] } ?? name, as: UTF8.self)
@@ -122,6 +124,4 @@ struct XMLParser {
         }
         throw problem
     }
-
-    private static func isSpace(_ byte: UInt8) -> Bool { byte == 0x20 || (byte >= 0x09 && byte <= 0x0D) }
 }

@@ -102,7 +102,7 @@ struct ServiceRecords: Sendable {
 
     /// The event inside EventBridge's envelope, or else the line itself.
     private static func detail(of line: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer {
-        guard line.contains(bytes: envelopeKey) else { return line }
+        guard Bytes.find(envelopeKey, in: line) != nil else { return line }
         var members = JSONFields(line)
         while let member = members.next() { if member.key == "detail" { return UnsafeRawBufferPointer(rebasing: line[member.range]) } }
         return line

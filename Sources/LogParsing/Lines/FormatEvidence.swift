@@ -1,3 +1,5 @@
+import LogModel
+
 /// Recognizes AWS formats by content. The evidence must be strong: an application's line that merely resembles a record stays text.
 enum FormatEvidence {
     /// The format of a header line.
@@ -44,7 +46,7 @@ enum FormatEvidence {
 
     private static func format(ofObject line: UnsafeRawBufferPointer, isInner: Bool = false) -> LineFormat? {
         if FlowLogParser.isDefaultRecord(FlowLogParser.unwrapped(line)) { return .vpcFlow }
-        guard hints.contains(where: { line.contains(bytes: $0) }) else { return nil }
+        guard hints.contains(where: { Bytes.find($0, in: line) != nil }) else { return nil }
         var (members, names) = (JSONFields(line), Set<String>())
         var detail: Range<Int>?
         while let member = members.next() {

@@ -28,7 +28,7 @@ struct LogEvents: Equatable, Sendable {
 
     /// Returns nil unless the whole document is a valid delivery. The caller ships any other as a line.
     init?(_ document: UnsafeRawBufferPointer) {
-        guard document.contains(bytes: Self.hint), let value = try? JSONValue(parsing: Array(document)),
+        guard Bytes.find(Self.hint, in: document) != nil, let value = try? JSONValue(parsing: Array(document)),
             let group = value["logGroup"]?.string,
             let type = value["messageType"]?.string, let list = value["logEvents"]?.array
         else { return nil }

@@ -118,7 +118,7 @@ final class ObjectReader {
             return true
         }
         func has(_ key: String) -> Bool {
-            (count == 0 ? Array(head) : first).withUnsafeBytes { $0.contains(bytes: Array("\"\(key)\"".utf8)) }
+            (count == 0 ? Array(head) : first).withUnsafeBytes { Bytes.find(Array("\"\(key)\"".utf8), in: $0) != nil }
         }
         if has("logEvents") && (count == 0 || has("messageType")) || lines.format == .cloudTrail { return true }
         if format.format == .raw { return false }

@@ -93,3 +93,7 @@ import Testing
         #expect(String(decoding: read.bytes, as: UTF8.self) == Self.objects)
     }
 }
+
+extension Positions {
+    var bytes: [UInt8] { Self.bytes(entries.map(\.bytes), horizon: horizon) }
+}

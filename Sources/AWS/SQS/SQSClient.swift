@@ -69,23 +69,6 @@ public final class SQSClient: Sendable {
             "ChangeMessageVisibility", [("ReceiptHandle", .text(message.receiptHandle)), ("VisibilityTimeout", .number("\(seconds)"))])
     }
 
-    /// - Returns: the identifier of the message.
-    @discardableResult
-    public func send(_ body: String) throws(AWSError) -> String {
-        try perform("SendMessage", [("MessageBody", .text(body))])["MessageId"]?.string ?? ""
-    }
-
-    /// Messages that wait, and those that somebody works on, about.
-    public func depth() throws(AWSError) -> (waiting: Int, inFlight: Int) {
-        let names: [JSONValue] = [.text("ApproximateNumberOfMessages"), .text("ApproximateNumberOfMessagesNotVisible")]
-        let answer = try perform("GetQueueAttributes", [("AttributeNames", .array(names))])
-        let attributes = answer["Attributes"]
-        return (
-            Int(attributes?["ApproximateNumberOfMessages"]?.integer ?? 0),
-            Int(attributes?["ApproximateNumberOfMessagesNotVisible"]?.integer ?? 0)
-        )
-    }
-
     private func perform(
         _ operation: String, _ members: [(name: String, value: JSONValue)], timeoutSeconds: Double? = nil
     ) throws(AWSError) -> JSONValue {

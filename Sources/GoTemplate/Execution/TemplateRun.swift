@@ -54,7 +54,6 @@ struct TemplateRun {
     // MARK: errors
 
     private mutating func at(_ operand: TemplateOperand) { place = .operand(operand) }
-    private mutating func at(_ command: TemplateCommand) { place = .command(command) }
     private mutating func at(_ pipe: TemplatePipe) { place = .pipe(pipe) }
 
     private static func quoted(_ name: [UInt8]) -> String { GoQuote.quoted(String(decoding: name, as: UTF8.self)) }

@@ -41,11 +41,6 @@ public struct ExtractedLabels {
         return body(UnsafeRawBufferPointer(rebasing: line[field.range]))
     }
 
-    /// The value as bytes of its own, for tests and slow paths.
-    public func value(_ field: Field, of line: UnsafeRawBufferPointer) -> [UInt8] {
-        withValue(field, of: line) { [UInt8]($0) }
-    }
-
     /// True the first time that `name` comes in this line: of a name found twice the first value stays.
     mutating func isFirst(_ name: Int) -> Bool {
         if name >= seen.count { seen.append(contentsOf: repeatElement(0, count: name + 1 - seen.count)) }

@@ -13,6 +13,4 @@ public final class StatusServer: Sendable {
             return HTTPReceiver.Answer(status, body)
         }
     }
-
-    public func stop() { receiver.stop() }
 }

@@ -11,8 +11,6 @@ struct BatchContent {
 
     var streams: [Stream] = []
 
-    init(streams: [Stream]) { self.streams = streams }
-
     /// Returns nil if the body is not one of ``BatchBuilder``.
     init?(_ batch: Batch) {
         do {

@@ -48,8 +48,6 @@ struct Positions: Equatable, Sendable {
         }
     }
 
-    var bytes: [UInt8] { Self.bytes(entries.map(\.bytes), horizon: horizon) }
-
     /// The file, of entries that were written before.
     static func bytes(_ entries: [[UInt8]], horizon: Int64?) -> [UInt8] {
         var out = Array("{\"version\":\(version),\"files\":[".utf8)

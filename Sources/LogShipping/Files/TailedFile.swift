@@ -113,6 +113,4 @@ final class TailedFile: FollowedFile {
         var info = stat()
         return fstat(descriptor, &info) == 0 ? info : nil
     }
-
-    func size() -> Int64? { info().map { Int64($0.st_size) } }
 }

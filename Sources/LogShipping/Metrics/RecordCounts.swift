@@ -2,7 +2,7 @@ import LogModel
 
 /// What became of a source's records on the way to one target. Lines that `multiline` or a container format joins are one record.
 ///
-/// Each number is counted where it happens, so ``isBalanced`` is a real check.
+/// Each number is counted where it happens, so comparing `read` with the sum of the others is a real check.
 public struct RecordCounts: Equatable, Sendable {
     public var read = 0
     public var delivered = 0
@@ -12,8 +12,6 @@ public struct RecordCounts: Equatable, Sendable {
     public var rejected = 0
     /// In a stage, a batch or a queue.
     public var pending = 0
-
-    public var isBalanced: Bool { read == delivered + dropped.values.reduce(0, +) + rejected + pending }
 
     mutating func add(_ other: RecordCounts) {
         read += other.read

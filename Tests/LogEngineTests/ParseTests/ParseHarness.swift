@@ -28,3 +28,7 @@ enum ParseHarness {
         return (labels, failure)
     }
 }
+
+extension ExtractedLabels {
+    func value(_ field: Field, of line: UnsafeRawBufferPointer) -> [UInt8] { withValue(field, of: line) { [UInt8]($0) } }
+}

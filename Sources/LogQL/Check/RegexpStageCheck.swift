@@ -32,6 +32,6 @@ enum RegexpStageCheck {
 
     private static func isLabelName(_ name: some StringProtocol) -> Bool {
         guard let first = name.utf8.first, first < 48 || first > 57 else { return false }
-        return name.utf8.allSatisfy(Lexer.isNameByte)
+        return name.utf8.allSatisfy(Bytes.isNameByte)
     }
 }

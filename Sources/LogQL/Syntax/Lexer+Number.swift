@@ -1,10 +1,12 @@
+import LogModel
+
 extension Lexer {
     /// Moves `position` over the number there, as Go writes numbers: `12`, `.5`, `1e-3`, `0x1F`, `0b11`, `1_000`.
     ///
     /// - Returns: what is wrong with it, in the words of Go's scanner.
     static func number(_ text: [UInt8], _ position: inout Int) -> String? {
         let start = position
-        var base: UInt32 = 10
+        var base: UInt8 = 10
         var name = "decimal literal"
         var prefixLength = 0
         if text[position] == UInt8(ascii: "0"), position + 1 < text.count {
@@ -38,7 +40,7 @@ extension Lexer {
         // A leading zero alone makes an integer octal, and then 8 and 9 are refused.
         let isOctal = base == 8 || (base == 10 && !isFloat && written.count > 1 && written.first == UInt8(ascii: "0"))
         let limit = isOctal ? 8 : base
-        if !isFloat, limit < 10, let bad = written.dropFirst(prefixLength).first(where: { digit($0).map { $0 >= limit } ?? false }) {
+        if !isFloat, limit < 10, let bad = written.dropFirst(prefixLength).first(where: { Hex.value($0).map { $0 >= limit } ?? false }) {
             return "invalid digit '\(Unicode.Scalar(bad))' in \(isOctal ? "octal literal" : name)"
         }
         return separatorsAreGood(written) ? nil : "'_' must separate successive digits"
@@ -48,7 +50,7 @@ extension Lexer {
         var found = false
         while position < text.count {
             if text[position] != UInt8(ascii: "_") {
-                guard let digit = digit(text[position]), digit < 10 || hexadecimal else { break }
+                guard let digit = Hex.value(text[position]), digit < 10 || hexadecimal else { break }
                 found = true
             }
             position += 1
@@ -63,36 +65,10 @@ extension Lexer {
             guard index > written.startIndex, index + 1 < written.endIndex else { return false }
             let before = written[index - 1]
             let isAfterPrefix =
-                index - 2 == written.startIndex && written[index - 2] == UInt8(ascii: "0") && digit(before).map { $0 > 9 } ?? true
-            guard digit(before) != nil || isAfterPrefix, digit(written[index + 1]) != nil else { return false }
+                index - 2 == written.startIndex && written[index - 2] == UInt8(ascii: "0") && Hex.value(before).map { $0 > 9 } ?? true
+            guard Hex.value(before) != nil || isAfterPrefix, Hex.value(written[index + 1]) != nil else { return false }
         }
         return true
-    }
-
-    /// The value of a hexadecimal digit.
-    static func digit(_ byte: UInt8) -> UInt32? {
-        switch byte {
-        case UInt8(ascii: "0")...UInt8(ascii: "9"): UInt32(byte - 48)
-        case UInt8(ascii: "a")...UInt8(ascii: "f"): UInt32(byte - 87)
-        case UInt8(ascii: "A")...UInt8(ascii: "F"): UInt32(byte - 55)
-        default: nil
-        }
-    }
-
-    static func isNameByte(_ byte: UInt8) -> Bool {
-        switch byte {
-        case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "0")...UInt8(ascii: "9"),
-            UInt8(ascii: "_"):
-            true
-        default: false
-        }
-    }
-
-    static func isNameScalar(_ scalar: Unicode.Scalar) -> Bool {
-        switch scalar.properties.generalCategory {
-        case .uppercaseLetter, .lowercaseLetter, .titlecaseLetter, .modifierLetter, .otherLetter, .decimalNumber: true
-        default: false
-        }
     }
 
     /// Faults of `[…]`, which Loki reads by hand.

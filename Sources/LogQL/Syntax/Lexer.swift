@@ -145,13 +145,13 @@ struct Lexer {
         let start = position
         while let byte = peek() {
             if byte < 0x80 {
-                guard Lexer.isNameByte(byte) else { break }
+                guard Bytes.isNameByte(byte) else { break }
                 position += 1
             } else {
                 var length = 1
                 while let more = peek(length), more & 0xC0 == 0x80 { length += 1 }
                 let scalar = String(decoding: text[position..<position + length], as: UTF8.self).unicodeScalars.first
-                guard let scalar, Lexer.isNameScalar(scalar) else { break }
+                guard let scalar, GoRune.isNameCharacter(scalar.value) else { break }
                 position += length
             }
         }
@@ -174,7 +174,7 @@ struct Lexer {
         guard peek(1) == UInt8(ascii: "-") else { return nil }
         let limit = min(text.count, position + Lexer.lookaheadMax)
         var end = position + 2
-        while end < limit, Lexer.isNameByte(text[end]) || text[end] == UInt8(ascii: "-") { end += 1 }
+        while end < limit, Bytes.isNameByte(text[end]) || text[end] == UInt8(ascii: "-") { end += 1 }
         guard let flag = Token.ParserFlag(rawValue: String(decoding: text[position..<end], as: UTF8.self)) else { return nil }
         position = end
         return .parserFlag(flag)
@@ -198,7 +198,7 @@ struct Lexer {
 
     /// A duration from `start`, whose first digit stands at `number`; nil if the text there is none.
     private mutating func duration(from start: Int, number: Int) -> Token.Kind? {
-        guard number < text.count, Lexer.digit(text[number]).map({ $0 < 10 }) ?? (text[number] == UInt8(ascii: ".")) else { return nil }
+        guard number < text.count, Bytes.isDigit(text[number]) || text[number] == UInt8(ascii: ".") else { return nil }
         let limit = min(text.count, number + Lexer.lookaheadMax)
         var end = number
         while end < limit, Lexer.durationBytes.contains(text[end]) { end += 1 }

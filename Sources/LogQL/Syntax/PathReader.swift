@@ -48,8 +48,8 @@ struct PathReader {
             while position < text.count, text[position] >= 48, text[position] <= 57 { position += 1 }
             guard let number = Int(String(decoding: text[start..<position], as: UTF8.self)) else { return end(at: start) }
             return .number(number)
-        case let byte where Lexer.isNameByte(byte):
-            while position < text.count, Lexer.isNameByte(text[position]) { position += 1 }
+        case let byte where Bytes.isNameByte(byte):
+            while position < text.count, Bytes.isNameByte(text[position]) { position += 1 }
             return .name(String(decoding: text[start..<position], as: UTF8.self))
         default:
             return end(at: start)

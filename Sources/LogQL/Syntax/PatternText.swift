@@ -1,3 +1,5 @@
+import LogModel
+
 /// The text of `| pattern "…"` and of `|> "…"`: literals and captures.
 ///
 ///     PatternText(parsing: #"<ip> - <_> ["#)  →  capture ip, literal " - ", capture without a name, literal " ["
@@ -33,7 +35,7 @@ public struct PatternText: Equatable, Sendable {
     /// Where the `>` of a capture beginning at `start` stands; nil if no capture begins there.
     private static func captureEnd(_ text: [UInt8], _ start: Int) -> Int? {
         var end = start + 1
-        while end < text.count, Lexer.isNameByte(text[end]) { end += 1 }
+        while end < text.count, Bytes.isNameByte(text[end]) { end += 1 }
         guard end < text.count, end > start + 1, text[end] == UInt8(ascii: ">"), text[start + 1] < 48 || text[start + 1] > 57 else {
             return nil
         }
@@ -43,7 +45,7 @@ public struct PatternText: Equatable, Sendable {
     /// Whether it may be the name of a label, and so of a capture.
     public static func isName(_ name: [UInt8]) -> Bool {
         guard let first = name.first, first < 48 || first > 57 else { return false }
-        return name.allSatisfy(Lexer.isNameByte)
+        return name.allSatisfy(Bytes.isNameByte)
     }
 
     /// Names of the captures that have one, in order.

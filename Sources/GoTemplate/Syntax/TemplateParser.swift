@@ -119,10 +119,13 @@ struct TemplateParser {
 
     private mutating func parseDefinition() throws(TemplateSyntaxError) {
         let context = "define clause"
-        let token = nextNonSpace()
-        guard token.kind == .string || token.kind == .rawString else { throw unexpected(token, context) }
-        guard let defined = GoLiteral.unquote(token.bytes) else { throw error("invalid syntax") }
+        let (_, defined) = try templateName(context)
         _ = try expect(.rightDelimiter, context)
+        try parseBody(of: defined, context)
+    }
+
+    /// Reads and defines the body of `define` or `block`.
+    private mutating func parseBody(of name: [UInt8], _ context: String) throws(TemplateSyntaxError) {
         // A definition sees no variables of the text around it.
         let outer = (variables, rangeDepth)
         variables = [0]
@@ -130,7 +133,7 @@ struct TemplateParser {
         let (body, stop) = try itemList()
         (variables, rangeDepth) = outer
         if case .otherwise = stop { throw error("unexpected {{else}} in \(context)") }
-        define(defined, body)
+        define(name, body)
     }
 
     private mutating func define(_ name: [UInt8], _ body: [TemplateNode]) {
@@ -249,13 +252,7 @@ struct TemplateParser {
         let context = "block clause"
         let (token, name) = try templateName(context)
         let pipe = try pipeline(context, until: .rightDelimiter)
-        let outer = (variables, rangeDepth)
-        variables = [0]
-        rangeDepth = 0
-        let (body, stop) = try itemList()
-        (variables, rangeDepth) = outer
-        if case .otherwise = stop { throw error("unexpected {{else}} in \(context)") }
-        define(name, body)
+        try parseBody(of: name, context)
         return .template(position: token.position, name: name, pipe)
     }
 

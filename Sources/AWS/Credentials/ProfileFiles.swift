@@ -1,3 +1,5 @@
+import LogModel
+
 /// The shared files `~/.aws/credentials` and `~/.aws/config`: sections of `key = value`.
 struct ProfileFiles {
     /// Keys of each profile; those of the credentials file win.
@@ -23,10 +25,10 @@ struct ProfileFiles {
         var section: String?
         for line in text.split(whereSeparator: \.isNewline) {
             let isIndented = line.first == " " || line.first == "\t"
-            let bare = Self.trimmed(line)
+            let bare = line.trimmingSpaces()
             if bare.isEmpty || bare.hasPrefix("#") || bare.hasPrefix(";") { continue }
             if bare.hasPrefix("[") {
-                let title = Self.trimmed(bare.dropFirst().prefix { $0 != "]" })
+                let title = bare.dropFirst().prefix { $0 != "]" }.trimmingSpaces()
                 let words = title.split(whereSeparator: { $0 == " " || $0 == "\t" })
                 if isConfig && words.count == 2 && words[0] == "profile" {
                     section = Self.unquoted(String(words[1]))
@@ -37,24 +39,18 @@ struct ProfileFiles {
                 continue
             }
             guard let section, !isIndented, let equals = bare.firstIndex(of: "=") else { continue }
-            let key = Self.trimmed(bare[..<equals]).lowercased()
+            let key = bare[..<equals].trimmingSpaces().lowercased()
             profiles[section]?[key] = Self.value(bare[bare.index(after: equals)...])
         }
     }
 
     /// A comment begins behind a blank.
     private static func value(_ text: Substring) -> String {
-        var value = trimmed(text)
+        var value = text.trimmingSpaces()
         for mark in [" #", " ;"] {
-            if let range = value.firstRange(of: mark) { value = trimmed(value[..<range.lowerBound]) }
+            if let range = value.firstRange(of: mark) { value = value[..<range.lowerBound].trimmingSpaces() }
         }
         return value
-    }
-
-    private static func trimmed(_ text: some StringProtocol) -> String {
-        var text = Substring(text)
-        while let last = text.last, last.isWhitespace { text.removeLast() }
-        return String(text.drop { $0.isWhitespace })
     }
 
     private static func unquoted(_ text: String) -> String {

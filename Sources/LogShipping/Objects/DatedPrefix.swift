@@ -23,12 +23,6 @@ enum DatedPrefix {
     private static func fill(_ text: String, _ name: String, _ value: Int64, _ width: Int) -> String {
         let digits = "\(value)"
         let padded = String(repeating: "0", count: max(0, width - digits.count)) + digits
-        var out = ""
-        var rest = text[...]
-        while let found = rest.firstRange(of: name) {
-            out += rest[..<found.lowerBound] + padded
-            rest = rest[found.upperBound...]
-        }
-        return out + rest
+        return text.replacing(name, with: padded)
     }
 }

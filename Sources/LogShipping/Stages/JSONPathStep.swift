@@ -10,18 +10,13 @@ enum JSONPathStep: Equatable, Sendable {
         var paths: [[JSONPathStep]] = []
         var rest = text[...]
         while let bars = rest.firstRange(of: "||") {
-            guard let path = parse(trimmed(rest[..<bars.lowerBound])), !path.isEmpty else { return nil }
+            guard let path = parse(rest[..<bars.lowerBound].trimmingSpaces()), !path.isEmpty else { return nil }
             paths.append(path)
             rest = rest[bars.upperBound...]
         }
         // A path alone is as it stands: a name may begin with a space.
-        guard let path = parse(paths.isEmpty ? text : trimmed(rest)), !path.isEmpty else { return nil }
+        guard let path = parse(paths.isEmpty ? text : rest.trimmingSpaces()), !path.isEmpty else { return nil }
         return paths + [path]
-    }
-
-    private static func trimmed(_ text: Substring) -> String {
-        let start = text.drop(while: \.isWhitespace)
-        return String(start.reversed().drop(while: \.isWhitespace).reversed())
     }
 
     /// What other expressions of JMESPath have, and no name without quotes.

@@ -30,7 +30,7 @@ public enum AddressMask: Equatable, Sendable {
     func masked(_ text: [UInt8]) -> [UInt8] {
         if self == .keep { return text }
         func isPart(_ byte: UInt8) -> Bool {
-            TimeText.isDigit(byte) || (byte | 0x20) >= 0x61 && (byte | 0x20) <= 0x7A || byte == UInt8(ascii: ":")
+            Bytes.isDigit(byte) || (byte | 0x20) >= 0x61 && (byte | 0x20) <= 0x7A || byte == UInt8(ascii: ":")
                 || byte == UInt8(ascii: ".")
         }
         var out: [UInt8] = []

@@ -19,7 +19,8 @@ struct CloudFrontParser: Sendable {
 
     /// `2026-07-01<TAB>10:00:01<TAB>…`
     static func looksPlain(_ line: UnsafeRawBufferPointer) -> Bool {
-        line.count > 20 && line[10] == 0x09 && line[19] == 0x09 && TimeText.digits(line, 0, 4) != nil && TimeText.digits(line, 11, 2) != nil
+        line.count > 20 && line[10] == 0x09 && line[19] == 0x09 && Bytes.decimal(line, at: 0, digits: 4) != nil
+            && Bytes.decimal(line, at: 11, digits: 2) != nil
     }
 
     mutating func parse(_ line: UnsafeRawBufferPointer, into record: inout Record) -> LineOutcome {
@@ -106,7 +107,7 @@ struct CloudFrontParser: Sendable {
         case .epochSeconds: time = time ?? TimeText.epoch(text)
         case .epochMilliseconds:
             // The finest there is.
-            if text.count <= 15, text.allSatisfy(TimeText.isDigit), !text.isEmpty {
+            if text.count <= 15, text.allSatisfy(Bytes.isDigit), !text.isEmpty {
                 let (product, overflow) = text.reduce(Int64(0)) { $0 * 10 + Int64($1 - 0x30) }.multipliedReportingOverflow(by: 1_000_000)
                 if !overflow { time = product }
             }

@@ -48,7 +48,7 @@ struct FlowLogParser: Sendable {
     static func isDefaultRecord(_ line: UnsafeRawBufferPointer) -> Bool {
         guard line.starts(with: "2 ".utf8) else { return false }
         let words = line.split(separator: 0x20)
-        return words.count == defaults.count && words[2].starts(with: "eni-".utf8) && words[10].allSatisfy(TimeText.isDigit)
+        return words.count == defaults.count && words[2].starts(with: "eni-".utf8) && words[10].allSatisfy(Bytes.isDigit)
     }
 
     /// Firehose delivers a record as `{"message":"…"}`.

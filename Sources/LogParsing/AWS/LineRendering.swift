@@ -36,9 +36,9 @@ struct LineRendering {
     /// `200`, `-1`, `0.086`; not `000`, which is a text.
     static func isNumber(_ text: UnsafeRawBufferPointer) -> Bool {
         let digits = text.first == UInt8(ascii: "-") ? text.dropFirst() : text[...]
-        guard let first = digits.first, TimeText.isDigit(first), digits.count <= 15 else { return false }
+        guard let first = digits.first, Bytes.isDigit(first), digits.count <= 15 else { return false }
         if first == 0x30, digits.count > 1, digits[digits.startIndex + 1] != UInt8(ascii: ".") { return false }
         let parts = digits.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
-        return parts.count <= 2 && parts.allSatisfy { !$0.isEmpty && $0.allSatisfy(TimeText.isDigit) }
+        return parts.count <= 2 && parts.allSatisfy { !$0.isEmpty && $0.allSatisfy(Bytes.isDigit) }
     }
 }

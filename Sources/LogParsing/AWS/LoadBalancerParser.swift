@@ -54,12 +54,12 @@ struct LoadBalancerParser: Sendable {
         guard columns.count > 3 else { return nil }
         func part(_ index: Int) -> UnsafeRawBufferPointer { UnsafeRawBufferPointer(rebasing: line[columns.ranges[index]]) }
         let first = part(0)
-        if let digit = first.first, TimeText.isDigit(digit), TimeText.iso(first) != nil {
+        if let digit = first.first, Bytes.isDigit(digit), TimeText.iso(first) != nil {
             // Many application logs begin with a time, too.
-            func isNumber(_ index: Int) -> Bool { part(index).allSatisfy { TimeText.isDigit($0) || $0 == 0x2E || $0 == 0x2D } }
+            func isNumber(_ index: Int) -> Bool { part(index).allSatisfy { Bytes.isDigit($0) || $0 == 0x2E || $0 == 0x2D } }
             func isAddress(_ index: Int) -> Bool {
                 part(index).contains { $0 == 0x2E || $0 == 0x3A }
-                    && part(index).allSatisfy { TimeText.isDigit($0) || ($0 | 0x20) &- 0x61 < 6 || ".:[]".utf8.contains($0) }
+                    && part(index).allSatisfy { Bytes.isDigit($0) || ($0 | 0x20) &- 0x61 < 6 || ".:[]".utf8.contains($0) }
             }
             if isAddress(1) { return isNumber(2) && isNumber(3) ? .connection : nil }
             return columns.count > 10 && isAddress(2) && (4...10).allSatisfy(isNumber) ? .classic : nil

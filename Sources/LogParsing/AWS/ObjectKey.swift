@@ -35,9 +35,11 @@ public struct ObjectKey: Equatable, Sendable {
         // `20260701T1005Z`
         let end = Array(parts[service + 3].utf8)
         time = end.withUnsafeBytes { text in
-            guard text.count == 14, text[8] == UInt8(ascii: "T"), text[13] == UInt8(ascii: "Z"), let year = TimeText.digits(text, 0, 4),
-                let month = TimeText.digits(text, 4, 2), let day = TimeText.digits(text, 6, 2), let hour = TimeText.digits(text, 9, 2),
-                let minute = TimeText.digits(text, 11, 2)
+            guard text.count == 14, text[8] == UInt8(ascii: "T"), text[13] == UInt8(ascii: "Z"),
+                let year = Bytes.decimal(text, at: 0, digits: 4),
+                let month = Bytes.decimal(text, at: 4, digits: 2), let day = Bytes.decimal(text, at: 6, digits: 2),
+                let hour = Bytes.decimal(text, at: 9, digits: 2),
+                let minute = Bytes.decimal(text, at: 11, digits: 2)
             else { return nil }
             return TimeText.seconds(year, month, day, hour, minute, 0).flatMap { Timestamp(unixSeconds: $0, nanoseconds: 0) }
         }

@@ -60,7 +60,7 @@ struct ServiceRecords: Sendable {
 
     /// Whether a line begins with a canonical user ID, a bucket and a time in brackets.
     static func isAccessRecord(_ line: UnsafeRawBufferPointer) -> Bool {
-        guard line.count > 100, line[64] == 0x20, line[..<64].allSatisfy({ TimeText.isDigit($0) || $0 &- 0x61 < 6 }) else { return false }
+        guard line.count > 100, line[64] == 0x20, line[..<64].allSatisfy({ Bytes.isDigit($0) || $0 &- 0x61 < 6 }) else { return false }
         let columns = accessColumns(line)
         return columns.count >= 10 && bracketTime(UnsafeRawBufferPointer(rebasing: line[columns[2]])) != nil
     }
@@ -87,9 +87,9 @@ struct ServiceRecords: Sendable {
     /// `06/Feb/2026:00:00:38 +0000`
     static func bracketTime(_ text: UnsafeRawBufferPointer) -> Timestamp? {
         let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
-        guard text.count == 26, let day = TimeText.digits(text, 0, 2),
+        guard text.count == 26, let day = Bytes.decimal(text, at: 0, digits: 2),
             let month = months.firstIndex(where: { text[3..<6].elementsEqual($0.utf8) }),
-            let year = TimeText.digits(text, 7, 4)
+            let year = Bytes.decimal(text, at: 7, digits: 4)
         else { return nil }
         func two(_ number: Int) -> String { number < 10 ? "0\(number)" : "\(number)" }
         let iso = Array("\(year)-\(two(month + 1))-\(two(day))T".utf8) + text[12..<20] + text[21...]

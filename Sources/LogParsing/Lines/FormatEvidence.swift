@@ -30,7 +30,7 @@ enum FormatEvidence {
         guard columns.count >= 12 || columns.count == fields.count else { return nil }
         func isEdge(_ index: Int) -> Bool {
             let code = columns[index].prefix(4)
-            return code.count == 4 && code.prefix(3).allSatisfy { (0x41...0x5A).contains($0) } && code.last.map(TimeText.isDigit) == true
+            return code.count == 4 && code.prefix(3).allSatisfy { (0x41...0x5A).contains($0) } && code.last.map(Bytes.isDigit) == true
         }
         let isRealtime = columns[0].count == 14 && TimeText.epoch(UnsafeRawBufferPointer(rebasing: columns[0])) != nil
         if columns.count == fields.count { return isRealtime ? .cloudfrontRealtime : CloudFrontParser.looksPlain(line) ? .cloudfront : nil }

@@ -45,7 +45,7 @@ struct SyslogHead {
 
     /// `1663330: `
     private static func sequence(_ text: UnsafeRawBufferPointer, _ start: Int) -> Range<Int>? {
-        let digits = text[start...].prefix { TimeText.isDigit($0) }
+        let digits = text[start...].prefix { Bytes.isDigit($0) }
         guard (1...12).contains(digits.count), digits.endIndex + 1 < text.count, text[digits.endIndex] == UInt8(ascii: ":"),
             text[digits.endIndex + 1] == 0x20
         else { return nil }
@@ -55,7 +55,7 @@ struct SyslogHead {
     private static func name(_ text: UnsafeRawBufferPointer, _ start: Int) -> Range<Int>? {
         let word = text[start...].prefix { $0 > 0x20 && $0 != UInt8(ascii: ":") && $0 < 0x7F }
         guard !word.isEmpty, word.endIndex + 1 < text.count, text[word.endIndex] == UInt8(ascii: ":"), text[word.endIndex + 1] == 0x20,
-            !TimeText.isDigit(word.first ?? 0x30), word.first != UInt8(ascii: "%"), word.first != UInt8(ascii: "*")
+            !Bytes.isDigit(word.first ?? 0x30), word.first != UInt8(ascii: "%"), word.first != UInt8(ascii: "*")
         else { return nil }
         return word.startIndex..<word.endIndex
     }
@@ -76,7 +76,7 @@ struct SyslogHead {
     private mutating func readKind(_ text: UnsafeRawBufferPointer) -> Bool {
         guard end < text.count, text[end] == UInt8(ascii: "%") else { return false }
         let isHuawei =
-            end + 3 < text.count && text[end + 1] == UInt8(ascii: "%") && TimeText.isDigit(text[end + 2]) && TimeText.isDigit(text[end + 3])
+            end + 3 < text.count && text[end + 1] == UInt8(ascii: "%") && Bytes.isDigit(text[end + 2]) && Bytes.isDigit(text[end + 3])
         let start = isHuawei ? end + 4 : end + 1
         let word = text[start...].prefix {
             $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: ":") && $0 != UInt8(ascii: "(") && $0 != UInt8(ascii: "[")
@@ -109,7 +109,7 @@ struct SyslogHead {
 
     /// A name without the process's number that some put behind it: `worker-12345`. What has no letter is no program.
     static func program(_ text: UnsafeRawBufferPointer, _ range: Range<Int>) -> (program: Range<Int>?, process: Range<Int>?) {
-        let digits = text[range].reversed().prefix { TimeText.isDigit($0) }.count
+        let digits = text[range].reversed().prefix { Bytes.isDigit($0) }.count
         if digits == range.count { return (nil, range) }
         let cut = range.upperBound - digits
         if digits >= 3, cut - 1 > range.lowerBound, "-./#_:".utf8.contains(text[cut - 1]), isName(text[range.lowerBound..<cut - 1]) {

@@ -67,7 +67,7 @@ public struct SyslogParser: Sendable {
     /// `<34>`: 34, and what is behind it.
     private static func priority(_ text: UnsafeRawBufferPointer) -> (value: Int, next: Int)? {
         guard text.first == UInt8(ascii: "<"), let close = text.prefix(5).firstIndex(of: UInt8(ascii: ">")), close > 1,
-            let value = TimeText.digits(text, 1, close - 1), value <= 191
+            let value = Bytes.decimal(text, at: 1, digits: close - 1), value <= 191
         else { return nil }
         return (value, close + 1)
     }

@@ -47,7 +47,7 @@ struct SyslogTime {
         guard let day = number(text, &at, digits: 1...2, before: 0x20) else { return nil }
         if year == nil { year = number(text, &at, digits: 4...4, before: 0x20) }
         guard let hour = number(text, &at, digits: 2...2, before: UInt8(ascii: ":")),
-            let minute = number(text, &at, digits: 2...2, before: UInt8(ascii: ":")), let second = TimeText.digits(text, at, 2)
+            let minute = number(text, &at, digits: 2...2, before: UInt8(ascii: ":")), let second = Bytes.decimal(text, at: at, digits: 2)
         else { return nil }
         at += 2
         let nanoseconds = fraction(text, &at)
@@ -68,16 +68,17 @@ struct SyslogTime {
     /// `00:20:10:`, `1y2w:`, `3d04h:`
     private static func sinceStart(_ text: UnsafeRawBufferPointer, _ start: Int) -> SyslogTime? {
         let word = text[start...].prefix { $0 != 0x20 }
-        guard word.count >= 4, word.last == UInt8(ascii: ":"), TimeText.isDigit(word.first ?? 0) else { return nil }
-        let isClock = word.count == 9 && word.allSatisfy { TimeText.isDigit($0) || $0 == UInt8(ascii: ":") }
+        guard word.count >= 4, word.last == UInt8(ascii: ":"), Bytes.isDigit(word.first ?? 0) else { return nil }
+        let isClock = word.count == 9 && word.allSatisfy { Bytes.isDigit($0) || $0 == UInt8(ascii: ":") }
         let isSpan =
-            word.dropLast().allSatisfy { TimeText.isDigit($0) || "ywdhm".utf8.contains($0) } && !TimeText.isDigit(word.dropLast().last ?? 0)
+            word.dropLast().allSatisfy { Bytes.isDigit($0) || "ywdhm".utf8.contains($0) } && !Bytes.isDigit(word.dropLast().last ?? 0)
         return isClock || isSpan ? SyslogTime(time: nil, end: behind(text, word.endIndex)) : nil
     }
 
     private static func number(_ text: UnsafeRawBufferPointer, _ at: inout Int, digits: ClosedRange<Int>, before: UInt8) -> Int? {
-        let count = text[min(at, text.count)...].prefix { TimeText.isDigit($0) }.count
-        guard digits.contains(count), at + count < text.count, text[at + count] == before, let value = TimeText.digits(text, at, count)
+        let count = text[min(at, text.count)...].prefix { Bytes.isDigit($0) }.count
+        guard digits.contains(count), at + count < text.count, text[at + count] == before,
+            let value = Bytes.decimal(text, at: at, digits: count)
         else {
             return nil
         }
@@ -86,12 +87,12 @@ struct SyslogTime {
     }
 
     private static func fraction(_ text: UnsafeRawBufferPointer, _ at: inout Int) -> Int64 {
-        guard at + 1 < text.count, text[at] == UInt8(ascii: ".") || text[at] == UInt8(ascii: ","), TimeText.isDigit(text[at + 1]) else {
+        guard at + 1 < text.count, text[at] == UInt8(ascii: ".") || text[at] == UInt8(ascii: ","), Bytes.isDigit(text[at + 1]) else {
             return 0
         }
         at += 1
         var (nanoseconds, scale) = (Int64(0), Int64(100_000_000))
-        while at < text.count, TimeText.isDigit(text[at]) {
+        while at < text.count, Bytes.isDigit(text[at]) {
             nanoseconds += Int64(text[at] - 0x30) * scale
             scale /= 10
             at += 1
@@ -100,9 +101,11 @@ struct SyslogTime {
     }
 
     private static func zone(_ text: UnsafeRawBufferPointer, _ at: inout Int) -> Int? {
-        if at < text.count, text[at] == UInt8(ascii: "+") || text[at] == UInt8(ascii: "-"), let hours = TimeText.digits(text, at + 1, 2) {
+        if at < text.count, text[at] == UInt8(ascii: "+") || text[at] == UInt8(ascii: "-"),
+            let hours = Bytes.decimal(text, at: at + 1, digits: 2)
+        {
             let hasColon = at + 3 < text.count && text[at + 3] == UInt8(ascii: ":")
-            let minutes = TimeText.digits(text, at + (hasColon ? 4 : 3), 2)
+            let minutes = Bytes.decimal(text, at: at + (hasColon ? 4 : 3), digits: 2)
             let seconds = (hours * 60 + (minutes ?? 0)) * 60 * (text[at] == UInt8(ascii: "-") ? -1 : 1)
             at += minutes == nil ? 3 : hasColon ? 6 : 5
             return seconds

@@ -10,7 +10,7 @@ public enum LabelName {
     /// `cs(User-Agent)` → `cs_User_Agent_`
     public static func sanitized(_ name: String) -> String {
         var out = name.utf8.map { Bytes.isNameByte($0) ? $0 : 0x5F }
-        if out.first.map(TimeText.isDigit) ?? true { out.insert(0x5F, at: 0) }
+        if out.first.map(Bytes.isDigit) ?? true { out.insert(0x5F, at: 0) }
         return String(decoding: out, as: UTF8.self)
     }
 }

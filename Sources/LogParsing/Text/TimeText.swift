@@ -11,7 +11,7 @@ public enum TimeText {
     public static func epoch(_ text: UnsafeRawBufferPointer) -> Timestamp? {
         var at = 0
         var seconds: Int64 = 0
-        while at < text.count, isDigit(text[at]) {
+        while at < text.count, Bytes.isDigit(text[at]) {
             guard seconds < 100_000_000_000 else { return nil }
             seconds = seconds * 10 + Int64(text[at] - 0x30)
             at += 1
@@ -23,7 +23,7 @@ public enum TimeText {
             at += 1
             var scale = 100_000_000
             while at < text.count {
-                guard isDigit(text[at]) else { return nil }
+                guard Bytes.isDigit(text[at]) else { return nil }
                 nanoseconds += Int(text[at] - 0x30) * scale
                 scale /= 10
                 at += 1
@@ -39,11 +39,4 @@ public enum TimeText {
 
     /// The year of a time in UTC.
     public static func year(of time: Timestamp) -> Int { Int(CivilDate(dayNumber: UTCDay.number(time)).year) }
-
-    /// So many digits at `from`; nil where there is another byte.
-    public static func digits(_ text: UnsafeRawBufferPointer, _ from: Int, _ count: Int) -> Int? {
-        Bytes.decimal(text, at: from, digits: count)
-    }
-
-    @inline(__always) static func isDigit(_ byte: UInt8) -> Bool { byte >= 0x30 && byte <= 0x39 }
 }

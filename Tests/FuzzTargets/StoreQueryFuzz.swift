@@ -2,6 +2,9 @@ import LogCatalog
 import LogEngine
 import LogModel
 import LogQL
+import LogScan
+import LogSegments
+import LogSnapshots
 import LogStorage
 import LokiAPI
 import TestSupport

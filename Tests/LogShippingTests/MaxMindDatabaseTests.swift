@@ -1,3 +1,4 @@
+import LogModel
 import LogParsing
 import TestSupport
 import Testing

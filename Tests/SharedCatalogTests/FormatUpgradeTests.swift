@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import TestSupport
 import Testing
 
 @testable import SharedCatalog

@@ -6,6 +6,8 @@ import LogSnapshots
 import TestSupport
 import Testing
 
+@testable import LogStorage
+
 /// Counts over minutes that segments know, and over rows: the answers are the same wherever windows begin and end.
 struct CountedMinutesTests {
     private static let minute: Int64 = 60_000_000_000

@@ -6,6 +6,8 @@ import LogStorage
 import TestSupport
 import Testing
 
+@testable import LogSegments
+
 /// Queries that parse lines, over a store of columns and line by line. Storage takes rows out by a value, and writes only what is read of the others:
 /// the answers are the same.
 struct StoredColumnsTests {

@@ -5,6 +5,8 @@ import LogSnapshots
 import TestSupport
 import Testing
 
+@testable import LogStorage
+
 /// Queries on structured metadata, over a store that reads columns of it and row by row: the answers are the same.
 struct StoredMetadataTests {
     private static let names = ["trace", "pod", "severity", "size", "took", "app", "pod_extracted"]

@@ -5,6 +5,8 @@ import LogSnapshots
 import TestSupport
 import Testing
 
+@testable import LogStorage
+
 /// Columns of numbers that do not repeat, many of them just beside the limit of a filter, between texts with escapes.
 struct StoredNumbersTests {
     private static let limits = ["0", "1", "0.3", "1.5", "250", "1000", "0.000000001"]

@@ -5,6 +5,8 @@ import LogSnapshots
 import TestSupport
 import Testing
 
+@testable import LogStorage
+
 /// Patterns that are made to nearly fit their lines: whichever values storage leaves out, labels are those that RE2 finds in the whole line.
 struct StoredRegexpTests {
     private static let shapes = [

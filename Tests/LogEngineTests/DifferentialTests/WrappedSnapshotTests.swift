@@ -6,6 +6,8 @@ import LogSnapshots
 import TestSupport
 import Testing
 
+@testable import LogStorage
+
 /// A snapshot that looks into the rows of another one, written without a thought of what queries spare storage: rows with a word are gone.
 private struct CensoredSnapshot: WholeRowSnapshot {
     let inner: any LogSnapshot

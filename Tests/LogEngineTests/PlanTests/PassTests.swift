@@ -7,6 +7,8 @@ import LogStorage
 import TestSupport
 import Testing
 
+@testable import LogSegments
+
 /// Any subset of the passes, over any layout of the same rows, gives the result of plain mode.
 struct PassTests {
     private static let selector = [Matcher("app", .matches, ".+")]

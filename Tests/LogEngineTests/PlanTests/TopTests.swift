@@ -5,6 +5,8 @@ import LogSnapshots
 import TestSupport
 import Testing
 
+@testable import LogStorage
+
 /// `max_query_series` limits the result of `topk`, not its input.
 struct TopTests {
     #if DEBUG

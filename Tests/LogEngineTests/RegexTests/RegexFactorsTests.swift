@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import LogEngine
+@testable import LogScan
 
 struct RegexFactorsTests {
     @Test(arguments: [

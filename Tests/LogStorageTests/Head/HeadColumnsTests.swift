@@ -2,6 +2,7 @@ import LogModel
 import TestSupport
 import Testing
 
+@testable import LogHead
 @testable import LogStorage
 
 @Suite struct HeadColumnsTests {

@@ -7,6 +7,7 @@ import Testing
 
 @testable import HTTPServer
 @testable import ServerConfig
+@testable import ServerSupport
 @testable import SigynServer
 
 /// Pages of other sites, as a browser lets them send requests here.

@@ -2,6 +2,7 @@ import LogModel
 import Testing
 import YAMLInput
 
+@testable import LogSegments
 @testable import LogStorage
 @testable import ServerConfig
 @testable import ServerSupport

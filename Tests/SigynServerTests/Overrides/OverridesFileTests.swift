@@ -3,6 +3,7 @@ import LogStorage
 import LokiAPI
 import Testing
 
+@testable import LogRetention
 @testable import ServerConfig
 @testable import ServerSupport
 @testable import SigynServer

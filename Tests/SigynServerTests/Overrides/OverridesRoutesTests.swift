@@ -3,6 +3,7 @@ import LogModel
 import TestSupport
 import Testing
 
+@testable import ServerConfig
 @testable import SigynServer
 
 /// Limits of single tenants as requests meet them.

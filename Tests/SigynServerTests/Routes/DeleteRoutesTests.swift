@@ -6,6 +6,7 @@ import Testing
 
 @testable import LogRetention
 @testable import SigynServer
+@testable import TenantData
 
 @Suite struct DeleteRoutesTests {
     private static let path = "/loki/api/v1/delete"

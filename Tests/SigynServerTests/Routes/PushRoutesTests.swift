@@ -2,7 +2,9 @@ import HTTPTypes
 import LogModel
 import Testing
 
+@testable import ServerSupport
 @testable import SigynServer
+@testable import WorkScheduling
 
 @Suite struct PushRoutesTests {
     private let json = ["Content-Type": "application/json"]

@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import SigynServer
+@testable import WorkScheduling
 
 /// Queries that would take minutes, or all memory, end as they should.
 @Suite struct QueryBoundsTests {

@@ -2,6 +2,7 @@ import HTTPTypes
 import TestSupport
 import Testing
 
+@testable import Ruler
 @testable import SigynServer
 
 @Suite struct RuleRoutesTests {

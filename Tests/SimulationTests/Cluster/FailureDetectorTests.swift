@@ -1,6 +1,7 @@
 import LogCatalog
 import LogModel
 import SharedCatalog
+import TestSupport
 import Testing
 
 @testable import LogStorage

@@ -7,6 +7,7 @@ import Testing
 @testable import LogRetention
 @testable import LogStorage
 @testable import SigynServer
+@testable import TenantData
 
 /// When a delete request counts as processed.
 @Suite struct ErasureTests {

@@ -7,6 +7,7 @@ import Testing
 @testable import LogStorage
 @testable import LogWAL
 @testable import SigynServer
+@testable import TenantData
 
 @Suite struct ReconcilerTests {
     private static let tenants = ["t", "u", "v"]

@@ -1,5 +1,4 @@
 import LogModel
-import LogQL
 import LogScan
 
 /// Runs a log query: the newest or oldest `limit` entries of all streams together.

@@ -1,4 +1,3 @@
-import LogHead
 import LogModel
 import LogScan
 import LogSegments

@@ -1,5 +1,4 @@
 import LogCatalog
-import LogHead
 import LogModel
 import LogRetention
 import LogSegments

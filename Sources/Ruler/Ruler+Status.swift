@@ -2,7 +2,6 @@ import Delivery
 import LogModel
 import LokiAPI
 import Rules
-import ServerSupport
 import Synchronization
 
 /// What the ruler reports of itself.

@@ -1,6 +1,5 @@
 import LogModel
 import Rules
-import ServerSupport
 import Synchronization
 
 /// What the ruler counts of its evaluations.

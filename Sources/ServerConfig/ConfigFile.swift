@@ -1,5 +1,4 @@
 import LogModel
-import ServerSupport
 import YAMLInput
 import Yams
 

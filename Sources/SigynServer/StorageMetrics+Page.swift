@@ -1,6 +1,5 @@
 import LogModel
 import LogStorage
-import ServerSupport
 
 extension StorageMetrics {
     func write(to page: inout MetricsPage) {

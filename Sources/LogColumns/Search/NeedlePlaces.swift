@@ -1,4 +1,3 @@
-import CShims
 import LogScan
 
 /// How a needle can lie in texts with slots between them: a template, or a value with a shape.

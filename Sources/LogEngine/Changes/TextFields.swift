@@ -1,5 +1,3 @@
-import LogModel
-
 /// The numbers in free text that an incident changes: status codes and durations. Each is a field that a `regexp` stage extracts.
 enum TextFields {
     struct Kind {

@@ -1,5 +1,3 @@
-import LogModel
-
 /// What some of the rows of a range aggregation come to. The partial results of workers and of time slices merge in any order.
 struct RangePartial: Sendable {
     /// Series, of which several may have the same labels, and the memory that is reserved for them.

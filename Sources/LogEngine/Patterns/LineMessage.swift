@@ -1,5 +1,4 @@
 import LineStages
-import LogModel
 
 /// Where the message of a JSON or logfmt line is.
 struct LineMessage {

@@ -1,5 +1,4 @@
 import LogModel
-import LogQL
 import LogScan
 
 /// The stages of a query for one worker: leading line filters run on whole blocks, what follows row by row.

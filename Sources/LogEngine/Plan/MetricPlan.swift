@@ -1,4 +1,3 @@
-import LogModel
 import LogQL
 
 /// The operators of a metric query. The `inner`, `left` and `right` of the syntax that they hold are superseded by their operands.

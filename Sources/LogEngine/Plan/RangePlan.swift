@@ -1,4 +1,3 @@
-import LogModel
 import LogQL
 
 /// How one range aggregation is evaluated.

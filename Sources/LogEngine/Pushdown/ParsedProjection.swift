@@ -1,5 +1,3 @@
-import LogModel
-import LogQL
 import LogScan
 
 /// `sum by (status) (count_over_time({…} | json [1m]))` reads one label: of `{"time":"…","status":200,…}` storage writes `{"status":200}`.

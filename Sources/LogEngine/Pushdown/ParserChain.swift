@@ -1,4 +1,3 @@
-import LogModel
 import LogQL
 import LogScan
 

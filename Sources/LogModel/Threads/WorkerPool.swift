@@ -1,5 +1,4 @@
 import Glibc
-import Synchronization
 
 /// Threads of our own for work that blocks or computes for long: queries, segment reads, flushes.
 ///

@@ -4,7 +4,6 @@ import LogHead
 import LogModel
 import LogSegments
 import LogWAL
-import ObjectStores
 import Synchronization
 
 /// The store's background threads: flush, merge, catalog checks, garbage collection and the polling of peers for tails.

@@ -3,7 +3,6 @@ import LogColumns
 import LogHead
 import LogModel
 import LogSegments
-import ObjectStores
 
 /// Turns sealed heads into segments: writes them, commits them to the catalog together with the log's position, and only then lets
 /// the head and its log files go.

@@ -1,10 +1,8 @@
 import LogCatalog
-import LogHead
 import LogModel
 import LogRetention
 import LogScan
 import LogWAL
-import ObjectStores
 import Synchronization
 
 /// A store's part in a cluster: its peers, their unflushed entries, failover, and the division of work.

@@ -1,7 +1,6 @@
 import LogCatalog
 import LogModel
 import LogSegments
-import ObjectStores
 import Synchronization
 
 /// What changes in a store when other servers change the catalog.

@@ -1,5 +1,4 @@
 import LogCatalog
-import LogModel
 import LogWAL
 import ObjectStores
 

@@ -1,5 +1,4 @@
 import LogCatalog
-import LogHead
 import LogModel
 import LogWAL
 import Synchronization

@@ -2,7 +2,6 @@ import LogCatalog
 import LogHead
 import LogModel
 import LogWAL
-import ObjectStores
 
 /// What happens once, at the start: the catalog is read and the WAL is replayed.
 struct StoreOpening {

@@ -1,4 +1,3 @@
-import LogModel
 import LogScan
 import LogWAL
 

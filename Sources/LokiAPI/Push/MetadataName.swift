@@ -1,5 +1,3 @@
-import LogModel
-
 /// Names of structured metadata, made into label names as Loki does: each run of bytes outside `[A-Za-z0-9]` becomes one `_`,
 /// a digit in front gets `key_` before it, and the shape `__name__` stays.
 ///

@@ -1,4 +1,3 @@
-import AWS
 import Delivery
 import HTTPTransport
 import LogModel

@@ -5,7 +5,6 @@ import HTTPTransport
 import LogModel
 import LokiAPI
 import Rules
-import ServerSupport
 import Synchronization
 
 /// A POST to a receiver.

@@ -2,7 +2,6 @@ import AWS
 import HTTPTransport
 import LogModel
 import ServerConfig
-import ServerSupport
 import YAMLInput
 import Yams
 

@@ -1,5 +1,3 @@
-import LogModel
-
 /// Writes users' text so that a chat shows it and does not interpret it.
 ///
 /// Slack has no escape for its markup, so text that has any of it goes into a code span, which works in every Markdown dialect too.

@@ -1,5 +1,4 @@
 import LogModel
-import LogQL
 
 extension RuleGroup {
     /// The group as it comes back from the API: keys in Loki's order, names sorted, what is not given left out.

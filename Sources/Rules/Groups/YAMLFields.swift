@@ -1,5 +1,4 @@
 import LogModel
-import LogQL
 import Yams
 
 /// The keys of one YAML mapping while it is read, with `<<` resolved; what nobody asks for is left over.

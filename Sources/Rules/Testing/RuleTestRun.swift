@@ -1,6 +1,5 @@
 import LogEngine
 import LogModel
-import LogQL
 
 /// Runs tests of rules by the engine of the server, on a clock of their own.
 ///

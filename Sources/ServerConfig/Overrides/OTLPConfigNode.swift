@@ -1,6 +1,5 @@
 import LogModel
 import LokiAPI
-import ServerSupport
 import YAMLInput
 import Yams
 

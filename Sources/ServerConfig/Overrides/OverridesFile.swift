@@ -1,7 +1,6 @@
 import LogModel
 import LogQL
 import LokiAPI
-import ServerSupport
 import YAMLInput
 import Yams
 

@@ -1,6 +1,5 @@
 import AWS
 import LogCatalog
-import LogModel
 
 /// A journal as items of a DynamoDB table, which reads like a log in AWS' console: `cluster` is the partition, `key` the number.
 public struct TableJournal: Journal {

@@ -1,6 +1,5 @@
 import LogModel
 import Logging
-import LokiAPI
 import ServerConfig
 import ServerSupport
 import Synchronization

@@ -1,6 +1,5 @@
 import Glibc
 import HTTPServer
-import HTTPTypes
 import LogModel
 import Logging
 import LokiAPI

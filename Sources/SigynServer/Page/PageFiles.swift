@@ -1,5 +1,4 @@
 import HTTPServer
-import HTTPTypes
 import LogModel
 import ServerSupport
 import WebPage

@@ -1,7 +1,6 @@
 import HTTPServer
 import HTTPTypes
 import LogModel
-import LogQL
 import LogScan
 import LokiAPI
 import TenantData

@@ -1,6 +1,5 @@
 import ArgumentParser
 import LogModel
-import LogQL
 import LokiAPI
 import Rules
 

@@ -1,4 +1,3 @@
-import LogModel
 import LokiAPI
 
 /// The lines of one piece of time, in memory until it is its turn to be printed.

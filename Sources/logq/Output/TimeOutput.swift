@@ -1,6 +1,5 @@
 import Glibc
 import LogModel
-import LokiAPI
 
 /// Times as they are shown: in UTC, in the zone of this machine (`TZ`, or /etc/localtime), or in a named one.
 struct TimeOutput {

@@ -1,5 +1,3 @@
-import LogModel
-
 extension RangeFunction {
     static let rateCounter = RangeFunction(
         ofSamples: .windows { samples, _, result in samples.counterRates(&result) }, dependsOnOrder: true)

@@ -1,6 +1,6 @@
 import LogQL
 
-/// What a range aggregation makes of the rows in a window. Each has a file of its own beside this one.
+/// What a range aggregation makes of the rows in a window. Those with an algorithm of their own have a file beside this one.
 struct RangeFunction: Sendable {
     /// Of the values that were unwrapped.
     enum OfSamples: Sendable {
@@ -28,21 +28,34 @@ struct RangeFunction: Sendable {
 extension RangeAggregation.Operation {
     var function: RangeFunction {
         switch self {
-        case .rate: .rate
+        case .rate:
+            RangeFunction(
+                ofRows: { rows, _, seconds in rows / seconds }, ofSamples: .totals { total, seconds in total.sum / seconds },
+                remainder: .sum,
+                whole: .sum)
         case .rateCounter: .rateCounter
-        case .countOverTime: .countOverTime
-        case .bytesRate: .bytesRate
-        case .bytesOverTime: .bytesOverTime
+        case .countOverTime: RangeFunction(ofRows: { rows, _, _ in rows }, whole: .sum)
+        case .bytesRate: RangeFunction(ofRows: { _, bytes, seconds in bytes / seconds }, countsBytes: true, whole: .sum)
+        case .bytesOverTime: RangeFunction(ofRows: { _, bytes, _ in bytes }, countsBytes: true, whole: .sum)
         case .absentOverTime: .absentOverTime
-        case .sumOverTime: .sumOverTime
-        case .avgOverTime: .avgOverTime
-        case .minOverTime: .minOverTime
-        case .maxOverTime: .maxOverTime
-        case .stddevOverTime: .stddevOverTime
-        case .stdvarOverTime: .stdvarOverTime
+        case .sumOverTime: RangeFunction(ofSamples: .totals { total, _ in total.sum }, remainder: .sum, whole: .sum)
+        // The average of averages is not that of all.
+        case .avgOverTime: RangeFunction(ofSamples: .totals { total, _ in total.sum / Double(total.count) })
+        case .minOverTime: RangeFunction(ofSamples: .totals { total, _ in total.least }, remainder: .least, whole: .min)
+        case .maxOverTime: RangeFunction(ofSamples: .totals { total, _ in total.greatest }, remainder: .greatest, whole: .max)
+        case .stddevOverTime: RangeFunction(ofSamples: .totals { total, _ in (total.squares / Double(total.count)).squareRoot() })
+        case .stdvarOverTime: RangeFunction(ofSamples: .totals { total, _ in total.squares / Double(total.count) })
         case .quantileOverTime: .quantileOverTime
-        case .firstOverTime: .firstOverTime
-        case .lastOverTime: .lastOverTime
+        case .firstOverTime:
+            RangeFunction(
+                ofSamples: .windows { samples, _, result in
+                    samples.eachWindow { point, window in result[point] = samples.values[window.lowerBound] }
+                }, dependsOnOrder: true)
+        case .lastOverTime:
+            RangeFunction(
+                ofSamples: .windows { samples, _, result in
+                    samples.eachWindow { point, window in result[point] = samples.values[window.upperBound - 1] }
+                }, dependsOnOrder: true)
         }
     }
 }

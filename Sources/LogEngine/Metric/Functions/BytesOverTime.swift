@@ -1,6 +1,0 @@
-import LogQL
-
-extension RangeFunction {
-    static let bytesOverTime = RangeFunction(
-        ofRows: { _, bytes, _ in bytes }, countsBytes: true, whole: .sum)
-}

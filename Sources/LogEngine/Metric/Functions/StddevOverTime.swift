@@ -1,4 +1,0 @@
-extension RangeFunction {
-    static let stddevOverTime = RangeFunction(
-        ofSamples: .totals { total, _ in (total.squares / Double(total.count)).squareRoot() })
-}

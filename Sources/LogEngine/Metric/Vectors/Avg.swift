@@ -1,3 +1,0 @@
-extension VectorFunction {
-    static let avg = totals { $0.sum / Double($0.count) }
-}

@@ -1,3 +1,0 @@
-extension VectorFunction {
-    static let bottomk = best(greatest: false)
-}

@@ -1,3 +1,0 @@
-extension VectorFunction {
-    static let count = totals { Double($0.count) }
-}

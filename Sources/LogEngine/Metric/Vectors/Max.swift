@@ -1,3 +1,0 @@
-extension VectorFunction {
-    static let max = totals { $0.greatest }
-}

@@ -1,3 +1,0 @@
-extension VectorFunction {
-    static let min = totals { $0.least }
-}

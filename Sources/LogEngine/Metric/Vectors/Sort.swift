@@ -1,3 +1,0 @@
-extension VectorFunction {
-    static let sort = ordered(descending: false)
-}

@@ -1,3 +1,0 @@
-extension VectorFunction {
-    static let sortDesc = ordered(descending: true)
-}

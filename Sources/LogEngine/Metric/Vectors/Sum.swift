@@ -1,3 +1,0 @@
-extension VectorFunction {
-    static let sum = totals { $0.sum }
-}

@@ -1,3 +1,0 @@
-extension VectorFunction {
-    static let topk = best(greatest: true)
-}

@@ -1,6 +1,7 @@
 import LogModel
 import LogSegments
 import LogStorage
+import LokiAPI
 import ServerSupport
 
 /// The effective configuration. Sizes in bytes, durations in nanoseconds.
@@ -137,22 +138,8 @@ public struct Config: Sendable, Equatable {
         public var perStreamRateLimit = 512 << 20
         public var perStreamRateLimitBurst = 1 << 30
         public var maxGlobalStreamsPerUser = 100_000
-        public var maxLineSize = 256 << 10
-        public var maxLineSizeTruncate = false
-        public var maxLabelNameLength = 1024
-        public var maxLabelValueLength = 2048
-        public var maxLabelNamesPerSeries = 15
-        public var rejectOldSamples = true
-        public var rejectOldSamplesMaxAge: Int64 = 7 * 24 * 3600 * .nanosecondsPerSecond
-        public var creationGracePeriod: Int64 = 600 * .nanosecondsPerSecond
-        public var allowStructuredMetadata = true
-        public var maxStructuredMetadataSize = 64 << 10
-        public var maxStructuredMetadataEntriesCount = 128
-        public var discoverServiceName = [
-            "service", "app", "application", "app_name", "name", "app_kubernetes_io_name", "container", "container_name",
-            "k8s_container_name", "component", "workload", "job", "k8s_job_name",
-        ]
-        public var discoverLogLevels = true
+        /// What a push is held against.
+        public var push = PushLimits()
         /// Pushes are refused up to this time; `.min` is never.
         public var blockIngestionUntil = Timestamp.min
         public var blockIngestionStatusCode = 260

@@ -1,4 +1,5 @@
 import LogModel
+import LokiAPI
 import ServerSupport
 
 /// Every setting there is, in the order in which it is printed.
@@ -295,43 +296,44 @@ public enum SettingsTable {
                 "Maximum active streams (cardinality) per tenant and node; beyond it 429. 0 disables the limit; Loki's 5000 protects per-stream chunks, which Sigyn does not have."
         ),
         Setting(
-            key: "limits.max_line_size", kind: .size(\.limits.maxLineSize, in: anySize),
+            key: "limits.max_line_size", kind: .size(\.limits.push.maxLineSize, in: anySize),
             meaning: "Maximum line size; longer lines get 400. 0 disables the limit."),
         Setting(
-            key: "limits.max_line_size_truncate", kind: .flag(\.limits.maxLineSizeTruncate),
+            key: "limits.max_line_size_truncate", kind: .flag(\.limits.push.maxLineSizeTruncate),
             meaning: "Truncates lines above `limits.max_line_size` instead of rejecting them."),
         Setting(
-            key: "limits.max_label_name_length", kind: .size(\.limits.maxLabelNameLength, in: anySize),
+            key: "limits.max_label_name_length", kind: .size(\.limits.push.maxLabelNameLength, in: anySize),
             meaning: "Maximum length of a label name."),
         Setting(
-            key: "limits.max_label_value_length", kind: .size(\.limits.maxLabelValueLength, in: anySize),
+            key: "limits.max_label_value_length", kind: .size(\.limits.push.maxLabelValueLength, in: anySize),
             meaning: "Maximum length of a label value."),
         Setting(
-            key: "limits.max_label_names_per_series", kind: .count(\.limits.maxLabelNamesPerSeries, in: anyCount),
+            key: "limits.max_label_names_per_series", kind: .count(\.limits.push.maxLabelNamesPerSeries, in: anyCount),
             meaning: "Maximum labels per stream, excluding a discovered service_name."),
         Setting(
-            key: "limits.reject_old_samples", kind: .flag(\.limits.rejectOldSamples),
+            key: "limits.reject_old_samples", kind: .flag(\.limits.push.rejectOldSamples),
             meaning: "Rejects entries older than `limits.reject_old_samples_max_age`."),
         Setting(
-            key: "limits.reject_old_samples_max_age", kind: .duration(\.limits.rejectOldSamplesMaxAge, in: anyDuration),
+            key: "limits.reject_old_samples_max_age", kind: .duration(\.limits.push.rejectOldSamplesMaxAge, in: anyDuration),
             meaning: "Maximum age of a pushed entry."),
         Setting(
-            key: "limits.creation_grace_period", kind: .duration(\.limits.creationGracePeriod, in: anyDuration),
+            key: "limits.creation_grace_period", kind: .duration(\.limits.push.creationGracePeriod, in: anyDuration),
             meaning: "Maximum time that an entry's timestamp may be in the future."),
         Setting(
-            key: "limits.allow_structured_metadata", kind: .flag(\.limits.allowStructuredMetadata),
+            key: "limits.allow_structured_metadata", kind: .flag(\.limits.push.allowStructuredMetadata),
             meaning: "Allows structured metadata in pushes."),
         Setting(
-            key: "limits.max_structured_metadata_size", kind: .size(\.limits.maxStructuredMetadataSize, in: anySize),
+            key: "limits.max_structured_metadata_size", kind: .size(\.limits.push.maxStructuredMetadataSize, in: anySize),
             meaning: "Maximum size of an entry's structured metadata; 0 disables the limit."),
         Setting(
-            key: "limits.max_structured_metadata_entries_count", kind: .count(\.limits.maxStructuredMetadataEntriesCount, in: anyCount),
+            key: "limits.max_structured_metadata_entries_count",
+            kind: .count(\.limits.push.maxStructuredMetadataEntriesCount, in: anyCount),
             meaning: "Maximum number of structured metadata pairs per entry; 0 disables the limit."),
         Setting(
-            key: "limits.discover_service_name", kind: .list(\.limits.discoverServiceName),
+            key: "limits.discover_service_name", kind: .list(\.limits.push.discoverServiceName),
             meaning: "Labels from which service_name is derived; the first one present is used. An empty list disables discovery."),
         Setting(
-            key: "limits.discover_log_levels", kind: .flag(\.limits.discoverLogLevels),
+            key: "limits.discover_log_levels", kind: .flag(\.limits.push.discoverLogLevels),
             meaning: "Adds the structured metadata detected_level to entries."),
         Setting(
             key: "limits.block_ingestion_until", kind: .moment(\.limits.blockIngestionUntil),

@@ -1,6 +1,7 @@
 import LogCatalog
 import LogModel
 import LogStorage
+import LokiAPI
 import ObjectStores
 import ServerConfig
 import SharedCatalog
@@ -79,7 +80,9 @@ struct StoreDiagnosis {
                 .warning, "the catalog lacks \(found.change.adding.count) segments: unless they are being written, the next start adds them"
             )
         }
-        if let newest = known.segments.map(\.lastTime).max(), newest > clock.now().saturatingAdd(loaded.config.limits.creationGracePeriod) {
+        if let newest = known.segments.map(\.lastTime).max(),
+            newest > clock.now().saturatingAdd(loaded.config.limits.push.creationGracePeriod)
+        {
             add(.warning, "the newest entry is in the future: check the clocks of this server and the agents")
         }
         let status = try admin.retentionStatus(loaded.retentionPolicy())

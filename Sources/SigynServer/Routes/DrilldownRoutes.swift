@@ -88,10 +88,10 @@ enum DrilldownRoutes {
         let tenant = call.server.tenants.limits(of: call.tenants[0])
         let limits = call.server.tenants.limits(of: call.tenants)
         var shown = DrilldownResponses.Limits()
-        shown.discoverLogLevels = limits.discoverLogLevels
-        shown.discoverServiceName = limits.discoverServiceName
+        shown.discoverLogLevels = limits.push.discoverLogLevels
+        shown.discoverServiceName = limits.push.discoverServiceName
         shown.maxEntriesLimitPerQuery = limits.maxEntriesLimitPerQuery
-        shown.maxLineSizeTruncate = limits.maxLineSizeTruncate
+        shown.maxLineSizeTruncate = limits.push.maxLineSizeTruncate
         shown.maxQueryBytesRead = "\(limits.maxQueryBytesRead)B"
         shown.maxQueryLength = DurationText.prometheus(limits.maxQueryLength)
         shown.maxQueryLookback = DurationText.prometheus(limits.maxQueryLookback)

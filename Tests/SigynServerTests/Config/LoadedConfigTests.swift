@@ -1,4 +1,5 @@
 import LogModel
+import LokiAPI
 import Testing
 
 @testable import ServerConfig
@@ -22,7 +23,7 @@ import Testing
             "\(section):\n" + keys.map { "  \($0.dropFirst(section.count + 1)):\n" }.joined()
         }
         #expect(try load("auth_enabled:\n" + yaml.joined()) == LoadedConfig(file: nil).config)
-        #expect(try load("limits: {discover_service_name: ''}").limits.discoverServiceName == [])
+        #expect(try load("limits: {discover_service_name: ''}").limits.push.discoverServiceName == [])
     }
 
     @Test func `words count in any case`() throws {
@@ -68,10 +69,10 @@ import Testing
         #expect(config.storage.headAgeMax == 5_400_000_000_000)
         #expect(config.storage.compressionLevel == 7)
         #expect(config.limits.ingestionRateMB == 0.5)
-        #expect(config.limits.discoverServiceName == ["job", "app"])
+        #expect(config.limits.push.discoverServiceName == ["job", "app"])
         #expect(config.limits.maxQueryLength == 30 * 86_400_000_000_000)
-        #expect(try load("limits: {discover_service_name: []}").limits.discoverServiceName == [])
-        #expect(try load("limits: {discover_service_name: 'a, b'}").limits.discoverServiceName == ["a", "b"])
+        #expect(try load("limits: {discover_service_name: []}").limits.push.discoverServiceName == [])
+        #expect(try load("limits: {discover_service_name: 'a, b'}").limits.push.discoverServiceName == ["a", "b"])
     }
 
     @Test(arguments: [

@@ -33,12 +33,13 @@ import Testing
         ) { $0.limits.maxQueryRange = 7 }
         let a = overrides.limits(of: "team-a")
         #expect(
-            a.limits.maxLineSize == 2048 && a.limits.maxQuerySeries == 5 && a.limits.maxQueryRange == 7 && a.limits.ingestionRateMB == 1.5)
-        #expect(a.limits.discoverServiceName == ["app", "job"])
+            a.limits.push.maxLineSize == 2048 && a.limits.maxQuerySeries == 5 && a.limits.maxQueryRange == 7
+                && a.limits.ingestionRateMB == 1.5)
+        #expect(a.limits.push.discoverServiceName == ["app", "job"])
         #expect(a.retention.period == 48 * Self.hour)
-        #expect(overrides.limits(of: "team:b").limits.maxLineSize == 1024)
-        #expect(overrides.limits(of: "empty").limits.maxLineSize == 1024)
-        #expect(overrides.limits(of: "unnamed").limits.maxLineSize == 1024 && overrides.tenants.count == 3)
+        #expect(overrides.limits(of: "team:b").limits.push.maxLineSize == 1024)
+        #expect(overrides.limits(of: "empty").limits.push.maxLineSize == 1024)
+        #expect(overrides.limits(of: "unnamed").limits.push.maxLineSize == 1024 && overrides.tenants.count == 3)
         #expect(try parse("").limits(of: "x").limits == Config().limits)
         #expect(try parse("# nothing\noverrides:\n").tenants.isEmpty)
     }

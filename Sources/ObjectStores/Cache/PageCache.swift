@@ -6,22 +6,8 @@ import Synchronization
 /// Losing a page costs a read of the object and nothing else: so nothing is synced, a page that does not check out is removed and read
 /// again, and a full disk only means that less is cached.
 public final class PageCache: Sendable {
-    /// What the cache did since the start.
-    public struct Counts: Sendable, Equatable {
-        public var hits = 0
-        public var misses = 0
-        /// Pages whose file did not check out.
-        public var damaged = 0
-        public var evicted = 0
-        /// Pages that could not be written.
-        public var writeFailures = 0
-        public var bytes = 0
-        public var pages = 0
-    }
-
     private struct State {
         var queue = PageQueue()
-        var counts = Counts()
         var nextPart: UInt64 = 0
     }
 
@@ -53,38 +39,21 @@ public final class PageCache: Sendable {
         for name in surplus { try? disk.remove("\(folder)/\(name)") }
     }
 
-    public var counts: Counts {
-        state.withLock { state in
-            var counts = state.counts
-            counts.bytes = state.queue.bytes
-            counts.pages = state.queue.count
-            return counts
-        }
-    }
-
     /// The page from its file, or nil where there is none that checks out.
     func page(_ key: PageKey) -> (objectBytes: Int, data: ArraySlice<UInt8>)? {
         let name = key.fileName
-        guard state.withLock({ $0.queue.use(name) }) else { return miss() }
+        guard state.withLock({ $0.queue.use(name) }) else { return nil }
         do {
-            guard let page = try PageFormat.decode(disk.open("\(folder)/\(name)").readAll(), key) else { return miss() }
-            state.withLock { $0.counts.hits += 1 }
-            return page
+            return try PageFormat.decode(disk.open("\(folder)/\(name)").readAll(), key)
         } catch {
             // It lies, or is gone: the object knows better.
             forget(name)
-            state.withLock { $0.counts.damaged += 1 }
-            return miss()
+            return nil
         }
     }
 
     /// Whether there is a file for the page, unread.
     func has(_ key: PageKey) -> Bool { state.withLock { $0.queue.use(key.fileName) } }
-
-    private func miss() -> (objectBytes: Int, data: ArraySlice<UInt8>)? {
-        state.withLock { $0.counts.misses += 1 }
-        return nil
-    }
 
     func store(_ key: PageKey, objectBytes: Int, _ data: ArraySlice<UInt8>) {
         let name = key.fileName
@@ -99,13 +68,11 @@ public final class PageCache: Sendable {
             try disk.rename(part, to: "\(folder)/\(name)")
         } catch {
             try? disk.remove(part)
-            return state.withLock { $0.counts.writeFailures += 1 }
+            return
         }
         let evicted = state.withLock { state in
             state.queue.insert(name, bytes: file.count)
-            let evicted = state.queue.shrink(to: bytesMax)
-            state.counts.evicted += evicted.count
-            return evicted
+            return state.queue.shrink(to: bytesMax)
         }
         for name in evicted { try? disk.remove("\(folder)/\(name)") }
     }

@@ -59,10 +59,6 @@ final class S3ObjectWriter: ObjectWriter {
             guard try isOurs(after: error, end: end) else { throw failure(error) }
         }
         upload = nil
-        store.note { counts in
-            counts.objectsWritten += 1
-            counts.bytesWritten += bytes
-        }
     }
 
     private func committing(_ write: (S3Condition) throws(AWSError) -> Void) throws(AWSError) {

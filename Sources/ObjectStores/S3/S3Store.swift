@@ -8,28 +8,12 @@ import Synchronization
 /// other instead of overwriting. It is visible once ``ObjectWriter/finish()`` has returned; S3 reads after writes since 2020
 /// (aws.amazon.com/s3/consistency), and other servers must do so too. A reader of an object that was deleted meanwhile gets `notFound`.
 public final class S3Store: DeletableStore {
-    /// What the store asked for since the start.
-    public struct Counts: Equatable, Sendable {
-        /// Ranges that were read.
-        public var reads = 0
-        public var bytesRead = 0
-        /// Reads that were asked for once more because no answer had come.
-        public var hedges = 0
-        /// … and whose second answer came first.
-        public var hedgesWon = 0
-        /// Reads whose answer was not what was asked for, and that were repeated.
-        public var badAnswers = 0
-        public var objectsWritten = 0
-        public var bytesWritten = 0
-    }
-
     public let location: S3Location
     let client: S3Client
     let partBytes: Int
     private let requiresConditions: Bool
     private let lacksConditions = Atomic(false)
-    private let hedging: Hedging
-    private let state = Mutex(Counts())
+    let hedging: Hedging
     /// How often a read is repeated whose answer is not what was asked for.
     private static let badAnswersMax = 3
 
@@ -45,12 +29,6 @@ public final class S3Store: DeletableStore {
         partBytes = max(S3Client.partBytesMin, options.partBytes)
         requiresConditions = options.requiresConditions
         hedging = Hedging(after: options.hedgeAfterSeconds.map { Int64(min($0, 1e9) * 1e9) })
-    }
-
-    public var counts: Counts {
-        var counts = state.withLock { $0 }
-        (counts.hedges, counts.hedgesWon) = hedging.counts
-        return counts
     }
 
     public func write(_ name: String) throws(ObjectStoreError) -> any ObjectWriter { S3ObjectWriter(self, name) }
@@ -118,14 +96,10 @@ public final class S3Store: DeletableStore {
                 }
             }
             switch answer {
-            case .success(let object):
-                note { $0.reads += 1 }
-                note { $0.bytesRead += object.bytes.count }
-                return object
+            case .success(let object): return object
             case .failure(let error):
                 attempt += 1
                 guard error.kind == .badAnswer, attempt < Self.badAnswersMax else { throw Self.failure(error, name) }
-                note { $0.badAnswers += 1 }
             }
         }
     }
@@ -135,6 +109,4 @@ public final class S3Store: DeletableStore {
         guard error.kind == .preconditionFailed else { return ObjectStoreError(error) }
         return ObjectStoreError(.notFound, "\(name) was replaced during a read: another process writes to this prefix")
     }
-
-    func note(_ change: (inout Counts) -> Void) { state.withLock { change(&$0) } }
 }

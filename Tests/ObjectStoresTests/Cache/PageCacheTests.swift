@@ -41,8 +41,9 @@ import Testing
         let cache = try cache(bytesMax: 2 * Self.page + 1000)
         let reader = try CachedStore(memory, cache: cache).open("segments/a")
         for _ in 0..<3 { #expect(try reader.read(0..<bytes.count) == bytes) }
-        #expect(cache.counts.bytes <= 2 * Self.page + 1000 && cache.counts.evicted > 0)
-        #expect(try disk.list("cache").count == cache.counts.pages)
+        let sizes = try disk.list("cache").map { try disk.open("cache/\($0)").size() }
+        #expect(sizes.reduce(0, +) <= 2 * Self.page + 1000)
+        #expect((1...3).contains(sizes.count))
     }
 
     @Test(arguments: [0, 9, 13, 17, 40, 200_000]) func `a page that lies is read from the object again`(offset: Int) throws {
@@ -56,8 +57,8 @@ import Testing
         let again = try cache()
         let second = try CachedStore(memory, cache: again).open("segments/a")
         #expect(try second.read(0..<bytes.count) == bytes)
-        #expect(again.counts.damaged > 0)
-        #expect(try cache().counts.damaged == 0)
+        stored[offset] ^= 4
+        #expect(try disk.open(file).readAll() == stored)
     }
 
     private var page: Int { Self.page }
@@ -78,7 +79,7 @@ import Testing
         disk.fail(at: 0, .error(28), lasting: true)
         let reader = try CachedStore(memory, cache: cache).open("segments/a")
         #expect(try reader.read(0..<bytes.count) == bytes)
-        #expect(cache.counts.writeFailures == 4 && cache.counts.pages == 0)
+        #expect((0..<4).allSatisfy { !cache.has(PageKey(object: "segments/a", number: $0)) })
     }
 
     @Test func `threads that want the same page fetch it once`() async throws {

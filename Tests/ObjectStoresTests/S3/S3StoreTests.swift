@@ -37,7 +37,6 @@ import Testing
         let reader = try store.open("segments/a")
         #expect(try reader.read(0..<bytes.count) == bytes)
         #expect(try reader.read(5 << 20 - 3..<5 << 20 + 3) == Array(bytes[5 << 20 - 3..<5 << 20 + 3]))
-        #expect(store.counts.objectsWritten == 1 && store.counts.bytesWritten == bytes.count)
         let dropped = try store.write("segments/b")
         try dropped.append(Self.bytes(11 << 20))
         dropped.abandon()
@@ -168,11 +167,11 @@ import Testing
         // The first one would hang for ever: without a second there is no answer.
         proxy.set { $0.number == 0 ? .hang : .none }
         // Under load the hedge can reach the proxy first and hang instead; then the read is repeated.
-        for _ in 0..<8 where store.counts.hedgesWon == 0 {
+        for _ in 0..<8 where store.hedging.counts.hedgesWon == 0 {
             proxy.reset()
             #expect(try reader.read(0..<3) == [1, 2, 3])
         }
-        #expect(store.counts.hedges >= 1 && store.counts.hedgesWon >= 1)
+        #expect(store.hedging.counts.hedges >= 1 && store.hedging.counts.hedgesWon >= 1)
         proxy.release()
     }
 

@@ -52,11 +52,6 @@ struct LineBuffer {
     }
 
     @inline(__always)
-    mutating func append(_ text: [UInt8]) -> Bool {
-        text.withUnsafeBufferPointer { text in text.baseAddress.map { append($0, text.count) } ?? true }
-    }
-
-    @inline(__always)
     mutating func append(_ byte: UInt8) -> Bool {
         if count == capacity { return false }
         base[count] = byte

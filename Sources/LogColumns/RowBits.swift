@@ -44,8 +44,6 @@ public struct RowBits: Equatable, Sendable {
 
     mutating func insert(_ row: Int) { words[row >> 6] |= 1 << UInt64(row & 63) }
 
-    mutating func remove(_ row: Int) { words[row >> 6] &= ~(1 << UInt64(row & 63)) }
-
     /// Adds those that `isIn` says; it is asked about every row.
     @inline(__always)
     mutating func insert(where isIn: (Int) -> Bool) {

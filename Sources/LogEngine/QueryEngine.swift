@@ -95,11 +95,6 @@ public struct QueryEngine: Sendable {
         }
     }
 
-    /// Plans and runs a range query.
-    public func runRange(
-        _ request: MetricQueryRequest, over snapshot: any LogSnapshot
-    ) async throws(QueryError) -> (QueryResult, QueryStatistics) { try await run(try QueryPlan(request), over: snapshot) }
-
     /// Plans and runs an instant query.
     public func runInstant(
         _ request: InstantQueryRequest, over snapshot: any LogSnapshot

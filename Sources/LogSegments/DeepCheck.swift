@@ -4,7 +4,7 @@ import ObjectStores
 
 /// Reads every range of every segment that a catalog names, and compares checksums, counts and bounds. Blocks.
 ///
-///     let found = try DeepCheck(folder: "data", objects: nil).run { print($0) }
+///     let found = try DeepCheck(objects: objects, catalog: readCatalog).run { print($0) }
 public struct DeepCheck {
     /// What was looked at, and what does not check out.
     public struct Outcome: Equatable, Sendable {
@@ -20,13 +20,6 @@ public struct DeepCheck {
 
     public let catalog: () throws -> CatalogState
     public let objects: any ObjectStore
-
-    /// - Parameter objects: where segments lie; nil: in the folder.
-    public init(folder: String, objects: (any ObjectStore)? = nil) {
-        self.init(objects: objects ?? DiskStore(disk: SystemDisk(), root: folder)) {
-            try SQLiteCatalog.read(path: folder + "/catalog.sqlite")
-        }
-    }
 
     /// - Parameter catalog: reads the current catalog; needed only by ``run(_:)``.
     public init(objects: any ObjectStore, catalog: @escaping () throws -> CatalogState = { CatalogState() }) {

@@ -52,11 +52,6 @@ public final class SegmentReader: Sendable {
         memory?.settle(at: directory.loadedBytes)
     }
 
-    /// A segment that has an object for itself.
-    convenience init(_ store: any ObjectStore, name: String, scratch: Scratch) throws(StorageError) {
-        try self.init(name: name, scratch: scratch) { () throws(ObjectStoreError) in try store.open(name) }
-    }
-
     /// - Parameter object: gives the one that the record names.
     convenience init(
         _ record: SegmentRecord, tail: Range<Int>? = nil, scratch: Scratch, id: UInt64? = nil, memory: Reservation? = nil,

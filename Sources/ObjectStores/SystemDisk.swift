@@ -61,11 +61,6 @@ public struct SystemDisk: Disk {
         }
     }
 
-    /// Removes an empty folder.
-    public func removeDirectory(_ path: String) throws(DiskError) {
-        guard rmdir(path) == 0 else { throw DiskError("remove directory", path, errno) }
-    }
-
     public func list(_ path: String) throws(DiskError) -> [String] {
         guard let folder = opendir(path) else { throw DiskError("list", path, errno) }
         defer { closedir(folder) }

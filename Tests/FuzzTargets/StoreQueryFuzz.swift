@@ -113,7 +113,7 @@ private struct StoreQueryRun: Sendable {
                 return [try await text { try await engine.runInstant(request, over: snapshot) }]
             }
             let request = MetricQueryRequest(query: metric, start: range.start, end: range.end, step: range.step, plain: plain)
-            return [try await text { try await engine.runRange(request, over: snapshot) }]
+            return [try await text { try await engine.run(QueryPlan(request), over: snapshot) }]
         case .log(let log):
             let request = LogQueryRequest(
                 query: log, time: range.range, limit: range.limit, direction: range.direction == .forward ? .forward : .backward,

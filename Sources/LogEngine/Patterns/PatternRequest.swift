@@ -42,6 +42,4 @@ public struct LinePatternSeries: Sendable, Equatable {
     /// Ascending times, multiples of the step.
     public var times: [Timestamp]
     public var counts: [Int]
-
-    public var total: Int { counts.reduce(0, +) }
 }

@@ -83,11 +83,6 @@ public final class Budget: Sendable {
         expiry.store(nanoseconds > 0 ? elapsed.saturatingAdd(nanoseconds) : .max, ordering: .relaxed)
     }
 
-    public var deadline: ContinuousClock.Instant? {
-        let expiry = expiry.load(ordering: .relaxed)
-        return expiry == .max ? nil : origin + .nanoseconds(expiry)
-    }
-
     /// Nil without a deadline.
     public var nanosecondsLeft: Int64? {
         let expiry = expiry.load(ordering: .relaxed)

@@ -5,10 +5,6 @@ public struct ByteTexts: Equatable, Sendable {
 
     public init() {}
 
-    public init(_ texts: some Sequence<String>) {
-        for text in texts { append(text.utf8) }
-    }
-
     public var count: Int { ends.count }
 
     /// Makes room for a total of so many texts and bytes.

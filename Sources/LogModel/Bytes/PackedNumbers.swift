@@ -9,7 +9,6 @@ public struct PackedNumbers: Equatable, Sendable {
         bytes.reserveCapacity(capacity * width)
     }
 
-    public var count: Int { bytes.count / width }
     public var memoryBytes: Int { bytes.count }
 
     public mutating func append(_ number: UInt32) {

@@ -18,7 +18,6 @@ public struct DiskError: Error, Equatable, Sendable, CustomStringConvertible {
     }
 
     public var isNotFound: Bool { code == ENOENT }
-    public var isNoSpace: Bool { code == ENOSPC || code == EDQUOT }
 
     public var description: String { "\(operation) \(path): \(String(cString: strerror(code)))" }
 }

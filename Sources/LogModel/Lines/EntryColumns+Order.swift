@@ -30,14 +30,6 @@ extension EntryColumns {
         }
     }
 
-    /// Rows with times in the range, of columns that ascend by time.
-    public func rows(in time: TimeRange) -> Range<Int> {
-        let start = timestamps.partition { $0 < time.start }
-        // The last nanosecond of all belongs to a range without end.
-        let end = time.end == .max ? count : timestamps.partition { $0 < time.end }
-        return start..<max(start, end)
-    }
-
     /// Whether two rows have the same line and metadata.
     public func sameContent(_ a: Int, _ b: Int) -> Bool {
         lines[lineRange(a)] == lines[lineRange(b)] && metadata[metadataRange(a)] == metadata[metadataRange(b)]

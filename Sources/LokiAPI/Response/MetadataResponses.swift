@@ -2,7 +2,6 @@ import LogModel
 
 /// Answers of the routes that list what is there.
 public enum MetadataResponses {
-    public static let contentType = "application/json; charset=UTF-8"
     public static let buildInfoContentType = "application/json"
 
     /// `/labels` and `/label/{name}/values`, in byte order. Loki leaves `data` out when there is nothing.

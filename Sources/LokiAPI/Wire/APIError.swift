@@ -14,15 +14,6 @@ public struct APIError: Error, Equatable, Sendable, CustomStringConvertible {
     }
 
     public var description: String { message }
-
-    /// The header that goes with every error body.
-    public static let contentType = "text/plain; charset=utf-8"
-
-    /// The body of an error of a query route: the bare message.
-    public var queryBody: [UInt8] { Array(message.utf8) }
-
-    /// The body of an error of the push route, which ends with a newline.
-    public var pushBody: [UInt8] { Array(message.utf8) + [UInt8(ascii: "\n")] }
 }
 
 extension APIError {

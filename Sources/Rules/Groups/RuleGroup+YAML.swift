@@ -18,9 +18,6 @@ extension RuleGroup {
         return text.text
     }
 
-    /// A file of rules, as ``RuleGroupReader/file(_:)`` reads it.
-    public static func file(_ groups: [RuleGroup]) -> String { yaml([("groups", groups)]) }
-
     private func write(to text: inout YAMLText, indent: Int, isElement: Bool) {
         text.value("name", name, indent: indent, dash: isElement)
         if interval != 0 { text.value("interval", DurationText.prometheus(interval), indent: indent) }

@@ -76,7 +76,7 @@ import Testing
             let request = MetricQueryRequest(query: query, start: 0, end: 60 * Self.second, step: 5 * Self.second)
             var answers: [String] = []
             for snapshot in [tombstoned, expected] as [any LogSnapshot] {
-                answers.append("\(try await EngineHarness.engine().runRange(request, over: snapshot).0)")
+                answers.append("\(try await EngineHarness.engine().run(QueryPlan(request), over: snapshot).0)")
             }
             #expect(answers[0] == answers[1], "\(text)")
         }

@@ -100,7 +100,7 @@ struct CountedMinutesTests {
         try await store.flush()
         guard case .metric(let query) = try Query(parsing: #"sum(count_over_time({app="a"}[5m]))"#) else { throw UnexpectedCase() }
         let request = MetricQueryRequest(query: query, start: 0, end: Self.hour, step: 5 * Self.minute)
-        let (_, statistics) = try await EngineHarness.engine().runRange(request, over: store.snapshot(tenant: "t"))
+        let (_, statistics) = try await EngineHarness.engine().run(QueryPlan(request), over: store.snapshot(tenant: "t"))
         #expect(statistics.blocksRead == 0 && statistics.linesProcessed == 3000 && statistics.linesAfterFilters == 3000)
         try store.close()
     }

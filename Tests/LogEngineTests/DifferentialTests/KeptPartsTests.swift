@@ -47,7 +47,7 @@ struct KeptPartsTests {
     {
         if !isInstant {
             let request = MetricQueryRequest(query: query, start: now - 30 * minute, end: now, step: minute, plain: plain)
-            guard case .matrix(let series) = try await engine.runRange(request, over: snapshot).0 else { return "no matrix" }
+            guard case .matrix(let series) = try await engine.run(QueryPlan(request), over: snapshot).0 else { return "no matrix" }
             return series.map { one in
                 "\(one.labels)" + zip(one.times, one.values).map { " \($0)=\(EngineHarness.number($1))" }.joined()
             }.joined(separator: "\n")

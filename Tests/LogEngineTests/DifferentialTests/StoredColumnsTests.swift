@@ -309,7 +309,7 @@ struct StoredColumnsTests {
         try await store.flush()
         guard case .metric(let metric) = try Query(parsing: query) else { throw UnexpectedCase() }
         let request = MetricQueryRequest(query: metric, start: 0, end: 60_000_000_000, step: 60_000_000_000)
-        let (_, statistics) = try await EngineHarness.engine().runRange(request, over: store.snapshot(tenant: "t"))
+        let (_, statistics) = try await EngineHarness.engine().run(QueryPlan(request), over: store.snapshot(tenant: "t"))
         #expect(statistics.bytesRendered == 100 * written.utf8.count)
         try store.close()
     }

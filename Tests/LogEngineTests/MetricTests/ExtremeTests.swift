@@ -42,7 +42,8 @@ struct ExtremeTests {
                     let request = MetricQueryRequest(
                         query: Self.query(.countOverTime, range: 60_000_000_000, offset: 0), start: start, end: end, step: step)
                     do {
-                        guard case .matrix(let series) = try await EngineHarness.engine().runRange(request, over: Self.snapshot).0 else {
+                        guard case .matrix(let series) = try await EngineHarness.engine().run(QueryPlan(request), over: Self.snapshot).0
+                        else {
                             throw UnexpectedCase()
                         }
                         #expect(series.count <= 1)

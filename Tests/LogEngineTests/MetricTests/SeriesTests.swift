@@ -125,7 +125,7 @@ struct SeriesTests {
                 log: LogQuery(matchers: [Matcher("app", .equal, "a")], stages: [.logfmt(LogfmtStage())]), unwrap: Unwrap(label: "v"),
                 range: 30_000, offset: 0))
         let request = MetricQueryRequest(query: query, start: 0, end: Int64(count), step: 20_000)
-        guard case .matrix(let series) = try await EngineHarness.engine().runRange(request, over: snapshot).0 else {
+        guard case .matrix(let series) = try await EngineHarness.engine().run(QueryPlan(request), over: snapshot).0 else {
             throw UnexpectedCase()
         }
         let expected = stride(from: 0, through: count, by: 20_000).map { end in

@@ -54,7 +54,7 @@ struct WindowModelTests {
         }
         for plain in [false, true] {
             let request = MetricQueryRequest(query: query, start: start, end: end, step: step, plain: plain)
-            guard case .matrix(let series) = try await EngineHarness.engine().runRange(request, over: snapshot).0 else {
+            guard case .matrix(let series) = try await EngineHarness.engine().run(QueryPlan(request), over: snapshot).0 else {
                 throw UnexpectedCase()
             }
             #expect(series.count == (expected.isEmpty ? 0 : 1))

@@ -54,7 +54,7 @@ import Testing
             }
         case (.range(let start, let end, let step), .metric(let query)):
             let request = MetricQueryRequest(query: query, start: start, end: end, step: step, plain: plain)
-            guard case .matrix(let series) = try await engine.runRange(request, over: snapshot).0 else { throw UnexpectedCase() }
+            guard case .matrix(let series) = try await engine.run(QueryPlan(request), over: snapshot).0 else { throw UnexpectedCase() }
             return series.map { series in
                 series.labels.description
                     + zip(series.times, series.values).map { " \(ScriptTime.text($0))=\(Self.number($1))" }.joined()

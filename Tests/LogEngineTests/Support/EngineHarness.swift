@@ -89,7 +89,9 @@ enum EngineHarness {
         var answers: [[String]] = []
         for plain in [false, true] {
             request.plain = plain
-            guard case .matrix(let series) = try await engine(limits).runRange(request, over: snapshot).0 else { throw UnexpectedCase() }
+            guard case .matrix(let series) = try await engine(limits).run(QueryPlan(request), over: snapshot).0 else {
+                throw UnexpectedCase()
+            }
             answers.append(
                 series.map { series in
                     series.labels.description + zip(series.times, series.values).map { " \(seconds($0))=\(number($1))" }.joined()

@@ -1,3 +1,4 @@
+import LogCatalog
 import LogModel
 import ObjectStores
 import TestSupport
@@ -10,7 +11,8 @@ import Testing
 @Suite struct DeepCheckTests {
     private func check(_ remote: RemoteFolder, _ objects: any ObjectStore) throws -> (DeepCheck.Outcome, [String]) {
         var lines: [String] = []
-        let outcome = try DeepCheck(folder: remote.folder.path + "/data", objects: objects).run { lines.append($0) }
+        let path = remote.folder.path + "/data/catalog.sqlite"
+        let outcome = try DeepCheck(objects: objects, catalog: { try SQLiteCatalog.read(path: path) }).run { lines.append($0) }
         return (outcome, lines)
     }
 

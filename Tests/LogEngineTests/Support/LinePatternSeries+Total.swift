@@ -1,0 +1,5 @@
+import LogEngine
+
+extension LinePatternSeries {
+    var total: Int { counts.reduce(0, +) }
+}

@@ -42,7 +42,7 @@ public struct Extent: Hashable, Sendable, CustomStringConvertible {
     public func overlaps(_ other: Extent) -> Bool { tenant == other.tenant && first <= other.last && last >= other.first }
 
     /// The range, rounded outward to whole seconds.
-    public var rangeText: String { "\(JournalTime.text(first)) to \(JournalTime.text(last.saturatingAdd(.nanosecondsPerSecond - 1)))" }
+    public var rangeText: String { "\(RFC3339.text(first)) to \(RFC3339.text(last.saturatingAdd(.nanosecondsPerSecond - 1)))" }
     public var description: String { "tenant \(tenant), \(rangeText)" }
 }
 

@@ -31,7 +31,7 @@ public struct ImportCopy {
             while progress.time < range.end {
                 let percent = Int(100 * Double(progress.time - range.start) / Double(range.end - range.start))
                 status.show(
-                    "\(progress.lines) lines read; streams with \(progress.labels[progress.label]) (label \(progress.label + 1) of \(progress.labels.count)) are at \(TimeText.seconds(progress.time)), \(percent)% of the range"
+                    "\(progress.lines) lines read; streams with \(progress.labels[progress.label]) (label \(progress.label + 1) of \(progress.labels.count)) are at \(RFC3339.text(progress.time)), \(percent)% of the range"
                 )
                 let batch = try copyBatch(selector, TimeRange(start: progress.time, end: range.end))
                 (progress.time, progress.lines) = (batch.end, progress.lines + batch.read)
@@ -75,14 +75,14 @@ public struct ImportCopy {
         var days: [(range: TimeRange, selectors: [String], count: Int)] = []
         for start in stride(from: first, to: end, by: Int(ImportSource.day)) {
             let day = TimeRange(start: start, end: min(end, start + ImportSource.day))
-            status.show("counting the source's lines at \(TimeText.seconds(start))")
+            status.show("counting the source's lines at \(RFC3339.text(start))")
             let selectors = try Self.selectors(of: &source, in: day)
             days.append((day, selectors, try Self.count(selectors, of: &source, in: day)))
         }
         // Lines that only the target has can hide missing ones, so a surplus proves nothing unless every line was read.
         let isAllRead = progress.lines == days.reduce(0) { $0 + $1.count }
         for (day, selectors, counted) in days {
-            status.show("comparing counts at \(TimeText.seconds(day.start))")
+            status.show("comparing counts at \(RFC3339.text(day.start))")
             var (stored, read, distinct) = (try Self.count(Self.selectors(of: &counter, in: day), of: &counter, in: day), counted, counted)
             if stored < counted || (stored > counted && !isAllRead) {
                 (read, distinct) = try copyVerified(selectors, day, counted: counted)
@@ -91,7 +91,7 @@ public struct ImportCopy {
             (comparison.source, comparison.target) = (comparison.source + counted, comparison.target + stored)
             comparison.read += read
             comparison.duplicates += read - distinct
-            let when = "\(TimeText.seconds(day.start)) to \(TimeText.seconds(day.end))"
+            let when = "\(RFC3339.text(day.start)) to \(RFC3339.text(day.end))"
             if read < counted { comparison.problems.append("\(when): the source counts \(counted) lines, but returns only \(read)") }
             if stored < distinct {
                 comparison.problems.append(
@@ -130,7 +130,7 @@ public struct ImportCopy {
         for selector in selectors {
             var rest = range
             while !rest.isEmpty {
-                status.show("copying again at \(TimeText.seconds(rest.start))")
+                status.show("copying again at \(RFC3339.text(rest.start))")
                 let batch = try copyBatch(selector, rest)
                 (read, distinct, rest.start) = (read + batch.read, distinct + batch.distinct, batch.end)
             }

@@ -62,7 +62,7 @@ extension Setting.Field where Root == Config {
             parse: { text in
                 if text.isEmpty || text == "0" { return Timestamp.min }
                 return ["", ":00Z", "T00:00:00Z"].compactMap { TimeText.rfc3339(text + $0) }.first
-            }, text: { $0 == .min ? "" : TimeText.seconds($0) })
+            }, text: { $0 == .min ? "" : RFC3339.text($0) })
         return Self(kind, path)
     }
 

@@ -42,7 +42,7 @@ public struct StoreBackups {
     }
 
     /// Returns a name that sorts by time: `20261218T052000Z`.
-    private static func name(at time: Timestamp) -> String { JournalTime.text(time).filter { $0 != "-" && $0 != ":" } }
+    private static func name(at time: Timestamp) -> String { RFC3339.text(time).filter { $0 != "-" && $0 != ":" } }
 
     /// - Parameter includesSegments: also for a single node whose segments are in a bucket.
     public func backUp(keeping: Int, includesSegments: Bool, isQuick: Bool) throws -> (name: String, outcome: Backup.Outcome) {

@@ -74,7 +74,7 @@ struct ImportCommand: ParsableCommand {
             progress = nil
         }
         if let progress {
-            let (start, end) = (TimeText.seconds(progress.range.start), TimeText.seconds(progress.range.end))
+            let (start, end) = (RFC3339.text(progress.range.start), RFC3339.text(progress.range.end))
             StandardError.print("continuing the import of \(start) to \(end) from \(path), after \(progress.lines) lines")
         }
         let labels = try progress?.labels ?? ImportProgress.ordered(reader.labelNames(in: range))

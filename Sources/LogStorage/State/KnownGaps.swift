@@ -38,7 +38,7 @@ public struct KnownGaps: Sendable {
             }
             if let oldest = (state.segments.days(of: tenant).prefix(1).map(\.first) + unflushed).min(), oldest < end {
                 let text =
-                    "lines before \(JournalTime.text(end)) are hidden by a recent retention change or clock jump: see `sigyn retention status`"
+                    "lines before \(RFC3339.text(end)) are hidden by a recent retention change or clock jump: see `sigyn retention status`"
                 warnings.append((TimeRange(start: oldest, end: end), text))
             }
         }

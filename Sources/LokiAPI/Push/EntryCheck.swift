@@ -121,6 +121,6 @@ struct EntryCheck {
     }
 
     private func shown(_ time: Timestamp) -> String {
-        time == PushJSON.noTimestamp ? "0001-01-01T00:00:00Z" : TimeText.seconds(time)
+        time == PushJSON.noTimestamp ? "0001-01-01T00:00:00Z" : RFC3339.text(time)
     }
 }

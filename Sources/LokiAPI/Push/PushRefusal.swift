@@ -28,7 +28,7 @@ public enum PushRefusal {
 
     /// The operator lets nothing of the tenant in until a time.
     public static func blocked(tenant: String, until: Timestamp, status: Int) -> APIError {
-        APIError(status, "ingestion blocked for user \(tenant) until '\(TimeText.seconds(until))' with status code '\(status)'")
+        APIError(status, "ingestion blocked for user \(tenant) until '\(RFC3339.text(until))' with status code '\(status)'")
     }
 
     /// `3MB`, `1.5KB`: powers of 1024 with at most two decimals.

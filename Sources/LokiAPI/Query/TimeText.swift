@@ -36,7 +36,4 @@ public enum TimeText {
 
     /// In UTC with as many decimals as it needs: `2026-08-20T10:00:00Z`, `2026-08-20T10:00:00.5Z`.
     public static func rfc3339(_ time: Timestamp) -> String { RFC3339.shortestText(time) }
-
-    /// Whole seconds in UTC, as push errors print them: `2026-11-16T03:14:32Z`.
-    public static func seconds(_ time: Timestamp) -> String { RFC3339.text(time) }
 }

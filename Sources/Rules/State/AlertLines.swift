@@ -99,7 +99,7 @@ public struct AlertLines: Equatable, Sendable {
     public func link(externalURL: String, tenant: String?, at time: Timestamp) -> String {
         let times = times(at: time)
         func escaped(_ text: String) -> String { LinkText.escaped(text) }
-        let span = "&from=\(escaped(TimeText.seconds(times.start)))&to=\(escaped(TimeText.seconds(times.end - 1)))"
+        let span = "&from=\(escaped(RFC3339.text(times.start)))&to=\(escaped(RFC3339.text(times.end - 1)))"
         return externalURL + "/#q=\(escaped(query.description))" + span + (tenant.map { "&org=" + escaped($0) } ?? "")
     }
 }

@@ -35,7 +35,7 @@ public struct StandardErrorLog: LogHandler, Sendable {
 
     static func line(time: Timestamp, level: String, message: String, values: [(name: String, value: String)]) -> String {
         let pairs = values.map { name, value in " \(name)=" + (needsQuotes(value) ? GoQuote.quoted(value) : value) }
-        return "\(TimeText.seconds(time)) \(level) \(message)\(pairs.joined())\n"
+        return "\(RFC3339.text(time)) \(level) \(message)\(pairs.joined())\n"
     }
 
     private static func needsQuotes(_ value: String) -> Bool {

@@ -278,7 +278,7 @@ public final class JournalCatalog: Catalog, RuleCatalog {
     // MARK: the protocol
 
     private func entry(_ what: String, of node: UInt64 = 0, in state: JournalState? = nil) -> JournalEntry {
-        var entry = JournalEntry(id: UInt64.random(in: 1 ... .max), at: JournalTime.text(clock.now()), what: what)
+        var entry = JournalEntry(id: UInt64.random(in: 1 ... .max), at: RFC3339.text(clock.now()), what: what)
         entry.node = node
         entry.sequence = (state?.nodes[node]?.sequence ?? 0) + 1
         return entry

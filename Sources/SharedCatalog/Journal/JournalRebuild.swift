@@ -74,7 +74,7 @@ public struct JournalRebuild {
             (state.nodes[number], state.lifecycle.endedWALs[number]) = (nil, node.log)
         }
         for (number, position) in unflushedWALs {
-            state.nodes[number] = JournalState.Node(log: position, about: "WAL found by a rebuild", since: JournalTime.text(now))
+            state.nodes[number] = JournalState.Node(log: position, about: "WAL found by a rebuild", since: RFC3339.text(now))
             state.lifecycle.endedWALs[number] = nil
         }
         state.nextNode = max(state.nextNode, highestNode + 1) + Self.nodeMargin

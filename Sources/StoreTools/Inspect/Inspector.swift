@@ -115,7 +115,7 @@ public enum Inspector {
         }
         for node in state.others { line("node \(node.node): WAL flushed up to \(node.flushedLog)") }
         for retired in state.lifecycle.retired.values.sorted(by: { $0.segment < $1.segment }) {
-            line("pending deletion: segment \(retired.segment), \(retired.reason.rawValue) at \(JournalTime.text(retired.time))")
+            line("pending deletion: segment \(retired.segment), \(retired.reason.rawValue) at \(RFC3339.text(retired.time))")
         }
     }
 

@@ -23,7 +23,7 @@ public struct ObjectDrop {
     public mutating func add(_ name: String) throws(StorageError) {
         if let damage = catalog.lifecycle.damagedWAL[name] {
             change.lifecycle.droppedWAL.append(name)
-            let extent = damage.extent.map { "\($0) (estimated)" } ?? "unknown tenant, pushed before \(JournalTime.text(damage.time))"
+            let extent = damage.extent.map { "\($0) (estimated)" } ?? "unknown tenant, pushed before \(RFC3339.text(damage.time))"
             return losses.append("lost: \(name): \(extent)")
         }
         guard let id = SegmentRecord.id(ofObject: name) else {

@@ -118,7 +118,7 @@ import Testing
     @Test func `dates survive the way to text and back`() {
         for days in stride(from: Int64(-106_000), through: 106_000, by: 37) {
             let time = days * 86_400 * Self.second + 45_296 * Self.second
-            #expect(TimeText.rfc3339(TimeText.seconds(time)) == time, "day \(days)")
+            #expect(TimeText.rfc3339(RFC3339.text(time)) == time, "day \(days)")
         }
     }
 }

@@ -11,10 +11,6 @@ struct CompareCommand: ParsableCommand {
             With other lines of the same period: '{app="shop"} |= "timeout"' --with '{app="shop"}'
             """)
 
-    enum Format: String, ExpressibleByArgument, CaseIterable {
-        case table, jsonl, csv
-    }
-
     @Argument(help: ArgumentHelp("Log query, e.g. '{app=\"shop\"}'.", valueName: "query"))
     var query: String
 
@@ -33,7 +29,7 @@ struct CompareCommand: ParsableCommand {
     var limit = 20
 
     @Option(name: .shortAndLong, help: "Output format: table, jsonl or csv.")
-    var output = Format.table
+    var output = Table.Format.table
 
     @OptionGroup var times: TimeOptions
     @OptionGroup var server: ServerOptions

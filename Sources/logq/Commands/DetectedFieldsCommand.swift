@@ -8,10 +8,6 @@ struct DetectedFieldsCommand: ParsableCommand {
         commandName: "detected-fields",
         abstract: "List the fields detected in the newest lines of a query, or the values of one field.")
 
-    enum Format: String, ExpressibleByArgument, CaseIterable {
-        case table, jsonl, csv
-    }
-
     @Argument(help: ArgumentHelp("LogQL, e.g. '{app=\"shop\"} |= \"paid\"'.", valueName: "query"))
     var query: String
 
@@ -25,7 +21,7 @@ struct DetectedFieldsCommand: ParsableCommand {
     var limit = 1000
 
     @Option(name: .shortAndLong, help: "Output format: table, jsonl or csv.")
-    var output = Format.table
+    var output = Table.Format.table
 
     @OptionGroup var times: TimeOptions
     @OptionGroup var server: ServerOptions

@@ -8,10 +8,6 @@ struct PatternsCommand: ParsableCommand {
         commandName: "patterns", abstract: "Print the patterns of a log query, the most frequent first.",
         discussion: "A pattern can be searched for: '{app=\"shop\"} |> \"<_> paid <_>\"'.")
 
-    enum Format: String, ExpressibleByArgument, CaseIterable {
-        case table, jsonl, csv
-    }
-
     @Argument(help: ArgumentHelp("Log query whose lines are grouped, e.g. '{app=\"shop\"}'.", valueName: "query"))
     var selector: String
 
@@ -19,7 +15,7 @@ struct PatternsCommand: ParsableCommand {
     var step: String?
 
     @Option(name: .shortAndLong, help: "Output format: table, jsonl or csv.")
-    var output = Format.table
+    var output = Table.Format.table
 
     @OptionGroup var times: TimeOptions
     @OptionGroup var server: ServerOptions

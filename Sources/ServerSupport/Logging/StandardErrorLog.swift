@@ -1,7 +1,6 @@
 import Glibc
 import LogModel
 import Logging
-import LokiAPI
 
 /// Log lines for an operator on stderr: `2026-08-20T10:00:00Z info ready port=3100 data=data`.
 public struct StandardErrorLog: LogHandler, Sendable {

@@ -31,8 +31,7 @@ extension RangeAggregation.Operation {
         case .rate:
             RangeFunction(
                 ofRows: { rows, _, seconds in rows / seconds }, ofSamples: .totals { total, seconds in total.sum / seconds },
-                remainder: .sum,
-                whole: .sum)
+                remainder: .sum, whole: .sum)
         case .rateCounter: .rateCounter
         case .countOverTime: RangeFunction(ofRows: { rows, _, _ in rows }, whole: .sum)
         case .bytesRate: RangeFunction(ofRows: { _, bytes, seconds in bytes / seconds }, countsBytes: true, whole: .sum)

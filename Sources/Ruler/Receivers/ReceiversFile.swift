@@ -18,7 +18,7 @@ import Yams
 ///     alert_relabel_configs: [{regex: pod, action: labeldrop}]
 ///
 /// What is wrong is said with its place and never with its value: it may be a secret.
-struct ReceiversFile {
+struct ReceiversFile: ConfigNodeReader {
     let name: String
 
     func read(_ yaml: String) throws(ConfigError) -> (receivers: [Receiver], alertRelabeling: [Relabeling]) {
@@ -208,11 +208,4 @@ struct ReceiversFile {
         guard case .sequence(let sequence) = node else { throw error(node, "expected a list") }
         return Array(sequence)
     }
-
-    private func mapping(_ node: Node, _ otherwise: String) throws(ConfigError) -> Node.Mapping {
-        guard case .mapping(let mapping) = node else { throw error(node, otherwise) }
-        return mapping
-    }
-
-    private func error(_ node: Node, _ problem: String) -> ConfigError { ConfigError(ConfigFile.place(node, in: name), problem) }
 }

@@ -4,7 +4,7 @@ import YAMLInput
 import Yams
 
 /// `otlp_config` of a tenant, from YAML and back.
-struct OTLPConfigNode {
+struct OTLPConfigNode: ConfigNodeReader {
     /// Of the file, for messages.
     let name: String
 
@@ -82,14 +82,7 @@ struct OTLPConfigNode {
         return rule
     }
 
-    private func mapping(_ node: Node, _ otherwise: String) throws(ConfigError) -> Node.Mapping {
-        guard case .mapping(let mapping) = node else { throw error(node, otherwise) }
-        return mapping
-    }
-
     private func unknown(_ node: Node, _ known: String) -> ConfigError {
         error(node, "unknown key `\(node.string ?? "")`; valid keys: \(known)")
     }
-
-    private func error(_ node: Node, _ problem: String) -> ConfigError { ConfigError(ConfigFile.place(node, in: name), problem) }
 }

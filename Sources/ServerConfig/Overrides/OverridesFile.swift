@@ -14,7 +14,7 @@ import Yams
 ///           - {selector: '{env="dev"}', priority: 1, period: 24h}
 ///         otlp_config: {…}                     # see ``OTLPConfig``
 ///     defaults: {…}                            # of every tenant, below its own; not in Loki's file
-struct OverridesFile {
+struct OverridesFile: ConfigNodeReader {
     /// What the file says of one tenant, on top of what holds without it.
     private struct Draft {
         var config: Config
@@ -23,7 +23,7 @@ struct OverridesFile {
         var ignored = Set<String>()
     }
 
-    private let name: String
+    let name: String
 
     /// - Parameters:
     ///   - name: the path as the user gave it, for messages.
@@ -147,11 +147,4 @@ struct OverridesFile {
         guard case .sequence(let sequence) = node else { throw error(node, "invalid \(key): expected a list") }
         return Array(sequence)
     }
-
-    private func mapping(_ node: Node, _ otherwise: String) throws(ConfigError) -> Node.Mapping {
-        guard case .mapping(let mapping) = node else { throw error(node, otherwise) }
-        return mapping
-    }
-
-    private func error(_ node: Node, _ problem: String) -> ConfigError { ConfigError(ConfigFile.place(node, in: name), problem) }
 }

@@ -11,7 +11,6 @@ public struct ImportTarget {
     public private(set) var isReadable = true
     private var batch = 5000
     public private(set) var pushedLines = 0
-    private(set) var pushedBytes = 0
 
     public init(_ client: LokiClient) { self.client = client }
 
@@ -87,6 +86,5 @@ public struct ImportTarget {
             throw CommandFailure(sentence: "\(error.message); \(advice), then rerun the command to resume")
         }
         pushedLines += rows.count
-        pushedBytes += rows.reduce(0) { $0 + $1.entry.line.count }
     }
 }

@@ -12,6 +12,5 @@ import Testing
         }
         for thing in 0..<1000 { #expect(index.number(thing % 97 - 40) { things[$0] == thing } == thing) }
         #expect(index.number(3) { things[$0] == 2000 } == nil && index.number(1000) { _ in true } == nil)
-        #expect(index.count == 1000)
     }
 }

@@ -9,8 +9,6 @@ public struct HashIndex: Sendable {
 
     public init() {}
 
-    public var count: Int { hashes.count }
-
     /// The number of the thing that `isSame` knows; nil: there is none.
     @inlinable
     public func number(_ hash: Int, where isSame: (Int) -> Bool) -> Int? {

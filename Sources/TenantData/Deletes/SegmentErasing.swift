@@ -12,7 +12,6 @@ public struct SegmentErasing {
     private var eraser: RowEraser
     private let concerned: Set<Int>
     private var batch = LogBatch()
-    public private(set) var erasedRows = 0
 
     public init(_ tombstones: [Tombstone], _ rewriting: SegmentRewriting) throws(QueryError) {
         self.rewriting = rewriting
@@ -24,7 +23,6 @@ public struct SegmentErasing {
     public mutating func step() throws -> Bool {
         guard try rewriting.next(&batch, holding: concerned) else { return false }
         let rows = try eraser.rows(of: batch)
-        erasedRows += rows.count
         try rewriting.drop(rows)
         return true
     }

@@ -368,10 +368,7 @@ extension Config.Limits {
     fileprivate var query: QueryLimits {
         var limits = QueryLimits()
         limits.aloneMax = .milliseconds(20)
-        limits.entries = maxEntriesLimitPerQuery == 0 ? .max : maxEntriesLimitPerQuery
         limits.series = maxQuerySeries
-        limits.queryLength = maxQueryLength
-        limits.rangeMax = maxQueryRange
         limits.bytesRead = maxQueryBytesRead
         return limits
     }

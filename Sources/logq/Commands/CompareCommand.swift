@@ -77,12 +77,10 @@ struct CompareCommand: ParsableCommand {
 
     private func write(_ changes: [LineChange], _ out: inout OutputBuffer) {
         if changes.isEmpty { return }
-        let terminal = Terminal()
         out.write(" SHARE  BEFORE  CHANGE    WHAT\n")
         for change in changes {
             out.write(Columns.right(Self.percent(change.share), 6) + Columns.right(Self.percent(change.baseShare), 8) + "  ")
-            out.write(terminal.shown(Columns.left(change.change.rawValue, 10) + Self.text(change)))
-            out.write("\n")
+            out.write(line: Columns.left(change.change.rawValue, 10) + Self.text(change))
         }
     }
 

@@ -21,8 +21,6 @@ struct CompletionsCommand: ParsableCommand {
     var shell: Shell
 
     func run() throws {
-        var out = OutputBuffer()
-        out.write(Logq.completionScript(for: shell.generated) + "\n")
-        out.flush()
+        OutputBuffer.print(Logq.completionScript(for: shell.generated) + "\n")
     }
 }

@@ -32,9 +32,7 @@ struct DeleteCreateCommand: ParsableCommand {
         let id = try answered { () throws(LokiClientError) in
             try client.createDelete(query, start: range.start, end: range.end, maxInterval: maxInterval)
         }
-        var out = OutputBuffer()
-        if let id { out.write(id + "\n") }
-        out.flush()
+        if let id { OutputBuffer.print(id + "\n") }
     }
 }
 

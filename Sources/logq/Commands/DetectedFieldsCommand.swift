@@ -38,11 +38,7 @@ struct DetectedFieldsCommand: ParsableCommand {
                 try client.detectedFieldValues(field, query, start: range.start, end: range.end, lineLimit: lineLimit, limit: limit)
             }
             count = values.count
-            let terminal = Terminal()
-            for value in values {
-                out.write(terminal.shown(value))
-                out.write("\n")
-            }
+            for value in values { out.write(line: value) }
         } else {
             let fields = try answered { () throws(LokiClientError) in
                 try client.detectedFields(query, start: range.start, end: range.end, lineLimit: lineLimit, limit: limit)
@@ -73,7 +69,6 @@ struct DetectedFieldsCommand: ParsableCommand {
             for field in fields { out.write(CSVRow.text([field.label, field.type, "\(field.cardinality)", source(field)])) }
         case .table:
             if fields.isEmpty { return }
-            let terminal = Terminal()
             let nameWidth = max(5, fields.map(\.label.count).max() ?? 0)
             let typeWidth = max(4, fields.map(\.type.count).max() ?? 0)
             out.write(Columns.left("FIELD", nameWidth) + "  " + Columns.left("TYPE", typeWidth) + "  VALUES  SOURCE\n")
@@ -81,8 +76,7 @@ struct DetectedFieldsCommand: ParsableCommand {
                 let text =
                     Columns.left(field.label, nameWidth) + "  " + Columns.left(field.type, typeWidth)
                     + Columns.right("\(field.cardinality)", 8) + "  " + source(field)
-                out.write(terminal.shown(text))
-                out.write("\n")
+                out.write(line: text)
             }
         }
     }

@@ -16,8 +16,6 @@ struct FmtCommand: ParsableCommand {
         }
         let parsed: Query
         do { parsed = try Query(parsing: text) } catch { throw CommandFailure(sentence: "\(error)") }
-        var out = OutputBuffer()
-        out.write(parsed.prettyPrinted() + "\n")
-        out.flush()
+        OutputBuffer.print(parsed.prettyPrinted() + "\n")
     }
 }

@@ -21,11 +21,7 @@ struct LabelsCommand: ParsableCommand {
             return try client.labels(start: range.start, end: range.end)
         }
         var out = OutputBuffer()
-        let terminal = Terminal()
-        for name in names {
-            out.write(terminal.shown(name))
-            out.write("\n")
-        }
+        for name in names { out.write(line: name) }
         out.flush()
         if names.isEmpty { throw NothingFound() }
     }

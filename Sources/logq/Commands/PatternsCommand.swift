@@ -30,7 +30,6 @@ struct PatternsCommand: ParsableCommand {
         let rows = found.map { (count: $0.counts.reduce(0, &+), level: $0.level, text: $0.text) }
             .sorted { ($1.count, $0.text, $0.level) < ($0.count, $1.text, $1.level) }
         var out = OutputBuffer()
-        let terminal = Terminal()
         switch output {
         case .jsonl:
             for row in rows {
@@ -49,8 +48,7 @@ struct PatternsCommand: ParsableCommand {
             if !rows.isEmpty { out.write(Columns.right("COUNT", width) + "  " + Columns.left("LEVEL", levelWidth) + "  PATTERN\n") }
             for row in rows {
                 out.write(Columns.right("\(row.count)", width) + "  ")
-                out.write(terminal.shown(Columns.left(row.level.isEmpty ? "-" : row.level, levelWidth) + "  " + row.text))
-                out.write("\n")
+                out.write(line: Columns.left(row.level.isEmpty ? "-" : row.level, levelWidth) + "  " + row.text)
             }
         }
         out.flush()

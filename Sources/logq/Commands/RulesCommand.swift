@@ -98,15 +98,11 @@ struct RulesListCommand: ParsableCommand {
         do { known = try RuleFiles.known(client) } catch {
             // Loki may have groups that are invalid here; its own text lets the user correct them.
             guard yaml, let text = try answered({ () throws(LokiClientError) in try client.ruleGroups() }) else { throw error }
-            var out = OutputBuffer()
-            out.write(String(decoding: text, as: UTF8.self))
-            out.flush()
+            OutputBuffer.print(String(decoding: text, as: UTF8.self))
             throw error
         }
         if yaml {
-            var out = OutputBuffer()
-            out.write(RuleGroup.yaml(known.map { ($0.namespace, $0.groups) }))
-            out.flush()
+            OutputBuffer.print(RuleGroup.yaml(known.map { ($0.namespace, $0.groups) }))
         } else {
             let rows = known.flatMap { namespace, groups in
                 groups.map { [namespace, $0.name, $0.interval == 0 ? "" : DurationText.prometheus($0.interval), "\($0.rules.count)"] }

@@ -27,10 +27,7 @@ struct SeriesCommand: ParsableCommand {
         if analyzeLabels {
             out.write(terminal.shown(LabelAnalysis(series).text, keepsNewlines: true))
         } else {
-            for labels in series {
-                out.write(terminal.shown("\(labels)"))
-                out.write("\n")
-            }
+            for labels in series { out.write(line: "\(labels)") }
         }
         out.flush()
         if series.isEmpty { throw NothingFound() }

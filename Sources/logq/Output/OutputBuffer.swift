@@ -6,10 +6,24 @@ struct OutputBuffer {
     private var bytes: [UInt8] = []
     private let isTerminal = isatty(STDOUT_FILENO) == 1
 
+    /// Writes a whole result at once.
+    static func print(_ text: String) {
+        var out = OutputBuffer()
+        out.write(text)
+        out.flush()
+    }
+
     /// An escape sequence of our own.
     mutating func write(control sequence: String) { bytes += sequence.utf8 }
 
     mutating func write(_ text: String) { write(Array(text.utf8)[...]) }
+
+    /// On a terminal a line feed inside the text is escaped, too.
+    mutating func write(line text: String) {
+        let line = ArraySlice(text.utf8)
+        write(isTerminal ? Terminal.escaped(line, keepsNewlines: false) : line)
+        write("\n")
+    }
 
     mutating func write(line object: JSONObject) { write(ArraySlice(object.closed + [UInt8(ascii: "\n")])) }
 

@@ -25,13 +25,11 @@ struct Table {
             if !rows.isEmpty { out.write(CSVRow.text(names)) }
             for row in rows { out.write(CSVRow.text(row)) }
         case .table:
-            let terminal = Terminal()
             let all = rows.isEmpty ? [] : [names.map { $0.uppercased() }] + rows
             let widths = names.indices.map { column in all.map { $0[column].count }.max() ?? 0 }
             for row in all {
                 let cells = row.indices.map { $0 == row.count - 1 ? row[$0] : Columns.left(row[$0], widths[$0]) }
-                out.write(terminal.shown(cells.joined(separator: "  ")))
-                out.write("\n")
+                out.write(line: cells.joined(separator: "  "))
             }
         }
         out.flush()

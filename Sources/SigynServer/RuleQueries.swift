@@ -31,11 +31,7 @@ struct RuleQueries: Sendable {
         let work = queries.work(.query, tenant: Self.line(tenant))
         do {
             let (result, _) = try await work.run { try await queries.evaluate(metric, at: time, over: source(tenant), in: work) }
-            switch result {
-            case .vector(let samples): return .samples(samples.map { RuleSample($0.labels, $0.value) })
-            case .scalar(_, let value): return .samples([RuleSample(Labels(), value)])
-            case .streams, .matrix: return .failed("rule result is not a vector or scalar")
-            }
+            return RuleAnswer(result)
         } catch { return .failed((error as? APIError)?.message ?? "\(error)") }
     }
 

@@ -6,6 +6,14 @@ public enum RuleAnswer: Sendable {
     case samples([RuleSample])
     /// The reason, as the query API gives it.
     case failed(String)
+
+    public init(_ result: QueryResult) {
+        switch result {
+        case .vector(let samples): self = .samples(samples.map { RuleSample($0.labels, $0.value) })
+        case .scalar(_, let value): self = .samples([RuleSample(Labels(), value)])
+        case .streams, .matrix: self = .failed("rule result is not a vector or scalar")
+        }
+    }
 }
 
 /// What rules need from around them.

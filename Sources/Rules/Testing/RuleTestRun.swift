@@ -37,11 +37,7 @@ public struct RuleTestRun: Sendable {
             [engine] metric, time in
             do throws(QueryError) {
                 let (result, _) = try await engine.runInstant(InstantQueryRequest(query: metric, time: time), over: snapshot)
-                switch result {
-                case .vector(let samples): return .samples(samples.map { RuleSample($0.labels, $0.value) })
-                case .scalar(_, let value): return .samples([RuleSample(Labels(), value)])
-                case .streams, .matrix: return .failed("rule result is not a vector or scalar")
-                }
+                return RuleAnswer(result)
             } catch { return .failed(error.message) }
         }
         var failures: [String] = []

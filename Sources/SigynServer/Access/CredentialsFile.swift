@@ -1,4 +1,5 @@
 import LogModel
+import ServerConfig
 import ServerSupport
 import YAMLInput
 import Yams
@@ -31,7 +32,7 @@ struct CredentialsFile {
         var all: [Credential] = []
         var users: Set<String> = []
         for node in list {
-            let place = Self.place(node, name)
+            let place = ConfigFile.place(node, in: name)
             let credential = try Self.credential(node, in: name, tenantsNeeded: tenantsNeeded)
             if !users.insert(credential.name).inserted { throw ConfigError(place, "duplicate credential name") }
             all.append(credential)
@@ -40,13 +41,13 @@ struct CredentialsFile {
     }
 
     private static func credential(_ node: Node, in file: String, tenantsNeeded: Bool) throws(ConfigError) -> Credential {
-        let place = Self.place(node, file)
+        let place = ConfigFile.place(node, in: file)
         guard let mapping = node.mapping else {
             throw ConfigError(place, "a credential must be a mapping with user or token, its hash, rights and tenants")
         }
         let known: Set<String> = ["user", "password_bcrypt", "token", "token_sha256", "rights", "tenants"]
         for (key, _) in mapping where !known.contains(key.string ?? "") {
-            throw ConfigError(Self.place(key, file), "unknown key; valid keys: \(known.sorted().joined(separator: ", "))")
+            throw ConfigError(ConfigFile.place(key, in: file), "unknown key; valid keys: \(known.sorted().joined(separator: ", "))")
         }
         let (name, secret) = try identity(mapping, place)
         var rights: Rights = []
@@ -117,9 +118,5 @@ struct CredentialsFile {
             bytes.append(byte)
         }
         return bytes
-    }
-
-    private static func place(_ node: Node, _ name: String) -> String {
-        node.mark.map { "\(name):\($0.line):\($0.column)" } ?? name
     }
 }

@@ -5,9 +5,10 @@
 #   release  what ships: the default of every other target
 # The Swift test bundle is always part of the development build.
 BUILD         = release
-RELEASE_FLAGS := -c release -Xswiftc -cross-module-optimization -Xswiftc -no-emit-module-separately-wmo
-DEV_FLAGS     := $(RELEASE_FLAGS) --scratch-path .build-dev -debug-info-format none -Xswiftc -Onone -Xswiftc -enable-testing \
-                 -Xswiftc -assert-config -Xswiftc Release
+COMMON_FLAGS  := -c release -Xswiftc -no-emit-module-separately-wmo
+RELEASE_FLAGS := $(COMMON_FLAGS) -Xswiftc -cross-module-optimization
+DEV_FLAGS     := $(COMMON_FLAGS) --scratch-path .build-dev -debug-info-format none \
+                 $(addprefix -Xswiftc ,-Onone -enable-testing -cross-module-optimization -assert-config Release)
 $(if $(filter dev release,$(BUILD)),,$(error invalid BUILD "$(BUILD)": expected dev or release))
 
 IS_DEV      = $(filter dev,$(BUILD))
@@ -100,7 +101,8 @@ build-tests:
 
 ##@ More tests
 
-test-all:         ## make test, then make test-rest
+test-all: export SIGYN_TEST_ALL_SEEDS = 1
+test-all:         ## make test with eight times the random seeds, then make test-rest
 	@$(MAKE) test
 	@$(MAKE) test-rest
 
@@ -202,12 +204,10 @@ accidents: server ## simulate operator mistakes and corruption, then test the ru
 	  $(if $(SEED),--seed $(SEED)) $(if $(CATALOG),--catalog $(CATALOG)) $(if $(JOBS),--jobs $(JOBS))
 
 # Only a debug configuration can disable a safeguard.
-system-packages accidents
-	@$(MAKE) server BUILD=$(BUILD)
-	@$(TIMED) safeguards $(ACCIDENTS).safeguards --binaries $(BINARIES)accidents-safeguards: ## check that disabling each safeguard fails an accident round [ONLY=name SEED=n JOBS=n]
-	@scripts/setup/system-packages accidents
-	@$(MAKE) server BUILD=$(BUILD)
-	@$(TIMED) safeguards $(ACCIDENTS).safeguards --binaries $(BINARIES) \
+accidents-safeguards: ## check that disabling each safeguard fails an accident round [ONLY=name SEED=n JOBS=n]
+	@scripts/setup/system-packages build accidents
+	@$(TIMED) "debug build" swift build --product sigyn
+	@$(TIMED) safeguards $(ACCIDENTS).safeguards --binaries .build/debug \
 	  $(if $(ONLY),--only $(ONLY)) $(if $(SEED),--seed $(SEED)) $(if $(JOBS),--jobs $(JOBS))
 
 upgrade-test: $(if $(OLD),server) ## test a rolling upgrade from a release under load [OLD=directory SEED=n]

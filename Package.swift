@@ -73,6 +73,7 @@ let package = Package(
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
     ],
     targets: [
+        .target(name: "Programs", dependencies: ["sigyn", "logq", "logship"]),
         program(
             "sigyn", .cold,
             uses: [
@@ -123,7 +124,7 @@ let package = Package(
             "ServerConfig", .cold,
             uses: [
                 "AWS", "Delivery", "HTTPTransport", "LogCatalog", "LogModel", "LogQL", "LogRetention", "LogSegments", "LogStorage",
-                "Logging", "LokiAPI", "NIOCore", "ObjectStores", "ServerSupport", "Settings", "SharedCatalog", "YAMLInput", "Yams",
+                "Logging", "LokiAPI", "ObjectStores", "ServerSupport", "Settings", "SharedCatalog", "YAMLInput", "Yams",
             ]),
         module(
             "HTTPServer", .warm,
@@ -163,7 +164,7 @@ let package = Package(
                 "LogCatalog", "LogColumns", "LogHead", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogStorage", "ObjectStores",
             ]),
         module(
-            "LogStorage", .hot,
+            "LogStorage", .warm,
             uses: [
                 "CShims", "LogCatalog", "LogColumns", "LogHead", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogWAL",
                 "ObjectStores",
@@ -205,7 +206,7 @@ let package = Package(
             "FuzzTargets",
             uses: [
                 "AWS", "CShims", "GoTemplate", "LineStages", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogParsing", "LogQL",
-                "LogScan", "LogStorage", "LokiAPI", "Rules", "TestSupport",
+                "LogScan", "LogSegments", "LogSnapshots", "LogStorage", "LokiAPI", "Rules", "TestSupport",
             ]),
         tests("AWSTests", uses: ["AWS", "Delivery", "HTTPTransport", "LogModel", "TestSupport"]),
         tests("DeliveryTests", uses: ["Delivery", "LogModel", "TestSupport"]),
@@ -232,22 +233,22 @@ let package = Package(
         tests(
             "LogStorageTests",
             uses: [
-                "CShims", "LogCatalog", "LogColumns", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogSnapshots", "LogStorage",
-                "LogWAL", "ObjectStores", "StoreTools", "TestSupport",
+                "CShims", "LogCatalog", "LogColumns", "LogHead", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogSnapshots",
+                "LogStorage", "LogWAL", "ObjectStores", "StoreTools", "TestSupport",
             ],
             exclude: ["Fixtures"]),
         tests("LokiAPITests", uses: ["CShims", "Delivery", "LogModel", "LokiAPI", "TestSupport"], exclude: ["Fixtures"]),
         tests("ObjectStoresTests", uses: ["AWS", "Delivery", "LogModel", "ObjectStores", "TestSupport"]),
         tests("RulesTests", uses: ["LogEngine", "LogModel", "LogQL", "LokiAPI", "Rules", "TestSupport"]),
-        tests("SettingsTests", uses: ["Settings", "TestSupport", "YAMLInput"]),
+        tests("SettingsTests", uses: ["LogModel", "Settings", "TestSupport", "YAMLInput"]),
         tests("SharedCatalogTests", uses: ["AWS", "LogCatalog", "LogModel", "ObjectStores", "SharedCatalog", "TestSupport"]),
         tests("SigynLoggingTests", uses: ["Logging", "ServiceLifecycle", "SigynLogging"]),
         tests(
             "SigynServerTests",
             uses: [
-                "CShims", "Delivery", "HTTPServer", "HTTPTransport", "HTTPTypes", "LogEngine", "LogModel", "LogRetention", "LogStorage",
-                "Logging", "LokiAPI", "NIOCore", "NIOEmbedded", "ObjectStores", "Ruler", "Rules", "ServerConfig", "ServerSupport",
-                "SigynServer", "TestSupport", "WorkScheduling", "YAMLInput",
+                "CShims", "Delivery", "HTTPServer", "HTTPTransport", "HTTPTypes", "LogEngine", "LogModel", "LogRetention", "LogSegments",
+                "LogStorage", "Logging", "LokiAPI", "NIOCore", "NIOEmbedded", "ObjectStores", "Ruler", "Rules", "ServerConfig",
+                "ServerSupport", "SigynServer", "TenantData", "TestSupport", "WorkScheduling", "YAMLInput",
             ]),
         tests(
             "SimulationTests",

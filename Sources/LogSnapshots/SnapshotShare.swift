@@ -1,4 +1,5 @@
 import LogCatalog
+import LogHead
 import LogModel
 import LogRetention
 import LogSegments

@@ -1,3 +1,4 @@
+import LogHead
 import LogModel
 import LogScan
 import LogSegments

@@ -1,4 +1,4 @@
-import NIOCore
+import Glibc
 
 /// The site of a page, as browsers write it in the header `Origin`: `https://logs.example:8443`.
 public struct WebOrigin: Hashable, Sendable {
@@ -31,9 +31,7 @@ public struct WebOrigin: Hashable, Sendable {
             host = host[..<colon]
         }
         if host.hasPrefix("["), host.hasSuffix("]") {
-            guard let address = try? SocketAddress(ipAddress: String(host.dropFirst().dropLast()), port: 0), case .v6 = address,
-                let shortest = address.ipAddress
-            else { return nil }
+            guard let shortest = Self.canonicalIPv6(String(host.dropFirst().dropLast())) else { return nil }
             host = "[\(shortest)]"
         } else {
             guard !host.isEmpty, host.utf8.allSatisfy(Self.isWord) else { return nil }
@@ -41,6 +39,14 @@ public struct WebOrigin: Hashable, Sendable {
         self.scheme = scheme
         self.host = String(host)
         self.port = port
+    }
+
+    private static func canonicalIPv6(_ text: String) -> String? {
+        var address = in6_addr()
+        guard inet_pton(AF_INET6, text, &address) == 1 else { return nil }
+        var canonical = [UInt8](repeating: 0, count: Int(INET6_ADDRSTRLEN))
+        guard inet_ntop(AF_INET6, &address, &canonical, socklen_t(INET6_ADDRSTRLEN)) != nil else { return nil }
+        return String(decoding: canonical.prefix { $0 != 0 }, as: UTF8.self)
     }
 
     /// What names of hosts and schemes are made of. Browsers send names of other alphabets as `xn--…`.

@@ -1,3 +1,4 @@
+import LogModel
 import Settings
 import Testing
 import YAMLInput

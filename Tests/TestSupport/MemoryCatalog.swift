@@ -69,7 +69,7 @@ extension MemoryCatalog.Contents {
 
 extension CatalogState {
     /// - Throws: ``CatalogError`` when the change does not fit.
-    func applying(_ change: CatalogChange) throws(CatalogError) -> CatalogState {
+    public func applying(_ change: CatalogChange) throws(CatalogError) -> CatalogState {
         if let base = change.basedOn, base != number { throw .changedConcurrently }
         var state = self
         if change.isExternal { state.number += 1 }

@@ -1,3 +1,5 @@
+import Glibc
+
 /// A reproducible source of randomness (SplitMix64): one seed, one sequence, on every machine.
 ///
 ///     var random = SeededRandom(seed: 7)
@@ -17,9 +19,13 @@ public struct SeededRandom: RandomNumberGenerator, Sendable {
         return z ^ (z >> 31)
     }
 
-    /// The seeds `first`, `first + 1`, …: arguments for a parameterised test, whose name then shows the seed that failed.
+    /// Whether seeded tests run with all their seeds, as in CI and `make test-all`.
+    public static let isThorough = getenv("SIGYN_TEST_ALL_SEEDS") != nil || getenv("SIGYN_TEST_LONG") != nil
+
+    /// Returns consecutive seeds for a parameterized test: `count` of them in a thorough run, and otherwise an eighth, but at least four.
     public static func seeds(_ count: Int, from first: UInt64 = 1) -> [UInt64] {
-        (0..<UInt64(count)).map { first &+ $0 }
+        let used = isThorough ? count : min(count, max(4, count / 8))
+        return (0..<UInt64(used)).map { first &+ $0 }
     }
 
     /// True once in `n` times.

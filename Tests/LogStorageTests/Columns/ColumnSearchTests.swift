@@ -15,7 +15,7 @@ import Testing
         #if DEBUG
             return 100
         #else
-            return 2000
+            return SeededRandom.isThorough ? 2000 : 400
         #endif
     }()
     private static let conditionsPerBlock = 50

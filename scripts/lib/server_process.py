@@ -164,6 +164,8 @@ class Server:
     """A `sigyn serve` that keeps its data directory, log file and port across restarts."""
 
     def __init__(self, binary: str, config: str, work: str, name: str) -> None:
+        self.binary = binary
+        self.config = config
         self.name = name
         self.data = os.path.join(work, name)
         self.log_path = os.path.join(work, name + ".log")
@@ -173,7 +175,6 @@ class Server:
         bucket = os.environ.get("SIGYN_TEST_STORE")
         self.store = ["--store", f"{bucket}/{name}-{os.getpid()}-{self.port}"] if bucket else []
         self.environment = dict(NO_INSTANCE_METADATA)
-        self._command = [binary, "serve", "--config", config, "--listen", f"{LOOPBACK}:{self.port}", "--data", self.data]
         self._started: ServerProcess | None = None
         shutil.rmtree(self.data, ignore_errors=True)
         os.makedirs(work, exist_ok=True)
@@ -185,7 +186,8 @@ class Server:
 
     def start(self, seconds: float = 60) -> None:
         """Ends the script if the server does not become ready."""
-        self._started = ServerProcess(self._command + self.store, self.url, Path(self.log_path), os.environ | self.environment)
+        command = [self.binary, "serve", "--config", self.config, "--listen", f"{LOOPBACK}:{self.port}", "--data", self.data]
+        self._started = ServerProcess(command + self.store, self.url, Path(self.log_path), os.environ | self.environment)
         try:
             self._started.await_ready(seconds)
         except ServerError as error:

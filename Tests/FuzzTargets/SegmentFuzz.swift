@@ -1,4 +1,3 @@
-
 extension FuzzTarget {
     /// A needle, and behind the first line feed a block of columns (``ColumnProbe``): what does not make sense is an error, and what does is
     /// read twice alike.

@@ -237,9 +237,9 @@ struct Merger: Sendable {
                 let cursors = try zip(readers, readAhead).map { try SegmentCursor($0, readAhead: $1) }
                 let parts = zip(group.sources, cursors).map { ($0.record.id, $0.record.order, $1.reader.directory.origin) }
                 let origin = SegmentOrigin(replacing: parts, level: group.level, log: log)
-                _ = try batch.write(tenant: tenant, bytes: bytes, options: options.writing, version: version, origin: { _ in origin }) {
-                    try SegmentMerge.write(cursors, to: $0, keptSince: horizon.start(of:))
-                }
+                let fill = { (writer: SegmentWriter) in try SegmentMerge.write(cursors, to: writer, keptSince: horizon.start(of:)) }
+                _ = try batch.write(
+                    tenant: tenant, bytes: bytes, options: options.writing, version: version, origin: { _ in origin }, fill: fill)
             }
             return try batch.finish()
         } catch {

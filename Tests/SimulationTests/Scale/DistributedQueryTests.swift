@@ -100,7 +100,9 @@ import Testing
         // At this time the queries are about the present, so subscriptions are kept.
         let (cluster, nodes) = (ManualCluster(time: TestClock(100 * Self.second)), Nodes())
         let members = try (0..<3).map { _ in try cluster.join { nodes[$0] } }
-        nodes.stores.withLock { [stores = members.map(\.store)] in $0 = Dictionary(uniqueKeysWithValues: stores.map { ($0.cluster.node, $0) }) }
+        nodes.stores.withLock { [stores = members.map(\.store)] in
+            $0 = Dictionary(uniqueKeysWithValues: stores.map { ($0.cluster.node, $0) })
+        }
         defer { nodes.stores.withLock { $0 = [:] } }
         for _ in 0..<2 {
             try await Self.fill(members, &random)

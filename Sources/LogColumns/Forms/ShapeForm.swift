@@ -69,7 +69,11 @@ struct ShapeForm: ColumnForm {
     }
 
     func mayHold(_ piece: ArraySlice<UInt8>, isWhole: Bool, _ look: PieceProof) -> Bool {
-        if parts.contains(where: { look.mayHold($0, piece, isWhole: false) }) { return true }
+        parts.contains { look.mayHold($0, piece, isWhole: false) } || mayOverlapSeparator(piece, look)
+    }
+
+    /// False if a piece of a needle can only be inside one part.
+    func mayOverlapSeparator(_ piece: ArraySlice<UInt8>, _ look: PieceProof) -> Bool {
         let part = look.part(piece)
         let places = NeedlePlaces(part, in: separators)
         if places.isInText || places.isOpen { return true }

@@ -264,6 +264,11 @@ public struct ColumnSearch {
         where isOpen[column] && look.admits(block.index.columns[column].stamp) && look.mayHold(block.index.columns[column]) {
             if let form = block.index.columns[column].form as? FieldsForm {
                 try mark(form, column, look, in: &found)
+            } else if let form = block.index.columns[column].form as? ShapeForm, !form.mayOverlapSeparator(needle.bytes[...], look) {
+                // Most parts are dictionaries, or numbers that cannot hold the needle, so no value is rendered.
+                for part in form.parts where look.mayHold(part, needle.bytes[...], isWhole: false) {
+                    try mark(column, part: OpenColumn(part, block.frames), holding: needle, in: &found.sure)
+                }
             } else {
                 try mark(column, holding: needle, in: &found.sure)
             }
@@ -316,7 +321,8 @@ public struct ColumnSearch {
         if parts.first?.count == look.needle.bytes.count { found.sure.formUnion(held) } else { found.possible.formUnion(held) }
     }
 
-    private func mark(_ column: Int, holding needle: LineNeedle, in rows: inout RowBits) throws(FormatError) {
+    /// - Parameter part: the part of the column's shape to search; nil: its whole values.
+    private func mark(_ column: Int, part: OpenColumn? = nil, holding needle: LineNeedle, in rows: inout RowBits) throws(FormatError) {
         let block = block
 
         var ofColumn: [UInt32]?
@@ -324,7 +330,8 @@ public struct ColumnSearch {
             if ofColumn == nil { ofColumn = block.rows(of: column) }
             return Int(ofColumn![value])
         }
-        guard let held = try block.column(column).holding(needle, times: { block.times[row($0)] }) else { return }
+        let values = if let part { part } else { try block.column(column) }
+        guard let held = try values.holding(needle, times: { block.times[row($0)] }) else { return }
         rows.formUnion(block.users(of: column).picked(held))
     }
 }

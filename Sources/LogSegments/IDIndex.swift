@@ -102,7 +102,12 @@ public enum IDIndex {
             let wanted = bucket(fraction, of: buckets)
             // A zero ends a bucket, and a one is a value.
             var (bit, bucket, found) = (0, 0, [Int]())
-            while bit >> 3 < sizes.count && bucket + 8 < wanted { (bucket, bit) = (bucket + 8 - sizes[bit >> 3].nonzeroBitCount, bit + 8) }
+            while (bit + UInt64.bitWidth) >> 3 <= sizes.count {
+                let ended = (~sizes.loadUnaligned(fromByteOffset: bit >> 3, as: UInt64.self)).nonzeroBitCount
+                if bucket + ended >= wanted { break }
+                bucket += ended
+                bit += UInt64.bitWidth
+            }
             while bit >> 3 < sizes.count && bucket <= wanted {
                 defer { bit += 1 }
                 if sizes[bit >> 3] >> UInt8(bit & 7) & 1 == 0 {

@@ -91,6 +91,16 @@ struct HexForm: DictionaryTexts {
         return cursor.wholeHex(LineNeedle(value), count: count)
     }
 
+    /// Nil if the values are shorter than the prefixes.
+    func values(beginningWith prefixes: HexPrefixes, _ frames: ColumnFrames, count: Int) throws(FormatError) -> RowBits? {
+        guard width >= HexPrefixes.digits else { return nil }
+        let packed = try packed(frames, count: count)
+        let stride = valueBytes
+        var found = RowBits(none: count)
+        found.insert { prefixes.contains(packed[$0 &* stride], packed[$0 &* stride &+ 1]) }
+        return found
+    }
+
     func texts(_ frames: ColumnFrames, count: Int) throws(FormatError) -> StoredTexts {
         var cursor = ColumnCursor(.hex)
         (cursor.width, cursor.isUpper, cursor.packed) = (width, isUpper, try packed(frames, count: count))

@@ -43,8 +43,19 @@ struct ValueSearch {
                 rowsFailed += wanted.population
                 continue
             }
-            // Few rows need few values.
             let users = block.users(of: number)
+            if let candidates = try hexCandidates(filter, group.use, in: number) {
+                var others = wanted
+                others.subtract(users.picked(candidates))
+                rows.subtract(others)
+                wanted.subtract(others)
+                rowsFailed += others.population
+            }
+            if wanted.isEmpty {
+                for place in group.places { settled[place, default: 0] += 1 }
+                continue
+            }
+            // Few rows need few values.
             let isSparse = wanted.population < block.index.columns[number].count / 8
             let column = isSparse ? try block.column(number, only: users.places(of: wanted)) : try block.column(number)
             let held = isSparse ? wanted : users
@@ -58,6 +69,14 @@ struct ValueSearch {
             rowsFailed += failing.population
             if open.isEmpty { for place in group.places { settled[place, default: 0] += 1 } }
         }
+    }
+
+    /// Returns the values of a hexadecimal column that may pass; nil if their prefixes tell nothing.
+    private func hexCandidates(_ filter: any ValueFilter, _ use: TemplateUse, in number: Int) throws(FormatError) -> RowBits? {
+        guard let prefixes = filter.hexPrefixes, use.before.isEmpty, use.behind.isEmpty else { return nil }
+        let column = block.index.columns[number]
+        guard let form = column.form as? HexForm else { return nil }
+        return try form.values(beginningWith: prefixes, block.frames, count: column.count)
     }
 
     /// Templates of which nothing can be said are in none.

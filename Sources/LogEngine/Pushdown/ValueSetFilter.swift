@@ -20,6 +20,7 @@ struct ValueSetFilter: ValueFilter {
     }
 
     var label: String { field.label }
+    var hexPrefixes: HexPrefixes? { self.set.hexPrefixes }
 
     func use(of template: TemplateText) -> TemplateUse? { templateUses.value(template) { field.read(template.bytes)?.use } }
 

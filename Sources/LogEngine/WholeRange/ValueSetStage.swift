@@ -1,13 +1,20 @@
 import LogModel
+import LogScan
 
 /// The values that a subquery has found. None is empty.
 final class ValueSet: Sendable {
     let values: ByteTexts
+    let hexPrefixes: HexPrefixes
     private let index: HashIndex
 
     init(_ values: ByteTexts) {
         var index = HashIndex()
-        for number in 0..<values.count { index.add(values.withBytes(number, KeyedHash.of)) }
+        var prefixes = HexPrefixes()
+        for number in 0..<values.count {
+            index.add(values.withBytes(number, KeyedHash.of))
+            values.withBytes(number) { prefixes.insert($0) }
+        }
+        hexPrefixes = prefixes
         (self.values, self.index) = (values, index)
     }
 

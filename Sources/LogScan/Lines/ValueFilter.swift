@@ -9,6 +9,9 @@ public protocol ValueFilter: Sendable {
     /// The only values that may pass, if lines must spell them out; empty: they are not known.
     var literals: [ValueLiteral] { get }
 
+    /// A value of only hexadecimal digits fails unless it begins with one of these; nil: any may pass.
+    var hexPrefixes: HexPrefixes? { get }
+
     /// Whether it gets stricter while the query runs, as the cutoff of a `sort` does.
     var isCutoff: Bool { get }
 
@@ -27,6 +30,7 @@ public protocol ValueFilter: Sendable {
 
 extension ValueFilter {
     public var literals: [ValueLiteral] { [] }
+    public var hexPrefixes: HexPrefixes? { nil }
     public var isCutoff: Bool { false }
     public var current: (any ValueFilter)? { self }
 }

@@ -23,6 +23,7 @@ extension OpenColumn {
     }
 
     /// What `body` makes of each value; of those that are known to repeat it is asked once.
+    @inline(__always)
     func map<T>(times: (Int) -> Timestamp, _ body: (UnsafeRawBufferPointer) -> T) throws(FormatError) -> [T] {
         switch plain?.kind {
         case .constant?: return Array(repeating: body(pieces[0].cursor.texts.bytes.raw), count: count)

@@ -47,7 +47,15 @@ struct MeasuredValues {
     /// Hashes a column once for all templates that share it. One that has a value without a hash is left to the parser.
     private mutating func hash(_ column: Int, of block: ColumnBlock, places: [ValueSearch.Place]) throws(FormatError) {
         let rows = block.rows(of: column)
-        let hashes = try block.column(column).map(times: { block.times[Int(rows[$0])] }, ValueHash.ofSpelling)
+        let values = try block.column(column)
+        let time = { (value: Int) in block.times[Int(rows[value])] }
+        let stamp = block.index.columns[column].stamp
+        let hashes: [Double]
+        if stamp.proves(.plain(orEmpty: false)) && !stamp.classes.contains(.beyondASCII) {
+            hashes = try values.map(times: time) { ValueHash.ofPlainSpelling($0) }
+        } else {
+            hashes = try values.map(times: time, ValueHash.ofSpelling)
+        }
         var isHashed = [Bool](repeating: false, count: slots.count)
         for place in places { isHashed[place.template] = true }
         let codes = block.codes

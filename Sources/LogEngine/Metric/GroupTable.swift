@@ -105,11 +105,11 @@ struct GroupTable: RandomAccessCollection, Sendable {
         byteCount += RangeSink.sampleBytes
     }
 
-    /// Adds a value to the distinct ones in the windows of some points.
+    /// Adds values to the distinct ones in the windows of some points.
     @inline(__always)
-    mutating func add(hash: UInt32, at points: Range<Int>, to number: Int) {
+    mutating func add(hashes: some Sequence<UInt32>, at points: Range<Int>, to number: Int) {
         let place = groups[number].isExpanded ? Int(groups[number].place) : expand(number)
-        byteCount += expanded[place].sketches.insert(hash, at: points)
+        byteCount += expanded[place].sketches.insert(hashes, at: points)
     }
 
     /// Combines a value with the last sample of a group. Returns false unless that sample lies in the pane.

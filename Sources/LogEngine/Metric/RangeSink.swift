@@ -151,20 +151,32 @@ struct RangeSink: RowSink {
         let kinds = labels.kinds
         try learn(rows, &labels, batch, &names)
         var window = grid.windows(holding: batch.timestamps[rows[0]] &+ offset, range: range)
+        let (slots, times, values, offset) = (tally.slots, batch.timestamps, batch.lineValues, offset)
+        // Consecutive rows of one series and pane go to their sketch together.
+        let hashes = UnsafeMutableBufferPointer<UInt32>.allocate(capacity: rows.count)
+        defer { hashes.deallocate() }
+        var count = 0
+        var current = 0
         try rows.forEach { (row) throws(QueryError) in
-            let (slot, time) = (tally.slots[kinds[row]], batch.timestamps[row] &+ offset)
+            let (slot, time) = (slots[kinds[row]], times[row] &+ offset)
             guard let series = slot.series else { return }
-            if time > window.sameTo { window = grid.windows(holding: time, range: range) }
-            let own = batch.lineValues.isEmpty ? .nan : batch.lineValues[row]
-            try add(hash: own.isNaN ? slot.value : own, at: window.points, to: series)
+            if series != current || time > window.sameTo {
+                try add(hashes: hashes[..<count], at: window.points, to: current)
+                count = 0
+                current = series
+                if time > window.sameTo { window = grid.windows(holding: time, range: range) }
+            }
+            let own = values.isEmpty ? .nan : values[row]
+            hashes[count] = UInt32(own.isNaN ? slot.value : own)
+            count += 1
         }
+        try add(hashes: hashes[..<count], at: window.points, to: current)
     }
 
-    @inline(__always)
-    private mutating func add(hash: Double, at points: Range<Int>, to number: Int) throws(QueryError) {
-        passed += 1
-        if points.isEmpty { return }
-        groups.add(hash: UInt32(hash), at: points, to: number)
+    private mutating func add(hashes: some Collection<UInt32>, at points: Range<Int>, to number: Int) throws(QueryError) {
+        passed += hashes.count
+        if points.isEmpty || hashes.isEmpty { return }
+        groups.add(hashes: hashes, at: points, to: number)
         if groups.byteCount > reserved { try reserve() }
     }
 
@@ -244,7 +256,8 @@ struct RangeSink: RowSink {
         guard let sample = try sample(&labels, &names) else { return }
         try tick(1)
         if case .distinct = measure {
-            return try add(hash: sample.value, at: grid.windows(holding: time &+ offset, range: range).points, to: sample.series)
+            let points = grid.windows(holding: time &+ offset, range: range).points
+            return try add(hashes: CollectionOfOne(UInt32(sample.value)), at: points, to: sample.series)
         }
         guard case .counts = measure else { return try add(sample.value, at: time, to: sample.series) }
         passed += 1

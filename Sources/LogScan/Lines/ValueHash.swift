@@ -10,7 +10,13 @@ public enum ValueHash {
         for byte in value where byte < UInt8(ascii: " ") || byte >= 0x80 || byte == UInt8(ascii: "\\") || byte == UInt8(ascii: "=") {
             isSpecial = true
         }
-        if isSpecial || value[0] == UInt8(ascii: "n") && value.elementsEqual("null".utf8) { return .nan }
+        return isSpecial ? .nan : ofPlainSpelling(value)
+    }
+
+    /// The same of a value that is known to be printable ASCII without `\` and `=`, and not empty.
+    @inline(__always)
+    public static func ofPlainSpelling(_ value: UnsafeRawBufferPointer) -> Double {
+        if value.first == UInt8(ascii: "n") && value.elementsEqual("null".utf8) { return .nan }
         return Double(of(value))
     }
 }

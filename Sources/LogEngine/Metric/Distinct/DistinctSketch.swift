@@ -31,6 +31,16 @@ struct DistinctSketch: Sendable {
         count += 1
     }
 
+    mutating func insert(_ hashes: some Sequence<UInt32>) {
+        if registers.isEmpty {
+            for hash in hashes { insert(hash) }
+            return
+        }
+        registers.withUnsafeMutableBufferPointer { registers in
+            for hash in hashes { Self.raise(registers, by: hash) }
+        }
+    }
+
     @inline(__always)
     private func place(of hash: UInt32) -> Int {
         let mask = table.count &- 1
@@ -40,7 +50,10 @@ struct DistinctSketch: Sendable {
     }
 
     @inline(__always)
-    private mutating func raiseRegister(_ hash: UInt32) {
+    private mutating func raiseRegister(_ hash: UInt32) { registers.withUnsafeMutableBufferPointer { Self.raise($0, by: hash) } }
+
+    @inline(__always)
+    private static func raise(_ registers: UnsafeMutableBufferPointer<UInt8>, by hash: UInt32) {
         let rank = UInt8(truncatingIfNeeded: UInt16(truncatingIfNeeded: hash).leadingZeroBitCount &+ 1)
         let index = Int(hash >> (UInt32.bitWidth - Self.indexBits))
         registers[index] = max(registers[index], rank)

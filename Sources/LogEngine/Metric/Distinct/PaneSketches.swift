@@ -25,11 +25,11 @@ struct PaneSketches: Sendable {
 
     /// Returns the bytes that it takes in addition.
     @inline(__always)
-    mutating func insert(_ hash: UInt32, at points: Range<Int>) -> Int {
+    mutating func insert(_ hashes: some Sequence<UInt32>, at points: Range<Int>) -> Int {
         let before = byteCount
         if last >= panes.count || panes[last].points != points { seek(points) }
         byteCount &-= panes[last].sketch.byteCount
-        panes[last].sketch.insert(hash)
+        panes[last].sketch.insert(hashes)
         byteCount &+= panes[last].sketch.byteCount
         return byteCount &- before
     }

@@ -47,9 +47,18 @@ def sign_in(web):
     page.fill("#password", token)
     page.keyboard.press("Enter")
     page.locator("#notice", has_text="needs the `read` permission").wait_for()
-    page.get_by_role("button", name="Sign in as another user").click()
+    # What is typed while a slow response is on its way stays in the form.
+    held = []
+    page.route("**/sigyn/api/v1/sign-on", lambda route: held.append(route), times=1)
+    with page.expect_request("**/sigyn/api/v1/sign-on"):
+        page.get_by_role("button", name="Sign in as another user").click()
     page.fill("#user", "ann")
     page.fill("#password", "naïve pässword")
+    while not held:
+        page.wait_for_timeout(30)
+    held[0].continue_()
+    page.locator("#state .wrong", has_text="needs the `read` permission").wait_for()
+    assert page.input_value("#user") == "ann" and page.evaluate("document.activeElement.id") == "password"
     page.get_by_label("Stay signed in while this tab is open").check()
     page.keyboard.press("Enter")
     view.rows()

@@ -15,6 +15,7 @@ function passwordForm(done) {
         const bytes = new TextEncoder().encode(`${user.value}:${password.value}`);
         credentials.authorization = user.value ? `Basic ${btoa(String.fromCharCode(...bytes))}` : `Bearer ${password.value.trim()}`;
         if (keep.checked) sessionStorage.setItem(authorizationKey, credentials.authorization); else sessionStorage.removeItem(authorizationKey);
+        password.form.reset();
         done();
     };
     const risk = location.pathname === "/" ? "" : " (other applications on this host can then read the password)";
@@ -42,10 +43,12 @@ export async function signIn({status, message}, done) {
     const {singleSignOn, passwords} = await methods();
     const hasPassword = Boolean(credentials.authorization) && !credentials.renew;
     const problem = el("p", {class: "wrong", role: "alert"}, signOn.problem() || (credentials.authorization ? message : ""));
-    const form = passwordForm(done);
+    // The user may already be typing into the form of the last attempt.
+    const form = document.getElementById("password")?.closest("form") ?? passwordForm(done);
+    const input = /** @type {HTMLElement} */ (form.querySelector(":focus") ?? form.querySelector("input"));
     if (!singleSignOn) {
         alone("Sign in", el("p", {}, "Sign-in is required. With a token, leave the user empty."), problem, form);
-        return form.querySelector("input").focus();
+        return input.focus();
     }
     const start = () => signOn.start().catch((error) => { problem.textContent = error.message; });
     const button = el("button", {type: "button", class: "strong", onclick: start}, "Sign in with single sign-on");
@@ -53,6 +56,6 @@ export async function signIn({status, message}, done) {
     alone("Sign in", el("p", {}, isOtherUser ? "Sign out first to use another account." : "Use your organization's account."), problem,
         el("div", {class: "choices"}, isOtherUser ? el("button", {type: "button", class: "strong", onclick: signOn.signOut}, "Sign out") : button),
         passwords && el("details", {open: hasPassword}, el("summary", {}, "Use a password or token"), form));
-    (hasPassword ? form.querySelector("input") : button).focus();
+    (hasPassword ? input : button).focus();
     if (status === 401 && !hasPassword && signOn.isAutomatic()) await start();
 }

@@ -31,6 +31,8 @@ public final class SegmentReader: Sendable {
     let knownFilters = Mutex<[Int: [UInt8]]>([:])
     /// By the hashes that were looked up recently, the blocks that the ID index names.
     let knownIDs = Mutex<[UInt64: [Int]]>([:])
+    /// The ``Budget/serial`` of the first long scan.
+    private let firstLongScan = Atomic<UInt64>(0)
     private let knownCounts = Mutex<MinuteCounts?>(nil)
     private let knownStreams = Mutex<[(labels: Labels, hash: Int)]?>(nil)
     /// The label sets of so many streams are kept.
@@ -124,6 +126,12 @@ public final class SegmentReader: Sendable {
             }
         }
         return (try DirectoryCodec.decode(unpacked, version: version, memory: memory), Int(offset)..<size)
+    }
+
+    /// Whether no other work than this has read the segment in a long scan.
+    public func claimFirstLongScan(by budget: Budget) -> Bool {
+        let (isFirst, earlier) = firstLongScan.compareExchange(expected: 0, desired: budget.serial, ordering: .relaxed)
+        return isFirst || earlier == budget.serial
     }
 
     /// Replaces what `batch` held by all rows of block `number`; runs carry this segment's stream numbers.

@@ -41,6 +41,8 @@ struct StoreScan: LogScan {
 
     /// Head units are cut at about this many bytes.
     private static let headUnitBytes = 4 << 20
+    /// A scan of so many units is long.
+    private static let longScanUnitsMin = 128
 
     init(_ snapshot: StoreSnapshot, _ request: ScanRequest, _ leeway: ScanLeeway) throws(StorageError) {
         cache = snapshot.view.cache
@@ -197,7 +199,7 @@ struct StoreScan: LogScan {
         let leeway = pushdowns.classes[streamClass].leeway
         var request = pushdowns.classes[streamClass].request
         request.valueFilters = request.valueFilters.compactMap(\.current)
-        try (request.isPlain ? cache.plainScratch : cache.scratch).with { [request] (scratch) throws(StorageError) in
+        try (bypassesCache(reader) ? cache.plainScratch : cache.scratch).with { [request] (scratch) throws(StorageError) in
             let isBeyondCutoff = try reader.isBeyondCutoff(number, of: request, scratch: scratch)
             if let reason = isBeyondCutoff ? .column : try reader.ruledOut(number, by: request, scratch: scratch) {
                 statistics.skips[reason] += 1
@@ -214,6 +216,13 @@ struct StoreScan: LogScan {
             }
             try reader.readRows(number, request, leeway, into: &batch, scratch: scratch, statistics: &statistics)
         }
+    }
+
+    /// Filling the block cache costs a long scan of local segments a fifth of its time, and most are never repeated (decision 0049).
+    private func bypassesCache(_ reader: SegmentReader) -> Bool {
+        if request.isPlain { return true }
+        guard units.count >= Self.longScanUnitsMin, reader.remote == nil, let budget = Budget.current else { return false }
+        return reader.claimFirstLongScan(by: budget)
     }
 
     /// Of a block whose times are there: the rows of matching streams inside the time range, without copies.

@@ -18,7 +18,7 @@ public final class Budget: Sendable {
     /// Whose turn the work takes where tenants share a resource.
     public let tenant: String
     /// Positive, and different for every budget of this process.
-    let serial = Budget.serials.wrappingAdd(1, ordering: .relaxed).newValue
+    public let serial = Budget.serials.wrappingAdd(1, ordering: .relaxed).newValue
     private static let serials = Atomic<UInt64>(0)
     private let own: MemoryPool
     private let shared = Atomic(0)

@@ -9,3 +9,11 @@ void shim_malloc_configure(int arenas, bool eager) {
     mallopt(M_MMAP_THRESHOLD, eager ? 512 << 10 : 4 << 20);
     mallopt(M_TRIM_THRESHOLD, eager ? 2 << 20 : 8 << 20);
 }
+
+void shim_malloc_extend_arena(void) {
+    // Below the threshold for mmap where memory is plentiful.
+    enum { block_bytes = 3 << 20, block_count = 8 };
+    void *volatile blocks[block_count];
+    for (int i = 0; i < block_count; i++) blocks[i] = malloc(block_bytes);
+    for (int i = 0; i < block_count; i++) free(blocks[i]);
+}

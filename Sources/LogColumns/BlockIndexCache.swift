@@ -14,8 +14,15 @@ public final class BlockIndexCache: Sendable {
 
     private let indexes: Mutex<RecentlyUsed<Key, BlockIndex>>
     private let owners = Atomic(0)
+    private struct Reference { weak var index: ColumnIndex? }
+    private let lastLoaded = Mutex(Reference())
 
     public init(bytesMax: Int) { indexes = Mutex(RecentlyUsed(bytesMax: bytesMax)) }
+
+    /// The templates of the segment whose indexes were loaded last, while it is open. The next segment mostly has the same.
+    public var recentTemplates: [LineTemplate] { lastLoaded.withLock { $0.index }?.templates ?? [] }
+
+    func noteLoaded(_ index: ColumnIndex) { lastLoaded.withLock { $0.index = index } }
 
     func newOwner() -> Int { owners.wrappingAdd(1, ordering: .relaxed).newValue }
 

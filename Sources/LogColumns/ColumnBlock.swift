@@ -13,7 +13,9 @@ public final class ColumnBlock {
     let rowsOfTemplate: [Int]
     /// Rows of sets of templates that were asked for: many columns have the same.
     private var knownRows: [(templates: [Bool], rows: RowBits)] = []
-    private let keptRows: TemplateRows?
+    private var keptRows: TemplateRows?
+    /// Making ``TemplateRows`` costs about as much as finding the rows of so many sets.
+    private static let setsBeforeTemplateRows = 4
     private var open: [OpenColumn?]
     /// Templates from this place on were made by ``narrowed(to:)``, and have only some keys of their lines.
     private let firstNarrow: Int
@@ -24,13 +26,19 @@ public final class ColumnBlock {
         try self.init(index, templates: templates, frames: frames, times: times, codes: codes, firstNarrow: .max)
     }
 
-    init(_ index: BlockIndex, templates: [LineTemplate], frames: ColumnFrames, times: [Timestamp], codes: [UInt16], firstNarrow: Int)
-        throws(FormatError)
-    {
+    /// - Parameter known: how many rows each template has, if the caller has counted them.
+    init(
+        _ index: BlockIndex, templates: [LineTemplate], frames: ColumnFrames, times: [Timestamp], codes: [UInt16], firstNarrow: Int,
+        counts known: [Int]? = nil
+    ) throws(FormatError) {
         (self.index, self.templates, self.frames, self.times, self.firstNarrow) = (index, templates, frames, times, firstNarrow)
-        var counts = [Int](repeating: 0, count: index.templates.count)
+        var counts = known ?? [Int](repeating: 0, count: index.templates.count)
         let kept = firstNarrow == .max ? TemplateRows(codes, templates: counts.count, frames) : nil
-        if let kept { counts = counts.indices.map { kept.count(of: $0) } } else { for code in codes { counts[Int(code)] &+= 1 } }
+        if let kept {
+            counts = counts.indices.map { kept.count(of: $0) }
+        } else if known == nil {
+            counts.withUnsafeMutableBufferPointer { counts in for code in codes { counts[Int(code)] &+= 1 } }
+        }
         guard codes.count == times.count else { throw FormatError(.truncated(needed: times.count, left: codes.count), at: 0) }
         var rows = [Int](repeating: 0, count: index.columns.count)
         for (template, count) in zip(index.templates, counts) { for column in template.columns { rows[column] += count } }
@@ -71,12 +79,22 @@ public final class ColumnBlock {
     /// The rows of some templates, which are given by their places.
     func rows(ofTemplates isIn: [Bool]) -> RowBits {
         if !isIn.contains(false) { return RowBits(all: count) }
+        if !isIn.contains(true) { return RowBits(none: count) }
         if let keptRows { return keptRows.rows(of: isIn) }
         if let known = knownRows.suffix(16).first(where: { $0.templates == isIn }) { return known.rows }
         var rows = RowBits(none: count)
         isIn.withUnsafeBufferPointer { isIn in codes.withUnsafeBufferPointer { codes in rows.insert { isIn[Int(codes[$0])] } } }
         knownRows.append((isIn, rows))
+        if knownRows.count == Self.setsBeforeTemplateRows { keptRows = TemplateRows(codes, templates: isIn.count) }
         return rows
+    }
+
+    /// By place, whether a template may have one of these rows. It is exact where they are few.
+    func templates(with rows: RowBits) -> [Bool] {
+        if rows.population > count / 8 { return rowsOfTemplate.map { $0 > 0 } }
+        var isUsed = [Bool](repeating: false, count: rowsOfTemplate.count)
+        for row in rows.rows { isUsed[Int(codes[Int(row)])] = true }
+        return isUsed
     }
 
     /// Those that have a value of the column.
@@ -101,7 +119,7 @@ public final class ColumnBlock {
         var needed = rowsOfTemplate
         if let listed {
             needed = Array(repeating: 0, count: needed.count)
-            for row in listed { needed[Int(codes[Int(row)])] += 1 }
+            needed.withUnsafeMutableBufferPointer { [codes] needed in for row in listed { needed[Int(codes[Int(row)])] += 1 } }
         }
         let sources = needed.indices.map { place -> Source? in
             if needed[place] == 0 { return nil }

@@ -48,6 +48,7 @@ public final class ColumnIndex: Sendable {
     public init(templates: [LineTemplate], encoded: Encoded, cache: BlockIndexCache?, account: @escaping @Sendable (Int) -> Void) {
         (self.templates, self.encoded, self.cache, self.account) = (templates, encoded, cache, account)
         (only, owner) = (nil, cache?.newOwner() ?? 0)
+        cache?.noteLoaded(self)
     }
 
     deinit { cache?.forget(owner: owner, slots: encoded.places.count) }

@@ -4,6 +4,8 @@ import LogModel
 struct TemplateRows {
     /// Of more, the bits take more room than a column does.
     static let templatesMax = 64
+    /// The same for a block that is read only once.
+    private static let uncachedTemplatesMax = 256
 
     /// For each template how many rows it has, then their bits.
     private let bytes: SharedBytes
@@ -16,18 +18,25 @@ struct TemplateRows {
     ///
     /// - Precondition: codes are below `templates`.
     init?(_ codes: [UInt16], templates: Int, _ frames: ColumnFrames) {
+        guard templates <= Self.templatesMax, let bytes = frames.keptBeside({ Self.make(codes, templates: templates) }) else { return nil }
+        (self.bytes, count) = (bytes, codes.count)
+    }
+
+    /// Without the cache. Nil: there are too many templates.
+    init?(_ codes: [UInt16], templates: Int) {
+        guard templates <= Self.uncachedTemplatesMax else { return nil }
+        (bytes, count) = (Self.make(codes, templates: templates), codes.count)
+    }
+
+    private static func make(_ codes: [UInt16], templates: Int) -> SharedBytes {
         let stride = 1 + (codes.count + 63) / 64
-        func make() -> SharedBytes {
-            SharedBytes(templates * stride * 8) { out in
-                let words = out.initializeMemory(as: UInt64.self, repeating: 0)
-                for (row, code) in codes.enumerated() {
-                    words[Int(code) * stride] &+= 1
-                    words[Int(code) * stride + 1 + row >> 6] |= 1 << UInt64(row & 63)
-                }
+        return SharedBytes(templates * stride * 8) { out in
+            let words = out.initializeMemory(as: UInt64.self, repeating: 0)
+            for (row, code) in codes.enumerated() {
+                words[Int(code) * stride] &+= 1
+                words[Int(code) * stride + 1 + row >> 6] |= 1 << UInt64(row & 63)
             }
         }
-        guard templates <= Self.templatesMax, let bytes = frames.keptBeside(make) else { return nil }
-        (self.bytes, count) = (bytes, codes.count)
     }
 
     func count(of template: Int) -> Int { withExtendedLifetime(bytes) { Int(words[template * stride]) } }

@@ -68,7 +68,15 @@ enum BlockDecoder {
             }
             let start = reader.offset
             let packed = try reader.bytes(count: rows * width.bytes)
-            let codes = width.bytes == 1 ? packed.map { UInt32($0) } : (0..<rows).map { width.code(packed, row: $0) }
+            let codes = [UInt32](unsafeUninitializedCapacity: rows) { codes, filled in
+                let codes = codes
+                if width.bytes == 1 {
+                    for row in 0..<rows { codes[row] = UInt32(packed[row]) }
+                } else {
+                    for row in 0..<rows { codes[row] = width.code(packed, row: row) }
+                }
+                filled = rows
+            }
             if case let highest = codes.reduce(0, max), highest >= sets.count {
                 throw FormatError(.invalid("metadata set \(highest) of \(sets.count)"), at: start)
             }

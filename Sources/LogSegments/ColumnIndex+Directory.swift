@@ -10,8 +10,11 @@ extension ColumnIndex {
     {
         let (templates, encoded) = try bytes.withBytes { (bytes) throws(FormatError) in
             var reader = ByteReader(bytes)
+            var templates = directory.templates.map(LineTemplate.init)
             // The range is empty if no block has columns.
-            let texts = directory.summary == nil || reader.atEnd ? directory.templates : try DirectoryCodec.decodeTemplates(&reader)
+            if directory.summary != nil && !reader.atEnd {
+                templates = try LineTemplate.decodeAll(&reader, sharing: cache?.recentTemplates ?? [])
+            }
             let start = reader.offset
             var places: [(range: Range<Int>, rows: Int)?] = []
             for block in directory.blocks {
@@ -24,7 +27,7 @@ extension ColumnIndex {
             guard reader.atEnd else { throw FormatError(.invalid("\(reader.left) bytes after the indexes"), at: reader.offset) }
             let filterBytes = (directory.filters(.trigrams).rawBytes, directory.filters(.bloom).rawBytes)
             let encoded = Encoded(bytes: Array(bytes[start...]), places: places, version: directory.version, filterBytes: filterBytes)
-            return (texts.map(LineTemplate.init), encoded)
+            return (templates, encoded)
         }
         self.init(templates: templates, encoded: encoded, cache: cache, account: account)
     }

@@ -35,7 +35,7 @@ enum DirectoryCodec {
         for template in templates { out.append(counted: template) }
     }
 
-    static func decodeTemplates(_ reader: inout ByteReader) throws(FormatError) -> [[UInt8]] {
+    private static func decodeTemplates(_ reader: inout ByteReader) throws(FormatError) -> [[UInt8]] {
         try (0..<reader.elementCount()).map { _ throws(FormatError) in [UInt8](try reader.bytes(count: reader.varintCount())) }
     }
 
@@ -110,6 +110,7 @@ enum DirectoryCodec {
         for _ in 0..<(try reader.elementCount()) { directory.blocks.append(try decodeBlock(&reader)) }
         var stream = 0
         var rowsTaken = 0
+        var runs: [SegmentDirectory.Run] = []
         for number in directory.blocks.indices {
             var left = directory.blocks[number].rows
             while left > 0 {
@@ -119,13 +120,15 @@ enum DirectoryCodec {
                 let rowsLeft = Int(directory.streams.rows[stream]) - rowsTaken
                 let rows = min(left, rowsLeft)
                 if rows > 0 {
-                    directory.blocks[number].runs.append(
+                    runs.append(
                         SegmentDirectory.Run(
                             stream: stream, rows: rows, first: directory.streams.firsts[stream], last: directory.streams.lasts[stream]))
                 }
                 left -= rows
                 (stream, rowsTaken) = rows == rowsLeft ? (stream + 1, 0) : (stream, rowsTaken + rows)
             }
+            directory.blocks[number].runs.append(contentsOf: runs)
+            runs.removeAll(keepingCapacity: true)
         }
         guard rowsTaken == 0, directory.streams.rows.dropFirst(stream).allSatisfy({ $0 == 0 }) else {
             throw FormatError(.invalid("more rows in streams than in blocks"), at: reader.offset)
@@ -147,6 +150,7 @@ enum DirectoryCodec {
         var block = SegmentDirectory.Block(
             rows: try reader.wholeNumber(), first: Varint.unzigzag(try reader.varint()), last: Varint.unzigzag(try reader.varint()),
             columns: [], runs: [])
+        block.columns.reserveCapacity(SegmentFormat.Column.allCases.count)
         for _ in SegmentFormat.Column.allCases {
             block.columns.append(try decodeRange(&reader))
         }

@@ -115,13 +115,21 @@ extension SegmentReader {
         return filters
     }
 
-    func blocks(holding hash: UInt64) throws(StorageError) -> [Int] {
+    /// The pages of the ID index that one search has read, by their offsets: a list of IDs meets each several times.
+    final class IDPages {
+        fileprivate static let countMax = 128
+        fileprivate var pages: [Int: [UInt8]] = [:]
+    }
+
+    func blocks(holding hash: UInt64, pages: IDPages? = nil) throws(StorageError) -> [Int] {
         if let known = knownIDs.withLock({ $0[hash] }) { return known }
         let held = directory.idGroups.count > 1 ? prefetchIDs([hash]) : []
         defer { withExtendedLifetime(held) {} }
         let entryBytes = 96
         let blocks = try reading("ID index", bytes: entryBytes) {
-            try directory.idGroups.flatMap { try IDIndex.blocks(holding: hash, in: $0, page: idPage(IDIndex.page(of: hash, in: $0))) }
+            try directory.idGroups.flatMap {
+                try IDIndex.blocks(holding: hash, in: $0, page: idPage(IDIndex.page(of: hash, in: $0), pages))
+            }
         }
         let dropped = knownIDs.withLock { known in
             let before = known.count
@@ -133,9 +141,11 @@ extension SegmentReader {
         return blocks
     }
 
-    private func idPage(_ range: SegmentDirectory.ColumnRange) throws -> [UInt8] {
+    private func idPage(_ range: SegmentDirectory.ColumnRange, _ known: IDPages? = nil) throws -> [UInt8] {
+        if let page = known?.pages[range.offset] { return page }
         let page = try object.readUncached(range.range)
         try page.withUnsafeBytes { try Self.verify($0, are: range) }
+        if let known, known.pages.count < IDPages.countMax { known.pages[range.offset] = page }
         return page
     }
 

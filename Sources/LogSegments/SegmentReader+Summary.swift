@@ -9,8 +9,9 @@ extension SegmentReader {
     /// Returns the blocks in a time range that may have rows for the probe, ascending; nil: the segment has no summary.
     public func candidates(for probe: SummaryProbe, in time: TimeRange, scratch: Scratch) throws(StorageError) -> [Int]? {
         guard let summary = directory.summary else { return nil }
+        let pages = IDPages()
         let search = SummarySearch(summary) { (hash) throws(StorageError) in
-            try self.blocks(holding: hash)
+            try self.blocks(holding: hash, pages: pages)
         } bloomFilters: { () throws(StorageError) in
             try self.filters(.bloom, scratch)
         }

@@ -67,12 +67,16 @@ public struct StreamTable: Equatable, Sendable {
 
     public func labels(_ stream: Int) -> Labels {
         var size = 0
-        forEachLabel(of: stream) { size += names.range($0).count + values.range($1).count + 4 }
-        var labels = Labels(reserving: size)
-        forEachLabel(of: stream) { name, value in
-            names.withBytes(name) { name in values.withBytes(value) { labels.append(name: name, value: $0) } }
+        forEachLabel(of: stream) { size += names.range($0).count + values.range($1).count + 2 * Varint.bytesMax }
+        return withUnsafeTemporaryAllocation(of: UInt8.self, capacity: size) { out in
+            guard let start = out.baseAddress else { return Labels() }
+            var end = start
+            forEachLabel(of: stream) { name, value in
+                names.withBytes(name) { end.write(counted: $0) }
+                values.withBytes(value) { end.write(counted: $0) }
+            }
+            return Labels(encodedUnchecked: UnsafeRawBufferPointer(start: start, count: end - start))
         }
-        return labels
     }
 
     public subscript(stream: Int) -> SegmentDirectory.Stream {

@@ -94,6 +94,7 @@ enum StreamTableCodec {
             table.firsts[stream] = table.firsts[stream].saturatingMultiply(by: unit)
         }
         var entries: [Entry] = []
+        entries.reserveCapacity(count)
         for name in 0..<(try reader.elementCount()) {
             try decodeTexts(&reader, into: &table, &meter)
             let values = table.valueRange(name).count
@@ -104,8 +105,9 @@ enum StreamTableCodec {
                 continue
             }
             try meter.reserve(decoding: 64 + count * (values < 256 ? 1 : 4))
-            var (codes, rest) = (PackedNumbers(below: values + 1, capacity: count), entries[...])
-            for stream in 0..<UInt32(count) { codes.append(rest.first?.stream == stream ? rest.removeFirst().code : 0) }
+            var numbers = [UInt32](repeating: 0, count: count)
+            for entry in entries { numbers[Int(entry.stream)] = entry.code }
+            let codes = PackedNumbers(numbers, below: values + 1)
             table.dense.append(StreamTable.DenseColumn(name: name, codes: codes, isPartial: entries.count < count))
         }
         table.rare.sort { ($0.stream, $0.name) < ($1.stream, $1.name) }
@@ -124,15 +126,14 @@ enum StreamTableCodec {
             throw FormatError(.invalid("values of more than \(SegmentFormat.directoryBytesMax) bytes"), at: reader.offset)
         }
         try meter.reserve(decoding: name.utf8.count + 8 + bytes + 4 * count)
-        if bytes > table.values.bytes.count { table.values.reserveCapacity(texts: 0, bytes: table.values.bytes.count + bytes + 4096) }
-        var value: [UInt8] = []
-        for index in 0..<count {
-            guard shared[index] <= value.count else {
-                throw FormatError(.invalid("a shared prefix is longer than its value"), at: reader.offset)
-            }
-            value.removeLast(value.count - shared[index])
-            value.append(contentsOf: try reader.bytes(count: lengths[index]))
-            table.values.append(value)
+        if bytes > table.values.bytes.count {
+            table.values.reserveCapacity(texts: table.values.count + count, bytes: table.values.bytes.count + bytes + min(bytes, 1024))
+        }
+        var previous = 0
+        for (shared, length) in zip(shared, lengths) {
+            guard shared <= previous else { throw FormatError(.invalid("a shared prefix is longer than its value"), at: reader.offset) }
+            table.values.append(try reader.bytes(count: length), afterPrefixOfLast: shared)
+            previous = shared + length
         }
         table.valueStarts.append(UInt32(table.values.count))
     }
@@ -149,7 +150,8 @@ enum StreamTableCodec {
                 guard gap < streams - stream else { throw FormatError(.invalid("a label beyond the last of \(streams) streams"), at: at) }
                 stream += Int(gap)
             }
-            code = code &+ Varint.unzigzag(try reader.varint())
+            // No step is larger than a count, and most take one byte.
+            code += Varint.unzigzag(UInt64(try reader.varintCount()))
             guard code >= 0 && code <= values else { throw FormatError(.invalid("value \(code) of \(values)"), at: at) }
             if code > 0 { entries.append((UInt32(stream), UInt32(code))) }
             stream += 1
@@ -161,7 +163,7 @@ enum StreamTableCodec {
         numbers.reserveCapacity(count)
         for _ in 0..<count {
             let at = reader.offset
-            let number = try reader.varint()
+            let number = bound <= 1 << 31 ? UInt64(try reader.varintCount()) : try reader.varint()
             guard number < bound else { throw FormatError(.invalid("number \(number) is too large"), at: at) }
             numbers.append(Int(number))
         }

@@ -61,6 +61,36 @@ struct TimePlanes {
 
     private static func unit(_ exponent: UInt8) -> Int64 { (0..<exponent).reduce(1) { unit, _ in unit * 10 } }
 
+    /// The differences of one run.
+    private struct Steps {
+        let lowest: UnsafePointer<UInt8>
+        let planeBytes: Int
+        let width: Int
+
+        /// The usual widths have unrolled loops of their own.
+        func sum(from first: Int64, unit: Int64, into times: UnsafeMutableBufferPointer<Timestamp>) {
+            switch width {
+            case 2: sum(from: first, unit: unit, planes: 2, into: times)
+            case 3: sum(from: first, unit: unit, planes: 3, into: times)
+            case 4: sum(from: first, unit: unit, planes: 4, into: times)
+            case 5: sum(from: first, unit: unit, planes: 5, into: times)
+            case 6: sum(from: first, unit: unit, planes: 6, into: times)
+            default: sum(from: first, unit: unit, planes: width, into: times)
+            }
+        }
+
+        @inline(__always)
+        private func sum(from first: Int64, unit: Int64, planes: Int, into times: UnsafeMutableBufferPointer<Timestamp>) {
+            var time = first
+            for row in times.indices {
+                var step: Int64 = 0
+                for plane in 0..<planes { step |= Int64(lowest[plane &* planeBytes &+ row]) &<< Int64(8 &* plane) }
+                time &+= step
+                times[row] = time &* unit
+            }
+        }
+    }
+
     /// - Precondition: `times` has a place for each row of the runs.
     static func decode(_ bytes: ArraySlice<UInt8>, runs: [SegmentDirectory.Run], into times: inout [Timestamp]) throws(FormatError) {
         try bytes.withBytes { (buffer) throws(FormatError) in
@@ -76,18 +106,10 @@ struct TimePlanes {
                     let exponent = try reader.uint8()
                     guard exponents.contains(exponent) else { throw FormatError(.invalid("time unit 10^\(exponent)"), at: count * width) }
                     let unit = unit(exponent)
-                    var time = Varint.unzigzag(try reader.varint())
+                    let time = Varint.unzigzag(try reader.varint())
                     out[row] = time &* unit
                     let rest = UnsafeMutableBufferPointer(rebasing: out[(row + 1)..<(row + run.rows)])
-                    for at in rest.indices { rest[at] = 0 }
-                    for plane in 0..<width {
-                        let (bytes, shift) = (planes + plane * count + step, Int64(8 * plane))
-                        for at in rest.indices { rest[at] |= Int64(bytes[at]) &<< shift }
-                    }
-                    for at in rest.indices {
-                        time = time &+ rest[at]
-                        rest[at] = time &* unit
-                    }
+                    Steps(lowest: planes + step, planeBytes: count, width: width).sum(from: time, unit: unit, into: rest)
                     row += run.rows
                     step += run.rows - 1
                 }

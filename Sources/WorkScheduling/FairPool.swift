@@ -1,3 +1,4 @@
+import CShims
 import Glibc
 import LogModel
 import Synchronization
@@ -89,6 +90,7 @@ final class FairPool: @unchecked Sendable {
         lane.threads += 1
         // The threads keep the pool for ever.
         OwnThread.start {
+            shim_malloc_extend_arena()
             let worker = Worker(self, lane)
             PoolThreads.run(as: worker) { while self.runJob(worker) {} }
         }

@@ -221,6 +221,8 @@ int shim_raise_open_file_limit(void);
 void shim_malloc_trim(void);
 // Limits the allocator's arenas; with `eager`, large blocks go back to the system as soon as they are freed.
 void shim_malloc_configure(int arenas, bool eager);
+// Makes 24 MiB of this thread's arena writable without touching them. glibc otherwise calls mprotect for every few pages of growth.
+void shim_malloc_extend_arena(void);
 // Asks for memory that is needed soon; any address will do.
 static inline void shim_prefetch(const void *address) { __builtin_prefetch(address); }
 

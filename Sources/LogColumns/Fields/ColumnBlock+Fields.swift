@@ -36,12 +36,20 @@ extension ColumnBlock {
             narrow.templates.append(BlockIndex.Template(number: known.count, columns: sequence.map { columns[$0]! } + [whole]))
             known.append(isUncut ? .whole : form.template(sequence.map { (paths[$0], form.fields[$0].isQuoted) }))
         }
-        var (codes, next) = (codes, 0)
-        for row in codes.indices where Int(codes[row]) == place {
-            codes[row] = UInt16(index.templates.count) &+ states[next]
-            next += 1
+        var codes = codes
+        let first = UInt16(index.templates.count)
+        codes.withUnsafeMutableBufferPointer { codes in
+            var next = 0
+            for row in codes.indices where Int(codes[row]) == place {
+                codes[row] = first &+ states[next]
+                next += 1
+            }
         }
-        return try ColumnBlock(narrow, templates: known, frames: frames, times: times, codes: codes, firstNarrow: index.templates.count)
+        var counts = rowsOfTemplate + repeatElement(0, count: sequences.count)
+        counts[place] = 0
+        for state in states { counts[Int(first) + Int(state)] += 1 }
+        return try ColumnBlock(
+            narrow, templates: known, frames: frames, times: times, codes: codes, firstNarrow: Int(first), counts: counts)
     }
 
     /// The distinct sequences of the fields that have a column, and of each value the number of its own.

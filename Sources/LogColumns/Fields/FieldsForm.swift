@@ -7,6 +7,7 @@ import LogScan
 ///     {"a":1,"b":{"c":"x"}}     pieces  `{"a":` + a,  `,"b":{"c":"` + b.c + `"`,  `}}`
 struct FieldsForm: ColumnForm {
     static let number: UInt8 = 10
+    private static let usualKeyBytes = 16
 
     enum Syntax: UInt8, Sendable {
         case json, metadata
@@ -87,14 +88,20 @@ struct FieldsForm: ColumnForm {
             throw FormatError(.invalid("a column of fields that this segment cannot have"), at: at)
         }
         var (fields, paths, texts, fieldOfPiece, values) = ([Field](), ByteTexts(), ByteTexts(), [Int32](), 0)
-        for _ in 0..<(try reader.elementCount()) {
+        let fieldCount = try reader.elementCount()
+        fields.reserveCapacity(fieldCount)
+        paths.reserveCapacity(texts: fieldCount, bytes: fieldCount * usualKeyBytes)
+        for _ in 0..<fieldCount {
             paths.append(try reader.bytes(count: reader.varintCount()))
             let counted = try reader.varintCount()
             guard (1...head.count).contains(counted >> 1) else { throw FormatError(.invalid("a field of \(counted >> 1) values"), at: at) }
             fields.append(Field(isQuoted: counted & 1 == 1, column: try Column.decode(&reader, head.inner(counted >> 1))))
             values += counted >> 1
         }
-        for _ in 0..<(try reader.elementCount()) {
+        let pieceCount = try reader.elementCount()
+        fieldOfPiece.reserveCapacity(pieceCount)
+        texts.reserveCapacity(texts: pieceCount, bytes: pieceCount * usualKeyBytes)
+        for _ in 0..<pieceCount {
             texts.append(try reader.bytes(count: reader.varintCount()))
             let field = try reader.varintCount()
             guard field <= fields.count else { throw FormatError(.invalid("field \(field) of \(fields.count)"), at: at) }

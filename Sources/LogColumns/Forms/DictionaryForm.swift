@@ -106,3 +106,13 @@ struct DictionaryForm: ColumnForm {
 
     func mayHold(_ piece: ArraySlice<UInt8>, isWhole: Bool, _ look: PieceProof) -> Bool { look.mayHold(values, piece, isWhole: isWhole) }
 }
+
+extension Column {
+    /// Whether it is a small dictionary of which no text holds the needle, so that its codes need not be read.
+    func isDictionary(without needle: LineNeedle, _ frames: ColumnFrames) throws(FormatError) -> Bool {
+        guard let dictionary = form as? DictionaryForm, dictionary.values.count <= DictionaryForm.fewMax,
+            let texts = try dictionary.values.form.dictionaryTexts?.texts(frames, count: dictionary.values.count)
+        else { return false }
+        return LineSearch.rows(texts, holding: needle).isEmpty
+    }
+}

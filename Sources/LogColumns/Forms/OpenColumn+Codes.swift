@@ -24,11 +24,21 @@ extension OpenColumn {
             case .dictionary: return RowCodes(Array(cursor.codes.buffer), count: cursor.texts.count)
             // Of decimals with as many digits behind the point the numbers tell them apart.
             case .decimals where cursor.codes.buffer.contains(where: { $0 != cursor.codes[0] }): break
-            case .integers, .digits, .decimals: if let codes = Self.codes(cursor.numbers.buffer) { return codes }
+            case .integers, .digits, .decimals: return Self.codes(cursor.numbers.buffer) ?? Self.hashedCodes(cursor.numbers, most: most)
             case .texts, .hex, .times, .clock: break
             }
         }
         return DistinctValues(try written(times), most: most).map { RowCodes($0.codes.map { UInt32($0) }, count: $0.count) }
+    }
+
+    /// Compares the numbers' bytes, which saves rendering them.
+    private static func hashedCodes(_ numbers: Stored<Int64>, most: Int) -> RowCodes? {
+        guard let bytes = numbers.raw.baseAddress?.assumingMemoryBound(to: UInt8.self) else { return nil }
+        let width = MemoryLayout<Int64>.stride
+        let values = SlotValues(ranges: (0..<numbers.count).map { SlotValues.range($0 &* width, ($0 &+ 1) &* width) })
+        // Without a limit it never gives up early: a few thousand users repeat only late in a block.
+        guard let distinct = DistinctValues(values, bytes, most: numbers.count), distinct.count <= most else { return nil }
+        return RowCodes(distinct.codes.map { UInt32(truncatingIfNeeded: $0) }, count: distinct.count)
     }
 
     /// Nil: they lie too far apart.

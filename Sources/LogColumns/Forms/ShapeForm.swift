@@ -55,6 +55,8 @@ struct ShapeForm: ColumnForm {
         let count = try reader.elementCount()
         guard count > 0 else { throw FormatError(.invalid("a shape without parts"), at: at) }
         var form = ShapeForm(separators: [], parts: [])
+        form.separators.reserveCapacity(count + 1)
+        form.parts.reserveCapacity(count)
         for _ in 0...count { form.separators.append([UInt8](try reader.bytes(count: reader.varintCount()))) }
         for _ in 0..<count { form.parts.append(try Column.decode(&reader, head.inner(head.count))) }
         return form

@@ -37,8 +37,7 @@ extension ColumnBlock {
         rowsMin: Int = 1
     ) throws(FormatError) -> [ProjectedTemplate?] {
         var all = [ProjectedTemplate?](repeating: nil, count: index.templates.count)
-        var isWanted = [Bool](repeating: wanted.population > count / 8, count: all.count)
-        if isWanted.contains(false) { for row in wanted.rows { isWanted[Int(codes[Int(row)])] = true } }
+        let isWanted = templates(with: wanted)
         for (place, template) in index.templates.enumerated() where isWanted[place] && rowsOfTemplate[place] >= rowsMin {
             let found = projection.projected(templates[template.number].text) {
                 template.columns.prefix(templates[template.number].slots).map { index.columns[$0].stamp.slotBytes }

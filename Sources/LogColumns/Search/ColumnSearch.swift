@@ -66,7 +66,8 @@ public struct ColumnSearch {
         let testsLines = !leeway.lineTesters.isEmpty && (leeway.projection != nil || !leeway.columns.contains(.lines))
         // What a filter has still to look at must be there as it is.
         let projection = testsLines || !isAllOpen && open.isEmpty ? leeway.projection : nil
-        let narrow = passing.isEmpty ? block : try narrowed(request.valueFilters, projection)
+        let hasWholeLines = zip(block.index.templates, block.templates(with: passing)).contains { $1 && block.templates[$0.number].isWhole }
+        let narrow = !hasWholeLines ? block : try narrowed(request.valueFilters, projection)
         let exceptions = TemplateExceptions(narrow) { [self] (factors) throws(FormatError) in try evaluate(factors).possible }
         var values = ValueSearch(narrow, exceptions)
         if !request.valueFilters.isEmpty && !passing.isEmpty {
@@ -267,7 +268,7 @@ public struct ColumnSearch {
             } else if let form = block.index.columns[column].form as? ShapeForm, !form.mayOverlapSeparator(needle.bytes[...], look) {
                 // Most parts are dictionaries, or numbers that cannot hold the needle, so no value is rendered.
                 for part in form.parts where look.mayHold(part, needle.bytes[...], isWhole: false) {
-                    try mark(column, part: OpenColumn(part, block.frames), holding: needle, in: &found.sure)
+                    try mark(column, part: part, holding: needle, in: &found.sure)
                 }
             } else {
                 try mark(column, holding: needle, in: &found.sure)
@@ -322,7 +323,7 @@ public struct ColumnSearch {
     }
 
     /// - Parameter part: the part of the column's shape to search; nil: its whole values.
-    private func mark(_ column: Int, part: OpenColumn? = nil, holding needle: LineNeedle, in rows: inout RowBits) throws(FormatError) {
+    private func mark(_ column: Int, part: Column? = nil, holding needle: LineNeedle, in rows: inout RowBits) throws(FormatError) {
         let block = block
 
         var ofColumn: [UInt32]?
@@ -330,7 +331,8 @@ public struct ColumnSearch {
             if ofColumn == nil { ofColumn = block.rows(of: column) }
             return Int(ofColumn![value])
         }
-        let values = if let part { part } else { try block.column(column) }
+        if try (part ?? block.index.columns[column]).isDictionary(without: needle, block.frames) { return }
+        let values = if let part { try OpenColumn(part, block.frames) } else { try block.column(column) }
         guard let held = try values.holding(needle, times: { block.times[row($0)] }) else { return }
         rows.formUnion(block.users(of: column).picked(held))
     }

@@ -45,9 +45,11 @@ struct NeedlePlaces: Sendable {
             ? texts().contains { $0.withUnsafeBytes { LineSearch.holds(.needle(needle), $0) } }
             : template.withUnsafeBytes { LineSearch.holds(.needle(needle), $0) }
         // Most needles have none of the bytes that border on slots.
-        let touchesSlots = template.withUnsafeBufferPointer { template in
-            template.indices.dropFirst().contains { at in
-                template[at] == 0 && bytes[Int(template[at &- 1])] || template[at &- 1] == 0 && bytes[Int(template[at])]
+        var touchesSlots = false
+        LineTemplate.forEachSlot(of: template) { at in
+            if at > 0 && bytes[Int(template[at - 1])] && Self.mayMatch(from: at - 1, step: -1, in: template, needle) { touchesSlots = true }
+            if at + 1 < template.count && bytes[Int(template[at + 1])] && Self.mayMatch(from: at + 1, step: 1, in: template, needle) {
+                touchesSlots = true
             }
         }
         guard touchesSlots else { return }
@@ -55,6 +57,20 @@ struct NeedlePlaces: Sendable {
         finder.run(bytes)
         alignments = finder.found
         isOpen = finder.found.count >= Self.alignmentsMost
+    }
+
+    /// Whether the text beside a slot agrees with a part of the needle, read away from the slot until the needle ends or another slot begins.
+    private static func mayMatch(from start: Int, step: Int, in template: [UInt8], _ needle: LineNeedle) -> Bool {
+        needle.bytes.indices.contains { first in
+            var (inText, inNeedle) = (start, first)
+            while needle.bytes.indices.contains(inNeedle) && template.indices.contains(inText) && template[inText] != 0 {
+                // Ignoring case only admits more.
+                if template[inText] | 0x20 != needle.bytes[inNeedle] | 0x20 { return false }
+                inText += step
+                inNeedle += step
+            }
+            return true
+        }
     }
 
     init(_ needle: LineNeedle, in texts: [[UInt8]]) {

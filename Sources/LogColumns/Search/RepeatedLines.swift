@@ -16,7 +16,12 @@ struct RepeatedLines {
     ) throws(FormatError) {
         let most = wanted.population * 3 / 4
         let forms = Form.all(block, projected, isTelling)
-        var found = RowCodes(block.codes.map { forms.ofTemplate[Int($0)] }, count: forms.distinct.count)
+        let formOfRow = [UInt32](unsafeUninitializedCapacity: block.count) { [codes = block.codes] rows, filled in
+            let rows = rows
+            for row in codes.indices { rows[row] = forms.ofTemplate[Int(codes[row])] }
+            filled = codes.count
+        }
+        var found = RowCodes(formOfRow, count: forms.distinct.count)
         // Forms have no rows in common, so their first telling columns are joined at once, then their second ones, and so on.
         for position in 0..<(forms.distinct.map(\.columns.count).max() ?? 0) {
             let columns = forms.ofTemplate.map { forms.distinct[Int($0)].columns.dropFirst(position).first ?? nil }
@@ -55,6 +60,8 @@ struct RepeatedLines {
                 for slot in template?.slots ?? [] {
                     form.columns.append(isTelling(place, slot) ? block.index.templates[place].columns[slot.number] : nil)
                 }
+                // Hashing costs more than a comparison with the form that most templates have.
+                if form == distinct.first { return 0 }
                 if let number = numbers[form] { return number }
                 numbers[form] = UInt32(distinct.count)
                 distinct.append(form)

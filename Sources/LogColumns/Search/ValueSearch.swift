@@ -27,7 +27,7 @@ struct ValueSearch {
 
     /// Takes the rows out whose values fail.
     mutating func apply(_ filter: any ValueFilter, to rows: inout RowBits) throws(FormatError) {
-        for group in try groups(filter) {
+        for group in try groups(filter, among: block.templates(with: rows)) {
             var isIn = [Bool](repeating: false, count: block.index.templates.count)
             for place in group.places { isIn[place.template] = true }
             var wanted = block.rows(ofTemplates: isIn)
@@ -80,16 +80,16 @@ struct ValueSearch {
     }
 
     /// Templates of which nothing can be said are in none.
-    private func groups(_ filter: any ValueFilter) throws(FormatError) -> [Group] {
+    private func groups(_ filter: any ValueFilter, among isWanted: [Bool]) throws(FormatError) -> [Group] {
         var groups: [Group] = []
-        for (place, template) in block.index.templates.enumerated() where block.rowsOfTemplate[place] > 0 {
+        for (place, template) in block.index.templates.enumerated() where isWanted[place] {
             guard let use = filter.use(of: block.templates[template.number].text), try block.holds(use.rules, template),
                 try !exceptions.apply(use.unless, to: place)
             else { continue }
             let column = use.slot.map { template.columns[$0] }
-            let known = groups.firstIndex { group in
-                group.column == column && group.use.before == use.before && group.use.behind == use.behind
-                    && group.use.ofPlainValues == use.ofPlainValues
+            let known = groups.indices.first { at in
+                groups[at].column == column && groups[at].use.before == use.before && groups[at].use.behind == use.behind
+                    && groups[at].use.ofPlainValues == use.ofPlainValues
             }
             let found = Place(template: place, slot: use.slot ?? -1)
             if let known { groups[known].places.append(found) } else { groups.append(Group(use: use, column: column, places: [found])) }

@@ -112,9 +112,14 @@ public struct SummarySearch {
     private func holding(_ keys: NeedleKeys, among blocks: [Int], _ texts: (SegmentSummary.Block) -> Texts?) throws(StorageError) -> [Int] {
         var left = blocks
         for run in keys.hexRuns {
-            let known = left.compactMap { texts(summary.blocks[$0]) }.filter { !Self.mayHoldUnindexed($0, run) }
-            let withID = known.contains { $0.hexWidth >= run.length } ? try blocksWithID(run.id).map(Set.init) : []
-            let filters = known.contains { $0.wordLength >= run.length } ? try bloomFilters() : nil
+            var (mayBeID, mayBeWord) = (false, false)
+            for block in left {
+                guard let texts = texts(summary.blocks[block]), !Self.mayHoldUnindexed(texts, run) else { continue }
+                mayBeID = mayBeID || texts.hexWidth >= run.length
+                mayBeWord = mayBeWord || texts.wordLength >= run.length
+            }
+            let withID = mayBeID ? try blocksWithID(run.id).map(Set.init) : []
+            let filters = mayBeWord ? try bloomFilters() : nil
             left = left.filter { block in
                 guard let texts = texts(summary.blocks[block]), !Self.mayHoldUnindexed(texts, run) else { return true }
                 if texts.hexWidth >= run.length && withID?.contains(block) != false { return true }

@@ -1,4 +1,6 @@
 import CShims
+import Glibc
+import LogModel
 import LogScan
 
 /// Text with slots: how lines of one kind are written.
@@ -9,9 +11,47 @@ public struct LineTemplate: Equatable, Sendable {
     /// With a zero byte for each slot.
     public var bytes: [UInt8] { text.bytes }
     /// Text around the slots, one more than there are slots.
-    var texts: [ArraySlice<UInt8>] { bytes.split(separator: 0, omittingEmptySubsequences: false) }
+    var texts: [ArraySlice<UInt8>] {
+        var texts: [ArraySlice<UInt8>] = []
+        texts.reserveCapacity(slots + 1)
+        var start = 0
+        Self.forEachSlot(of: bytes) { at in
+            texts.append(bytes[start..<at])
+            start = at + 1
+        }
+        texts.append(bytes[start...])
+        return texts
+    }
 
-    public init(_ bytes: [UInt8]) { (text, slots) = (TemplateText(bytes), bytes.reduce(0) { $0 &+ ($1 == 0 ? 1 : 0) }) }
+    public init(_ bytes: [UInt8]) {
+        var slots = 0
+        Self.forEachSlot(of: bytes) { _ in slots += 1 }
+        (text, self.slots) = (TemplateText(bytes), slots)
+    }
+
+    /// Calls `body` with the offset of each zero byte.
+    @inline(__always)
+    static func forEachSlot(of bytes: [UInt8], _ body: (Int) -> Void) {
+        bytes.withUnsafeBytes { bytes in
+            guard let base = bytes.baseAddress else { return }
+            var next = 0
+            while let found = memchr(base + next, 0, bytes.count - next) {
+                next = UnsafeRawPointer(found) - base + 1
+                body(next - 1)
+            }
+        }
+    }
+
+    /// Decodes the templates of a segment. Those that are among `known` share its memory.
+    public static func decodeAll(_ reader: inout ByteReader, sharing known: [LineTemplate]) throws(FormatError) -> [LineTemplate] {
+        var index = HashIndex(capacity: known.count)
+        for template in known { index.add(template.text.hash) }
+        return try (0..<reader.elementCount()).map { _ throws(FormatError) in
+            let bytes = try reader.bytes(count: reader.varintCount())
+            let number = index.number(KeyedHash.of(bytes)) { Bytes.equal(bytes, known[$0].bytes) }
+            return number.map { known[$0] } ?? LineTemplate(Array(bytes))
+        }
+    }
 
     /// The line as a whole is the one slot: for lines that have no better template.
     static let whole = LineTemplate([0])

@@ -18,7 +18,7 @@ final class KnownSamples {
     }
 
     /// So many rows are prepared together.
-    static let lanes = 16
+    static let lanes = 32
     /// Long lines hardly repeat.
     private static let keyBytesMax = 512
     private static let bytesMax = 6 << 20
@@ -124,16 +124,25 @@ final class KnownSamples {
         let (keys, prepared) = (keys, prepared)
         places.withUnsafeBufferPointer { places in
             for (lane, row) in rows.enumerated() {
-                let key = keys + lane * Self.keyBytesMax
-                let end = Self.write(row, of: batch, to: key, from: start)
-                let hash = end < 0 ? 0 : UInt64(truncatingIfNeeded: KeyedHash.of(UnsafeRawBufferPointer(start: key, count: end)))
-                prepared[lane] = (end, hash)
+                prepared[lane] = (Self.write(row, of: batch, to: keys + lane * Self.keyBytesMax, from: start), 0)
+            }
+            // A loop of its own: reading a word that was just written in pieces stalls the processor.
+            for lane in 0..<rows.count where prepared[lane].count >= 0 {
+                let key = UnsafeRawBufferPointer(start: keys + lane * Self.keyBytesMax, count: prepared[lane].count)
+                let hash = UInt64(truncatingIfNeeded: KeyedHash.of(key))
+                prepared[lane].hash = hash
                 shim_prefetch(places.baseAddress! + Self.home(hash, places.count))
             }
             entries.withUnsafeBytes { entries in
                 guard let base = entries.baseAddress else { return }
                 for lane in 0..<rows.count {
-                    shim_prefetch(base + Int(places[Self.home(prepared[lane].hash, places.count)] & ~Self.tagMask))
+                    let (keyBytes, hash) = prepared[lane]
+                    var at = Self.home(hash, places.count)
+                    while places[at] != 0 && (places[at] ^ hash) & Self.tagMask != 0 { at = (at + 1) & (places.count - 1) }
+                    // Most entries lie in two cache lines.
+                    let entry = base + Int(places[at] & ~Self.tagMask) - 1
+                    shim_prefetch(entry)
+                    shim_prefetch(entry + MemoryLayout<Entry>.size + keyBytes)
                 }
             }
         }

@@ -62,7 +62,7 @@ struct SamplePanes: Sendable {
 
     /// Samples of one pane and bucket become one that counts as often.
     private func condenseNear(_ series: inout RangeSink.Series) {
-        var places = HashIndex()
+        var places = HashIndex(capacity: series.times.count)
         var pane: (from: Timestamp, end: Timestamp) = (.max, .min)
         var made = RangeSink.Series(labels: series.labels)
         // Logged numbers repeat, and a logarithm costs more than all the rest.

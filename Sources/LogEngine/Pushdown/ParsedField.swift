@@ -3,7 +3,7 @@ import LogQL
 import LogScan
 
 /// Where the parsers before some step take one label from: one line of a template tells the slot. Filters for storage are built on it.
-struct ParsedField: Sendable {
+final class ParsedField: Sendable {
     let label: String
     private let chain: ParserChain
     /// Nil unless every step that can set the label copies it from the stored line.

@@ -5,7 +5,7 @@ import LogScan
 ///
 /// One parser reads the template's format. Of the others it is shown that they add nothing: `json` fails at the first byte of a line that is
 /// not JSON, and `logfmt` finds a label only in a line that holds its key and `=`. So `| json | logfmt` costs what one parser does.
-struct ParserChain: Sendable {
+final class ParserChain: Sendable {
     struct Reading {
         /// Nil: no parser reads this format.
         var reader: TemplateReader?
@@ -31,7 +31,7 @@ struct ParserChain: Sendable {
     var setsMissingLabels: Bool { readers.contains(where: \.hasExpressions) }
 
     /// For a filter on `label` after these steps. Nil if no parser can set it, or one cannot be analyzed.
-    init?(_ steps: ArraySlice<PipelinePlan.Step>, finding label: String) {
+    convenience init?(_ steps: ArraySlice<PipelinePlan.Step>, finding label: String) {
         guard let last = steps.lastIndex(where: { $0.effects.adds.contains(label) }),
             let rewrites = LineRewrites(steps[...last].filter { !$0.isLineFilter }), rewrites.source != label
         else { return nil }

@@ -120,11 +120,16 @@ struct PatternSlots: SlotAnalysis {
     }
 
     /// Accepts a value in which exactly the expected literals end, and in which the following one does not begin.
-    private struct Check: Sendable {
+    /// It is a class, so that a call retains one reference instead of each array.
+    private final class Check: Sendable {
         let before: [UInt8]
         let after: [UInt8]
         let literals: [[UInt8]]
         let following: [UInt8]
+
+        init(before: [UInt8], after: [UInt8], literals: [[UInt8]], following: [UInt8]) {
+            (self.before, self.after, self.literals, self.following) = (before, after, literals, following)
+        }
 
         func accepts(_ value: UnsafeRawBufferPointer) -> Bool {
             if before.isEmpty && after.isEmpty { return accepts(value, end: value.count) }

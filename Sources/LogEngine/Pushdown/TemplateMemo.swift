@@ -36,3 +36,19 @@ final class KeyUseMemo: Sendable {
         }
     }
 }
+
+/// Name tables for the analysis of the next templates, which mostly have the same keys.
+final class SpareNameTables: Sendable {
+    private let tables = Mutex<[LabelNameTable]>([])
+    private static let bytesMax = 128 << 10
+
+    func take(wanting labels: Set<String>) -> LabelNameTable {
+        var table = tables.withLock { $0.popLast() } ?? LabelNameTable()
+        if table.wanted != labels { table.wanted = labels }
+        return table
+    }
+
+    func keep(_ table: LabelNameTable) {
+        if table.memoryBytes <= Self.bytesMax { tables.withLock { $0.append(table) } }
+    }
+}

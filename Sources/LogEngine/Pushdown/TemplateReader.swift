@@ -59,6 +59,7 @@ struct TemplateReader: Sendable {
     private var jsonPaths: [(name: String, path: [JSONPathStep])] = []
     /// Whether a line can be made of its fields alone.
     private(set) var isWritable = true
+    private let spareNames = SpareNameTables()
 
     var expressionLabels: [String] { format == .json ? jsonPaths.map(\.name) : expressions.map(\.label) }
     var hasExpressions: Bool { !expressions.isEmpty || !jsonPaths.isEmpty }
@@ -118,8 +119,9 @@ struct TemplateReader: Sendable {
     ///
     /// - Parameter isWritten: the values become a line of their own, which must give the same labels even where one is `null` or malformed.
     func read(_ template: [UInt8], _ labels: Set<String>, isWritten: Bool) -> Reading? {
-        let slots = template.indices.filter { template[$0] == 0 }
-        let line = template.map { $0 == 0 ? UInt8(ascii: "0") : $0 }
+        let slots = template.withUnsafeBufferPointer { bytes in bytes.indices.filter { bytes[$0] == 0 } }
+        var line = template
+        for slot in slots { line[slot] = UInt8(ascii: "0") }
         guard let (found, entry) = parse(line, labels) else { return nil }
         let values = found.map { label, range, isDecoded in
             let first = slots.count { $0 < range.lowerBound }
@@ -138,9 +140,9 @@ struct TemplateReader: Sendable {
     }
 
     private func parse(_ line: [UInt8], _ labels: Set<String>) -> (found: [Found], entry: Range<Int>?)? {
-        var (names, found) = (LabelNameTable(), ExtractedLabels())
+        var (names, found) = (spareNames.take(wanting: labels), ExtractedLabels())
+        defer { spareNames.keep(names) }
         var entry: Range<Int>?
-        names.wanted = labels
         found.removeAll()
         let isRead = line.withUnsafeBytes { line in
             switch parser {
@@ -212,6 +214,7 @@ struct TemplateReader: Sendable {
         if format == .pattern { return slots.indices.map { $0 <= read.max() ?? .max ? .plain(orEmpty: !read.isEmpty) : .anything } }
         func isInWord(_ byte: UInt8) -> Bool { byte > 32 || byte == 0 }
         var rules: [SlotRule] = []
+        rules.reserveCapacity(slots.count)
         let isInString = format == .json ? Self.slotsInStrings(template) : []
         for (number, slot) in slots.enumerated() {
             let behind = template[(slot + 1)...]

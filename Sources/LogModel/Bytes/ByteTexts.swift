@@ -18,6 +18,19 @@ public struct ByteTexts: Equatable, Sendable {
         ends.append(UInt32(bytes.count))
     }
 
+    /// Appends a text that consists of the first `shared` bytes of the last one, and `rest`.
+    public mutating func append(_ rest: UnsafeRawBufferPointer, afterPrefixOfLast shared: Int) {
+        let last = ends.isEmpty ? 0..<0 : range(count - 1)
+        precondition(shared <= last.count, "the last text is shorter than the prefix")
+        bytes.append(atMost: shared + rest.count) { out in
+            // The last text ends where this one begins.
+            out.update(from: out - last.count, count: shared)
+            UnsafeMutableRawBufferPointer(start: out + shared, count: rest.count).copyMemory(from: rest)
+            return shared + rest.count
+        }
+        ends.append(UInt32(bytes.count))
+    }
+
     public func range(_ index: Int) -> Range<Int> {
         (index == 0 ? 0 : Int(ends[index - 1]))..<Int(ends[index])
     }

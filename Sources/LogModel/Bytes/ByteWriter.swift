@@ -61,20 +61,26 @@ extension Array where Element == UInt8 {
     public mutating func append(counted first: UnsafeRawBufferPointer, and second: UnsafeRawBufferPointer) {
         func lengthBytes(_ count: Int) -> Int { count < 0x80 ? 1 : (Int.bitWidth - count.leadingZeroBitCount + 6) / 7 }
         append(atMost: lengthBytes(first.count) + first.count + lengthBytes(second.count) + second.count) { out in
-            var count = 0
-            @inline(__always) func write(_ text: UnsafeRawBufferPointer) {
-                var length = text.count
-                while length > 0x7F {
-                    out[count] = UInt8(truncatingIfNeeded: length) | 0x80
-                    (length, count) = (length >> 7, count &+ 1)
-                }
-                out[count] = UInt8(truncatingIfNeeded: length)
-                if let start = text.baseAddress { UnsafeMutableRawPointer(out + count + 1).copyMemory(from: start, byteCount: text.count) }
-                count &+= 1 &+ text.count
-            }
-            write(first)
-            write(second)
-            return count
+            var end = out
+            end.write(counted: first)
+            end.write(counted: second)
+            return end - out
         }
+    }
+}
+
+extension UnsafeMutablePointer<UInt8> {
+    /// Writes a text after its length as a varint, and advances past it.
+    @inlinable @inline(__always)
+    public mutating func write(counted text: UnsafeRawBufferPointer) {
+        var length = text.count
+        while length > 0x7F {
+            pointee = UInt8(truncatingIfNeeded: length) | 0x80
+            length >>= 7
+            self += 1
+        }
+        pointee = UInt8(truncatingIfNeeded: length)
+        if let start = text.baseAddress { UnsafeMutableRawPointer(self + 1).copyMemory(from: start, byteCount: text.count) }
+        self += 1 &+ text.count
     }
 }

@@ -9,6 +9,12 @@ public struct HashIndex: Sendable {
 
     public init() {}
 
+    /// With room for so many things.
+    public init(capacity: Int) {
+        hashes.reserveCapacity(capacity)
+        table = Array(repeating: 0, count: 2 << (Int.bitWidth - capacity.leadingZeroBitCount))
+    }
+
     /// The number of the thing that `isSame` knows; nil: there is none.
     @inlinable
     public func number(_ hash: Int, where isSame: (Int) -> Bool) -> Int? {

@@ -17,8 +17,14 @@ public enum KeyedHash {
         var hash = keys.0
         if count < 8 {
             hash = mix(bytes.reduce(0) { $0 << 8 | UInt64($1) } ^ keys.1, hash)
+        } else if count <= 16 {
+            hash = mix(word(0) ^ keys.1, word(8) ^ hash)
         } else {
-            for at in stride(from: 0, to: count, by: 16) { hash = mix(word(at) ^ keys.1, word(at &+ 8) ^ hash) }
+            var at = 0
+            while at < count {
+                hash = mix(word(at) ^ keys.1, word(at &+ 8) ^ hash)
+                at &+= 16
+            }
         }
         return mix(hash ^ keys.1, keys.2 ^ UInt64(count))
     }

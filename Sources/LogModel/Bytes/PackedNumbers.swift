@@ -9,6 +9,16 @@ public struct PackedNumbers: Equatable, Sendable {
         bytes.reserveCapacity(capacity * width)
     }
 
+    public init(_ numbers: [UInt32], below bound: Int) {
+        self.init(below: bound)
+        bytes.append(atMost: numbers.count * width) { [width] out in
+            for byte in 0..<width {
+                for index in numbers.indices { out[index &* width &+ byte] = UInt8(truncatingIfNeeded: numbers[index] &>> (8 &* byte)) }
+            }
+            return numbers.count * width
+        }
+    }
+
     public var memoryBytes: Int { bytes.count }
 
     public mutating func append(_ number: UInt32) {
@@ -16,6 +26,7 @@ public struct PackedNumbers: Equatable, Sendable {
     }
 
     public subscript(index: Int) -> UInt32 {
+        if width == 1 { return UInt32(bytes[index]) }
         var number: UInt32 = 0
         for byte in 0..<width { number |= UInt32(bytes[index * width + byte]) << (8 * UInt32(byte)) }
         return number

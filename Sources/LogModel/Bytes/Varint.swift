@@ -1,5 +1,7 @@
 /// Unsigned LEB128, and zig-zag for signed values, as in protobuf.
 public enum Varint {
+    @inlinable public static var bytesMax: Int { 10 }
+
     @inlinable
     public static func append(_ value: UInt64, to out: inout [UInt8]) {
         var value = value

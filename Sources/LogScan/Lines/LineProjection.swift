@@ -9,8 +9,8 @@ public protocol LineProjection: Sendable {
     func uses(of paths: KeyPaths) -> [KeyUse]
 }
 
-/// A template with some of the slots of another.
-public struct ProjectedTemplate: Sendable {
+/// A template with some of the slots of another. It is a class, because each block takes a reference for each of its templates.
+public final class ProjectedTemplate: Sendable {
     /// A slot that is written, and what becomes of its value.
     public struct Slot: Sendable {
         /// Its number in the template as it was.
@@ -56,13 +56,16 @@ public struct ProjectedTemplate: Sendable {
     public let unless: LineFactors?
     public let checks: [Check]
     /// The same with the stand-ins in their slots; none where no slot has one.
-    public private(set) var withStandIns: [ProjectedTemplate] = []
+    public let withStandIns: [ProjectedTemplate]
 
     /// - Parameter texts: around the slots, one more than there are slots; without zero bytes.
     public init(texts: [[UInt8]], slots: [Slot], rules: [SlotRule], unless: LineFactors? = nil, checks: [Check] = []) {
         self.checks = checks
         (text, self.slots, self.rules, self.unless) = (Array(texts.joined(separator: [0])), slots, rules, unless)
-        if slots.allSatisfy({ $0.standIn == nil }) { return }
+        if slots.allSatisfy({ $0.standIn == nil }) {
+            withStandIns = []
+            return
+        }
         var fewer = [texts[0]]
         for (slot, text) in zip(slots, texts.dropFirst()) {
             if let standIn = slot.standIn { fewer[fewer.count - 1] += standIn + text } else { fewer.append(text) }

@@ -4,7 +4,8 @@ import LogModel
 /// every block of a segment, so the hash is made once.
 public struct TemplateText: Hashable, Sendable {
     public let bytes: [UInt8]
-    private let hash: Int
+    /// The ``KeyedHash`` of the bytes.
+    public let hash: Int
 
     public init(_ bytes: [UInt8]) { (self.bytes, hash) = (bytes, bytes.withUnsafeBytes { KeyedHash.of($0) }) }
 

@@ -37,7 +37,8 @@ struct PackedColumnTests {
             var entries = EntryColumns()
             for (row, id) in ids.enumerated() {
                 let trace = random.oneIn(10) ? "" : #","trace":"\#(app == 2 ? id.uppercased() : id)""#
-                let line = #"{"row":\#(row),"zone":"z\#(random.next() % 3)","path":"\#(path(&random))"\#(trace)}"#
+                let user = (Int(random.next() % (app == 0 ? 40 : 400)) - (app == 1 ? 9 : 0)) * 1_000_003
+                let line = #"{"row":\#(row),"user":"u\#(user)","zone":"z\#(random.next() % 3)","path":"\#(path(&random))"\#(trace)}"#
                 entries.append(time: Int64(row + 1) * EngineHarness.second, line: line)
             }
             try await store.append([StreamBatch(labels: Labels([Label("app", "\(app)")]), entries: entries)], tenant: "t")
@@ -57,11 +58,13 @@ struct PackedColumnTests {
         let store = try await Self.store(in: folder, width: width, &random)
         let engine = QueryEngine(pool: EngineHarness.pool, parallelism: 1)
 
-        var stages = ["|= `timeout`", "|~ `(?i)TIME`", "!= `out`", "|= `77`", "|= `t/1`", "|= `ab`"]
+        var stages = ["|= `timeout`", "|~ `(?i)TIME`", "!= `out`", "|= `77`", "|= `t/1`", "|= `ab`", "|= `z1`", "!= `z7`"]
         stages += (0..<6).map { _ in "|= `\(Self.needle(&random))`" }
         stages += ["0", "2"].map { "| json | trace in ({app=`\($0)`} |= `timeout` | json)" }
         var queries = stages.map { "sum(sum_over_time({app=~`.+`} \($0) | json | unwrap row [100s]))" }
         queries += ["()", "(zone)"].map { "approx_count_distinct(trace, {app=~`.+`} | json [150s]) by \($0)" }
+        queries.append("approx_count_distinct(user, {app=~`.+`} | json [150s]) by ()")
+        queries.append("count(sum by (user) (count_over_time({app=~`.+`} | json | user != `` [100s])))")
 
         for text in queries {
             guard case .metric(let query) = try Query(parsing: text) else { throw UnexpectedCase() }

@@ -50,6 +50,13 @@ struct FieldScan {
         }
     }
 
+    /// Whether it begins as a JSON number does, and has only the characters of one.
+    @inline(__always)
+    static func isNumber(_ word: UnsafeBufferPointer<UInt8>) -> Bool {
+        guard let first = word.first, first &- 48 < 10 || first == UInt8(ascii: "-") else { return false }
+        return word.allSatisfy { $0 &- 48 < 10 || $0 &- 45 < 2 || $0 | 0x20 == UInt8(ascii: "e") || $0 == UInt8(ascii: "+") }
+    }
+
     /// Before the closing quote of a string. Nil: the value is malformed.
     @inline(__always)
     func jsonValueEnd(from: Int, _ isQuoted: Bool) -> Int? {
@@ -59,10 +66,7 @@ struct FieldScan {
         var at = from
         while at < end && lines[at] != UInt8(ascii: ",") && lines[at] != UInt8(ascii: "}") && !Self.isSpace(lines[at]) { at &+= 1 }
         let word = UnsafeBufferPointer(start: lines + from, count: at &- from)
-        if lines[from] &- 48 < 10 || lines[from] == UInt8(ascii: "-") {
-            return word.allSatisfy({ $0 &- 48 < 10 || $0 &- 45 < 2 || $0 | 0x20 == UInt8(ascii: "e") || $0 == UInt8(ascii: "+") })
-                ? at : nil
-        }
+        if Self.isNumber(word) { return at }
         return word.elementsEqual("true".utf8) || word.elementsEqual("false".utf8) || word.elementsEqual("null".utf8) ? at : nil
     }
 

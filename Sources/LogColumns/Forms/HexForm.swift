@@ -35,7 +35,8 @@ struct HexForm: DictionaryTexts {
         return Column(
             count: values.count,
             stamp: ColumnStamp(
-                classes: hasUpper ? [.digit, .upperHex] : [.digit, .lowerHex], shortest: width, longest: width, longestWord: width),
+                classes: hasUpper ? [.digit, .upperHex] : lower != 0 ? [.digit, .lowerHex] : .digit,
+                shortest: width, longest: width, longestWord: width),
             form: HexForm(width: width, isUpper: hasUpper, bytes: place))
     }
 

@@ -55,15 +55,22 @@ extension OpenColumn {
         return verdicts
     }
 
-    /// Of a constant or a dictionary whether every value is a number, `true`, `false` or, where it may, `null`.
-    func areScalars(orNull: Bool) -> Bool {
-        guard let cursor = plain, cursor.kind == .constant || cursor.kind == .dictionary else { return false }
-        let words = (orNull ? ["true", "false", "null"] : ["true", "false"]).map { Array($0.utf8) }
-        return (0..<cursor.texts.count).allSatisfy { number in
-            let value = cursor.texts[number].raw
-            let isNumber = !value.isEmpty && value.allSatisfy { "0123456789-.+eE".utf8.contains($0) } && !"+.eE".utf8.contains(value[0])
-            return isNumber || words.contains { $0.elementsEqual(value) }
+    /// Whether all values are JSON numbers, `true` or `false`.
+    enum Scalars { case all, withNull, notAll }
+
+    /// - Precondition: no value has a colon, so none is a time.
+    func scalars() throws(FormatError) -> Scalars {
+        if let knownScalars { return knownScalars }
+        let repeats = plain?.kind == .constant || plain?.kind == .dictionary
+        let texts = repeats ? pieces[0].cursor.texts : try written { _ in 0 }
+        var found = Scalars.all
+        for number in 0..<texts.count where found != .notAll {
+            let value = texts[number].buffer
+            if FieldScan.isNumber(value) || value.elementsEqual("true".utf8) || value.elementsEqual("false".utf8) { continue }
+            found = value.elementsEqual("null".utf8) ? .withNull : .notAll
         }
+        knownScalars = found
+        return found
     }
 
     /// False: no value ends in this byte, which is none that numbers are written with.

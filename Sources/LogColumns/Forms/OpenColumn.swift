@@ -14,6 +14,8 @@ final class OpenColumn {
     private(set) var tail: [UInt8] = []
     private let frames: ColumnFrames
     private var texts: StoredTexts?
+    /// Every template with the column asks for it.
+    var knownScalars: Scalars?
 
     /// - Parameter picks: the numbers of the wanted values, ascending; nil: all.
     init(_ column: Column, _ frames: ColumnFrames, only picks: [Int]? = nil, times: [Timestamp]? = nil) throws(FormatError) {

@@ -17,10 +17,9 @@ extension ColumnBlock {
         case .anything, .plain, .word, .unescaped: return false
         case .closed: return try !column(number).mayEnd(in: UInt8(ascii: "\\"))
         case .scalar(let orNull):
-            // A word: every one of them is looked at, as long as they are few.
-            let form = index.columns[number].form
-            guard form is ConstantForm || form is DictionaryForm else { return false }
-            return try column(number).areScalars(orNull: orNull)
+            guard index.columns[number].stamp.classes.isDisjoint(with: [.quote, .colon, .space]) else { return false }
+            let scalars = try column(number).scalars()
+            return scalars == .all || scalars == .withNull && orNull
         case .both(let first, let second):
             guard try holds(first, column: number) else { return false }
             return try holds(second, column: number)

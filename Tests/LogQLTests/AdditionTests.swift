@@ -51,6 +51,7 @@ import Testing
     @Test(arguments: [
         (#"{a="b"} | sort x | sort y"#, "only one `sort`"), (#"{a="b"} | sort x descending"#, "expecting asc or desc or ,"),
         (#"{a="b"} | x="1" and y in ({a="b"})"#, "must be a stage of its own"), (#"{a="b"} | x in ("a", "b")"#, "expecting {"),
+        (#"{a="b"} | sort by (x)"#, "`sort` without `by`"), (#"{a="b"} | x in ("a")"#, "instead of `in`"),
         (#"{a="b"} | x in ({a=~".*"})"#, "at least one regexp or equality matcher"),
         (#"{a="b"}"# + String(repeating: " | distinct x", count: 17), "more than 16"),
         (#"approx_count_distinct(x, {a="b"}[1m]) by (x)"#, "cannot group by `x`"),

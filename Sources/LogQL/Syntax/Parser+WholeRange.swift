@@ -5,6 +5,7 @@ extension Parser {
 
     /// Parses the stage that stands here if it is one of the three.
     mutating func wholeRangeStage() throws(SyntaxError) -> Stage? {
+        if current == .word(.sort) && following == .word(.by) { throw unexpected(["`sort` without `by`, as in `| sort took desc`"]) }
         guard case .identifier = current, case .identifier = following else { return nil }
         if isSubquery(at: 1) { return .subquery(try subquery()) }
         if take(name: "sort") { return .sort(try sortKeys()) }
@@ -23,7 +24,7 @@ extension Parser {
         let name = try identifier()
         advance()
         try expect(.openParen)
-        let matchers = try selector(expected: ["{"])
+        let matchers = try selector(expected: ["{", #"a filter such as `name=~"a|b"` instead of `in`"#])
         let stages = try nested { (parser) throws(SyntaxError) in try parser.pipeline(in: .logQuery) }
         try expect(.closeParen)
         let query = LogQuery(matchers: matchers, stages: stages)

@@ -44,6 +44,12 @@ extension MetricPlan {
             }
             let pushed = try inner.pushing(grouping, of: operation)
             return pushed.map { .binary(binary, .literal(number), $0) }
+        case .binary(let binary, let inner, .constantVector(let number)) where binary.op == .or:
+            // Grouping can make a series without labels, which displaces the constant. With `on ()`, any series does.
+            let isFallback = binary.matching.map { $0.on && $0.labels.isEmpty } ?? false
+            guard isFallback || binary.matching == nil && operation == .sum && number == 0 else { return nil }
+            let pushed = try inner.pushing(grouping, of: operation)
+            return pushed.map { .binary(binary, $0, .constantVector(number)) }
         case .vector(let vector, let inner):
             guard vector.operation == operation else { return nil }
             let pushed = try inner.pushing(VectorReduction.grouping(vector).regrouped(grouping), of: operation)

@@ -37,12 +37,14 @@ enum MetadataConditions {
         if case .string(let matcher) = filter, matcher.operation == .equal, !matcher.value.isEmpty, !matcher.value.contains("\u{FFFD}") {
             value = Array(matcher.value.utf8)
         }
-        return MetadataFilter(name: name, value: value) { bytes in
+        var made = MetadataFilter(name: name, value: value) { bytes in
             guard let bytes else { return mayBeParsed || test.verdict(nil) != .fails }
             if bytes.allSatisfy({ $0 < 0x80 }) { return test.verdict(bytes) != .fails }
             // Bytes that are not UTF-8 are U+FFFD in labels.
             return Array(String(decoding: bytes, as: UTF8.self).utf8).withUnsafeBytes { test.verdict($0) != .fails }
         }
+        if value == nil { made.alternatives = filter.listedValues }
+        return made
     }
 }
 

@@ -1,3 +1,4 @@
+import LineStages
 import LogModel
 import LogQL
 import LogScan
@@ -9,6 +10,7 @@ struct ParsedValueFilter: ValueFilter {
     let step: Int
     let syntax: LabelFilter
     private(set) var literals: [ValueLiteral] = []
+    private(set) var hexPrefixes: HexPrefixes?
     private let field: ParsedField
     private let test: LabelTest
     private let templateUses = TemplateMemo<TemplateText, TemplateUse?>()
@@ -19,9 +21,14 @@ struct ParsedValueFilter: ValueFilter {
 
     private init(_ field: ParsedField, step: Int, syntax: LabelFilter, test: LabelTest) {
         (self.field, self.step, self.syntax, self.test) = (field, step, syntax, test)
+        let listed = syntax.listedValues
+        literals = listed.compactMap(field.literal)
+        if literals.count < listed.count { literals = [] }
+        if !listed.isEmpty {
+            hexPrefixes = listed.reduce(into: HexPrefixes()) { prefixes, value in value.withUnsafeBytes { prefixes.insert($0) } }
+        }
         guard case .string(let matcher) = syntax, !matcher.operation.isRegex else { return }
         (isEquality, isNegative, compared) = (true, matcher.operation == .notEqual, Array(matcher.value.utf8))
-        if !isNegative, let literal = field.literal(compared) { literals = [literal] }
     }
 
     /// The filters on one label that come after parsers, where no other stage has changed that label.
@@ -31,12 +38,19 @@ struct ParsedValueFilter: ValueFilter {
             for filter in step.conjuncts {
                 var names = RowNames()
                 guard let label = filter.storedName, let field = ParsedField(label, after: steps[..<index]),
-                    let test = try? LabelTest(filter, names: &names), test.isDecidedByValue
+                    let test = try? LabelTest(filter, names: &names), test.isDecidedByValue || isDecidedAddress(test, in: steps[...index])
                 else { continue }
                 filters.append(ParsedValueFilter(field, step: index, syntax: filter, test: test))
             }
         }
         return filters
+    }
+
+    /// `ip()` passes every row with an error. A sole `json` or `logfmt` sets none in the lines whose slot it has found.
+    private static func isDecidedAddress(_ test: LabelTest, in steps: ArraySlice<PipelinePlan.Step>) -> Bool {
+        let others = steps.filter { !$0.isLineFilter && ($0.conjuncts.isEmpty || $0.effects.changes != []) }
+        guard case .address = test, others.count == 1 else { return false }
+        return ["json", "logfmt"].contains(others[0].syntax.parserName)
     }
 
     var label: String { field.label }
@@ -60,7 +74,10 @@ struct ParsedValueFilter: ValueFilter {
 
     func verdict(_ value: UnsafeRawBufferPointer) -> ValueVerdict {
         guard field.isLabelValue(value) else { return .open }
-        guard isEquality else { return test.verdict(value) }
+        guard isEquality else {
+            guard case .address(_, let negated, let pattern) = test else { return test.verdict(value) }
+            return AddressScanner.contains(value, pattern) != negated ? .passes : .fails
+        }
         let isEqual = value.count == compared.count && compared.withUnsafeBytes { ByteOrder.areEqual($0, value) }
         return isEqual != isNegative ? .passes : .fails
     }

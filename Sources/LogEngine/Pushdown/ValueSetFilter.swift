@@ -34,7 +34,7 @@ struct ValueSetFilter: ValueFilter {
 
 extension ValueSet {
     /// With more values, looking each up in every segment costs more than reading the field's column.
-    private static let lookupsMax = 512
+    static let lookupsMax = 512
 
     /// The values to look up in indexes; none if they are too many.
     var indexedValues: [[UInt8]] { values.count > Self.lookupsMax ? [] : (0..<values.count).map { Array(values.bytes[values.range($0)]) } }

@@ -30,7 +30,7 @@ struct PushdownCostTests {
     }
 
     /// Compares the result with that of plain mode.
-    private static func run(_ text: String, _ store: LogStore) async throws -> QueryStatistics {
+    static func run(_ text: String, _ store: LogStore) async throws -> QueryStatistics {
         var runs: [(outcome: MetricOutcome, statistics: QueryStatistics)] = []
         for plain in [false, true] {
             let passes = plain ? [] : Set(PlanPass.allCases)
@@ -70,6 +70,8 @@ struct PushdownCostTests {
         #"sum(count_over_time({app="a"} | json | line_format "{{.level}} {{.status}}" |= "error" != "500" [1s]))"#,
         #"sum by (level) (sum by (level, id) (count_over_time({app="a"} | json [1s]) > 0))"#,
         #"sum by (level) (sum_over_time({app="a"} | json | label_format n=`{{ len .id }}` | unwrap n [1s]))"#,
+        #"sum by (status) (count_over_time({app="a"} | json [1s]) or vector(0))"#,
+        #"max(max_over_time({app="a"} | json | unwrap status [1s]) or on () vector(999))"#,
         #"count(count by (status) (count_over_time({app="a"} | json [1s])))"#,
         #"max by (level) (1 + max_over_time({app="a"} | json | unwrap status [1s]) > 300)"#,
         #"sum(count_over_time({app="a"} | line_format "{{.app}}" |~ "^a$" [1s]))"#,

@@ -13,6 +13,10 @@ enum RandomOperators {
                 query = .vector(VectorAggregation(operation: operation, grouping: grouping, inner: query))
                 continue
             }
+            if random.oneIn(6) {
+                query = .binary(BinaryOperation(op: .or, left: query, right: .constantVector(random.oneIn(3) ? 2 : 0)))
+                continue
+            }
             if random.oneIn(2) {
                 let (destination, source) = (names.randomElement(using: &random)!, names.randomElement(using: &random)!)
                 let regex = ["(.).*", "(.*)", "()", "[a-e1-3].*(.)"].randomElement(using: &random)!

@@ -17,7 +17,6 @@ struct LongScanTests {
         options.segments.blockEncoding = .columns
         options.segments.blockRowsMax = blockRows
         options.diskReserveBytes = 0
-        options.background = false
         let store = try LogStore.open(directory: folder.path + "/data", options: options, clock: .system) { _ in }
         for (app, lines) in segments.enumerated() {
             var entries = EntryColumns()

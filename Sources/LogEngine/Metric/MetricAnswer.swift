@@ -55,13 +55,14 @@ enum MetricAnswer {
         return results
     }
 
-    /// At most `max_query_series`: more are an error, or the first by labels stay and the user is told.
+    /// At most `max_query_series`: more are an error, or the first by labels stay, in their order, and the user is told.
     static func bounded(_ series: [StepSeries], _ context: QueryContext) throws(QueryError) -> [StepSeries] {
         let limit = context.limits.series
         guard limit > 0 && series.count > limit else { return series }
         guard context.limits.answersPartly else { throw seriesError(limit) }
         context.warn("maximum number of series (\(limit)) reached for a single query; returning partial results")
-        return Array(sorted(series).prefix(limit))
+        let last = series.map(\.labels).sorted()[limit - 1]
+        return series.filter { $0.labels <= last }
     }
 
     static func seriesError(_ limit: Int) -> QueryError {

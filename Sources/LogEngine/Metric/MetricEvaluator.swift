@@ -6,7 +6,8 @@ struct MetricEvaluator {
     let grid: StepGrid
     let context: QueryContext
 
-    func evaluate(_ plan: MetricPlan) async throws(QueryError) -> StepValue {
+    /// - Parameter isResult: no operator is around the plan.
+    func evaluate(_ plan: MetricPlan, isResult: Bool = false) async throws(QueryError) -> StepValue {
         try context.check()
         switch plan {
         case .literal(let number): return .number(number)
@@ -16,7 +17,7 @@ struct MetricEvaluator {
             var all: [StepSeries] = []
             try await stream(plan) { all += $0 }
             return .series(all)
-        case .vector(let aggregation, let inner): return .series(try await vector(aggregation, inner))
+        case .vector(let aggregation, let inner): return .series(try await vector(aggregation, inner, isResult: isResult))
         case .function(let function, let inner):
             let inner = try await series(inner)
             return .series(try kept(try function.run(inner, context), of: inner.byteCount))
@@ -93,13 +94,13 @@ struct MetricEvaluator {
         }
     }
 
-    private func vector(_ aggregation: VectorAggregation, _ plan: MetricPlan) async throws(QueryError) -> [StepSeries] {
+    private func vector(_ aggregation: VectorAggregation, _ plan: MetricPlan, isResult: Bool) async throws(QueryError) -> [StepSeries] {
         if case .best(_, isInstantOnly: true) = aggregation.operation.function, grid.count > 1 {
             throw QueryError(.internal, "count min sketches are only supported on instant queries")
         }
         var fold = VectorFold(aggregation, grid: grid, context: context)
         try await stream(plan) { (batch) throws(QueryError) in try fold.add(batch) }
-        let results = try fold.finish()
+        let results = try fold.finish(isResult: isResult)
         // As in Loki, `topk` and `bottomk` of sorted series list the best first.
         guard case .best(let greatest, _) = aggregation.operation.function, plan.isSorted else { return results }
         return VectorReduction.sorted(results, grid, descending: greatest)

@@ -52,7 +52,9 @@ struct VectorFold {
     }
 
     /// Returns the result, for which memory is reserved.
-    mutating func finish() throws(QueryError) -> [StepSeries] {
+    ///
+    /// - Parameter isResult: it is that of the query, so that the series limit can spare a sort.
+    mutating func finish(isResult: Bool) throws(QueryError) -> [StepSeries] {
         switch aggregation.operation.function {
         case .totals(let value):
             let results = try context.withScratch(reserved) { groups.map { result(of: $0, value) } }
@@ -63,7 +65,8 @@ struct VectorFold {
             if candidates.count > chosen { try choose(greatest: greatest) }
             return candidates
         case .ordered(let descending):
-            let all = try MetricAnswer.bounded(candidates.filter { !$0.isEmpty }, context)
+            let present = candidates.filter { !$0.isEmpty }
+            let all = isResult ? try MetricAnswer.bounded(present, context) : present
             context.release(candidates.byteCount - all.byteCount)
             return VectorReduction.sorted(all, grid, descending: descending)
         }

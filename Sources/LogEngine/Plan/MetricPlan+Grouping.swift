@@ -3,6 +3,9 @@ import LogQL
 extension MetricPlan {
     /// Returns the aggregation of this plan, with as few series as possible below it.
     func aggregated(by vector: VectorAggregation) throws(QueryError) -> MetricPlan {
+        if case .totals = vector.operation.function, case .vector(let sort, let inner) = self, case .ordered = sort.operation.function {
+            return try inner.aggregated(by: vector)
+        }
         if vector.operation == .count, let present = try withoutValues() { return .vector(vector, present) }
         guard let pushed = try pushing(VectorReduction.grouping(vector), of: vector.operation) else { return .vector(vector, self) }
         if case .range = pushed { return pushed }
@@ -51,6 +54,7 @@ extension MetricPlan {
             let pushed = try inner.pushing(grouping, of: operation)
             return pushed.map { .binary(binary, $0, .constantVector(number)) }
         case .vector(let vector, let inner):
+            if case .ordered = vector.operation.function { return try inner.pushing(grouping, of: operation) }
             guard vector.operation == operation else { return nil }
             let pushed = try inner.pushing(VectorReduction.grouping(vector).regrouped(grouping), of: operation)
             return pushed.map { .vector(vector, $0) }

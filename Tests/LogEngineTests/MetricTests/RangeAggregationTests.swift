@@ -1,6 +1,7 @@
 import LogEngine
 import LogModel
 import LogQL
+import TestSupport
 import Testing
 
 /// Each range aggregation on a few entries whose answers can be counted by hand.
@@ -115,5 +116,20 @@ struct RangeAggregationTests {
         #expect(error?.kind == .limit)
         #expect(error?.message.hasPrefix("maximum number of series (2) reached for a single query; consider reducing") == true)
         #expect(try await EngineHarness.matrix("sum(\(query))", over: snapshot, from: 10, to: 10, step: 10, limits: limits) == ["{} 10=5"])
+        let sorted = "count(sort_desc(\(query)))"
+        #expect(try await EngineHarness.matrix(sorted, over: snapshot, from: 10, to: 10, step: 10, limits: limits) == ["{} 10=5"])
+    }
+
+    @Test func `a partial result keeps the order of a sort`() async throws {
+        var limits = QueryLimits()
+        limits.series = 3
+        var snapshot = LineSnapshot(labels: Labels([Label("app", "a")]), start: 1)
+        snapshot.append(lines: Array("k=a v=1\nk=b v=3\nk=c v=2\nk=d v=9\n".utf8))
+        let text = #"sort_desc(sum by (k) (sum_over_time({app="a"} | logfmt | unwrap v [1m])))"#
+        guard case .metric(let query) = try Query(parsing: text) else { throw UnexpectedCase() }
+        let engine = EngineHarness.engine(limits).answeringPartly
+        let (result, statistics) = try await engine.runInstant(InstantQueryRequest(query: query, time: 100), over: snapshot)
+        guard case .vector(let samples) = result else { throw UnexpectedCase() }
+        #expect(samples.map(\.value) == [3, 2, 1] && statistics.warnings.count == 1)
     }
 }

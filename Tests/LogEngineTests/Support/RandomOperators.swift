@@ -13,6 +13,10 @@ enum RandomOperators {
                 query = .vector(VectorAggregation(operation: operation, grouping: grouping, inner: query))
                 continue
             }
+            if random.oneIn(10) {
+                query = .vector(VectorAggregation(operation: .sortDesc, grouping: nil, inner: query))
+                continue
+            }
             if random.oneIn(6) {
                 query = .binary(BinaryOperation(op: .or, left: query, right: .constantVector(random.oneIn(3) ? 2 : 0)))
                 continue

@@ -18,7 +18,7 @@ extension MetricEvaluator {
     func evaluateCached(_ plan: MetricPlan, of query: Query) async throws(QueryError) -> StepValue {
         let ranges = plan.ranges
         guard !ranges.isEmpty, ranges.allSatisfy(\.isCacheable), let parts = context.parts, let history = context.snapshot.history else {
-            return try await evaluate(plan)
+            return try await evaluate(plan, isResult: true)
         }
         let question = KeptParts.Question(kind: .points, history, text: "\(query)", width: grid.isInstant ? 0 : grid.step)
         var series: [StepSeries]
@@ -36,7 +36,7 @@ extension MetricEvaluator {
             try context.reserve(series.byteCount - reserved)
             isWorthKeeping = points.count < grid.count
         } else {
-            let value = try await evaluate(plan)
+            let value = try await evaluate(plan, isResult: true)
             guard case .series(let all) = value, context.statistics.linesProcessed >= parts.rowsMin else { return value }
             series = try MetricAnswer.distinct(all)
         }

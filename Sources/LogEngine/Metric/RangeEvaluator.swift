@@ -127,7 +127,7 @@ struct RangeEvaluator {
 
     /// All or none, whichever the workers have put together on their way.
     private func condenseIfTooMany(_ all: inout RangePartial, _ exact: ExactSamples?) throws(QueryError) {
-        if let exact, let panes, all.rows > exact.countMax { try all.condense(panes, context) }
+        if let exact, let panes, exact.areTooMany(all.rows, groups: all.groups.count) { try all.condense(panes, context) }
     }
 
     /// Adds the rows of one time slice.

@@ -315,7 +315,7 @@ struct RangeSink: RowSink {
     /// Where condensing gains little the next time comes later, and the memory of the query is the bound.
     @inline(never)
     private mutating func condenseIfTooMany() throws(QueryError) {
-        let mayCondense = exact?.areTooMany(with: Self.samplesPerCheck) ?? true
+        let mayCondense = exact?.areTooMany(with: Self.samplesPerCheck, groups: groups.count) ?? true
         guard mayCondense, samples > samplesMax, let panes else { return }
         let left = try groups.condense(panes, context)
         // Groups that are not expanded keep their samples, and each later condensing visits them again.

@@ -61,34 +61,64 @@ struct SamplePanes: Sendable {
     }
 
     /// Samples of one pane and bucket become one that counts as often.
+    ///
+    /// It goes pane by pane, so that its tables stay in the processor's cache. Fewer samples than points are not worth ordering.
     private func condenseNear(_ series: inout RangeSink.Series) {
-        var places = HashIndex(capacity: series.times.count)
-        var pane: (from: Timestamp, end: Timestamp) = (.max, .min)
+        let (times, values, weights) = (series.times, series.values, series.weights)
+        let runs = times.count > grid.count ? SampleWindows.runsByWindows(times, grid, range) : [times.indices]
+        var buckets = Buckets(sampleCount: times.count)
         var made = RangeSink.Series(labels: series.labels)
-        // Logged numbers repeat, and a logarithm costs more than all the rest.
-        var recent = [(value: Double, condensed: Double)](repeating: (0, 0), count: min(Self.recentValuesMax, series.times.count) | 1)
-        for (index, time) in series.times.enumerated() {
-            if time < pane.from || time > pane.end {
-                // What is in no window is of no use.
-                guard let end = paneEnd(time) else { continue }
-                pane = (time, end)
-            }
-            let exact = series.values[index]
-            let place = Int((exact.bitPattern &* 0x9E37_79B9_7F4A_7C15).multipliedFullWidth(by: UInt64(recent.count)).high)
-            if recent[place].value != exact { recent[place] = (exact, Self.condensed(exact)) }
-            let value = recent[place].condensed
-            let weight = series.weights.isEmpty ? 1 : series.weights[index]
-            let hash = withUnsafeBytes(of: (pane.end, value)) { KeyedHash.of($0) }
-            if let known = places.number(hash, where: { made.times[$0] == pane.end && made.values[$0].bitPattern == value.bitPattern }) {
-                made.weights[known] += weight
-            } else {
-                places.add(hash)
+        var pane: (from: Timestamp, end: Timestamp) = (.max, .min)
+        // The first sample that was made of the current pane.
+        var paneStart = 0
+        for run in runs {
+            for index in run {
+                let time = times[index]
+                if time < pane.from || time > pane.end {
+                    // What is in no window is of no use.
+                    guard let end = paneEnd(time) else { continue }
+                    if end != pane.end { paneStart = made.times.count }
+                    pane = (time, end)
+                }
+                let bucket = buckets.number(of: values[index])
+                let weight = weights.isEmpty ? 1 : weights[index]
+                let last = buckets.all[bucket].lastSample
+                if last >= paneStart {
+                    made.weights[last] += weight
+                    continue
+                }
+                buckets.all[bucket].lastSample = made.times.count
                 made.times.append(pane.end)
-                made.values.append(value)
+                made.values.append(buckets.all[bucket].value)
                 made.weights.append(weight)
             }
         }
         series = made
+    }
+
+    /// Numbers the buckets of one series.
+    private struct Buckets {
+        var all: [(value: Double, lastSample: Int)] = []
+        private var index = HashIndex()
+        /// Logged numbers repeat, and a logarithm costs more than all the rest.
+        private var recent: [(value: Double, bucket: Int)]
+
+        init(sampleCount: Int) { recent = Array(repeating: (.nan, 0), count: min(recentValuesMax, sampleCount) | 1) }
+
+        @inline(__always)
+        mutating func number(of exact: Double) -> Int {
+            let place = Int((exact.bitPattern &* 0x9E37_79B9_7F4A_7C15).multipliedFullWidth(by: UInt64(recent.count)).high)
+            if recent[place].value != exact { recent[place] = (exact, number(ofCondensed: condensed(exact))) }
+            return recent[place].bucket
+        }
+
+        private mutating func number(ofCondensed value: Double) -> Int {
+            let hash = withUnsafeBytes(of: value) { KeyedHash.of($0) }
+            if let known = index.number(hash, where: { all[$0].value.bitPattern == value.bitPattern }) { return known }
+            index.add(hash)
+            all.append((value, -1))
+            return all.count - 1
+        }
     }
 
     /// The value that stands for all of its bucket.

@@ -48,7 +48,7 @@ struct SampleWindows {
     }
 
     /// Neighbours that are in the same windows, by how many edges of windows lie before them: counted, not compared.
-    private static func runsByWindows(_ times: [Timestamp], _ grid: StepGrid, _ range: Int64) -> [Range<Int>] {
+    static func runsByWindows(_ times: [Timestamp], _ grid: StepGrid, _ range: Int64) -> [Range<Int>] {
         var runs: [(end: Int, edges: Int)] = []
         var (next, end) = ([Int](repeating: 0, count: 2 * grid.count + 2), 0)
         while end < times.count {

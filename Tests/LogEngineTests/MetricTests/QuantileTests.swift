@@ -80,6 +80,22 @@ import Testing
         #expect(value == (count <= threads << 20 ? exact : SamplePanes.condensed(exact)))
     }
 
+    @Test func `samples that do not fit the query memory are put together instead of rejected`() async throws {
+        let count = 200_000
+        var snapshot = LineSnapshot(labels: Labels([Label("app", "a")]), start: 1)
+        snapshot.append(lines: (0..<count).flatMap { Array("v=\($0 % 1000)\n".utf8) })
+        guard case .metric(let query) = try Query(parsing: #"quantile_over_time(0.9, {app="a"} | logfmt | unwrap v [1h])"#) else {
+            throw UnexpectedCase()
+        }
+        var limits = QueryLimits()
+        limits.memoryBytes = count * RangeSink.sampleBytes / 2
+        let request = InstantQueryRequest(query: query, time: Int64(count))
+        guard case .vector(let samples) = try await EngineHarness.engine(limits).runInstant(request, over: snapshot).0 else {
+            throw UnexpectedCase()
+        }
+        #expect(abs(try #require(samples.first?.value) / 899 - 1) <= 1.1 * SamplePanes.error)
+    }
+
     @Test func `special values stand for themselves`() {
         for value: Double in [0, -0.0, Double.infinity, -Double.infinity] { #expect(SamplePanes.condensed(value) == value) }
         #expect(SamplePanes.condensed(.nan).isNaN)

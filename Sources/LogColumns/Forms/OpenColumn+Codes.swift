@@ -31,14 +31,32 @@ extension OpenColumn {
         return DistinctValues(try written(times), most: most).map { RowCodes($0.codes.map { UInt32($0) }, count: $0.count) }
     }
 
-    /// Compares the numbers' bytes, which saves rendering them.
+    /// Numbers the distinct numbers through a hash table, which saves rendering them.
     private static func hashedCodes(_ numbers: Stored<Int64>, most: Int) -> RowCodes? {
-        guard let bytes = numbers.raw.baseAddress?.assumingMemoryBound(to: UInt8.self) else { return nil }
-        let width = MemoryLayout<Int64>.stride
-        let values = SlotValues(ranges: (0..<numbers.count).map { SlotValues.range($0 &* width, ($0 &+ 1) &* width) })
-        // Without a limit it never gives up early: a few thousand users repeat only late in a block.
-        guard let distinct = DistinctValues(values, bytes, most: numbers.count), distinct.count <= most else { return nil }
-        return RowCodes(distinct.codes.map { UInt32(truncatingIfNeeded: $0) }, count: distinct.count)
+        // At most a quarter full, because each collision costs a mispredicted branch.
+        let mask = 4 << (Int.bitWidth - numbers.count.leadingZeroBitCount) - 1
+        // The first row with a number, plus one; 0: free.
+        let table = UnsafeMutableBufferPointer<UInt32>.allocate(capacity: mask + 1)
+        defer { table.deallocate() }
+        table.initialize(repeating: 0)
+        let numbers = numbers.buffer
+        var distinct: UInt32 = 0
+        let codes = [UInt32](unsafeUninitializedCapacity: numbers.count) { codes, filled in
+            let codes = codes
+            for (row, number) in numbers.enumerated() {
+                var at = Int(truncatingIfNeeded: ByteHash.mix(UInt64(bitPattern: number))) & mask
+                while table[at] != 0 && numbers[Int(table[at]) &- 1] != number { at = (at &+ 1) & mask }
+                if table[at] == 0 {
+                    table[at] = UInt32(truncatingIfNeeded: row &+ 1)
+                    codes[row] = distinct
+                    distinct &+= 1
+                } else {
+                    codes[row] = codes[Int(table[at]) &- 1]
+                }
+            }
+            filled = numbers.count
+        }
+        return distinct <= most ? RowCodes(codes, count: Int(distinct)) : nil
     }
 
     /// Nil: they lie too far apart.

@@ -35,6 +35,25 @@ struct KindTally {
         slots[kind] = Slot(run: run, number: Int32(sample?.series ?? -1), value: sample?.value ?? 0)
     }
 
+    /// Writes one row of each kind that is not known, and returns their count. The caller has to ``learn(_:_:)`` all of them.
+    ///
+    /// - Parameter unknown: has room for all rows.
+    mutating func claimUnknown(_ rows: RunRows, _ kinds: RowKinds, into unknown: UnsafeMutableBufferPointer<Int>) -> Int {
+        var count = 0
+        slots.withUnsafeMutableBufferPointer { [run] slots in
+            let slots = slots
+            // Without a branch, because with many kinds it is unpredictable.
+            // swift-format-ignore: ReplaceForEachWithForLoop
+            rows.forEach { row in
+                let kind = kinds[row]
+                unknown[count] = row
+                count &+= slots[kind].run == run ? 0 : 1
+                slots[kind].run = run
+            }
+        }
+        return count
+    }
+
     /// Adds rows up to the first one of an unknown kind, and returns how many it has looked at and how many of them count.
     mutating func add(_ rows: RunRows, _ kinds: RowKinds, of batch: LogBatch, countsBytes: Bool, series: Int) -> (done: Int, passed: Int) {
         if totals.count < series {

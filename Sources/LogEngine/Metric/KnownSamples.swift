@@ -33,8 +33,10 @@ final class KnownSamples {
     /// The part of the keys for the stream; nil: nothing is known of its rows.
     private var streamKey: [UInt8]?
     /// The upper half of a hash and the offset of its entry plus one, at the place of that half or after it; 0: free.
-    @exclusivity(unchecked) private var places = [UInt64](repeating: 0, count: 64)
-    @exclusivity(unchecked) private var entries: [UInt8] = []
+    @exclusivity(unchecked) private var places = KnownSamples.freePlaces(64)
+    /// These two are not arrays, which each lookup would retain.
+    @exclusivity(unchecked) private var entries = UnsafeMutableRawBufferPointer.allocate(byteCount: 1 << 10, alignment: 1)
+    @exclusivity(unchecked) private var entryBytes = 0
     @exclusivity(unchecked) private var count = 0
     /// Lookups that have found something since it was last emptied.
     @exclusivity(unchecked) private var hits = 0
@@ -42,7 +44,7 @@ final class KnownSamples {
     private var pause = 0
     private let names: [String]?
     /// A row of each kind that is about to be learned.
-    private var newRows: [Int] = []
+    private var newRows = UnsafeMutableBufferPointer<Int>.allocate(capacity: lanes)
     private var spare = RowLabels()
 
     /// - Parameter names: the only ones that the query reads; nil: it may read any.
@@ -51,11 +53,20 @@ final class KnownSamples {
     deinit {
         keys.deallocate()
         prepared.deallocate()
+        places.deallocate()
+        entries.deallocate()
+        newRows.deallocate()
+    }
+
+    private static func freePlaces(_ count: Int) -> UnsafeMutableBufferPointer<UInt64> {
+        let places = UnsafeMutableBufferPointer<UInt64>.allocate(capacity: count)
+        places.initialize(repeating: 0)
+        return places
     }
 
     func removeAll() {
-        for place in places.indices { places[place] = 0 }
-        entries.removeAll(keepingCapacity: true)
+        places.update(repeating: 0)
+        entryBytes = 0
         (count, hits) = (0, 0)
     }
 
@@ -90,17 +101,16 @@ final class KnownSamples {
         make: (inout RowLabels, inout RowNames) throws(QueryError) -> Sample
     ) throws(QueryError) {
         let kinds = run.kinds
-        var (labels, newRows) = (exchange(&spare, with: RowLabels()), exchange(&self.newRows, with: []))
-        defer { (spare, self.newRows) = (labels, newRows) }
-        newRows.removeAll(keepingCapacity: true)
-        // swift-format-ignore: ReplaceForEachWithForLoop
-        rows.forEach { row in
-            if tally.knows(kinds[row]) { return }
-            tally.learn(kinds[row], nil)
-            newRows.append(row)
+        if newRows.count < rows.count {
+            let capacity = max(rows.count, 2 * newRows.count)
+            exchange(&newRows, with: .allocate(capacity: capacity)).deallocate()
         }
-        for start in stride(from: 0, to: newRows.count, by: Self.lanes) {
-            let lanes = newRows[start...].prefix(Self.lanes)
+        let unknown = UnsafeBufferPointer(rebasing: newRows[..<tally.claimUnknown(rows, kinds, into: newRows)])
+        if unknown.isEmpty { return }
+        var labels = exchange(&spare, with: RowLabels())
+        defer { spare = labels }
+        for start in stride(from: 0, to: unknown.count, by: Self.lanes) {
+            let lanes = UnsafeBufferPointer(rebasing: unknown[start...].prefix(Self.lanes))
             prepare(lanes, of: batch)
             for (lane, row) in lanes.enumerated() {
                 if let sample = sample(in: lane) {
@@ -115,36 +125,32 @@ final class KnownSamples {
     }
 
     /// Puts rows of the current stream into the lanes, from the first one on.
-    private func prepare(_ rows: ArraySlice<Int>, of batch: borrowing LogBatch) {
+    private func prepare(_ rows: UnsafeBufferPointer<Int>, of batch: borrowing LogBatch) {
         guard let start = streamKey?.count, pause <= 0 else {
             pause -= rows.count
             for lane in 0..<rows.count { prepared[lane] = (-1, 0) }
             return
         }
-        let (keys, prepared) = (keys, prepared)
-        places.withUnsafeBufferPointer { places in
-            for (lane, row) in rows.enumerated() {
-                prepared[lane] = (Self.write(row, of: batch, to: keys + lane * Self.keyBytesMax, from: start), 0)
-            }
-            // A loop of its own: reading a word that was just written in pieces stalls the processor.
-            for lane in 0..<rows.count where prepared[lane].count >= 0 {
-                let key = UnsafeRawBufferPointer(start: keys + lane * Self.keyBytesMax, count: prepared[lane].count)
-                let hash = UInt64(truncatingIfNeeded: KeyedHash.of(key))
-                prepared[lane].hash = hash
-                shim_prefetch(places.baseAddress! + Self.home(hash, places.count))
-            }
-            entries.withUnsafeBytes { entries in
-                guard let base = entries.baseAddress else { return }
-                for lane in 0..<rows.count {
-                    let (keyBytes, hash) = prepared[lane]
-                    var at = Self.home(hash, places.count)
-                    while places[at] != 0 && (places[at] ^ hash) & Self.tagMask != 0 { at = (at + 1) & (places.count - 1) }
-                    // Most entries lie in two cache lines.
-                    let entry = base + Int(places[at] & ~Self.tagMask) - 1
-                    shim_prefetch(entry)
-                    shim_prefetch(entry + MemoryLayout<Entry>.size + keyBytes)
-                }
-            }
+        let (keys, prepared, places) = (keys, prepared, places)
+        for (lane, row) in rows.enumerated() {
+            prepared[lane] = (Self.write(row, of: batch, to: keys + lane * Self.keyBytesMax, from: start), 0)
+        }
+        // A loop of its own: reading a word that was just written in pieces stalls the processor.
+        for lane in 0..<rows.count where prepared[lane].count >= 0 {
+            let key = UnsafeRawBufferPointer(start: keys + lane * Self.keyBytesMax, count: prepared[lane].count)
+            let hash = UInt64(truncatingIfNeeded: KeyedHash.of(key))
+            prepared[lane].hash = hash
+            shim_prefetch(places.baseAddress! + Self.home(hash, places.count))
+        }
+        guard let base = entries.baseAddress else { return }
+        for lane in 0..<rows.count {
+            let (keyBytes, hash) = prepared[lane]
+            var at = Self.home(hash, places.count)
+            while places[at] != 0 && (places[at] ^ hash) & Self.tagMask != 0 { at = (at + 1) & (places.count - 1) }
+            // Most entries lie in two cache lines.
+            let entry = base + Int(places[at] & ~Self.tagMask) - 1
+            shim_prefetch(entry)
+            shim_prefetch(entry + MemoryLayout<Entry>.size + keyBytes)
         }
     }
 
@@ -153,43 +159,54 @@ final class KnownSamples {
         let (keyBytes, hash) = prepared[lane]
         if keyBytes < 0 { return .none }
         let key = UnsafeRawBufferPointer(start: keys + lane * Self.keyBytesMax, count: keyBytes)
-        let found: Entry? = places.withUnsafeBufferPointer { places in
-            entries.withUnsafeBytes { entries in
-                var at = Self.home(hash, places.count)
-                while places[at] != 0 {
-                    defer { at = (at + 1) & (places.count - 1) }
-                    guard (places[at] ^ hash) & Self.tagMask == 0 else { continue }
-                    let offset = Int(places[at] & ~Self.tagMask) - 1
-                    let entry = entries.loadUnaligned(fromByteOffset: offset, as: Entry.self)
-                    let known = entries[(offset + MemoryLayout<Entry>.size)...].prefix(Int(entry.keyBytes))
-                    if Bytes.equal(UnsafeRawBufferPointer(rebasing: known), key) { return entry }
-                }
-                return nil
-            }
+        var at = Self.home(hash, places.count)
+        while places[at] != 0 {
+            defer { at = (at + 1) & (places.count - 1) }
+            guard (places[at] ^ hash) & Self.tagMask == 0 else { continue }
+            let offset = Int(places[at] & ~Self.tagMask) - 1
+            let entry = entries.loadUnaligned(fromByteOffset: offset, as: Entry.self)
+            let known = entries[(offset + MemoryLayout<Entry>.size)...].prefix(Int(entry.keyBytes))
+            guard Bytes.equal(UnsafeRawBufferPointer(rebasing: known), key) else { continue }
+            hits += 1
+            return .some(entry.series < 0 ? nil : (Int(entry.series), entry.value))
         }
-        guard let found else { return .none }
-        hits += 1
-        return .some(found.series < 0 ? nil : (Int(found.series), found.value))
+        return .none
     }
 
     /// - Precondition: nothing is known of the row in this lane.
     private func keep(_ sample: Sample, in lane: Int) {
         let (keyBytes, hash) = prepared[lane]
         if keyBytes < 0 { return }
-        if entries.count + places.count * MemoryLayout<UInt64>.stride > Self.bytesMax {
+        let size = MemoryLayout<Entry>.size + keyBytes
+        if entryBytes + size + places.count * MemoryLayout<UInt64>.stride > Self.bytesMax {
             if hits * Self.hitWorth < count { pause = Self.hitWorth * count }
             removeAll()
         }
-        if 2 * count >= places.count {
-            for place in exchange(&places, with: Array(repeating: 0, count: 2 * places.count)) where place != 0 { insert(place) }
-        }
-        // Growing step by step would touch twice as many fresh pages.
-        if entries.count > Self.bytesMax / 32 { entries.reserveCapacity(Self.bytesMax) }
-        insert(hash & Self.tagMask | UInt64(entries.count + 1))
+        if 2 * count >= places.count { growPlaces() }
+        if entryBytes + size > entries.count { growEntries() }
+        precondition(entryBytes + size <= entries.count)
+        insert(hash & Self.tagMask | UInt64(entryBytes + 1))
         let entry = Entry(value: sample?.value ?? 0, series: Int32(sample?.series ?? -1), keyBytes: Int32(keyBytes))
-        withUnsafeBytes(of: entry) { entries.append(contentsOf: $0) }
-        entries.append(contentsOf: UnsafeRawBufferPointer(start: keys + lane * Self.keyBytesMax, count: keyBytes))
+        entries.storeBytes(of: entry, toByteOffset: entryBytes, as: Entry.self)
+        let key = UnsafeRawBufferPointer(start: keys + lane * Self.keyBytesMax, count: keyBytes)
+        UnsafeMutableRawBufferPointer(rebasing: entries[(entryBytes + MemoryLayout<Entry>.size)...]).copyMemory(from: key)
+        entryBytes += size
         count += 1
+    }
+
+    private func growPlaces() {
+        let old = places
+        places = Self.freePlaces(2 * old.count)
+        for place in old where place != 0 { insert(place) }
+        old.deallocate()
+    }
+
+    private func growEntries() {
+        let old = entries
+        // Growing step by step would touch twice as many fresh pages.
+        entries = .allocate(byteCount: old.count > Self.bytesMax / 32 ? Self.bytesMax : 2 * old.count, alignment: 1)
+        entries.copyMemory(from: UnsafeRawBufferPointer(rebasing: old[..<entryBytes]))
+        old.deallocate()
     }
 
     private func insert(_ place: UInt64) {

@@ -6,36 +6,89 @@ public final class BlockIndexCache: Sendable {
     struct Key: Hashable {
         /// One for each ``ColumnIndex``.
         var owner: Int
+        /// Two for each block, of its lines and of its metadata.
         var slot: Int
+
+        var isOfMetadata: Bool { !slot.isMultiple(of: 2) }
     }
 
     private static let bytesPerEncodedByte = 8
     private static let entryBytes = 512
+    /// Enough for the lines and metadata of the blocks that workers are reading at one time.
+    private static let transientCountMax = 32
 
     private let indexes: Mutex<RecentlyUsed<Key, BlockIndex>>
     private let owners = Atomic(0)
     private struct Reference { weak var index: ColumnIndex? }
     private let lastLoaded = Mutex(Reference())
+    private let lastSearched = Mutex(Reference())
+    /// The latest index of each reader that bypasses the cache, oldest first. They take at most an eighth of its size in addition.
+    private let transient = Mutex<[Transient]>([])
+    private let transientBytesMax: Int
 
-    public init(bytesMax: Int) { indexes = Mutex(RecentlyUsed(bytesMax: bytesMax)) }
+    private final class Transient: Sendable {
+        let key: Key
+        let index: BlockIndex
+        let reader: ObjectIdentifier
+
+        init(_ key: Key, _ index: BlockIndex, reader: ObjectIdentifier) {
+            self.key = key
+            self.index = index
+            self.reader = reader
+        }
+    }
+
+    public init(bytesMax: Int) {
+        indexes = Mutex(RecentlyUsed(bytesMax: bytesMax))
+        transientBytesMax = bytesMax / 8 / Self.transientCountMax
+    }
 
     /// The templates of the segment whose indexes were loaded last, while it is open. The next segment mostly has the same.
     public var recentTemplates: [LineTemplate] { lastLoaded.withLock { $0.index }?.templates ?? [] }
 
     func noteLoaded(_ index: ColumnIndex) { lastLoaded.withLock { $0.index = index } }
 
+    /// The segment in whose templates a needle was last placed, while it is open.
+    var recentlySearched: ColumnIndex? { lastSearched.withLock { $0.index } }
+
+    func noteSearched(_ index: ColumnIndex) { lastSearched.withLock { $0.index = index } }
+
     func newOwner() -> Int { owners.wrappingAdd(1, ordering: .relaxed).newValue }
 
-    func index(_ key: Key, encodedBytes: Int, decode: () throws(FormatError) -> BlockIndex) throws(FormatError) -> BlockIndex {
+    /// - Parameter scratch: the reader's, which may bypass the cache.
+    func index(_ key: Key, encodedBytes: Int, for scratch: Scratch?, decode: () throws(FormatError) -> BlockIndex) throws(FormatError)
+        -> BlockIndex
+    {
+        let bytes = Self.entryBytes + Self.bytesPerEncodedByte * encodedBytes
+        if let scratch, scratch.cache == nil, bytes <= transientBytesMax {
+            return try transientIndex(key, reader: ObjectIdentifier(scratch), decode: decode)
+        }
         if let known = indexes.withLock({ $0.value(key) }) { return known }
         let index = try decode()
         // Freed outside of the lock.
-        let evicted = indexes.withLock { $0.keep(index, for: key, bytes: Self.entryBytes + Self.bytesPerEncodedByte * encodedBytes) }
+        let evicted = indexes.withLock { $0.keep(index, for: key, bytes: bytes) }
         withExtendedLifetime(evicted) {}
         return index
     }
 
+    private func transientIndex(_ key: Key, reader: ObjectIdentifier, decode: () throws(FormatError) -> BlockIndex) throws(FormatError)
+        -> BlockIndex
+    {
+        if let known = transient.withLock({ $0.last { $0.key == key } }) { return known.index }
+        let entry = Transient(key, try decode(), reader: reader)
+        let evicted = transient.withLock { entries in
+            // A reader frees its own index, whose memory is still in its core's cache.
+            let own = entries.firstIndex { $0.reader == reader && $0.key.isOfMetadata == key.isOfMetadata }
+            let replaced = own ?? (entries.count == Self.transientCountMax ? 0 : nil)
+            entries.append(entry)
+            return replaced.map { entries.remove(at: $0) }
+        }
+        withExtendedLifetime(evicted) {}
+        return entry.index
+    }
+
     func forget(owner: Int, slots: Int) {
+        transient.withLock { $0.removeAll { $0.key.owner == owner } }
         indexes.withLock { indexes in
             for slot in 0..<slots { indexes.remove(Key(owner: owner, slot: slot)) }
         }

@@ -89,12 +89,20 @@ public final class ColumnBlock {
         return rows
     }
 
-    /// By place, whether a template may have one of these rows. It is exact where they are few.
+    /// By place, whether a template has one of these rows.
     func templates(with rows: RowBits) -> [Bool] {
-        if rows.population > count / 8 { return rowsOfTemplate.map { $0 > 0 } }
-        var isUsed = [Bool](repeating: false, count: rowsOfTemplate.count)
-        for row in rows.rows { isUsed[Int(codes[Int(row)])] = true }
-        return isUsed
+        // Only the smaller one of the set and its complement is visited.
+        let isMost = rows.population > count / 2
+        var visited = rows
+        if isMost {
+            visited = RowBits(all: count)
+            visited.subtract(rows)
+        }
+        var counts = [Int](repeating: 0, count: rowsOfTemplate.count)
+        counts.withUnsafeMutableBufferPointer { [codes] counts in
+            for row in visited.rows { counts[Int(codes[Int(row)])] &+= 1 }
+        }
+        return isMost ? zip(counts, rowsOfTemplate).map { $0 < $1 } : counts.map { $0 > 0 }
     }
 
     /// Those that have a value of the column.

@@ -54,11 +54,16 @@ public final class ColumnIndex: Sendable {
     deinit { cache?.forget(owner: owner, slots: encoded.places.count) }
 
     /// Nil: that column of the block is stored in another way.
-    public func block(_ number: Int, _ column: SegmentFormat.Column = .lines) throws(FormatError) -> BlockIndex? {
+    ///
+    /// - Parameter scratch: the reader's. If it bypasses the block cache, the decoded index is kept only briefly.
+    public func block(_ number: Int, _ column: SegmentFormat.Column = .lines, for scratch: Scratch? = nil) throws(FormatError)
+        -> BlockIndex?
+    {
         let slot = 2 * number + (column == .metadata ? 1 : 0)
         guard let (range, rows) = encoded.places[slot] else { return slot == 0 ? only : nil }
         guard let cache else { return try decode(range, rows: rows) }
-        return try cache.index(BlockIndexCache.Key(owner: owner, slot: slot), encodedBytes: range.count) { () throws(FormatError) in
+        let key = BlockIndexCache.Key(owner: owner, slot: slot)
+        return try cache.index(key, encodedBytes: range.count, for: scratch) { () throws(FormatError) in
             try decode(range, rows: rows)
         }
     }
@@ -82,12 +87,14 @@ public final class ColumnIndex: Sendable {
 
     public func map(_ needle: LineNeedle) -> NeedleMap {
         if let map = known.withLock({ $0[needle] }) { return map }
-        let map = NeedleMap(needle, in: templates, blocks: blockCount)
+        let earlier = cache?.recentlySearched?.known.withLock { $0[needle] }
+        let map = NeedleMap(needle, in: templates, blocks: blockCount, reusing: earlier)
         let dropped = known.withLock { known in
             var dropped = known.count >= Self.needlesMost ? Array(exchange(&known, with: [:]).values) : []
             if let replaced = known.updateValue(map, forKey: needle) { dropped.append(replaced) }
             return dropped
         }
+        cache?.noteSearched(self)
         account(dropped.reduce(map.memoryBytes) { $0 - $1.memoryBytes })
         return map
     }
@@ -109,7 +116,7 @@ public final class ColumnIndex: Sendable {
         }
     }
 
-    public func proof(_ number: Int, filters: any SkipFilters) throws(FormatError) -> BlockProof? {
-        try block(number).map { BlockProof(index: $0, filters: filters, map: map, number: filters.isDryRun ? nil : number) }
+    public func proof(_ number: Int, filters: any SkipFilters, for scratch: Scratch? = nil) throws(FormatError) -> BlockProof? {
+        try block(number, for: scratch).map { BlockProof(index: $0, filters: filters, map: map, number: filters.isDryRun ? nil : number) }
     }
 }

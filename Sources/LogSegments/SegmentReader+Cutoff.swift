@@ -15,7 +15,7 @@ extension SegmentReader {
         var isBeyond = false
         try decoding(number) {
             let index = try index(scratch)
-            isBeyond = try index.block(number)?.failsEveryRow(cutoff, templates: index.templates) == true
+            isBeyond = try index.block(number, for: scratch)?.failsEveryRow(cutoff, templates: index.templates) == true
         }
         return isBeyond
     }

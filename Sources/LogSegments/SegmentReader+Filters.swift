@@ -62,7 +62,7 @@ extension SegmentReader {
         guard reason == nil || filters.isDryRun, directory.blocks[number][.lines].codec == .columns, !request.conditions.isEmpty else {
             return reason
         }
-        try decoding(number) { reason = try index(scratch).proof(number, filters: filters)?.ruledOut(by: request.conditions) }
+        try decoding(number) { reason = try index(scratch).proof(number, filters: filters, for: scratch)?.ruledOut(by: request.conditions) }
         return reason
     }
 
@@ -78,7 +78,8 @@ extension SegmentReader {
         var isAbsent = false
         try decoding(number) {
             let index = try index(scratch)
-            guard let proof = try index.proof(number, filters: filters), !proof.mayHaveBackslash(index.templates) else { return }
+            let proof = try index.proof(number, filters: filters, for: scratch)
+            guard let proof, !proof.mayHaveBackslash(index.templates) else { return }
             isAbsent = proof.ruledOut(by: needles.map { LineCondition(.needle($0), isExact: false) }) != nil
         }
         try filters.check()

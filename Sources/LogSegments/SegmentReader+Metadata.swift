@@ -15,7 +15,7 @@ extension SegmentReader {
         let index = try index(scratch)
         var reason: BlockSkips.Reason?
         try decoding(number) {
-            guard let block = try index.block(number, .metadata) else { return }
+            guard let block = try index.block(number, .metadata, for: scratch) else { return }
             // Each filter is evaluated once: `skip` reads caches that other queries change.
             for filter in filters where reason == nil { reason = MetadataColumns.ruledOut(block, by: filter, index, filters: skip) }
         }
@@ -42,7 +42,7 @@ extension SegmentReader {
             try readMetadata(number, into: &batch, scratch)
             let sets = batch.metadataSets
             func has(_ name: String) -> Bool { sets.contains { $0.contains { $0.name == name } } }
-            request.valueFilters.removeAll { has($0.label) }
+            request.valueFilters.removeAll { $0.labels.contains(where: has) }
             if let measured = leeway.measured, has(measured) { leeway.measured = nil }
             if request.lineSources.contains(where: has) { (request.valueFilters, leeway.measured) = ([], nil) }
             if tested.contains(where: has) { request.stageTest = nil }
@@ -51,7 +51,7 @@ extension SegmentReader {
         }
         var columns: MetadataColumns?
         try decoding(number) {
-            var names = Set(request.metadataFilters.map(\.name) + request.valueFilters.map(\.label) + request.lineSources + tested)
+            var names = Set(request.metadataFilters.map(\.name) + request.valueFilters.flatMap(\.labels) + request.lineSources + tested)
             names.formUnion((leeway.metadataNames ?? []).union(leeway.measured.map { [$0] } ?? []))
             let metadata = try metadataColumns(number, names: names, times: batch.timestamps, scratch)
             columns = metadata
@@ -63,7 +63,7 @@ extension SegmentReader {
                 if batch.selection != nil || rows.population < batch.count { batch.selection = rows.rows }
             }
             var filters: [any ValueFilter] = []
-            for filter in request.valueFilters where try !metadata.has(filter.label) { filters.append(filter) }
+            for filter in request.valueFilters where try !filter.labels.contains(where: metadata.has) { filters.append(filter) }
             request.valueFilters = filters
             if let measured = leeway.measured, try metadata.has(measured) { leeway.measured = nil }
             for name in request.lineSources where try metadata.has(name) { (request.valueFilters, leeway.measured) = ([], nil) }
@@ -77,7 +77,7 @@ extension SegmentReader {
         guard let summary = directory.summary, !request.isPlain, request.metadataFilters.allSatisfy({ $0.mayPass(nil) }),
             let read = leeway.readsMetadata ? leeway.metadataNames : []
         else { return false }
-        var names = Array(read) + request.metadataFilters.map(\.name) + request.valueFilters.map(\.label)
+        var names = Array(read) + request.metadataFilters.map(\.name) + request.valueFilters.flatMap(\.labels)
         names += request.lineSources + (request.stageTest?.labels ?? [])
         if let measured = leeway.measured { names.append(measured) }
         return !names.contains { summary.mayHaveMetadata($0, in: number) }

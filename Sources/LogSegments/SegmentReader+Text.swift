@@ -15,14 +15,15 @@ extension SegmentReader {
             for factors in request.textFilters where reason == nil {
                 var ofMetadata: BlockSkips.Reason? = .template
                 if hasSearchedMetadata(number) {
-                    ofMetadata = try index.block(number, .metadata).flatMap {
+                    ofMetadata = try index.block(number, .metadata, for: scratch).flatMap {
                         MetadataSearch.ruledOut($0, by: factors, index, filters: filters)
                     }
                 }
                 if request.excludesLines(holding: factors) {
                     reason = ofMetadata
                 } else if ofMetadata != nil || filters.isDryRun {
-                    reason = try index.proof(number, filters: filters)?.ruledOut(by: [LineCondition(factors, isExact: false)])
+                    let proof = try index.proof(number, filters: filters, for: scratch)
+                    reason = proof?.ruledOut(by: [LineCondition(factors, isExact: false)])
                 }
             }
         }
@@ -67,7 +68,7 @@ extension SegmentReader {
         guard !rows.isEmpty, hasSearchedMetadata(number) else { return RowBits([], count: times.count) }
         let range = directory.blocks[number][.metadata]
         let index = try index(scratch)
-        guard let blockIndex = try index.block(number, .metadata) else {
+        guard let blockIndex = try index.block(number, .metadata, for: scratch) else {
             let (sets, codes) = try BlockDecoder.metadataBytes(try unpack(range, scratch), rows: times.count)
             return try MetadataSearch.rows(holding: factors, of: rows, sets: sets, codes: codes)
         }

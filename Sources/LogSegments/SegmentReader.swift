@@ -26,6 +26,8 @@ public final class SegmentReader: Sendable {
     /// The directory and the indexes that were loaded, for as long as a cache or a query holds the reader; nil: not counted.
     public let memory: Reservation?
     private let columnIndex = Mutex<ColumnIndex?>(nil)
+    /// Workers reach a segment at the same time, and only one of them loads its index.
+    private let indexLoading = Turn()
     private let owner: Owner?
     /// By the offset of their range.
     let knownFilters = Mutex<[Int: [UInt8]]>([:])
@@ -252,7 +254,7 @@ public final class SegmentReader: Sendable {
         throws -> ColumnBlock
     {
         let (index, range) = (try index(scratch), directory.blocks[number][column])
-        guard let block = try index.block(number, column) else {
+        guard let block = try index.block(number, column, for: scratch) else {
             throw FormatError(.invalid("a block of columns without an index"), at: range.offset)
         }
         // Of lines that are all alike nothing is stored: what comes next has the same place, and so the same key.
@@ -285,17 +287,17 @@ public final class SegmentReader: Sendable {
 
     public func index(_ scratch: Scratch) throws(StorageError) -> ColumnIndex {
         if let index = columnIndex.withLock({ $0 }) { return index }
+        try StorageError.underBudget(indexLoading.take)
+        defer { indexLoading.release() }
+        if let index = columnIndex.withLock({ $0 }) { return index }
         let index = try reading("index of its columns", bytes: directory.indexBytes) {
             try ColumnIndex(directory, bytes: unpack(directory.indexes, scratch), cache: owner?.indexes) { [weak self] in
                 self?.account($0)
             }
         }
-        let earlier = columnIndex.withLock { known in
-            defer { known = known ?? index }
-            return known
-        }
-        account((earlier == nil ? index.memoryBytes : 0) - directory.indexBytes)
-        return earlier ?? index
+        columnIndex.withLock { $0 = index }
+        account(index.memoryBytes - directory.indexBytes)
+        return index
     }
 
     /// The ranges that ``index(_:)`` and ``minuteCounts(_:)`` would read.

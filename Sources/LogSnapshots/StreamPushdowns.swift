@@ -24,7 +24,7 @@ struct StreamPushdowns {
     private var numbers: [UInt8] = []
 
     init(_ request: ScanRequest, _ leeway: ScanLeeway, streams: StreamList) {
-        let filtered = request.valueFilters.map(\.label) + request.metadataFilters.map(\.name)
+        let filtered = request.valueFilters.flatMap(\.labels) + request.metadataFilters.map(\.name)
         let tested = request.stageTest?.labels ?? []
         let names = Array(Set(filtered + tested + (leeway.measured.map { [$0] } ?? []) + request.lineSources))
         /// A set of names is a mask, in which those after the 63rd share a bit.
@@ -32,7 +32,7 @@ struct StreamPushdowns {
         func pushdown(hiding mask: UInt64) -> Pushdown {
             let hidden = Set(names.indices.filter { mask & bit($0) != 0 }.map { names[$0] })
             var made = Pushdown(request: request, leeway: leeway, hidden: hidden)
-            made.request.valueFilters.removeAll { hidden.contains($0.label) }
+            made.request.valueFilters.removeAll { $0.labels.contains(where: hidden.contains) }
             made.request.metadataFilters.removeAll { hidden.contains($0.name) }
             if let measured = leeway.measured, hidden.contains(measured) { made.leeway.measured = nil }
             if request.lineSources.contains(where: hidden.contains) { (made.request.valueFilters, made.leeway.measured) = ([], nil) }

@@ -22,6 +22,9 @@ public struct ColumnSearch {
     private static let comparedShare = 6
     /// Following a line filter through a template takes as long as testing so many lines.
     private static let testedRowsMin = 32
+    /// Searching a block for a literal takes about as long as parsing so many lines.
+    private static let searchedRowsMin = 32
+    private static let searchedLiteralsMax = 8
 
     let block: ColumnBlock
     /// Nil: they were not loaded.
@@ -71,8 +74,13 @@ public struct ColumnSearch {
         let exceptions = TemplateExceptions(narrow) { [self] (factors) throws(FormatError) in try evaluate(factors).possible }
         var values = ValueSearch(narrow, exceptions)
         if !request.valueFilters.isEmpty && !passing.isEmpty {
-            for filter in request.valueFilters { try values.apply(filter, to: &passing) }
-            rowsFailed = values.rowsFailed
+            for filter in request.valueFilters {
+                let unexamined = try values.apply(filter, to: &passing)
+                let failing = try rows(lacking: filter.literals, of: unexamined)
+                passing.subtract(failing)
+                rowsFailed += failing.population
+            }
+            rowsFailed += values.rowsFailed
             if request.conditions.isEmpty && rowsFailed > 0 { batch.selection = passing.rows }
         }
         if let tester = request.stageTest?.tester, passing.population > block.count / Self.comparedShare {
@@ -109,6 +117,17 @@ public struct ColumnSearch {
         bytesRendered += Int(batch.lineEnds.last ?? 0)
     }
 
+    /// Returns rows whose lines hold none of the literals, and no escape that could spell one.
+    private mutating func rows(lacking literals: [ValueLiteral], of rows: RowBits) throws(FormatError) -> RowBits {
+        guard (1...Self.searchedLiteralsMax).contains(literals.count), rows.population >= Self.searchedRowsMin else {
+            return RowBits(none: block.count)
+        }
+        let needles = literals.map(\.needle) + [ValueLiteral.escape]
+        var lacking = rows
+        lacking.subtract(try self.rows(holding: .any(needles.map(LineFactors.needle)), of: rows))
+        return lacking
+    }
+
     /// Tests each line that the filter can tell apart once.
     ///
     /// - Parameters:
@@ -122,12 +141,12 @@ public struct ColumnSearch {
         var projected = [ProjectedTemplate?](repeating: nil, count: shown.index.templates.count)
         if let projection {
             let exceptions = TemplateExceptions(shown) { [self] (factors) throws(FormatError) in try evaluate(factors).possible }
-            projected = try shown.projected(by: projection, in: open, settled: [:], exceptions, rowsMin: Self.testedRowsMin)
+            projected = try shown.projected(by: projection, in: open, settled: .init(), exceptions, rowsMin: Self.testedRowsMin)
             shown = try shown.checked(&projected)
         }
         if skipsWholeLines { open.subtract(shown.rows(ofTemplates: projected.map { $0 == nil })) }
         if open.isEmpty { return open }
-        try Self.bring(open, of: shown, as: projected, measures: false, [:], lineBytes, into: &batch)
+        try Self.bring(open, of: shown, as: projected, measures: false, .init(), lineBytes, into: &batch)
         defer { batch.forgetLineCodes() }
         bytesRendered += Int(batch.lineEnds.last ?? 0)
         let written = batch.lineCodes.isEmpty ? open.rows : batch.lineRows.filter { $0 != .max }.sorted()
@@ -154,7 +173,7 @@ public struct ColumnSearch {
     ///
     /// - Parameter settled: how many value filters all values of a slot pass.
     private static func bring(
-        _ wanted: RowBits, of block: ColumnBlock, as projected: [ProjectedTemplate?], measures: Bool, _ settled: [ValueSearch.Place: Int],
+        _ wanted: RowBits, of block: ColumnBlock, as projected: [ProjectedTemplate?], measures: Bool, _ settled: ValueSearch.Settled,
         _ lineBytes: Int, into batch: inout LogBatch
     ) throws(FormatError) {
         var written = wanted
@@ -163,7 +182,7 @@ public struct ColumnSearch {
         if isMany && projected.contains(where: { $0 != nil }) {
             let measured = measures ? try MeasuredValues(block, projected, in: wanted) : nil
             let repeated = try RepeatedLines(block, projected, in: wanted) { template, slot in
-                slot.isTelling || settled[ValueSearch.Place(template: template, slot: slot.number), default: 0] < slot.filters
+                slot.isTelling || settled[template, slot.number] < slot.filters
                     || slot.isMeasured && measured?.slots[template] != slot.number
             }
             if let repeated {

@@ -1,3 +1,4 @@
+import LogModel
 import LogScan
 import Synchronization
 
@@ -16,6 +17,7 @@ public final class NeedleMap: Sendable {
     }
 
     let needle: LineNeedle
+    private let templates: [LineTemplate]
     let places: [NeedlePlaces]
     /// By template.
     let ways: [Way]
@@ -37,13 +39,23 @@ public final class NeedleMap: Sendable {
         case some, all
     }
 
-    /// - Parameter blocks: how many the segment has.
-    init(_ needle: LineNeedle, in templates: [LineTemplate], blocks: Int) {
+    /// - Parameters:
+    ///   - blocks: how many the segment has.
+    ///   - earlier: the same needle in another segment, which mostly has the same templates.
+    init(_ needle: LineNeedle, in templates: [LineTemplate], blocks: Int, reusing earlier: NeedleMap? = nil) {
         verdicts = Mutex(Array(repeating: .unknown, count: blocks))
         self.needle = needle
         let bytes = NeedlePlaces.bytes(of: needle)
+        self.templates = templates
+        let knownTemplates = earlier?.templates ?? []
+        let knownPlaces = earlier?.places ?? []
+        var known = HashIndex(capacity: knownTemplates.count)
+        for template in knownTemplates { known.add(template.text.hash) }
         places = templates.map { template in
-            NeedlePlaces(needle, bytes, template: template.bytes) { template.texts.map { Array($0) } }
+            if let number = known.number(template.text.hash, where: { knownTemplates[$0].text == template.text }) {
+                return knownPlaces[number]
+            }
+            return NeedlePlaces(needle, bytes, template: template.bytes) { template.texts.map { Array($0) } }
         }
         ways = places.map { $0.isInText ? .inText : $0.isOpen ? .open : $0.alignments.isEmpty ? .nowhere : .across }
         stamp = NeedleStamp(needle.bytes[...], isFolded: needle.isFolded)

@@ -3,10 +3,19 @@ import LogScan
 
 /// Holds value filters against the columns of a block.
 struct ValueSearch {
-    struct Place: Hashable {
+    struct Place {
         /// In the block.
         var template: Int
         var slot: Int
+    }
+
+    /// The slots of which all values that are left pass a filter.
+    struct Settled {
+        /// By filter and template.
+        fileprivate var slots: [[Int?]] = []
+
+        /// Returns how many filters have settled the slot.
+        subscript(template: Int, slot: Int) -> Int { slots.count { template < $0.count && $0[template] == slot } }
     }
 
     /// Templates whose deciding values stand in one column, and in the same text: what is said of a value is true of all of them.
@@ -20,22 +29,24 @@ struct ValueSearch {
     let block: ColumnBlock
     private let exceptions: TemplateExceptions
     private(set) var rowsFailed = 0
-    /// By slot how many filters pass all values that are left.
-    private(set) var settled: [Place: Int] = [:]
+    private(set) var settled = Settled()
 
     init(_ block: ColumnBlock, _ exceptions: TemplateExceptions) { (self.block, self.exceptions) = (block, exceptions) }
 
-    /// Takes the rows out whose values fail.
-    mutating func apply(_ filter: any ValueFilter, to rows: inout RowBits) throws(FormatError) {
+    /// Takes the rows out whose values fail, and returns those in whose templates the filter has not found its value.
+    mutating func apply(_ filter: any ValueFilter, to rows: inout RowBits) throws(FormatError) -> RowBits {
+        var unexamined = rows
+        var settledSlots = [Int?](repeating: nil, count: block.index.templates.count)
         for group in try groups(filter, among: block.templates(with: rows)) {
             var isIn = [Bool](repeating: false, count: block.index.templates.count)
             for place in group.places { isIn[place.template] = true }
             var wanted = block.rows(ofTemplates: isIn)
             wanted.formIntersection(rows)
+            unexamined.subtract(wanted)
             if wanted.isEmpty { continue }
             let known = group.column.flatMap { block.index.columns[$0].knownVerdict(group.use) }
             if known == .passes {
-                for place in group.places { settled[place, default: 0] += 1 }
+                for place in group.places { settledSlots[place.template] = place.slot }
                 continue
             }
             guard let number = group.column, known != .fails else {
@@ -52,7 +63,7 @@ struct ValueSearch {
                 rowsFailed += others.population
             }
             if wanted.isEmpty {
-                for place in group.places { settled[place, default: 0] += 1 }
+                for place in group.places { settledSlots[place.template] = place.slot }
                 continue
             }
             // Few rows need few values.
@@ -67,8 +78,10 @@ struct ValueSearch {
             open.formIntersection(wanted)
             rows.subtract(failing)
             rowsFailed += failing.population
-            if open.isEmpty { for place in group.places { settled[place, default: 0] += 1 } }
+            if open.isEmpty { for place in group.places { settledSlots[place.template] = place.slot } }
         }
+        settled.slots.append(settledSlots)
+        return unexamined
     }
 
     /// Returns the values of a hexadecimal column that may pass; nil if their prefixes tell nothing.

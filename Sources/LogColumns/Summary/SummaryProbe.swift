@@ -61,7 +61,7 @@ public struct SummaryProbe: Equatable, Sendable {
         texts = request.textFilters.map { Text(factors: Factors($0), isOnlyInMetadata: request.excludesLines(holding: $0)) }
         for filter in request.valueFilters {
             let keys = filter.literals.map { NeedleKeys($0.needle, isDelimited: $0.isDelimited) }
-            let field = Label([filter.label] + request.lineSources, values: keys)
+            let field = Label(filter.labels + request.lineSources, values: keys)
             if !field.values.isEmpty { fields.append(field) }
         }
         for filter in request.metadataFilters where !filter.mayPass(nil) {

@@ -56,9 +56,9 @@ final class CutoffFilter: ValueFilter {
         var isCutoff: Bool { true }
 
         func use(of template: TemplateText) -> TemplateUse? {
-            guard var use = templateUses.value(template, make: { field.read(template.bytes)?.use }) else { return nil }
-            if use.slot != nil && use.before.isEmpty { use.numberTest = numberTests.value(use.behind) { numberTest(unit: use.behind) } }
-            return use
+            guard let use = templateUses.value(template, make: { field.read(template.bytes)?.use }) else { return nil }
+            guard use.slot != nil && use.before.isEmpty else { return use }
+            return use.with(numberTest: numberTests.value(use.behind) { numberTest(unit: use.behind) })
         }
 
         func uses(of paths: KeyPaths) -> [KeyUse] { field.uses(of: paths) }

@@ -62,14 +62,15 @@ struct ParsedValueFilter: ValueFilter {
 
     private func readUse(of template: [UInt8]) -> TemplateUse? {
         guard let reading = field.read(template) else { return nil }
-        var use = reading.use
+        let use = reading.use
         if use.slot == nil { return test.verdict(nil) == .fails ? use : nil }
-        if use.before.isEmpty { use.numberTest = test.numberTest(before: use.behind) }
+        guard use.before.isEmpty else { return use }
+        var ofPlainValues: ValueVerdict?
         // Without quotes, the value may be `null`.
-        if reading.isQuoted, use.before.isEmpty, use.behind.isEmpty, case .string(_, let text) = test {
-            use.ofPlainValues = text.holdsUnlessEmpty.map { $0 ? .passes : .fails }
+        if reading.isQuoted, use.behind.isEmpty, case .string(_, let text) = test {
+            ofPlainValues = text.holdsUnlessEmpty.map { $0 ? .passes : .fails }
         }
-        return use
+        return use.with(numberTest: test.numberTest(before: use.behind), ofPlainValues: ofPlainValues)
     }
 
     func verdict(_ value: UnsafeRawBufferPointer) -> ValueVerdict {

@@ -3,17 +3,34 @@ import LogScan
 import Synchronization
 
 /// What a query has found out about templates: every block asks for the same ones.
-final class TemplateMemo<Key: Hashable & Sendable, Value: Sendable>: Sendable {
-    private let known = Mutex<[Key: Value]>([:])
+final class TemplateMemo<Key: Sendable, Value: Sendable>: Sendable {
+    private struct Entries {
+        var index = HashIndex()
+        var keys: [Key] = []
+        var values: [Value] = []
+    }
+
+    private let known = Mutex(Entries())
 
     private static var countMax: Int { 1 << 14 }
 
-    func value(_ key: Key, make: () -> Value) -> Value {
-        if let value = known.withLock({ $0[key] }) { return value }
+    func value(_ key: Key, make: () -> Value) -> Value where Key: Hashable { value(key, hash: key.hashValue, make: make) }
+
+    func value(_ key: Key, make: () -> Value) -> Value where Key == TemplateText { value(key, hash: key.hash, make: make) }
+
+    private func value(_ key: Key, hash: Int, make: () -> Value) -> Value where Key: Equatable {
+        let found = known.withLock { known in
+            let number = known.index.number(hash) { known.keys[$0] == key }
+            return number.map { known.values[$0] }
+        }
+        if let found { return found }
         let made = make()
+        // Two workers may add the same key; the first entry is then used.
         known.withLock { known in
-            if known.count >= Self.countMax { known.removeAll() }
-            known[key] = made
+            if known.keys.count >= Self.countMax { known = Entries() }
+            known.index.add(hash)
+            known.keys.append(key)
+            known.values.append(made)
         }
         return made
     }

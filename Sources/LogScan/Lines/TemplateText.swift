@@ -10,7 +10,9 @@ public struct TemplateText: Hashable, Sendable {
     public init(_ bytes: [UInt8]) { (self.bytes, hash) = (bytes, bytes.withUnsafeBytes { KeyedHash.of($0) }) }
 
     public static func == (a: TemplateText, b: TemplateText) -> Bool {
-        a.hash == b.hash && a.bytes.withUnsafeBytes { a in b.bytes.withUnsafeBytes { ByteOrder.areEqual(a, $0) } }
+        guard a.hash == b.hash, a.bytes.count == b.bytes.count else { return false }
+        // Segments share the memory of equal templates.
+        return a.bytes.withUnsafeBytes { a in b.bytes.withUnsafeBytes { a.baseAddress == $0.baseAddress || ByteOrder.areEqual(a, $0) } }
     }
 
     public func hash(into hasher: inout Hasher) { hasher.combine(hash) }

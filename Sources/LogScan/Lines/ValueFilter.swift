@@ -6,6 +6,9 @@ public protocol ValueFilter: Sendable {
     /// Name of the label: where a stream or its metadata has one of that name, the parser's has another.
     var label: String { get }
 
+    /// All labels that the value may come from. The filter does not apply where a stream or its metadata has one of them.
+    var labels: [String] { get }
+
     /// The only values that may pass, if lines must spell them out; empty: they are not known.
     var literals: [ValueLiteral] { get }
 
@@ -29,6 +32,7 @@ public protocol ValueFilter: Sendable {
 }
 
 extension ValueFilter {
+    public var labels: [String] { [label] }
     public var literals: [ValueLiteral] { [] }
     public var hexPrefixes: HexPrefixes? { nil }
     public var isCutoff: Bool { false }
@@ -42,10 +46,16 @@ public struct ValueLiteral: Sendable, Hashable {
     public let isDelimited: Bool
 
     /// Nil if a parser can make the value of other bytes in any other way.
-    public init?(_ bytes: [UInt8], isDelimited: Bool) {
+    public init?(_ bytes: [UInt8], isDelimited: Bool, ignoresCase: Bool = false) {
         guard !bytes.isEmpty, bytes.allSatisfy(Self.isAllowed) else { return nil }
-        (needle, self.isDelimited) = (LineNeedle(bytes), isDelimited)
+        // Letters beyond ASCII become these in another case.
+        if ignoresCase && bytes.contains(where: "iksIKS".utf8.contains) { return nil }
+        needle = ignoresCase ? LineNeedle(folding: bytes) : LineNeedle(bytes)
+        self.isDelimited = isDelimited
     }
+
+    /// The start of every escape that can stand for one of its bytes.
+    public static let escape = LineNeedle(Array("\\u00".utf8))
 
     /// Encoders have no reason to escape these. Segments record whether a block does, so the set must never grow.
     public static func isAllowed(_ byte: UInt8) -> Bool {
@@ -78,22 +88,33 @@ public enum SlotRule: Sendable {
     indirect case both(SlotRule, SlotRule)
 }
 
-/// Where the deciding value of a line stands.
-public struct TemplateUse: Sendable {
+/// Where the deciding value of a line stands. It is a class, because each block takes a reference for each of its templates.
+public final class TemplateUse: Sendable {
     /// The value is this text, what the slot holds, and that text. Nil: the lines have no such value, and all fail.
-    public var slot: Int?
-    public var before: [UInt8]
-    public var behind: [UInt8]
+    public let slot: Int?
+    public let before: [UInt8]
+    public let behind: [UInt8]
     /// By slot.
-    public var rules: [SlotRule]
+    public let rules: [SlotRule]
     /// For where the slot holds numbers; nil: the text has to be looked at.
-    public var numberTest: NumberTest?
+    public let numberTest: NumberTest?
     /// The verdict of every value that is ``SlotRule/plain(orEmpty:)`` and not empty; nil: they differ.
-    public var ofPlainValues: ValueVerdict?
+    public let ofPlainValues: ValueVerdict?
     /// Nothing can be said if one of the lines holds these.
-    public var unless: LineFactors?
+    public let unless: LineFactors?
 
-    public init(slot: Int?, before: [UInt8], behind: [UInt8], rules: [SlotRule], unless: LineFactors? = nil) {
+    public init(
+        slot: Int?, before: [UInt8], behind: [UInt8], rules: [SlotRule], unless: LineFactors? = nil, numberTest: NumberTest? = nil,
+        ofPlainValues: ValueVerdict? = nil
+    ) {
         (self.slot, self.before, self.behind, self.rules, self.unless) = (slot, before, behind, rules, unless)
+        self.numberTest = numberTest
+        self.ofPlainValues = ofPlainValues
+    }
+
+    /// Returns the same place with faster tests for its values.
+    public func with(numberTest: NumberTest?, ofPlainValues: ValueVerdict? = nil) -> TemplateUse {
+        TemplateUse(
+            slot: slot, before: before, behind: behind, rules: rules, unless: unless, numberTest: numberTest, ofPlainValues: ofPlainValues)
     }
 }

@@ -60,7 +60,7 @@ struct TenantUnion: LogSnapshot {
             var request = request
             request.matching = matching
             // The label is ours; what a parser or metadata brings under its name is renamed.
-            request.valueFilters.removeAll { isLabelled && $0.label == Self.originalLabel }
+            request.valueFilters.removeAll { isLabelled && $0.labels.contains(Self.originalLabel) }
             request.metadataFilters.removeAll { isLabelled && $0.name == Self.originalLabel }
             scans.append((part.tenant, try part.snapshot.scan(request, leeway)))
         }

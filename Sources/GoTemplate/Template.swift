@@ -14,6 +14,8 @@ public struct Template: Sendable {
 
     /// Longest text of a template, in bytes.
     static let textMax = 128 << 10
+    /// Bounds the depth of an ``output``, which is walked recursively.
+    private static let analyzedBytesMax = 1 << 10
 
     /// The labels that the template reads by name; a slot is an index into them.
     public let fieldNames: [String]
@@ -49,6 +51,9 @@ public struct Template: Sendable {
 
     /// The template has only text and `{{.name}}`.
     public var isPlain: Bool { pieces != nil }
+
+    /// Nil if it computes text instead of copying it, or is too long to analyze.
+    public var output: TemplateOutput? { program.text.count <= Self.analyzedBytesMax ? TemplateOutput(program.body) : nil }
 
     private static func pieces(_ nodes: [TemplateNode]) -> [Piece]? {
         var pieces: [Piece] = []

@@ -12,6 +12,7 @@ extension PipelinePlan {
         case .pushFieldFilters:
             fieldFilters = ParsedValueFilter.make(steps)
             setFilters = ValueSetFilter.make(steps)
+            literalFilters = TracedLiteralFilter.make(steps, besides: fieldFilters)
             lineSources += fieldFilters.compactMap(\.lineSource) + setFilters.compactMap(\.field.lineSource)
         case .pushProjection: pushProjection()
         case .evaluatePerValue: evaluatePerValue()

@@ -51,6 +51,7 @@ struct PipelinePlan: Sendable {
     var metadataFilters: [MetadataFilter] = []
     var fieldFilters: [ParsedValueFilter] = []
     var setFilters: [ValueSetFilter] = []
+    var literalFilters: [TracedLiteralFilter] = []
     var cutoffFilter: CutoffFilter?
     var stageTest: StageTest?
     /// See ``ScanRequest/lineSources``.
@@ -141,6 +142,7 @@ struct PipelinePlan: Sendable {
     func request(_ time: TimeRange, order: ScanRequest.Order = .oldestFirst) -> ScanRequest {
         var request = ScanRequest(matching: matching, time: time, order: order)
         (request.conditions, request.metadataFilters, request.valueFilters) = (conditions, metadataFilters, fieldFilters)
+        request.valueFilters.insert(contentsOf: literalFilters, at: 0)
         request.valueFilters += setFilters
         if let cutoffFilter { request.valueFilters.append(cutoffFilter) }
         (request.lineSources, request.stageTest) = (lineSources, stageTest)

@@ -83,9 +83,10 @@ struct PlanText {
             "blocks: \(statistics.blocksRead) read, \(skipped.isEmpty ? "none skipped" : "skipped " + skipped.joined(separator: ", "))",
             depth + 1)
         add("rows: \(statistics.linesProcessed), \(statistics.headLines) of them unflushed", depth + 1)
-        let fieldFilters =
-            plan.fieldFilters.map(\.syntax.description) + plan.setFilters.map { "\($0.label) in the subquery" }
-            + (plan.cutoffFilter.map { ["\($0.label) within the cutoff"] } ?? [])
+        var fieldFilters = plan.literalFilters.map { "\(LineFactors.some($0.literals.map { .needle($0.needle) })) in the line" }
+        fieldFilters += plan.fieldFilters.map(\.syntax.description)
+        fieldFilters += plan.setFilters.map { "\($0.label) in the subquery" }
+        if let cutoff = plan.cutoffFilter { fieldFilters.append("\(cutoff.label) within the cutoff") }
         let filters = [
             ("metadata filters", plan.metadataFilters.map(\.name), pruned.byMetadata),
             ("line filters", plan.blockFilters.map(\.syntax.description), pruned.byLines),

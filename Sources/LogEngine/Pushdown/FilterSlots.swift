@@ -8,6 +8,8 @@ struct FilterSlots: SlotAnalysis {
         case regex(RegexStates)
         /// Every address has this byte.
         case address(separator: UInt8)
+        /// Those of a `|>` pattern.
+        case literals([[UInt8]])
     }
 
     private var alternatives: [Alternative] = []
@@ -30,7 +32,10 @@ struct FilterSlots: SlotAnalysis {
         case (.text(let bytes), .contains), (.text(let bytes), .notContains): return RegexStates(characters(bytes)).map(Alternative.regex)
         case (.text(let bytes), .matches), (.text(let bytes), .notMatches):
             return RegexStates(String(decoding: bytes, as: UTF8.self)).map(Alternative.regex)
-        case (.text, .pattern), (.text, .notPattern): return nil
+        case (.text(let bytes), .pattern), (.text(let bytes), .notPattern):
+            var literals: [[UInt8]] = []
+            for case .literal(let literal) in PatternText(parsing: bytes).parts { literals.append(literal) }
+            return literals.count <= alternativesMax && literals.allSatisfy(PatternSlots.canFollow) ? .literals(literals) : nil
         }
     }
 
@@ -42,9 +47,18 @@ struct FilterSlots: SlotAnalysis {
                 guard let ways = RegexWays(states, template: template, slots: slots) else { return nil }
                 fates.keep(ways.decidingSlots)
             case .address(let separator): fates.keep(Self.addressSlots(template, slots, separator))
+            case .literals(let literals): fates.keep(Self.patternSlots(template, slots, literals))
             }
         }
         return fates
+    }
+
+    /// A pattern depends only on where its literals occur, and on whether any text is between them.
+    private static func patternSlots(_ template: [UInt8], _ slots: [SlotBytes], _ literals: [[UInt8]]) -> [Int] {
+        let places = template.indices.filter { template[$0] == 0 }
+        return slots.indices.filter { slot in
+            slots[slot].mayBeEmpty || literals.contains { PatternSlots.mayOverlap($0, slots[slot], at: places[slot], in: template[...]) }
+        }
     }
 
     /// No address reaches across text that is no part of one. Between two such bytes, there is none unless there may be a separator.

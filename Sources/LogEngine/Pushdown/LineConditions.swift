@@ -13,7 +13,7 @@ enum LineConditions {
     private static let octetsMax = 16
 
     /// An IPv4 address has one spelling, so a line has the octets that all addresses of the pattern begin with.
-    private static func factors(_ pattern: IPPattern) -> LineFactors {
+    static func factors(_ pattern: IPPattern) -> LineFactors {
         guard pattern.isVersion4 else { return .anything }
         var prefix = ""
         for shift in stride(from: 24, through: 0, by: -8) {

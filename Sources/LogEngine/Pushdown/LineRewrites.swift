@@ -1,3 +1,4 @@
+import GoTemplate
 import LogModel
 import LogQL
 import LogScan
@@ -41,7 +42,7 @@ struct LineView {
     /// Excludes lines whose view holds the factors, whose needles have no byte with a short escape.
     mutating func exclude(_ factors: LineFactors) {
         exceptions.append(factors)
-        if isNested { exceptions.append(.needle(LineNeedle(Array("\\u00".utf8)))) }
+        if isNested { exceptions.append(.needle(ValueLiteral.escape)) }
     }
 
     /// Becomes the content of one of its JSON strings. Returns false if that cannot be decoded.
@@ -57,6 +58,13 @@ struct LineView {
         if text == [0] { require(.unescaped(orEmpty: true), of: 0) }
         return true
     }
+
+    /// Returns false if the result depends on the slots.
+    mutating func format(as field: WholeField) -> Bool {
+        guard let written = field.written(of: text) else { return false }
+        text = written
+        return true
+    }
 }
 
 /// The stages that replace the line before it is parsed or searched, followed through templates: `decolorize`, `unpack`, and
@@ -65,7 +73,7 @@ struct LineRewrites: Sendable {
     private enum Rewrite {
         case decolorize
         case unpack(TemplateReader)
-        case field(String, TemplateReader)
+        case field(WholeField, TemplateReader)
     }
 
     private var rewrites: [Rewrite] = []
@@ -86,26 +94,17 @@ struct LineRewrites: Sendable {
                 guard readers.isEmpty, let reader = TemplateReader(step.syntax) else { return nil }
                 rewrites.append(.unpack(reader))
             case .lineFormat(let text):
-                guard let label = Self.onlyField(of: text), !changed.contains(label), !nests, readers.count == 1,
+                guard let field = WholeField(TemplateOutput(ofLogQL: text)), !changed.contains(field.label), !nests, readers.count == 1,
                     case .json = readers[0].syntax, let reader = TemplateReader(readers[0].syntax)
                 else { return nil }
-                rewrites.append(.field(label, reader))
-                (readers, source) = ([], label)
+                rewrites.append(.field(field, reader))
+                (readers, source) = ([], field.label)
                 continue
             default: if step.effects.readsLine { readers.append(step) }
             }
             changed = changed.union(step.effects.changes)
             otherReads = otherReads.union(step.effects.reads)
         }
-    }
-
-    /// `log` of `{{ .log }}`.
-    private static func onlyField(of template: String) -> String? {
-        guard template.hasPrefix("{{"), template.hasSuffix("}}") else { return nil }
-        let words = template.dropFirst(2).dropLast(2).split(separator: " ")
-        guard words.count == 1, words[0].first == ".", PatternText.isName(Array(words[0].utf8.dropFirst())) else { return nil }
-        let label = String(words[0].dropFirst())
-        return label.hasPrefix("__") || label.hasSuffix("_extracted") ? nil : label
     }
 
     var isEmpty: Bool { rewrites.isEmpty }
@@ -130,14 +129,15 @@ struct LineRewrites: Sendable {
                 guard let reading = reader.read(view.text, labels, isWritten: true) else { return nil }
                 view.take(reading.values, rules: reading.rules)
                 if let entry = reading.entry, !view.enter(entry) { return nil }
-            case .field(let label, let reader):
+            case .field(let field, let reader):
+                let label = field.label
                 guard view.text.first == UInt8(ascii: "{"), let reading = reader.read(view.text, labels.union([label]), isWritten: true),
                     let line = reading.values.first(where: { $0.label == label }), line.isQuoted
                 else { return nil }
                 view.take(reading.values.filter { $0.label != label }, rules: reading.rules)
                 // An expression sets its label even if the line has no such path.
                 view.earlierLabels.formUnion(reader.expressionLabels.filter { $0 != label && labels.contains($0) })
-                if !view.enter(line.range) { return nil }
+                guard view.enter(line.range), view.format(as: field) else { return nil }
             }
         }
         return view

@@ -23,9 +23,10 @@ struct ParsedUse {
             let readLater = steps[(end + 1)...].reduce(demanded) { $0.union($1.effects.reads) }
             return StandInProjection(steps[...end], self, readLater: readLater)
         }
-        // Filters on a line that is made of labels need only those labels. Where a label has many slots, looking into it is better.
+        // Stages on a line that is made of labels need only those labels. Where a label has many slots, looking into it is better.
+        let isFollowed = LineRewrites(steps[...last]) != nil
         let format = (0..<last).first { format in
-            steps[format].formatsLabels && steps[format...].allSatisfy { !$0.effects.readsLine || $0.isLineFilter }
+            steps[format].formatsLabels && (!isFollowed || steps[format...].allSatisfy { !$0.effects.readsLine || $0.isLineFilter })
         }
         let lastParser = format.map { steps[..<$0].lastIndex(where: \.effects.readsLine) } ?? last
         let standIns = [standIns(through: last), lastParser.flatMap { $0 < last ? standIns(through: $0) : nil }]

@@ -80,6 +80,7 @@ final class ParserChain: Sendable {
                 guard let first = view.text.first, first == 0 || first > 32 && !"[\"".utf8.contains(first) else { return nil }
                 if first == 0 { reading.view.require(.plain(orEmpty: false), of: 0) }
             } else {
+                if other.readsEveryWord { return nil }
                 // The first value of a label stays; `null` is none.
                 let settled = index > primary ?? .max ? reading.values.filter { $0.isQuoted && !unsettled.contains($0.label) } : []
                 if let keys = other.logfmtKeys(of: labels.subtracting(settled.map(\.label))) { reading.view.exclude(keys) }
@@ -91,7 +92,7 @@ final class ParserChain: Sendable {
     func uses(of paths: KeyPaths) -> [KeyUse] { keyUses.uses(of: paths, use(ofKey:)) }
 
     private func use(ofKey path: [[UInt8]]) -> KeyUse {
-        if readers.first?.format == .pattern { return .unknown }
+        if readers.first?.format == .pattern || readers.contains(where: \.readsEveryWord) { return .unknown }
         return max(rewrites.use(ofKey: path), readers.first { $0.format == .json }?.use(ofKey: path, labels) ?? .unread)
     }
 }

@@ -1,3 +1,4 @@
+import CShims
 import LogModel
 import LogQL
 import LogScan
@@ -22,11 +23,13 @@ struct PatternSlots: SlotAnalysis {
 
     private static let literalBytesMax = 64
 
+    static func canFollow(_ literal: [UInt8]) -> Bool { !literal.contains(0) && literal.count <= literalBytesMax }
+
     init?(_ text: String, labels: Set<String>) {
         for part in PatternText(parsing: Array(text.utf8)).parts {
             switch part {
             case .capture(let name): captures.append(Capture(label: name.flatMap { labels.contains($0) ? $0 : nil }))
-            case .literal(let bytes) where bytes.contains(0) || bytes.count > Self.literalBytesMax: return nil
+            case .literal(let bytes) where !Self.canFollow(bytes): return nil
             case .literal(let bytes) where captures.isEmpty: prefix = bytes
             case .literal(let bytes): captures[captures.count - 1].literal = bytes
             }
@@ -104,7 +107,7 @@ struct PatternSlots: SlotAnalysis {
     private static func isUsual(_ byte: UInt8) -> Bool { Bytes.isNameByte(byte) || " -.:/".utf8.contains(byte) }
 
     /// Whether an occurrence of the literal may include the slot, or lie across it where it is empty.
-    private static func mayOverlap(_ literal: [UInt8], _ slot: SlotBytes, at place: Int, in template: ArraySlice<UInt8>) -> Bool {
+    static func mayOverlap(_ literal: [UInt8], _ slot: SlotBytes, at place: Int, in template: ArraySlice<UInt8>) -> Bool {
         /// Another slot may hold anything.
         func fits(_ part: some Collection<UInt8>, _ text: some Collection<UInt8>) -> Bool {
             guard let differing = zip(part, text).first(where: { $0 != $1 }) else { return text.count >= part.count }
@@ -120,24 +123,41 @@ struct PatternSlots: SlotAnalysis {
     }
 
     /// Accepts a value in which exactly the expected literals end, and in which the following one does not begin.
-    /// It is a class, so that a call retains one reference instead of each array.
-    private final class Check: Sendable {
-        let before: [UInt8]
-        let after: [UInt8]
-        let literals: [[UInt8]]
-        let following: [UInt8]
+    ///
+    /// All workers call it for every value, so its texts are in unmanaged memory: they would contend for the reference counts of arrays.
+    private final class Check: @unchecked Sendable {
+        // Sendable: nothing is written after `init`.
+        private let before: UnsafeRawBufferPointer
+        private let after: UnsafeRawBufferPointer
+        private let literals: UnsafeMutableBufferPointer<UnsafeRawBufferPointer>
+        private let following: UnsafeRawBufferPointer
 
         init(before: [UInt8], after: [UInt8], literals: [[UInt8]], following: [UInt8]) {
-            (self.before, self.after, self.literals, self.following) = (before, after, literals, following)
+            self.before = Self.copy(before)
+            self.after = Self.copy(after)
+            self.following = Self.copy(following)
+            self.literals = .allocate(capacity: literals.count)
+            _ = self.literals.initialize(fromContentsOf: literals.map(Self.copy))
+        }
+
+        deinit {
+            for text in literals + [before, after, following] { text.deallocate() }
+            literals.deallocate()
+        }
+
+        private static func copy(_ bytes: [UInt8]) -> UnsafeRawBufferPointer {
+            let copy = UnsafeMutableRawBufferPointer.allocate(byteCount: bytes.count, alignment: 1)
+            copy.copyBytes(from: bytes)
+            return UnsafeRawBufferPointer(copy)
         }
 
         func accepts(_ value: UnsafeRawBufferPointer) -> Bool {
             if before.isEmpty && after.isEmpty { return accepts(value, end: value.count) }
             let end = before.count + value.count
             return withUnsafeTemporaryAllocation(byteCount: end + after.count, alignment: 1) { text in
-                text.copyBytes(from: before)
+                text.copyMemory(from: before)
                 UnsafeMutableRawBufferPointer(rebasing: text[before.count...]).copyMemory(from: value)
-                UnsafeMutableRawBufferPointer(rebasing: text[end...]).copyBytes(from: after)
+                UnsafeMutableRawBufferPointer(rebasing: text[end...]).copyMemory(from: after)
                 return accepts(UnsafeRawBufferPointer(rebasing: text[..<(end + after.count)]), end: end)
             }
         }
@@ -145,10 +165,13 @@ struct PatternSlots: SlotAnalysis {
         private func accepts(_ text: UnsafeRawBufferPointer, end: Int) -> Bool {
             var at = 0
             for literal in literals {
-                guard let hit = Bytes.find(literal, in: text, from: at), hit + literal.count <= end else { return false }
+                let hit = shim_find(text.baseAddress, text.count, at, literal.baseAddress, literal.count)
+                guard hit >= 0, hit + literal.count <= end else { return false }
                 at = hit + literal.count
             }
-            return following.isEmpty || Bytes.find(following, in: text, from: at) ?? end >= end
+            if following.isEmpty { return true }
+            let hit = shim_find(text.baseAddress, text.count, at, following.baseAddress, following.count)
+            return hit < 0 || hit >= end
         }
     }
 }

@@ -59,10 +59,16 @@ struct TemplateReader: Sendable {
     private var jsonPaths: [(name: String, path: [JSONPathStep])] = []
     /// Whether a line can be made of its fields alone.
     private(set) var isWritable = true
+    /// The flags of `logfmt`.
+    private var isStrict = false
+    private var keepsEmpty = false
     private let spareNames = SpareNameTables()
 
     var expressionLabels: [String] { format == .json ? jsonPaths.map(\.name) : expressions.map(\.label) }
     var hasExpressions: Bool { !expressions.isEmpty || !jsonPaths.isEmpty }
+
+    /// Whether it may set an error or a label in a line that has none of its keys followed by `=`.
+    var readsEveryWord: Bool { isStrict || keepsEmpty }
 
     var format: Format {
         switch parser {
@@ -85,8 +91,10 @@ struct TemplateReader: Sendable {
                 if keys.count < steps.count || !add(keys, as: extraction.name, without: "\"\\") { isWritable = false }
             }
         case .unpack: parser = .unpack
-        case .logfmt(let stage) where !stage.strict && !stage.keepEmpty:
+        case .logfmt(let stage) where !stage.keepEmpty || stage.extractions.isEmpty:
             parser = .logfmt
+            isStrict = stage.strict
+            keepsEmpty = stage.keepEmpty
             for extraction in stage.extractions {
                 guard let path = try? LogfmtPath(parsing: extraction.path),
                     add([Array(path.key.utf8)], as: extraction.name, without: "\"\\= {[")
@@ -119,6 +127,8 @@ struct TemplateReader: Sendable {
     ///
     /// - Parameter isWritten: the values become a line of their own, which must give the same labels even where one is `null` or malformed.
     func read(_ template: [UInt8], _ labels: Set<String>, isWritten: Bool) -> Reading? {
+        // A line without fields is written as `-`, which would become this label.
+        if keepsEmpty && labels.contains("_") { return nil }
         let slots = template.withUnsafeBufferPointer { bytes in bytes.indices.filter { bytes[$0] == 0 } }
         var line = template
         for slot in slots { line[slot] = UInt8(ascii: "0") }
@@ -155,7 +165,8 @@ struct TemplateReader: Sendable {
             case .json: return JSONExpressions(jsonPaths, names: &names).parse(line, names: &names, into: &found) == nil
             case .logfmt:
                 let keys = expressions.map { (name: $0.label, key: $0.path[0]) }
-                let parser = keys.isEmpty ? LogfmtParser() : LogfmtParser(strict: false, keepEmpty: false, expressions: keys, names: &names)
+                var parser = LogfmtParser(keepEmpty: keepsEmpty)
+                if !keys.isEmpty { parser = LogfmtParser(strict: false, keepEmpty: false, expressions: keys, names: &names) }
                 return !Self.hasFault(line) && parser.parse(line, names: &names, into: &found) == nil
             case .pattern(let text):
                 return (try? PatternParser(text, names: &names))?.parse(line, names: &names, into: &found) == .some(nil)
@@ -218,17 +229,19 @@ struct TemplateReader: Sendable {
         let isInString = format == .json ? Self.slotsInStrings(template) : []
         for (number, slot) in slots.enumerated() {
             let behind = template[(slot + 1)...]
-            let (isQuoted, isStrict) = (Self.isQuoted(template, slot), !isLenient && read.contains(number))
+            let isQuoted = Self.isQuoted(template, slot)
+            let needsValue = !isLenient && read.contains(number)
             if format == .json {
                 if isQuoted && behind.dropFirst().first(where: isInWord) == UInt8(ascii: ":") { return nil }
-                rules.append(isInString[number] ? .anything : .scalar(orNull: !isStrict))
+                rules.append(isInString[number] ? .anything : .scalar(orNull: !needsValue))
             } else if isQuoted {
                 // A bad escape costs its own pair, and what stands before the next space.
-                rules.append(!isStrict && behind.dropFirst().first.map(isInWord) != true ? .closed : .unescaped(orEmpty: !isStrict))
+                let mayBeSkipped = !needsValue && !isStrict && behind.dropFirst().first.map(isInWord) != true
+                rules.append(mayBeSkipped ? .closed : .unescaped(orEmpty: !needsValue))
             } else if template[..<slot].reversed().prefix(while: isInWord).contains(UInt8(ascii: "=")) {
-                rules.append(isStrict ? .plain(orEmpty: false) : .word)
+                rules.append(needsValue || isStrict ? .plain(orEmpty: !needsValue) : .word)
             } else {
-                if behind.prefix(while: isInWord).contains(UInt8(ascii: "=")) { return nil }
+                if readsEveryWord || behind.prefix(while: isInWord).contains(UInt8(ascii: "=")) { return nil }
                 rules.append(.plain(orEmpty: true))
             }
         }

@@ -21,6 +21,8 @@ struct RegexStates: Sendable {
     private(set) var loops = outside
     /// Loops that end the pattern, and take all they can.
     private(set) var greedyEnds: States = 0
+    /// The loop of a pattern that begins as `.*` does; else empty.
+    private(set) var leadingLoop: States = 0
     /// Those of each named group.
     private(set) var groups: [String: States] = [:]
     private var work = 0
@@ -45,6 +47,8 @@ struct RegexStates: Sendable {
         let (isAtStart, isAtEnd) = (parts.first == .place(.start), parts.last == .place(.end))
         if isAtStart { parts.removeFirst() }
         if isAtEnd { parts.removeLast() }
+        // Only a loop of one character gets states.
+        if case .repetition(_, least: 0, most: nil, _)? = parts.first { leadingLoop = 1 << following.count }
         guard let whole = try? add(.concatenation(parts)), !whole.mayBeEmpty else { return nil }
         greedyEnds = Self.union(greedyEnds & whole.last) { following[$0] == 1 << $0 ? 1 << $0 : 0 }
         following[0] = whole.first | (isAtStart ? 0 : Self.before)

@@ -44,7 +44,9 @@ struct RegexWays {
                     sure: slot.isASCII && !slot.mayBeEmpty ? taking.reduce(regex.loops, &) : RegexStates.outside, slot: slot))
         }
         // The first match counts: none begins behind one that every line has.
-        for at in sureStart..<steps.count { steps[at].possible &= ~RegexStates.before }
+        // A leading loop that takes the whole line makes it begin at the first character.
+        let lastStart = steps.allSatisfy { $0.sure & regex.leadingLoop != 0 } ? 0 : sureStart
+        for at in lastStart..<steps.count { steps[at].possible &= ~RegexStates.before }
     }
 
     /// By slot.

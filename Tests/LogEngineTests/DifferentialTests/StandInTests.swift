@@ -26,11 +26,17 @@ struct StandInTests {
     private static let rewrites = [
         #"| json | line_format "{{.log}}""#, #"| json | line_format "{{ .log }}""#, #"| json log, level | line_format "{{.log}}""#,
         #"| json | line_format "{{.log}}" | decolorize"#, "| unpack", "| unpack", "| decolorize", "| decolorize | unpack", "",
+        #"| json | line_format "{{ .log | trim }}""#, #"| json | line_format "{{if .log}}{{.log}}{{else}}{{__line__}}{{end}}""#,
+        #"| json | line_format "{{if .log}}{{trim .log}}{{end}}""#, #"| json | line_format "status={{.level}} took={{.status}} {{.log}}""#,
+        #"| json | line_format `{{ or .log __line__ | trimSuffix "\n" }}`"#, #"| json | line_format `{{ .log | default .level }}`"#,
+        #"| json | line_format `{{with .log}}{{trimSuffix "s" .}}{{end}}`"#, #"| json | line_format `{{if ne .level ""}}{{.log}}{{end}}`"#,
+        #"| logfmt | line_format `{"level":"{{.status}}","status":{{.took}}}`"#,
     ]
     private static let parsers = [
         "| json", "| json", "| logfmt", "| logfmt", "| json | logfmt | drop __error__", #"| json level="tags[0]", status="tags[1]""#,
         #"| json level="a", status="a.status""#, #"| regexp `status.{1,2}(?P<status>\d+)`"#, "| pattern `<_>status=<status> <level>`",
         #"| json | regexp `(?P<level>[a-z]+)"`"#, "| logfmt status, level", "",
+        "| logfmt --strict", "| logfmt --keep-empty", "| logfmt --strict --keep-empty", "| logfmt --strict status",
     ]
     private static let patterns = [
         #"<_> - - <_> "<level> <took> <_>" <status> <_>"#, #"<_> "<_> https://<_>:443<level> <_>"#, #"<_> "GET <level> <_>" <status> <_>"#,
@@ -42,6 +48,7 @@ struct StandInTests {
         #"|= "error""#, #"|= `"status":5`"#, #"!= `0 took=1`"#, #"|= `r status=500`"#, #"!= "500""#, #"|~ "(?i)err.*S""#, #"|~ ".+""#,
         #"!~ `\d{3}\D+ok`"#, #"|~ `^.[a-z"]+[=:].*2`"#, #"|~ `4.?$`"#,
         #"|~ `a.b|0{2}[ ,]`"#, #"|= ip("10.0.0.12")"#, #"!= ip("10.0.0.0/23")"#, #"|= ip("10.0.12.0-10.0.200.9")"#, #"|> "<_>ok<_>""#,
+        #"|> `<_>status=<_> took<_>`"#, #"!> `<_>"<_>":5<_>`"#, #"|> `level=<_> <_>0`"#, #"|> `<_>r s<_>`"#, #"|~ `.*=5\d{2}.*`"#,
     ]
 
     private static func escaped(_ line: String, _ random: inout SeededRandom) -> String {
@@ -146,6 +153,14 @@ struct StandInTests {
         }
     }
 
+    @Test(arguments: SeededRandom.rounds(48)) func `logfmt's flags give the labels and errors of plain mode`(seed: UInt64) async throws {
+        let shapes = Self.textShapes + ["status level=% status=#", "level= status=# took", #"level="" status=%"#, Self.jsonShapes[0]]
+        try await Self.compare(seed: seed, shapes: shapes, wrapper: "@") { random in
+            let flags = ["--strict", "--keep-empty", "--strict --keep-empty", "--strict status, level"].randomElement(using: &random)!
+            return (random.oneIn(6) ? "| json " : "") + "| logfmt \(flags)"
+        }
+    }
+
     @Test(arguments: SeededRandom.rounds(48)) func `patterns capture as in plain mode`(seed: UInt64) async throws {
         try await Self.compare(seed: seed, shapes: Self.accessShapes, wrapper: "@") { random in
             "| pattern `\(Self.patterns.randomElement(using: &random)!)`"
@@ -160,6 +175,12 @@ struct StandInTests {
         ("id=@ status=%", "| decolorize | logfmt"), (#"{"id":"@","codes":[0,%]}"#, #"| json status="codes[1]""#),
         (#"{"id":"@","status":%}"#, #"|~ ".+" | json"#), (#"{"url":"/api/%","id":"@","status":%}"#, #"|~ "(?i)/api/.*s" | json"#),
         ("id=@ ip=10.0.0.% status=%", #"|= ip("10.0.0.0/8") | logfmt"#),
+        (#"{"log":"{\"id\":\"@\",\"status\":%}\n"}"#, #"| json | line_format "{{ .log | trim }}" | json"#),
+        (#"{"log":"id=@ status=%\n"}"#, #"| json | line_format "{{ if .log }}{{ .log }}{{ else }}{{ __line__ }}{{ end }}" | logfmt"#),
+        (#"{"log":"id=@ status=%\n"}"#, #"| json | line_format `{{ .log | default __line__ | trimSuffix "\n" }}` | logfmt"#),
+        (#"{"id":"@","code":%}"#, #"| json | line_format "status={{.code}}" | logfmt"#),
+        ("id=@ status=%", "| logfmt --strict"), ("id=@ status=%", "| logfmt --keep-empty"),
+        ("id=@ status=%", "|> `<_> status=<_>` | logfmt"), ("id=@ status=% n=@", "| regexp `.*status=(?P<status>[0-9]{3}).*`"),
         (#"10.0.0.1 "GET /a/@ HTTP/1.1" % 17"#, #"| pattern `<_> "<_> <_> <_>" <status> <_>`"#),
     ])
     func `stages run once per value that they read, and few lines are written`(shape: String, stages: String) async throws {

@@ -37,6 +37,7 @@ struct StoredRegexpTests {
             pattern += !names.isEmpty && random.oneIn(2) ? "(?P<\(names.removeLast())>\(taker))" : "(?:\(taker))"
         }
         if names.count == 3 || !names.isEmpty && random.oneIn(8) { pattern = "(?P<\(names[0])>\(pattern))" }
+        if random.oneIn(4) { pattern = [".*", ".*?", #"\S*"#, "[^=]*"].randomElement(using: &random)! + pattern }
         let flags = random.oneIn(5) ? ["(?i)", "(?U)", "(?s)", "(?m)"].randomElement(using: &random)! : ""
         return flags + (random.oneIn(5) ? "^" : "") + pattern + (random.oneIn(6) ? "$" : "")
     }

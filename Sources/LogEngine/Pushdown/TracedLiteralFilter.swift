@@ -1,0 +1,88 @@
+import LogModel
+import LogQL
+import LogScan
+
+/// The IDs that a late filter asks for, traced back through parsers and formats to the stored line, where indexes can find them.
+///
+///     | json | label_format t=trace_id | t="4bf92f3577b34da6"
+///     | json | line_format "{{.log}}" |= "4bf92f3577b34da6"
+///     | regexp `id=(?P<id>\w+)` | id="4bf92f3577b34da6" or parent="4bf92f3577b34da6"
+///
+/// It decides no value: storage only drops the lines that hold none of the literals.
+struct TracedLiteralFilter: ValueFilter {
+    let literals: [ValueLiteral]
+    let labels: [String]
+
+    /// Shorter texts are in most blocks, so that searching for them would only add work.
+    private static let literalBytesMin = 12
+
+    var label: String { labels.first ?? "" }
+
+    /// - Parameter fieldFilters: those with literals already use the indexes.
+    static func make(_ steps: [PipelinePlan.Step], besides fieldFilters: [ParsedValueFilter]) -> [TracedLiteralFilter] {
+        var filters: [TracedLiteralFilter?] = []
+        var mayHaveError = false
+        for (index, step) in steps.enumerated() {
+            if step.effects.changes.overlaps(.error) { mayHaveError = true }
+            if let condition = (step.stage as? LineFilterStage)?.condition, !condition.isNegative {
+                filters.append(TracedLiteralFilter(condition.factors, of: [], after: steps[..<index]))
+            }
+            let indexed = fieldFilters.filter { $0.step == index && !$0.literals.isEmpty }.map(\.syntax)
+            for filter in step.conjuncts where !indexed.contains(filter) {
+                let factors = filter.factors(mayHaveError: mayHaveError)
+                filters.append(TracedLiteralFilter(factors, of: filter.names, after: steps[..<index]))
+            }
+        }
+        return filters.compactMap(\.self)
+    }
+
+    /// Nil unless the factors need a long literal, which the steps can only copy from the stored line.
+    ///
+    /// - Parameter names: the labels that the filter reads; none: it reads the line.
+    private init?(_ factors: LineFactors, of names: [String], after steps: ArraySlice<PipelinePlan.Step>) {
+        guard let needles = Self.alternatives(factors), needles.count <= ValueSet.lookupsMax else { return nil }
+        var origins = LiteralOrigins(of: needles.map(\.bytes), isLine: names.isEmpty, labels: Set(names))
+        for step in steps.reversed() {
+            guard origins.trace(through: step) else { return nil }
+        }
+        literals = needles.compactMap { ValueLiteral($0.bytes, isDelimited: false, ignoresCase: $0.isFolded || origins.isRecased) }
+        labels = origins.labels.sorted()
+        guard origins.isLine, labels.allSatisfy(\.isStoredName), literals.count == needles.count else { return nil }
+    }
+
+    /// Returns long literals of which a text with these factors holds at least one; nil if there are none.
+    private static func alternatives(_ factors: LineFactors) -> [LineNeedle]? {
+        switch factors {
+        case .anything: return nil
+        case .needle(let needle):
+            let longest = needle.bytes.split { !ValueLiteral.isAllowed($0) }.max { $0.count < $1.count }
+            guard let longest, longest.count >= literalBytesMin else { return nil }
+            return [needle.isFolded ? LineNeedle(folding: Array(longest)) : LineNeedle(Array(longest))]
+        case .all(let factors): return factors.compactMap(alternatives).min { $0.count < $1.count }
+        case .any(let factors):
+            let branches = factors.compactMap(alternatives)
+            return branches.count == factors.count ? branches.flatMap(\.self) : nil
+        }
+    }
+
+    func use(of template: TemplateText) -> TemplateUse? { nil }
+
+    func uses(of paths: KeyPaths) -> [KeyUse] { Array(repeating: .unread, count: paths.count) }
+
+    func verdict(_ value: UnsafeRawBufferPointer) -> ValueVerdict { .open }
+}
+
+extension LabelFilter {
+    /// What the value of one of its labels holds if the filter passes.
+    fileprivate func factors(mayHaveError: Bool) -> LineFactors {
+        switch self {
+        case .string(let matcher) where matcher.operation == .equal && !matcher.value.isEmpty:
+            .needle(LineNeedle(Array(matcher.value.utf8)))
+        case .string(let matcher) where matcher.operation == .matches: RegexFactors(matcher.value).factors
+        // It passes every row with an error.
+        case .ip(_, negated: false, let text) where !mayHaveError: IPPattern(parsing: text).map(LineConditions.factors) ?? .anything
+        case .or(let left, let right): .some([left, right].map { $0.factors(mayHaveError: mayHaveError) })
+        default: .anything
+        }
+    }
+}

@@ -56,7 +56,8 @@ struct RangeEvaluator {
         context.beginPipeline()
         var resolved = self
         resolved.plan.pipeline = try await context.resolved(plan.pipeline, in: aggregation.times(start: grid.start, end: grid.end))
-        if function.countsDistinct && grid.count > 1 { return try consume(try await resolved.seriesOfSketches()) }
+        if function.countsDistinct && grid.count > 1 { return try consume(try await resolved.series(ofParts: [0..<grid.count])) }
+        if keepsSamples { return try await resolved.evaluateSamples(into: consume) }
         try await resolved.evaluateGroups(into: consume)
     }
 
@@ -73,13 +74,15 @@ struct RangeEvaluator {
             cached.charge(part.byteCount)
             return try evaluate(series: part.series.lazy.map(series(of:)), into: consume)
         }
-        let gatherer = moving ?? self
+        var gatherer = moving ?? self
         var hashes: ClosedRange<UInt64>? = .min ... .max
         while let current = hashes {
             var all = RangePartial(gatherer.grid, hashes: current, bytesMax: function.isAbsence ? .max : context.groupBytesMax)
             try await gatherer.gather(aggregation.times(start: grid.start, end: grid.end), into: &all)
             moving?.keepCounts(all, rowsRead: context.statistics.linesProcessed)
             try all.subtractCuts(context)
+            // Series that have been passed on cannot be taken back. Those of sketches are collected first.
+            if keepsSamples { gatherer.memoryCeiling = nil }
             try evaluate(all.groups, into: consume)
             context.release(all.reserved)
             hashes = all.nextHashes

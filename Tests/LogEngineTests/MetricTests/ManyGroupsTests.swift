@@ -15,7 +15,8 @@ struct ManyGroupsTests {
         var random = SeededRandom(seed: 1)
         let entries = (0..<users * 3 / 2).map { row in
             let user = row < users ? row : Int(random.next() % UInt64(row % 2 == 0 ? 100 : users))
-            return MemorySnapshot.Entry(Int64.random(in: 1...1000 * second, using: &random), "user=u\(user) n=\(row % 7)")
+            let time = Int64.random(in: 1...1000 * second, using: &random)
+            return MemorySnapshot.Entry(time, "user=u\(user) n=\(row % 7) user_number=\(user)")
         }
         return MemorySnapshot([(["app": "a"], entries)], rowsPerUnit: 300)
     }()
@@ -44,6 +45,17 @@ struct ManyGroupsTests {
         let tight = try await Self.run(text, isInstant: isInstant, memoryBytes: 1 << 20)
         let plain = try await Self.run(text, isInstant: isInstant, memoryBytes: 0, plain: true)
         #expect(tight.outcome == plain.outcome && !plain.outcome.values.isEmpty)
+        #expect(tight.explanation.contains { $0.contains(/groups in \d+ passes/) }, "\(tight.explanation)")
+    }
+
+    @Test(arguments: ["stddev_over_time(", "quantile_over_time(0.9, ", "last_over_time("])
+    func `samples of few groups beyond the memory are read in parts of the range`(function: String) async throws {
+        let text = "\(function)\(Self.log) | unwrap user_number [100s]) by (n)"
+        let tight = try await Self.run(text, isInstant: false, memoryBytes: 400 << 10)
+        let plain = try await Self.run(text, isInstant: false, memoryBytes: 0, plain: true)
+        #expect(tight.outcome.texts == plain.outcome.texts && tight.outcome.values.count == plain.outcome.values.count)
+        let tolerance = function.hasPrefix("quantile") ? 0.0101 : 1e-9
+        for (found, exact) in zip(tight.outcome.values, plain.outcome.values) { #expect(abs(found - exact) <= tolerance * exact) }
         #expect(tight.explanation.contains { $0.contains(/groups in \d+ passes/) }, "\(tight.explanation)")
     }
 

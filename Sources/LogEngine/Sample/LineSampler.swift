@@ -8,12 +8,15 @@ import Synchronization
 /// Of a large range it reads evenly spread blocks, and more of them only while too few lines pass the filters.
 struct LineSampler: Sendable {
     static let detectedLevel = "detected_level"
+    /// A query with less memory takes a proportionally smaller sample.
+    private static let fullSampleMemory = 256 << 20
 
     let query: LogQuery
     let time: TimeRange
     var rowsMax: Int
     /// The blocks that are read at first.
     var blocksMax: Int
+    /// For a query with at least ``fullSampleMemory``.
     var bytesMax = 32 << 20
     var keepsLabels = false
     /// The lines of this query and time are left out.
@@ -43,7 +46,7 @@ struct LineSampler: Sendable {
         }
         var leeway = plan.leeway
         leeway.metadataNames = keepsLabels ? nil : leeway.metadataNames?.union([Self.detectedLevel])
-        let shared = Shared(LineSample(rowsMax: rowsMax, bytesMax: context.budget.overhead.root.share(1.0 / 32, atMost: bytesMax)))
+        let shared = Shared(LineSample(rowsMax: rowsMax, bytesMax: sampleBytes(within: context.budget)))
         var scans = SliceScans(time, of: context.snapshot, context)
         let sliceCount = scans.count
         var weights: [Double] = []
@@ -61,6 +64,12 @@ struct LineSampler: Sendable {
         var sample = shared.state.withLock { $0.sample }
         sample.blockWeights = weights
         return sample
+    }
+
+    private func sampleBytes(within budget: Budget) -> Int {
+        let memory = budget.memoryLimit == 0 ? Self.fullSampleMemory : min(budget.memoryLimit, Self.fullSampleMemory)
+        let scaled = bytesMax * memory / Self.fullSampleMemory
+        return budget.overhead.root.share(1.0 / 32, atMost: scaled)
     }
 
     /// From 0 to 1. The blocks below any value are evenly spread, without a period that streams could share.

@@ -126,4 +126,18 @@ import Testing
         #expect(Set(found.map(\.total)) == [1] && found.count == 2)
         #expect(found.contains { $0.pattern == "x <_> y" })
     }
+
+    @Test func `a query with little memory mines a smaller sample`() async throws {
+        let text = String(repeating: "word ", count: 400)
+        let lines = (0..<3000).map { "request \($0) \(text)" }
+        let snapshot = MemorySnapshot([(["app": "a"], entries(lines))], rowsPerUnit: 50)
+        let request = PatternRequest(
+            query: LogQuery(matchers: [Matcher("app", .equal, "a")]), time: TimeRange(start: 0, end: 3000 * Self.second),
+            step: 100 * Self.second)
+        var limits = QueryLimits()
+        limits.memoryBytes = 16 << 20
+        let found = try await EngineHarness.engine(limits).minePatterns(request, over: snapshot).0.series
+        #expect(found.count == 1)
+        #expect((2000...4000).contains(try #require(found.first).total))
+    }
 }

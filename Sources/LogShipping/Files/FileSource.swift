@@ -97,7 +97,7 @@ package final class FileSource: Source {
         guard isSweep || scanner.isBlind || tracker.hasNewNames || tracker.policy.isWaiting else { return }
         tracker.hasNewNames = false
         scannedAt = now
-        if let folder = discovery.folder { _ = followed.watch.watch(folder: folder) }
+        for folder in discovery.folders { _ = followed.watch.watch(folder: folder) }
         scanner.scan()
         if discovery.isSettled { tracker.policy.isFirstScan = false }
         reader.flow.metrics.set("logship_open_files", [("source", reader.flow.name)], Double(followed.files.count))

@@ -52,8 +52,8 @@ package protocol FileDiscovery: AnyObject {
     ///
     /// - Parameter hasNewNames: a watched folder has changed.
     func poll(now: Timestamp, hasNewNames: Bool) -> [FileTarget]?
-    /// A folder in which new targets appear.
-    var folder: String? { get }
+    /// The folders in which new targets appear. If they change, `poll` returns the targets.
+    var folders: [String] { get }
     /// Whether the targets that existed at the start are known.
     var isSettled: Bool { get }
 }

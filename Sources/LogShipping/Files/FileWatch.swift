@@ -28,7 +28,8 @@ final class FileWatch {
         var info = stat()
         guard descriptor >= 0, stat(folder, &info) == 0, !mounts.isRemote(UInt64(info.st_dev)) else { return false }
         let events = UInt32(IN_CREATE | IN_MOVED_TO | IN_MOVED_FROM | IN_DELETE | IN_DELETE_SELF | IN_MOVE_SELF | IN_ATTRIB)
-        let number = inotify_add_watch(descriptor, folder, events)
+        // Without IN_MASK_ADD, the kernel clears an existing watch's mask before it sets it, and drops the events in between.
+        let number = inotify_add_watch(descriptor, folder, events | UInt32(IN_MASK_ADD))
         // A file may have been created between the caller's listing and the first watch.
         if number >= 0 && watched.updateValue(.folder, forKey: number) == nil { hasNewNames = true }
         return number >= 0

@@ -12,7 +12,7 @@ final class TargetFiles: FileDiscovery {
     private var listed: [String: (text: String, targets: [FileTarget])] = [:]
     private var polledAt: Timestamp?
     let isSettled = true
-    let folder: String? = nil
+    let folders: [String] = []
 
     init(_ options: FileOptions, labels: Fields, say: @escaping (String) -> Void) {
         (self.options, self.labels, self.say) = (options, labels, say)

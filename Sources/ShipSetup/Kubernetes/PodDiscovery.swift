@@ -34,6 +34,8 @@ final class PodDiscovery: FileDiscovery {
     private var targets: [FileTarget]?
     private var (startedAt, polledAt): (Timestamp?, Timestamp) = (nil, 0)
     private var isSaved = true
+    /// A watched folder has changed since the directories were last listed.
+    private var hasUnlistedNames = false
     private(set) var isSettled = false
 
     /// The source still reads a removed file that it has open, and needs its target.
@@ -74,7 +76,8 @@ final class PodDiscovery: FileDiscovery {
         return derived.contains("__path_exclude__") || hasConditionalStages && (isMapped || derived.contains { !$0.hasPrefix("__") })
     }
 
-    var folder: String? { options.podsDirectory }
+    /// Only its directory tells which containers an unknown pod has.
+    var folders: [String] { [options.podsDirectory] + unknown.keys.sorted().map { "\(options.podsDirectory)/\($0)" } }
 
     func poll(now: Timestamp, hasNewNames: Bool) -> [FileTarget]? {
         if startedAt == nil {
@@ -82,9 +85,12 @@ final class PodDiscovery: FileDiscovery {
             watch?.start()
             if watch == nil { say("no Kubernetes API server is configured or found; pods have only the labels in their paths") }
         }
-        let interval = hasNewNames || watch?.hasChanges == true ? options.files.eventScanSeconds : options.files.rescanSeconds
+        if hasNewNames { hasUnlistedNames = true }
+        let interval = hasUnlistedNames || watch?.hasChanges == true ? options.files.eventScanSeconds : options.files.rescanSeconds
         guard Double(now - polledAt) >= interval * 1e9 else { return nil }
         polledAt = now
+        hasUnlistedNames = false
+        let previousFolders = folders
         let changes = watch?.takeChanges() ?? PodWatch.Changes()
         for pod in changes.seen.values where known[pod.directory]?.pod != pod {
             remember(pod, now: now)
@@ -111,7 +117,8 @@ final class PodDiscovery: FileDiscovery {
         if !isWaiting || isWatching && !canShipUnknown { isSettled = true }
         delivery.metrics.set("logship_discovered_targets", [("source", name)], Double(all.count { $0.labels != nil }))
         delivery.metrics.set("logship_waiting_targets", [("source", name)], Double(all.count { $0.labels == nil }))
-        return exchange(&targets, with: all) == all ? nil : all
+        let isUnchanged = exchange(&targets, with: all) == all && folders == previousFolders
+        return isUnchanged ? nil : all
     }
 
     private func say(_ message: String) { delivery.world.say("source \(name): \(message)") }

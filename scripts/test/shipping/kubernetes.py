@@ -163,14 +163,31 @@ class KubernetesTests(ShippingTest):
         labels = self.expect_lines(["before", "brief", "after"])
         self.assertEqual({line: each["track"] for line, each in labels.items()}, {"before": "canary", "brief": "batch", "after": "stable"})
 
-    def test_a_log_that_exists_only_briefly_is_shipped(self):
-        self.follow(rescan="1m")
+    def await_open(self, directory):
+        """Fails before the minute after which the agent checks all folders anyway."""
+        def is_open():
+            return any(os.path.realpath(link).startswith(str(directory.resolve())) for link in descriptors.iterdir())
+        descriptors = Path(f"/proc/{self.agent.pid}/fd")
+        self.until(is_open, f"the log in {directory.name} is open", 20)
+
+    def test_a_new_log_is_opened_without_a_rescan_and_shipped_after_its_removal(self):
+        self.follow(rescan="10m")
         for number in range(5):
             directory = self.create(f"brief-{number}")
             self.log(directory, f"line {number}")
-            time.sleep(0.5)
+            self.await_open(directory)
             shutil.rmtree(directory)
         self.expect_lines([f"line {number}" for number in range(5)])
+
+    def test_the_logs_of_a_pod_that_the_api_has_not_described_are_opened_without_a_rescan(self):
+        self.follow(rescan="10m")
+        for number, pause in enumerate([0, 0.02, 0.04, 0.06, 0.3]):
+            directory = self.pods / f"shop_early-{number}_0a1b"
+            directory.mkdir()
+            for container in ["init", "app"]:
+                time.sleep(pause)
+                self.log(directory, "line", container)
+                self.await_open(directory / container)
 
     def test_a_pod_that_leaves_the_selector_is_no_longer_shipped(self):
         leaving, deleted = self.create("leaving", labels={"logs": "on"}), self.create("deleted", labels={"logs": "on"})

@@ -1,27 +1,36 @@
 import LogHead
 import LogModel
+import LogScan
 
 extension HeadColumns {
-    /// Returns the encoded metadata of the rows of these runs, as ``EntryColumns`` holds it. Rows outside the selection get none.
+    /// Sets the metadata of a batch that holds the rows of these runs. Rows outside its selection get none.
     ///
-    /// - Parameter selection: ascending positions among all rows of the runs; nil: all.
-    func metadata(of runs: [Run], selection: [UInt32]?) -> (ends: [UInt32], bytes: [UInt8]) {
-        guard selection?.isEmpty != true, runs.contains(where: { !chunks[$0.chunk].metadataEnds.isEmpty }) else { return ([], []) }
-        var (ends, bytes) = ([UInt32](), [UInt8]())
-        let (isAll, selected) = (selection == nil, selection ?? [])
-        var next = 0
+    /// - Parameter names: those that are looked at; nil: all.
+    /// - Returns: the bytes of metadata that were read.
+    func fillMetadata(of batch: inout LogBatch, from runs: [Run], names: Set<String>?) throws(StorageError) -> Int {
+        batch.metadataSets = [[]]
+        batch.metadataCodes = []
+        guard batch.selection?.isEmpty != true, runs.contains(where: { !chunks[$0.chunk].metadataEnds.isEmpty }) else { return 0 }
+        var dictionary = MetadataDictionary(names: names)
+        var codes = [UInt32](repeating: 0, count: batch.count)
+        var positions = (batch.selection ?? RowLists.all(0..<batch.count))[...]
+        var runStart = 0
+        var bytesRead = 0
         for run in runs {
             let chunk = chunks[run.chunk]
-            chunk.metadata.withUnsafeBytes { metadata in
-                for row in run.rows {
-                    if isAll || next < selected.count && Int(selected[next]) == ends.count {
-                        bytes.append(contentsOf: UnsafeRawBufferPointer(rebasing: metadata[chunk.metadataRange(row)]))
-                        next += 1
-                    }
-                    ends.append(UInt32(bytes.count))
+            let runEnd = runStart + run.rows.count
+            try chunk.metadata.withBytes { (metadata) throws(StorageError) in
+                while let position = positions.first.map({ Int($0) }), position < runEnd {
+                    positions.removeFirst()
+                    let range = chunk.metadataRange(run.rows.lowerBound + position - runStart)
+                    codes[position] = try dictionary.code(of: UnsafeRawBufferPointer(rebasing: metadata[range]))
+                    bytesRead += range.count
                 }
             }
+            runStart = runEnd
         }
-        return (ends, bytes)
+        batch.metadataSets = dictionary.sets
+        batch.metadataCodes = codes
+        return bytesRead
     }
 }

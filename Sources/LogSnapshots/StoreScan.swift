@@ -264,7 +264,7 @@ struct StoreScan: LogScan {
         columns.lines.removeAll(keepingCapacity: true)
         batch.runs.removeAll(keepingCapacity: true)
         let head = heads[source - readers.count]
-        // Metadata can be far larger than the lines: it is copied later, for the rows that pass.
+        // Metadata can be far larger than the lines: it is read in place, for the rows that pass.
         var copied: [HeadColumns.Run] = []
         func copy(_ run: HeadColumns.Run) {
             var chunk = head.chunks[run.chunk]
@@ -302,11 +302,10 @@ struct StoreScan: LogScan {
         batch.forgetLineCodes()
         if let most = leeway.rowsMax { batch.keepFirst(most, request.order) }
         statistics.pruned.byLines += LineSearch.apply(request.conditions, to: &batch)
-        let metadata = head.metadata(of: leeway.readsMetadata ? copied : [], selection: batch.selection)
-        try MetadataDictionary.fill(&batch, ends: metadata.ends, bytes: metadata.bytes, names: leeway.metadataNames)
+        let metadataBytes = try head.fillMetadata(of: &batch, from: leeway.readsMetadata ? copied : [], names: leeway.metadataNames)
         statistics.headLines += batch.count
         statistics.headBytes += batch.lines.count
-        noteHeadRead(batch.lines.count + metadata.bytes.count)
+        noteHeadRead(batch.lines.count + metadataBytes)
     }
 
     /// Entries, bytes and streams inside the range, as far as the directories know: of a stream that the range cuts through, the share of

@@ -1,7 +1,35 @@
 import LogModel
 
 /// Encoded metadata per row to distinct sets and codes, as a batch holds them.
-public enum MetadataDictionary {
+public struct MetadataDictionary {
+    /// By code. The first is the empty set.
+    public private(set) var sets: [[Label]] = [[]]
+    private var encodedSets = NumberedTexts()
+    /// Nil: all.
+    private let names: ByteTexts?
+    /// Has the bit of each name's length, modulo 64, which rules out most other names.
+    private let nameLengths: UInt64
+    private var keptPairs: [UInt8] = []
+
+    /// - Parameter names: those that are looked at; nil: all.
+    public init(names: Set<String>?) {
+        self.names = names?.reduce(into: ByteTexts()) { $0.append($1.utf8) }
+        nameLengths = (names ?? []).reduce(0) { $0 | 1 &<< UInt64($1.utf8.count) }
+        _ = encodedSets.number(of: UnsafeRawBufferPointer(start: nil, count: 0))
+    }
+
+    /// The code of the set of one row.
+    public mutating func code(of pairs: UnsafeRawBufferPointer) throws(StorageError) -> UInt32 {
+        do throws(FormatError) {
+            guard let names else { return try add(pairs) }
+            var kept = exchange(&keptPairs, with: [])
+            defer { keptPairs = kept }
+            kept.removeAll(keepingCapacity: true)
+            try append(pairs, named: names, to: &kept)
+            return kept.isEmpty ? 0 : try kept.withBytes { (kept) throws(FormatError) in try add(kept) }
+        } catch { throw StorageError(.corrupt, "structured metadata in the head: \(error)") }
+    }
+
     /// Rows outside the selection get the empty set.
     ///
     /// - Parameter names: those that are looked at; nil: all.
@@ -9,30 +37,16 @@ public enum MetadataDictionary {
         batch.metadataSets = [[]]
         batch.metadataCodes = []
         if ends.isEmpty { return }
-        do throws(FormatError) {
-            let wanted = names.map { $0.map { Array($0.utf8) } }
-            var sets = NumberedTexts()
-            _ = sets.number(of: UnsafeRawBufferPointer(start: nil, count: 0))
-            var set: [UInt8] = []
-            batch.metadataCodes = Array(repeating: 0, count: ends.count)
-            func code(of pairs: UnsafeRawBufferPointer) throws(FormatError) -> UInt32 {
-                let (number, isNew) = sets.number(of: pairs)
-                if isNew { batch.metadataSets.append(try MetadataCodec.decode(pairs)) }
-                return UInt32(number)
+        var dictionary = MetadataDictionary(names: names)
+        var codes = [UInt32](repeating: 0, count: ends.count)
+        try bytes.withBytes { (bytes) throws(StorageError) in
+            for row in (batch.selection ?? RowLists.all(ends.indices)).lazy.map({ Int($0) }) {
+                let start = row == 0 ? 0 : Int(ends[row - 1])
+                codes[row] = try dictionary.code(of: UnsafeRawBufferPointer(rebasing: bytes[start..<Int(ends[row])]))
             }
-            try bytes.withBytes { (bytes) throws(FormatError) in
-                for row in (batch.selection ?? RowLists.all(ends.indices)).lazy.map({ Int($0) }) {
-                    let pairs = UnsafeRawBufferPointer(rebasing: bytes[(row == 0 ? 0 : Int(ends[row - 1]))..<Int(ends[row])])
-                    guard let wanted else {
-                        batch.metadataCodes[row] = try code(of: pairs)
-                        continue
-                    }
-                    set.removeAll(keepingCapacity: true)
-                    try append(pairs, wanted, to: &set)
-                    batch.metadataCodes[row] = try set.withBytes(code)
-                }
-            }
-        } catch { throw StorageError(.corrupt, "structured metadata in the head: \(error)") }
+        }
+        batch.metadataSets = dictionary.sets
+        batch.metadataCodes = codes
     }
 
     /// Keeps only these names, and merges the sets that then are equal.
@@ -50,15 +64,25 @@ public enum MetadataDictionary {
         (batch.metadataSets, batch.metadataCodes) = (sets, sets.count == 1 ? [] : batch.metadataCodes.map { codes[Int($0)] })
     }
 
-    private static func append(_ pairs: UnsafeRawBufferPointer, _ wanted: [[UInt8]], to set: inout [UInt8]) throws(FormatError) {
+    private mutating func add(_ pairs: UnsafeRawBufferPointer) throws(FormatError) -> UInt32 {
+        let (number, isNew) = encodedSets.number(of: pairs)
+        if isNew { sets.append(try MetadataCodec.decode(pairs)) }
+        return UInt32(number)
+    }
+
+    private func append(_ pairs: UnsafeRawBufferPointer, named names: ByteTexts, to kept: inout [UInt8]) throws(FormatError) {
         var reader = ByteReader(pairs)
-        while !reader.atEnd {
+        // A row has each name once.
+        var missing = names.count
+        while missing > 0 && !reader.atEnd {
             let start = reader.offset
             let name = try reader.bytes(count: reader.varintCount())
             _ = try reader.bytes(count: reader.varintCount())
-            if wanted.contains(where: { $0.count == name.count && name.elementsEqual($0) }) {
-                set.append(contentsOf: pairs[start..<reader.offset])
-            }
+            guard nameLengths &>> UInt64(truncatingIfNeeded: name.count) & 1 == 1,
+                (0..<names.count).contains(where: { names.withBytes($0) { ByteOrder.areEqual($0, name) } })
+            else { continue }
+            kept.append(contentsOf: UnsafeRawBufferPointer(rebasing: pairs[start..<reader.offset]))
+            missing -= 1
         }
     }
 }

@@ -58,6 +58,8 @@ public struct ScanLeeway: Sendable {
     public var lineTesters: [any LineTester] = []
     /// The label whose value the projection measures. Where a stream or its metadata has one of that name, the parser's has another.
     public var measured: String?
+    /// Whether projected lines need ``LogBatch/storedLineEnds``.
+    public var readsLineLengths = false
     /// Of a unit only so many rows matter, those that come first in the order of the request: whoever asks keeps every row it gets, and no more
     /// than these. Storage may bring more. Nil: all matter.
     public var rowsMax: Int?

@@ -9,6 +9,11 @@ struct GoDecimal {
     /// Digits behind the point that a division gives.
     static let divisionDigits = 16
 
+    /// A Double holds every integer below this, and they are their own shortest decimals.
+    static let exactIntegerLimit: UInt64 = 1_000_000_000_000_000
+    /// All that fit a word. A Double holds each exactly.
+    static let powersOfTen = Array(sequence(first: UInt64(1)) { $0 <= .max / 10 ? $0 * 10 : nil })
+
     private var isNegative = false
     /// Little-endian words.
     private var words: [UInt64] = []
@@ -20,8 +25,13 @@ struct GoDecimal {
     /// The shortest decimal that reads back as `value`.
     init(_ value: Double) throws(TemplateFunction.Failure) {
         guard value.isFinite else { throw TemplateFunction.Failure("Cannot create a Decimal from \(GoNumber.general(value))") }
-        let (digits, point) = GoNumber.shortest(value)
         isNegative = value < 0
+        if let integer = UInt64(exactly: abs(value)), (1..<Self.exactIntegerLimit).contains(integer) {
+            words = [integer]
+            dropTrailingZeros()
+            return
+        }
+        let (digits, point) = GoNumber.shortest(value)
         for digit in digits { multiply(10, adding: UInt64(digit - 0x30)) }
         exponent = digits.isEmpty ? 0 : point - digits.count
     }
@@ -83,8 +93,16 @@ struct GoDecimal {
 
     /// The nearest Double.
     var double: Double {
-        var digits: [UInt8] = []
         var rest = self
+        rest.dropTrailingZeros()
+        if rest.words.count == 1, rest.words[0] < Self.exactIntegerLimit, abs(rest.exponent) < Self.powersOfTen.count {
+            // Both operands are exact, so the result is rounded only once.
+            let coefficient = isNegative ? -Double(rest.words[0]) : Double(rest.words[0])
+            let power = Double(Self.powersOfTen[abs(rest.exponent)])
+            return rest.exponent < 0 ? coefficient / power : coefficient * power
+        }
+        let exponent = rest.exponent
+        var digits: [UInt8] = []
         while !rest.words.isEmpty { digits.append(UInt8(rest.divide(by: 10)) + 0x30) }
         if digits.isEmpty { return 0 }
         let text = (isNegative ? [UInt8(ascii: "-")] : []) + digits.reversed() + Array("e\(exponent)".utf8)
@@ -109,8 +127,20 @@ struct GoDecimal {
     /// Multiplies the coefficient by `10^count`.
     private mutating func shift(by count: Int) throws(TemplateFunction.Failure) {
         guard count <= 20 * Self.wordsMax else { throw TemplateFunction.Failure("decimal has too many digits") }
-        for _ in stride(from: 0, to: count, by: 1) { multiply(10, adding: 0) }
+        let stepMax = Self.powersOfTen.count - 1
+        for done in stride(from: 0, to: count, by: stepMax) { multiply(Self.powersOfTen[min(stepMax, count - done)], adding: 0) }
         try check()
+    }
+
+    /// Moves the trailing zeros of a coefficient of one word into the exponent.
+    private mutating func dropTrailingZeros() {
+        guard words.count == 1 else { return }
+        var coefficient = words[0]
+        while coefficient.isMultiple(of: 10) {
+            coefficient /= 10
+            exponent += 1
+        }
+        words[0] = coefficient
     }
 
     private mutating func multiply(_ factor: UInt64, adding carry: UInt64) {

@@ -110,6 +110,11 @@ public struct ColumnSearch {
             var projected = try narrow.projected(by: projection, in: wanted, settled: values.settled, exceptions)
             let checked = try narrow.checked(&projected)
             try Self.bring(wanted, of: checked, as: projected, measures: leeway.measured != nil, values.settled, lineBytes, into: &batch)
+            if leeway.readsLineLengths && !batch.lineCodes.isEmpty {
+                try block.render(wanted.population == block.count ? nil : wanted, bytesMax: lineBytes, into: &lines, ends: &ends)
+                batch.storedLineEnds = ends
+                bytesRendered += Int(ends.last ?? 0)
+            }
         } else {
             try block.render(
                 wanted.population == block.count ? nil : wanted, bytesMax: lineBytes, into: &batch.lines, ends: &batch.lineEnds)

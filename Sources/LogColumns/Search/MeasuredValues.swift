@@ -19,25 +19,14 @@ struct MeasuredValues {
                 continue
             }
             let values = block.values(of: column, templates: [place], in: wanted)
-            let isComplete: Bool
+            var isComplete = false
             if let worth = slot.worth, let numbers = ColumnNumbers(try block.column(column), block.frames.memory) {
                 isComplete = fill(values, of: block) { worth(numbers[$0].digits, numbers[$0].scale) }
-            } else if let worth = slot.worthOfText {
-                let rows = block.rows(of: column)
-                let texts = try block.column(column).written { block.times[Int(rows[$0])] }
-                guard let distinct = DistinctValues(texts, most: texts.count) else { continue }
-                var known = [Double?](repeating: nil, count: distinct.count)
-                isComplete = fill(values, of: block) { value in
-                    let code = Int(distinct.codes[value])
-                    if known[code] == nil { known[code] = worth(texts[value].raw) }
-                    return known[code]
-                }
-            } else {
-                continue
             }
+            if !isComplete, let worth = slot.worthOfText { isComplete = try fill(values, of: block, fromTextsOf: column, worth) }
             if isComplete {
                 slots[place] = slot.number
-            } else {
+            } else if !byRow.isEmpty {
                 for row in values.rows { byRow[Int(row)] = .nan }
             }
         }
@@ -65,6 +54,23 @@ struct MeasuredValues {
             for (row, hash) in zip(rows, hashes) where isHashed[Int(codes[Int(row)])] { byRow[Int(row)] = hash }
         }
         for place in places where isHashed[place.template] { slots[place.template] = place.slot }
+    }
+
+    /// Asks once for each distinct value.
+    private mutating func fill(
+        _ values: (rows: [UInt32], values: [Int]), of block: ColumnBlock, fromTextsOf column: Int,
+        _ worth: (UnsafeRawBufferPointer) -> Double?
+    ) throws(FormatError) -> Bool {
+        let rows = block.rows(of: column)
+        let time = { (value: Int) in block.times[Int(rows[value])] }
+        let texts = try block.column(column).written(time)
+        guard let distinct = try block.column(column).codes(most: texts.count, times: time) else { return false }
+        var known = [Double?](repeating: nil, count: distinct.count)
+        return fill(values, of: block) { value in
+            let code = Int(distinct.codes[value])
+            if known[code] == nil { known[code] = worth(texts[value].raw) }
+            return known[code]
+        }
     }
 
     /// Returns false at the first value that has no worth.

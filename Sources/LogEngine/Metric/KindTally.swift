@@ -69,7 +69,7 @@ struct KindTally {
                 guard let series = slot.series else { return true }
                 if totals[series].rows == 0 { touched.append(series) }
                 totals[series].rows &+= 1
-                if countsBytes { totals[series].bytes &+= Int64(batch.lineRange(row).count) }
+                if countsBytes { totals[series].bytes &+= Int64(batch.storedLineLength(row)) }
                 passed &+= 1
                 return true
             }

@@ -192,7 +192,7 @@ struct RangeSink: RowSink {
             guard let series = tally.slots[kind].series else { continue }
             if time > window.sameTo { window = grid.windows(holding: time, range: range) }
             passed += 1
-            try count(series, window.points, 1, countsBytes ? Int64(batch.lineRange(row).count) : 0)
+            try count(series, window.points, 1, countsBytes ? Int64(batch.storedLineLength(row)) : 0)
         }
     }
 

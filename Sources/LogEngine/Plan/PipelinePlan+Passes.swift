@@ -115,7 +115,7 @@ extension PipelinePlan {
             return
         }
         isPerValue = !stepsWithoutFormattedFilters.contains(where: \.effects.readsLine)
-        guard !isPerValue, !demand.readsLine, let used = usedLabels else { return }
+        guard !isPerValue, !demand.readsLine || demand.readsOnlyLength, let used = usedLabels else { return }
         // A label tells rows apart unless storage has checked all that is asked of it.
         var telling = demand.labels
         let converted = demand.hashesUnwrapped ? nil : demand.unwrap
@@ -134,6 +134,7 @@ extension PipelinePlan {
             hashesUnwrapped: demand.hashesUnwrapped, formatted: formatted, demanded: demanded)
         let (projection, sources) = use.projection(of: steps)
         leeway.projection = projection
+        leeway.readsLineLengths = demand.readsOnlyLength
         lineSources += sources
         leeway.measured = formatted?.source ?? demand.unwrap?.label
     }

@@ -1,3 +1,4 @@
+import GoTemplate
 import LogModel
 import LogQL
 
@@ -9,6 +10,8 @@ struct FormattedMeasure: Sendable {
     /// The `label_format`.
     let step: Int
     let source: String
+    /// Computes most values from their digits, without running the format.
+    let scaling: TemplateScaling?
     private let stage: any PipelineStage
     private let unwrap: Unwrap
     private let names: RowNames
@@ -28,6 +31,7 @@ struct FormattedMeasure: Sendable {
         else { return nil }
         (self.step, self.source, self.names) = (step, source, names)
         stage = steps[step].stage
+        scaling = unwrap.conversion == .none ? (stage as? LabelFormatStage)?.scaling : nil
         self.unwrap = Unwrap(label: unwrap.label, conversion: unwrap.conversion)
     }
 

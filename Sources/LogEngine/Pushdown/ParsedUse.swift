@@ -1,3 +1,4 @@
+import GoTemplate
 import LogQL
 import LogScan
 
@@ -39,7 +40,9 @@ struct ParsedUse {
         let filters = filters.filter { $0.label == name }
         var slot = ProjectedTemplate.Slot(number, isTelling: telling.contains(name), filters: filters.count)
         if let formatted {
-            if name == formatted.source { slot.worthOfText = { formatted.value(of: before + $0 + behind) } }
+            guard name == formatted.source else { return slot }
+            slot.worthOfText = { formatted.value(of: before + $0 + behind) }
+            if let scaling = formatted.scaling, before.isEmpty, behind.isEmpty { slot.worth = { scaling.value(digits: $0, scale: $1) } }
         } else if hashesUnwrapped, unwrap?.label == name {
             slot.isHashed = before.isEmpty && behind.isEmpty
             if !slot.isHashed { slot.isTelling = true }

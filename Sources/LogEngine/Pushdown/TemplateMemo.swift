@@ -18,6 +18,10 @@ final class TemplateMemo<Key: Sendable, Value: Sendable>: Sendable {
 
     func value(_ key: Key, make: () -> Value) -> Value where Key == TemplateText { value(key, hash: key.hash, make: make) }
 
+    func value(_ key: Key, make: () -> Value) -> Value where Key == [UInt8] {
+        value(key, hash: key.withUnsafeBytes(KeyedHash.of), make: make)
+    }
+
     private func value(_ key: Key, hash: Int, make: () -> Value) -> Value where Key: Equatable {
         let found = known.withLock { known in
             let number = known.index.number(hash) { known.keys[$0] == key }

@@ -1,6 +1,6 @@
 /// A regular expression as a tree, as far as finding literals and following it through templates need it (syntax: pkg.go.dev/regexp/syntax).
 indirect enum RegexNode: Equatable {
-    enum Place { case start, end, other }
+    enum Place { case start, end, wordBoundary, other }
 
     /// Text that stands for itself; `folds`: under `(?i)`.
     case literal([UInt8], folds: Bool)

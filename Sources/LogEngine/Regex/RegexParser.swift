@@ -166,7 +166,8 @@ struct RegexParser {
         switch byte {
         case UInt8(ascii: "d"), UInt8(ascii: "D"), UInt8(ascii: "w"), UInt8(ascii: "W"), UInt8(ascii: "s"), UInt8(ascii: "S"):
             return something(from: start)
-        case UInt8(ascii: "b"), UInt8(ascii: "B"): return .place(.other)
+        case UInt8(ascii: "b"): return .place(.wordBoundary)
+        case UInt8(ascii: "B"): return .place(.other)
         case UInt8(ascii: "A"): return .place(.start)
         case UInt8(ascii: "z"): return .place(.end)
         case UInt8(ascii: "p"), UInt8(ascii: "P"):

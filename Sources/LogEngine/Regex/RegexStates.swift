@@ -36,7 +36,7 @@ struct RegexStates: Sendable {
 
     private struct Unknown: Error {}
 
-    /// Nil: it is too long, matches the empty text, repeats a group without end, or asks for places other than its own start and end.
+    /// Nil: it is too long, matches the empty text, repeats a group without end, or has a place other than `^`, `$` or `\b` at its ends.
     init?(_ pattern: String) {
         guard let node = RegexParser.parse(pattern) else { return nil }
         self.init(node)
@@ -47,13 +47,46 @@ struct RegexStates: Sendable {
         let (isAtStart, isAtEnd) = (parts.first == .place(.start), parts.last == .place(.end))
         if isAtStart { parts.removeFirst() }
         if isAtEnd { parts.removeLast() }
+        let startsWord = !isAtStart && parts.first == .place(.wordBoundary)
+        if startsWord { parts.removeFirst() }
+        let endsWord = !isAtEnd && parts.last == .place(.wordBoundary)
+        if endsWord { parts.removeLast() }
         // Only a loop of one character gets states.
         if case .repetition(_, least: 0, most: nil, _)? = parts.first { leadingLoop = 1 << following.count }
         guard let whole = try? add(.concatenation(parts)), !whole.mayBeEmpty else { return nil }
         greedyEnds = Self.union(greedyEnds & whole.last) { following[$0] == 1 << $0 ? 1 << $0 : 0 }
         following[0] = whole.first | (isAtStart ? 0 : Self.before)
-        if !isAtEnd { link(whole.last, to: Self.behind) }
+        if !isAtEnd && !endsWord { link(whole.last, to: Self.behind) }
         last = whole.last | Self.behind
+        do throws(Unknown) {
+            if startsWord { try addWordStart(before: whole.first) }
+            if endsWord { try addWordEnd(after: whole.last) }
+        } catch { return nil }
+    }
+
+    /// Before a word character, `\b` is `^` or `^.*\W`.
+    private mutating func addWordStart(before first: States) throws(Unknown) {
+        let separator = try addSeparator(beside: first)
+        let skipped = try addState { _ in true }.first
+        loops |= skipped
+        link(skipped, to: skipped | separator)
+        link(separator, to: first)
+        following[0] = first | skipped | separator
+    }
+
+    /// After a word character, `\b` is `$` or `\W`.
+    private mutating func addWordEnd(after ends: States) throws(Unknown) {
+        let separator = try addSeparator(beside: ends)
+        link(ends, to: separator)
+        link(separator, to: Self.behind)
+        last |= separator
+        greedyEnds = 0
+    }
+
+    /// Returns a state for `\W`. The states on the other side of the boundary must take only word characters.
+    private mutating func addSeparator(beside states: States) throws(Unknown) -> States {
+        guard taking.indices.allSatisfy({ Bytes.isNameByte(UInt8($0)) || taking[$0] & states == 0 }) else { throw Unknown() }
+        return try addState { !Bytes.isNameByte($0) }.first
     }
 
     /// All that `body` answers for the states of a set.

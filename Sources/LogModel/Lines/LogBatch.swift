@@ -34,6 +34,8 @@ public struct LogBatch: Sendable {
     public var lineRows: [UInt32] = []
     /// Where a query adds up a value of each line: it, by row, as rows of one number may differ in it. NaN: the line says it. Empty: all lines do.
     public var lineValues: [Double] = []
+    /// Where a query counts bytes and has `lineCodes`: the `lineEnds` that the lines of the rows that count would have as they are stored.
+    public var storedLineEnds: [UInt32] = []
     /// Ascending rows that count; nil: all of them.
     public var selection: [UInt32]?
     /// Of the rows that count, those whose line filters are still to be tested.
@@ -72,11 +74,19 @@ public struct LogBatch: Sendable {
         lineCodes.removeAll(keepingCapacity: true)
         lineRows.removeAll(keepingCapacity: true)
         lineValues.removeAll(keepingCapacity: true)
+        storedLineEnds.removeAll(keepingCapacity: true)
     }
 
     @inlinable
     public func lineRange(_ row: Int) -> Range<Int> {
         (row == 0 ? 0 : Int(lineEnds[row - 1]))..<Int(lineEnds[row])
+    }
+
+    /// The bytes of a row's line as it is stored.
+    @inlinable
+    public func storedLineLength(_ row: Int) -> Int {
+        if storedLineEnds.isEmpty { return lineRange(row).count }
+        return Int(storedLineEnds[row] - (row == 0 ? 0 : storedLineEnds[row - 1]))
     }
 
     @inlinable

@@ -21,7 +21,7 @@ public final class ProjectedTemplate: Sendable {
         public var filters: Int
         /// What a value is worth that is written as `digits / 10^scale`, with `scale` digits behind the point; nil: its text has to be looked at.
         public var worth: (@Sendable (_ digits: Int64, _ scale: Int) -> Double?)?
-        /// The same of any value, which is asked once for each that differs in a block.
+        /// The same of any value, which is asked once for each that differs in a block, where `worth` does not tell all.
         public var worthOfText: (@Sendable (UnsafeRawBufferPointer) -> Double?)?
         /// Its values are worth their ``ValueHash``.
         public var isHashed = false

@@ -49,6 +49,7 @@ struct StandInTests {
         #"!~ `\d{3}\D+ok`"#, #"|~ `^.[a-z"]+[=:].*2`"#, #"|~ `4.?$`"#,
         #"|~ `a.b|0{2}[ ,]`"#, #"|= ip("10.0.0.12")"#, #"!= ip("10.0.0.0/23")"#, #"|= ip("10.0.12.0-10.0.200.9")"#, #"|> "<_>ok<_>""#,
         #"|> `<_>status=<_> took<_>`"#, #"!> `<_>"<_>":5<_>`"#, #"|> `level=<_> <_>0`"#, #"|> `<_>r s<_>`"#, #"|~ `.*=5\d{2}.*`"#,
+        #"|~ `\b(ok|error)\b`"#, #"!~ `(?i)\bSTATUS\W+5`"#, #"|~ `0\b`"#, #"|~ `\b`"#, #"|~ `\b\w{2}\b`"#, #"|~ `\b.2`"#,
     ]
 
     private static func escaped(_ line: String, _ random: inout SeededRandom) -> String {
@@ -100,6 +101,7 @@ struct StandInTests {
             log, "sum(count_over_time(\(log) [50ms]))", #"sum by (\#(labels)) (count_over_time(\#(log) | __error__="" [50ms]))"#,
             #"sum by (level) (sum_over_time(\#(log) | label_format \#(format) | unwrap took | __error__="" [50ms]))"#,
             "sum by (\(labels), __error__) (count_over_time(\(log) [50ms]))",
+            "sum by (\(labels), __error__) (bytes_over_time(\(log) [50ms]))",
             #"sum by (level) (sum_over_time(\#(log) | unwrap status | __error__="" [50ms]))"#,
         ]
         return try Query(parsing: texts.randomElement(using: &random)!)
@@ -175,6 +177,7 @@ struct StandInTests {
         ("id=@ status=%", "| decolorize | logfmt"), (#"{"id":"@","codes":[0,%]}"#, #"| json status="codes[1]""#),
         (#"{"id":"@","status":%}"#, #"|~ ".+" | json"#), (#"{"url":"/api/%","id":"@","status":%}"#, #"|~ "(?i)/api/.*s" | json"#),
         ("id=@ ip=10.0.0.% status=%", #"|= ip("10.0.0.0/8") | logfmt"#),
+        ("id=@ url=/api/a status=% n=@", #"|~ `\bapi\b` | logfmt"#), ("id=@ status=% n=@", #"| regexp `\bstatus=(?P<status>\d+)\b`"#),
         (#"{"log":"{\"id\":\"@\",\"status\":%}\n"}"#, #"| json | line_format "{{ .log | trim }}" | json"#),
         (#"{"log":"id=@ status=%\n"}"#, #"| json | line_format "{{ if .log }}{{ .log }}{{ else }}{{ __line__ }}{{ end }}" | logfmt"#),
         (#"{"log":"id=@ status=%\n"}"#, #"| json | line_format `{{ .log | default __line__ | trimSuffix "\n" }}` | logfmt"#),
@@ -198,6 +201,22 @@ struct StandInTests {
         let (outcome, statistics) = try await Self.run(query, plain: false, store)
         #expect(outcome.values == [134, 266])
         #expect(statistics.evaluations <= 4 && statistics.bytesRendered < 1000, "\(statistics.explanation)")
+        try store.close()
+    }
+
+    @Test func `bytes are counted by a parsed label with one evaluation per value`() async throws {
+        var entries = EntryColumns()
+        for row in 0..<Int64(400) {
+            entries.append(time: row + 1, line: row % 4 == 0 ? "id=\(1000 + row) status=200" : "id=\(row) status=5")
+        }
+        let folder = TemporaryFolder()
+        let store = try StoredColumnsTests.open(folder)
+        try await store.append([StreamBatch(labels: Labels([Label("app", "a")]), entries: entries)], tenant: "t")
+        try await store.flush()
+        let query = try Query(parsing: #"sum by (status) (bytes_over_time({app="a"} | logfmt [50ms]))"#)
+        let (outcome, statistics) = try await Self.run(query, plain: false, store)
+        #expect(outcome.values == [1800, 4418])
+        #expect(statistics.evaluations <= 4, "\(statistics.explanation)")
         try store.close()
     }
 

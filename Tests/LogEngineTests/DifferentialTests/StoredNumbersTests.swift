@@ -26,7 +26,7 @@ struct StoredNumbersTests {
         return text
     }
 
-    @Test(arguments: SeededRandom.rounds(120)) func `numbers are compared as their texts are`(seed: UInt64) async throws {
+    @Test(arguments: SeededRandom.rounds(120)) func `numbers are compared and scaled as their texts are`(seed: UInt64) async throws {
         var random = SeededRandom(seed: seed)
         let units = random.oneIn(2) ? [""] : Array(Self.units.shuffled(using: &random).prefix(2))
         let scales = [0...0, 3...3, 9...9, 0...11].randomElement(using: &random)!
@@ -45,7 +45,12 @@ struct StoredNumbersTests {
             let comparison = ["==", "!=", "<", "<=", ">", ">="].randomElement(using: &random)!
             let limit = (random.oneIn(9) ? "-" : "") + Self.limits.randomElement(using: &random)! + units.randomElement(using: &random)!
             let parser = random.oneIn(4) ? "logfmt took" : "logfmt"
-            let text = "sum(count_over_time({app=`a`} | \(parser) | took \(comparison) \(limit) | __error__=`` [50ms]))"
+            let factor = ["1000", "1024", "1e9", "60", "1048576", "0.5", "1", "-8"].randomElement(using: &random)!
+            let format = "label_format s=`{{ \(random.oneIn(3) ? "mulf" : "divf") .took \(factor) }}`"
+            let text =
+                random.oneIn(4)
+                ? "max_over_time({app=`a`} | \(parser) | \(format) | unwrap s | __error__=`` [2ms]) by (app)"
+                : "sum(count_over_time({app=`a`} | \(parser) | took \(comparison) \(limit) | __error__=`` [50ms]))"
             guard case .metric(let query) = try Query(parsing: text) else { throw QueryError(.badRequest, text) }
             var request = MetricQueryRequest(query: query, start: 0, end: 150_000_000, step: 50_000_000)
             let quick = await EngineHarness.answer(request, over: store.snapshot(tenant: "t"))

@@ -39,7 +39,9 @@ struct StoredRegexpTests {
         if names.count == 3 || !names.isEmpty && random.oneIn(8) { pattern = "(?P<\(names[0])>\(pattern))" }
         if random.oneIn(4) { pattern = [".*", ".*?", #"\S*"#, "[^=]*"].randomElement(using: &random)! + pattern }
         let flags = random.oneIn(5) ? ["(?i)", "(?U)", "(?s)", "(?m)"].randomElement(using: &random)! : ""
-        return flags + (random.oneIn(5) ? "^" : "") + pattern + (random.oneIn(6) ? "$" : "")
+        let start = ["", "", "", "^", #"\b"#, #"\b"#].randomElement(using: &random)!
+        let end = ["", "", "", "$", #"\b"#, #"\b"#].randomElement(using: &random)!
+        return flags + start + pattern + end
     }
 
     @Test(arguments: SeededRandom.rounds(60)) func `values that are left out change no match`(seed: UInt64) async throws {
@@ -56,7 +58,8 @@ struct StoredRegexpTests {
         }
         for _ in 0..<60 {
             let pattern = Self.pattern(shape, &random)
-            let text = "sum by (status, level) (count_over_time({app=~`.+`} | regexp `\(pattern)` [50ms]))"
+            let stages = random.oneIn(3) ? "|~ `\(pattern)` | logfmt" : "| regexp `\(pattern)`"
+            let text = "sum by (status, level) (count_over_time({app=~`.+`} \(stages) [50ms]))"
             guard case .metric(let counted) = try Query(parsing: text) else { throw UnexpectedCase() }
             let query = random.oneIn(2) ? counted : StoredColumnsTests.metric(.regexp(pattern), &random)
             var request = MetricQueryRequest(query: query, start: 0, end: 150_000_000, step: 50_000_000)

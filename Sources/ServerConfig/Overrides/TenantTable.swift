@@ -47,6 +47,8 @@ public final class TenantTable: Sendable {
     /// What a query over all of them is held against.
     public func limits(of tenants: [String]) -> Config.Limits {
         let overrides = state.withLock { $0.overrides }
+        // Every push asks, and this module's generic calls are not optimized.
+        if tenants.count == 1 { return overrides.limits(of: tenants[0]).limits }
         guard let first = tenants.first else { return overrides.others.limits }
         return tenants.dropFirst().reduce(overrides.limits(of: first).limits) { $0.strictest(overrides.limits(of: $1).limits) }
     }

@@ -33,10 +33,10 @@ final class RequestAccount: Sendable {
 
     /// - Throws: ``APIError`` 503 if a change cannot be recorded.
     func begin(_ request: RouteRequest, body: some Collection<UInt8>) async throws(APIError) {
-        let bodyBytes = request.hasForm ? body.count : 0
-        if event != nil, request.query.utf8.count + bodyBytes <= Self.earlyFormBytesMax {
+        let hasForm = event != nil && request.hasForm
+        if event != nil, request.query.utf8.count + (hasForm ? body.count : 0) <= Self.earlyFormBytesMax {
             // The handler reports an invalid form.
-            if let form = try? FormValues(query: request.query, body: request.hasForm ? Array(body) : nil) { describe(form) }
+            if let form = try? FormValues(query: request.query, body: hasForm ? Array(body) : nil) { describe(form) }
         }
         if isQuery { server.running.add(trace) }
         guard event?.isChange == true else { return }

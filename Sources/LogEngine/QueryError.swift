@@ -47,7 +47,8 @@ public struct QueryError: Error, Equatable, Sendable, CustomStringConvertible {
             self.init(
                 .overloaded, "too many outstanding requests: all queries together need more memory than \(setting) allows, try again later")
         case .tooLarge(Self.memorySetting, let limit):
-            self.init(.limit, "the query needs more than \(limit) bytes of memory: \(advice) \(Self.memorySetting)")
+            let setting = "\(Self.memorySetting), whose default scales with memory.max"
+            self.init(.limit, "the query needs more than \(limit) bytes of memory: \(advice) \(setting)")
         case .tooLarge(let setting, let limit):
             self.init(
                 .limit, "the query alone needs more than the \(limit) bytes of memory that all queries share: \(advice) \(setting)")

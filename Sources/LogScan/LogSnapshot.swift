@@ -52,6 +52,8 @@ public struct ScanLeeway: Sendable {
     public var columns: ScanColumns
     /// Names of structured metadata that are looked at; nil: all are.
     public var metadataNames: Set<String>?
+    /// Those of them whose values only have to pass the request's metadata filters: any value that does may stand in for all that are not empty.
+    public var filteredMetadataNames: Set<String> = []
     /// Lines may be written as this says; nil: they come as they are.
     public var projection: (any LineProjection)?
     /// One for each condition that is not exact. Storage may run all of them, so that no row is open and all can be projected.

@@ -198,7 +198,8 @@ public final class SegmentReader: Sendable {
             statistics.bytesRendered += directory.blocks[number][.lines].rawBytes
         }
         if let metadata, leeway.readsMetadata {
-            try decoding(number) { try metadata.fill(&batch, names: leeway.metadataNames) }
+            let settled = request.metadataFilters.filter { leeway.filteredMetadataNames.contains($0.name) }
+            try decoding(number) { try metadata.fill(&batch, names: leeway.metadataNames, settled: settled) }
         }
     }
 

@@ -11,13 +11,15 @@ import Testing
         var random = SeededRandom(seed: seed)
         var computed = 0
         for _ in 0..<500 {
-            let function = random.oneIn(2) ? "mulf" : "divf"
-            let factor = try #require(["1", "8", "1000", "1024", "1e9", "2.5e3", "65536"].randomElement(using: &random))
-            let scaling = try #require(try Template(parsing: "{{ \(function) .x \(factor) }}", name: "", dialect: .logQL).scaling)
+            let factors = ["1", "8", "60", "1000", "1048576", "1e9", "2.5e3", "0.001", "1.1", "1024 1024", "7 0.3", "1e-12", "3e17"]
+            let forms = ["divf .x N", "divf .x N", "mulf .x N", "mulf N .x", ".x | mulf N", "divf (float64 .x) N", ".x"]
+            let factor = try #require(factors.randomElement(using: &random))
+            let template = "{{ \(try #require(forms.randomElement(using: &random)).replacing("N", with: factor)) }}"
+            let scaling = try #require(try Template(parsing: template, name: "", dialect: .logQL).scaling, "\(template)")
             let digits = Self.digits(&random)
             let scale = Int.random(in: 0...18, using: &random)
             guard let value = scaling.value(digits: digits, scale: scale) else { continue }
-            let text = "{{ \(function) `\(digits)e-\(scale)` \(factor) }}"
+            let text = template.replacing(".x", with: "`\(digits)e-\(scale)`")
             #expect(Double(TemplateHarness.run(text)) == value, "\(text)")
             computed += 1
         }
@@ -25,7 +27,7 @@ import Testing
     }
 
     @Test(arguments: [
-        "divf .x 60", "divf .x 0", "divf .x 1048576", "mulf .x 0.5", "mulf .x -1", "divf 8 .x", "div .x 8", "divf .x 2 2",
+        "divf .x 0", "mulf .x -1", "divf 8 .x", ".x | divf 8", "div .x 8", "mulf .x .x", "mulf (int .x) 2", "addf .x 1",
         "divf .x.y 2", "divf .x 2 | floor", "$a := divf .x 2", "divf .x 2 }}s{{ 1",
     ])
     func `other templates are no scaling`(action: String) throws {

@@ -22,6 +22,9 @@ struct GoDecimal {
     /// The length of the coefficient. Scaling and conversion take time that grows with its square.
     var wordCount: Int { words.count }
 
+    /// Nil unless it is positive, and its coefficient has one word.
+    var positiveWord: (coefficient: UInt64, exponent: Int)? { isNegative || words.count != 1 ? nil : (words[0], exponent) }
+
     /// The shortest decimal that reads back as `value`.
     init(_ value: Double) throws(TemplateFunction.Failure) {
         guard value.isFinite else { throw TemplateFunction.Failure("Cannot create a Decimal from \(GoNumber.general(value))") }
@@ -93,20 +96,28 @@ struct GoDecimal {
 
     /// The nearest Double.
     var double: Double {
-        var rest = self
-        rest.dropTrailingZeros()
-        if rest.words.count == 1, rest.words[0] < Self.exactIntegerLimit, abs(rest.exponent) < Self.powersOfTen.count {
-            // Both operands are exact, so the result is rounded only once.
-            let coefficient = isNegative ? -Double(rest.words[0]) : Double(rest.words[0])
-            let power = Double(Self.powersOfTen[abs(rest.exponent)])
-            return rest.exponent < 0 ? coefficient / power : coefficient * power
+        if (1...2).contains(words.count), Self.powersOfTen.indices.contains(-exponent) {
+            let high = words.count == 2 ? words[1] : 0
+            let magnitude = Self.nearestDouble(UInt128(high) << 64 | UInt128(words[0]), over: Self.powersOfTen[-exponent])
+            return isNegative ? -magnitude : magnitude
         }
-        let exponent = rest.exponent
         var digits: [UInt8] = []
+        var rest = self
         while !rest.words.isEmpty { digits.append(UInt8(rest.divide(by: 10)) + 0x30) }
         if digits.isEmpty { return 0 }
         let text = (isNegative ? [UInt8(ascii: "-")] : []) + digits.reversed() + Array("e\(exponent)".utf8)
         return GoNumber.float(text) ?? 0
+    }
+
+    /// The nearest Double to a quotient whose denominator is a power of ten.
+    static func nearestDouble(_ numerator: UInt128, over power: UInt64) -> Double {
+        // Both operands are exact, so the result is rounded only once.
+        if numerator < exactIntegerLimit { return Double(UInt64(numerator)) / Double(power) }
+        // A quotient of 62 or 63 bits, whose last one tells whether there is a remainder, is rounded as the exact one is.
+        let shift = 62 + numerator.leadingZeroBitCount - UInt128(power).leadingZeroBitCount
+        let (quotient, remainder) = (numerator << max(0, shift)).quotientAndRemainder(dividingBy: UInt128(power) << max(0, -shift))
+        let significand = Double(UInt64(quotient) | (remainder == 0 ? 0 : 1))
+        return Double(sign: .plus, exponent: -shift, significand: significand)
     }
 
     // MARK: words

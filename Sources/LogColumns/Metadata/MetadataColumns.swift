@@ -114,12 +114,15 @@ public struct MetadataColumns {
 
     /// Brings the sets of the rows that count.
     ///
-    /// - Parameter names: those that are looked at; nil: all.
-    public func fill(_ batch: inout LogBatch, names: Set<String>?) throws(FormatError) {
+    /// - Parameters:
+    ///   - names: those that are looked at; nil: all.
+    ///   - settled: filters that those rows have passed, and that are all that reads their names.
+    public func fill(_ batch: inout LogBatch, names: Set<String>?, settled: [MetadataFilter] = []) throws(FormatError) {
         guard let names else { return try fillFromTexts(&batch) }
         var sets = MetadataSets()
         for name in names.sorted(by: Labels.bytesLess) {
-            let (codes, texts) = try values(of: Array(name.utf8))
+            let filters = settled.filter { $0.name == name }
+            let (codes, texts) = try filters.isEmpty ? values(of: Array(name.utf8)) : standIns(of: Array(name.utf8), passing: filters)
             if texts.count > 1 { sets.add(name, codes, texts) }
         }
         (batch.metadataSets, batch.metadataCodes) = (sets.sets, sets.codes)
@@ -154,6 +157,23 @@ public struct MetadataColumns {
         }
         try forEachWhole(name) { row, value in if let value { codes[row] = number(of: Array(value)) } }
         return (codes, texts)
+    }
+
+    /// As ``values(of:)``, but the first value that passes stands for all that are not empty.
+    private func standIns(of name: [UInt8], passing filters: [MetadataFilter]) throws(FormatError) -> (codes: [UInt32], texts: [[UInt8]]) {
+        var codes = [UInt32](repeating: 0, count: block.count)
+        var standIn: [UInt8] = []
+        func code(of value: UnsafeRawBufferPointer) -> UInt32 {
+            if standIn.isEmpty && !value.isEmpty && filters.allSatisfy({ $0.mayPass(value) }) { standIn = Array(value) }
+            return value.isEmpty ? 1 : 2
+        }
+        for use in uses(of: name) {
+            let ofColumn = block.rows(of: use.column)
+            let ofValue = try block.column(use.column).map(times: { block.times[Int(ofColumn[$0])] }, code)
+            for (at, row) in ofColumn.enumerated() where use.isNamed[Int(block.codes[Int(row)])] { codes[Int(row)] = ofValue[at] }
+        }
+        try forEachWhole(name) { row, value in if let value { codes[row] = value.withUnsafeBytes(code) } }
+        return (codes, codes.contains { $0 != 0 } ? [[], [], standIn] : [[]])
     }
 
     // MARK: - Templates

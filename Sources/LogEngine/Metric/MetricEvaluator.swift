@@ -13,10 +13,8 @@ struct MetricEvaluator {
         case .literal(let number): return .number(number)
         case .constantVector(let number):
             return .series(try kept([StepSeries(labels: Labels(), repeating: number, count: grid.count)], of: 0))
-        case .range:
-            var all: [StepSeries] = []
-            try await stream(plan) { all += $0 }
-            return .series(all)
+        case .range: return .series(try await collected(plan))
+        case .binary where batchOperator(of: plan) != nil: return .series(try await collected(plan))
         case .vector(let aggregation, let inner): return .series(try await vector(aggregation, inner, isResult: isResult))
         case .function(let function, let inner):
             let inner = try await series(inner)
@@ -27,6 +25,13 @@ struct MetricEvaluator {
             let right = try await operand(right, needsOrder: isSorted)
             return try apply(operation, left, right)
         }
+    }
+
+    /// Holds only the series that pass the operators around a range aggregation.
+    private func collected(_ plan: MetricPlan) async throws(QueryError) -> [StepSeries] {
+        var all: [StepSeries] = []
+        try await stream(plan) { all += $0 }
+        return all
     }
 
     private func apply(_ operation: BinaryOperation, _ left: StepValue, _ right: StepValue) throws(QueryError) -> StepValue {

@@ -95,6 +95,10 @@ extension PipelinePlan {
         if !live[0].line { leeway.columns.remove(.lines) }
         guard let used = usedLabels else { return }
         leeway.metadataNames = used
+        if demand.isAggregation {
+            let read = MetadataConditions.namesReadBesidesFilters(steps).union(liveAtEnd.labels).withSources
+            leeway.filteredMetadataNames = Set(metadataFilters.map(\.name).filter { !read.contains($0) })
+        }
         let reportsErrors = steps.indices.contains { steps[$0].effects.adds != [] && live[$0 + 1].labels.overlaps(.error) }
         // Where a parser stops decides whether it sees an error.
         names.table.wanted = reportsErrors ? used.union(names.table.needed ?? []) : used
@@ -115,7 +119,7 @@ extension PipelinePlan {
             return
         }
         isPerValue = !stepsWithoutFormattedFilters.contains(where: \.effects.readsLine)
-        guard !isPerValue, !demand.readsLine || demand.readsOnlyLength, let used = usedLabels else { return }
+        guard !isPerValue, !demand.readsLine || demand.isAggregation, let used = usedLabels else { return }
         // A label tells rows apart unless storage has checked all that is asked of it.
         var telling = demand.labels
         let converted = demand.hashesUnwrapped ? nil : demand.unwrap
@@ -134,7 +138,7 @@ extension PipelinePlan {
             hashesUnwrapped: demand.hashesUnwrapped, formatted: formatted, demanded: demanded)
         let (projection, sources) = use.projection(of: steps)
         leeway.projection = projection
-        leeway.readsLineLengths = demand.readsOnlyLength
+        leeway.readsLineLengths = demand.readsLine
         lineSources += sources
         leeway.measured = formatted?.source ?? demand.unwrap?.label
     }

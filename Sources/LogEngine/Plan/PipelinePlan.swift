@@ -16,8 +16,8 @@ struct PipelinePlan: Sendable {
     struct Demand: Sendable {
         var labels = NameSet.all
         var readsLine = true
-        /// Whether all that it reads of the line is its length.
-        var readsOnlyLength = false
+        /// Whether the consumer is a range aggregation, which reads no other metadata than `labels`, and of a line only its length.
+        var isAggregation = false
         /// The label whose numeric value is aggregated. It is in `labels` only if it is also read in another way.
         var unwrap: Unwrap?
         /// It is that label's ``ValueHash`` that is aggregated.

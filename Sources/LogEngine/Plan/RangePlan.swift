@@ -30,7 +30,7 @@ struct RangePlan: Sendable {
         let filtered = NameSet(aggregation.unwrap?.filters.flatMap(\.names) ?? [])
         let measured = aggregation.unwrap ?? aggregation.countedLabel.map { Unwrap(label: $0) }
         var demand = PipelinePlan.Demand(readsLine: function.countsBytes, unwrap: measured, hashesUnwrapped: function.countsDistinct)
-        demand.readsOnlyLength = function.countsBytes
+        demand.isAggregation = true
         let readsError = rejectsErrors || aggregation.unwrap != nil || aggregation.countedLabel == RowNames.error
         demand.labels = grouping.names.union(filtered).withError.union(readsError ? .error : [])
         demand.parserHints = kept.names.union(filtered).union(NameSet(measured.map { [$0.label] } ?? []))

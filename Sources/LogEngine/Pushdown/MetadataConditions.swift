@@ -19,6 +19,19 @@ enum MetadataConditions {
         return filters
     }
 
+    /// The names whose values matter to the steps in another way than by passing the filters that storage decides exactly.
+    static func namesReadBesidesFilters(_ steps: [PipelinePlan.Step]) -> NameSet {
+        var names = NameSet([])
+        for step in steps {
+            names = names.union(step.effects.changes)
+            if step.conjuncts.isEmpty { names = names.union(step.effects.reads) }
+            for filter in step.conjuncts where filter.storedName == nil || !filter.comparesOnlyTexts {
+                names = names.union(NameSet(filter.names))
+            }
+        }
+        return names
+    }
+
     private static func make(_ stage: ValueSetStage, mayBeParsed: Bool) -> MetadataFilter {
         var filter = MetadataFilter(name: stage.label) { [set = stage.set] bytes in
             guard let bytes else { return mayBeParsed }
@@ -55,4 +68,6 @@ extension LabelFilter {
         guard names.count == 1, let name = names.first, name.isStoredName else { return nil }
         return name
     }
+
+    fileprivate var comparesOnlyTexts: Bool { leaves.allSatisfy { if case .string = $0 { true } else { false } } }
 }

@@ -129,6 +129,22 @@ struct StoredMetadataTests {
         try store.close()
     }
 
+    @Test(arguments: [(#"| trace!="""#, 300), (#"| trace=~"t.+" | logfmt"#, 300), (#"| trace!="t1" | trace!~"t2.*""#, 316)])
+    func `a filter on unique metadata is not evaluated for each value`(stages: String, rows: Int) async throws {
+        var entries = EntryColumns()
+        for row in 0..<Int64(400) { entries.append(time: row + 1, line: "a=b", metadata: row % 4 == 0 ? [] : [Label("trace", "t\(row)")]) }
+        let folder = TemporaryFolder()
+        let store = try StoredColumnsTests.open(folder)
+        try await store.append([StreamBatch(labels: Labels([Label("app", "a")]), entries: entries)], tenant: "t")
+        try await store.flush()
+        guard case .metric(let query) = try Query(parsing: "sum(count_over_time({app=`a`} \(stages) [1s]))") else { throw UnexpectedCase() }
+        let plan = try QueryPlan(InstantQueryRequest(query: query, time: 1000))
+        let (outcome, statistics) = await EngineHarness.outcome(plan, over: store.snapshot(tenant: "t"))
+        #expect(outcome.values == [Double(rows)])
+        #expect(statistics.evaluations <= 4, "\(statistics.explanation)")
+        try store.close()
+    }
+
     @Test(arguments: [
         (Matcher("pod", .equal, "p\u{FFFD}"), 50), (Matcher("pod", .notEqual, "p\u{FFFD}"), 50), (Matcher("pod", .matches, "p."), 100),
         (Matcher("pod", .notMatches, "p."), 0),

@@ -45,7 +45,7 @@ struct StoredNumbersTests {
             let comparison = ["==", "!=", "<", "<=", ">", ">="].randomElement(using: &random)!
             let limit = (random.oneIn(9) ? "-" : "") + Self.limits.randomElement(using: &random)! + units.randomElement(using: &random)!
             let parser = random.oneIn(4) ? "logfmt took" : "logfmt"
-            let factor = ["1000", "1024", "1e9", "60", "1048576", "0.5", "1", "-8"].randomElement(using: &random)!
+            let factor = ["1000", "1024", "1e9", "60", "1048576", "0.001", "1024 3", "-8"].randomElement(using: &random)!
             let format = "label_format s=`{{ \(random.oneIn(3) ? "mulf" : "divf") .took \(factor) }}`"
             let text =
                 random.oneIn(4)

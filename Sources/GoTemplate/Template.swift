@@ -55,8 +55,8 @@ public struct Template: Sendable {
     /// Nil if it computes text instead of copying it, or is too long to analyze.
     public var output: TemplateOutput? { program.text.count <= Self.analyzedBytesMax ? TemplateOutput(program.body) : nil }
 
-    /// Nil unless it only changes the unit of its one field.
-    public var scaling: TemplateScaling? { TemplateScaling(program.body) }
+    /// Nil unless it only computes with numbers.
+    public var arithmetic: TemplateArithmetic? { TemplateArithmetic(program.body) }
 
     private static func pieces(_ nodes: [TemplateNode]) -> [Piece]? {
         var pieces: [Piece] = []

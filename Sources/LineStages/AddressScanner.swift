@@ -6,6 +6,7 @@ public enum AddressScanner {
     /// Whether an address inside `line` is one of `pattern`.
     public static func contains(_ line: UnsafeRawBufferPointer, _ pattern: IPPattern) -> Bool {
         let version4 = pattern.isVersion4
+        if let bits = IPAddress.version4(line) { return version4 && pattern.contains(IPAddress(isVersion4: true, bits: UInt128(bits))) }
         let separator = UInt8(ascii: version4 ? "." : ":")
         guard let base = line.baseAddress else { return false }
         var end = 0

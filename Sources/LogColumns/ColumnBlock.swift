@@ -13,6 +13,8 @@ public final class ColumnBlock {
     let rowsOfTemplate: [Int]
     /// Rows of sets of templates that were asked for: many columns have the same.
     private var knownRows: [(templates: [Bool], rows: RowBits)] = []
+    /// By column, the results of ``users(of:)`` and ``rows(of:)``.
+    private var knownUsers: [(bits: RowBits?, list: [UInt32]?)]
     private var keptRows: TemplateRows?
     /// Making ``TemplateRows`` costs about as much as finding the rows of so many sets.
     private static let setsBeforeTemplateRows = 4
@@ -47,6 +49,7 @@ public final class ColumnBlock {
         }
         (self.codes, rowsOfTemplate, keptRows) = (codes, counts, kept)
         open = Array(repeating: nil, count: index.columns.count)
+        knownUsers = Array(repeating: (nil, nil), count: index.columns.count)
     }
 
     public var count: Int { codes.count }
@@ -70,6 +73,12 @@ public final class ColumnBlock {
             counts: rowsOfTemplate)
         block.open = open.indices.map { columns[$0] ?? open[$0] }
         return block
+    }
+
+    /// The same rows with other templates, in the same places, which write the same lines. Nil if some rows have templates of their own.
+    func restructured(_ index: BlockIndex, templates: [LineTemplate]) throws(FormatError) -> ColumnBlock? {
+        guard firstNarrow == .max else { return nil }
+        return try ColumnBlock(index, templates: templates, frames: frames, times: times, codes: codes, firstNarrow: .max, counts: rowsOfTemplate)
     }
 
     /// Whether so few rows are rendered from their own values, rather than from whole columns.
@@ -119,11 +128,18 @@ public final class ColumnBlock {
 
     /// Those that have a value of the column.
     func users(of column: Int) -> RowBits {
-        index.columns[column].count == count ? RowBits(all: count) : rows(ofTemplates: index.templates.map { $0.columns.contains(column) })
+        if index.columns[column].count == count { return RowBits(all: count) }
+        let users = knownUsers[column].bits ?? rows(ofTemplates: index.templates.map { $0.columns.contains(column) })
+        knownUsers[column].bits = users
+        return users
     }
 
     /// Of each value of a column its row.
-    func rows(of column: Int) -> [UInt32] { index.columns[column].count == count ? RowLists.all(0..<count) : users(of: column).rows }
+    func rows(of column: Int) -> [UInt32] {
+        let rows = knownUsers[column].list ?? users(of: column).rows
+        knownUsers[column].list = rows
+        return rows
+    }
 
     /// Writes the lines of `wanted` (nil: all) into the batch; rows in between have no bytes.
     ///
@@ -246,12 +262,4 @@ public final class ColumnBlock {
         ends[passed...].update(repeating: UInt32(truncatingIfNeeded: out.count))
         return nil
     }
-
-    /// Of the given rows those of some templates, and the numbers that their values have in a column of them all.
-    func values(of column: Int, templates: [Int], in rows: RowBits) -> (rows: [UInt32], values: [Int]) {
-        var wanted = self.rows(ofTemplates: index.templates.indices.map { templates.contains($0) })
-        wanted.formIntersection(rows)
-        return (wanted.rows, users(of: column).places(of: wanted))
-    }
-
 }

@@ -7,12 +7,12 @@ public struct RowBits: UnitSet, Equatable, Sendable {
 
     init(none count: Int) {
         self.count = count
-        words = (0..<(count + 63) / 64).map { _ in 0 }
+        words = Array(repeating: 0, count: (count + 63) / 64)
     }
 
     public init(all count: Int) {
-        self.init(none: count)
-        for index in words.indices { words[index] = ~0 }
+        self.count = count
+        words = Array(repeating: .max, count: (count + 63) / 64)
         if count % 64 > 0 { words[words.count - 1] = 1 << UInt64(count % 64) - 1 }
     }
 
@@ -85,6 +85,7 @@ public struct RowBits: UnitSet, Equatable, Sendable {
     /// The places that some of its rows have among them all.
     func places(of some: RowBits) -> [Int] {
         let population = some.population
+        if self == some { return Array(0..<population) }
         return [Int](unsafeUninitializedCapacity: population) { places, filled in
             var (before, at) = (0, 0)
             for (word, wanted) in zip(words, some.words) {
@@ -99,18 +100,22 @@ public struct RowBits: UnitSet, Equatable, Sendable {
         }
     }
 
-    public mutating func formUnion(_ other: RowBits) {
-        for index in words.indices { words[index] |= other.words[index] }
-    }
+    public mutating func formUnion(_ other: RowBits) { other.words.withUnsafeBufferPointer { combine($0) { $0 | $1 } } }
 
-    mutating func formUnion(_ other: Stored<UInt64>) { for index in words.indices { words[index] |= other[index] } }
+    mutating func formUnion(_ other: Stored<UInt64>) { combine(other.buffer) { $0 | $1 } }
 
-    public mutating func formIntersection(_ other: RowBits) {
-        for index in words.indices { words[index] &= other.words[index] }
-    }
+    public mutating func formIntersection(_ other: RowBits) { other.words.withUnsafeBufferPointer { combine($0) { $0 & $1 } } }
 
-    public mutating func subtract(_ other: RowBits) {
-        for index in words.indices { words[index] &= ~other.words[index] }
+    public mutating func subtract(_ other: RowBits) { other.words.withUnsafeBufferPointer { combine($0) { $0 & ~$1 } } }
+
+    /// Without a check for each word, so that the loop is vectorized.
+    @inline(__always)
+    private mutating func combine(_ other: UnsafeBufferPointer<UInt64>, _ operation: (UInt64, UInt64) -> UInt64) {
+        precondition(other.count >= words.count)
+        words.withUnsafeMutableBufferPointer { buffer in
+            let words = buffer
+            for index in words.indices { words[index] = operation(words[index], other[index]) }
+        }
     }
 
     public var isEmpty: Bool { words.allSatisfy { $0 == 0 } }
@@ -123,13 +128,14 @@ public struct RowBits: UnitSet, Equatable, Sendable {
         if population == count { return RowLists.all(0..<count) }
         return [UInt32](unsafeUninitializedCapacity: population) { rows, filled in
             filled = population
+            let rows = rows
             var at = 0
             for (index, word) in words.enumerated() {
                 var rest = word
                 while rest != 0 {
-                    rows[at] = UInt32(index << 6 + rest.trailingZeroBitCount)
+                    rows[at] = UInt32(truncatingIfNeeded: index &<< 6 &+ rest.trailingZeroBitCount)
                     at &+= 1
-                    rest &= rest - 1
+                    rest &= rest &- 1
                 }
             }
         }

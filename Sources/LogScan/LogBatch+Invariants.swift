@@ -8,6 +8,10 @@ extension LogBatch {
             precondition(length == 0 || length == count, "a column of a batch must be empty or have a value for each row")
         }
         precondition(Int(lineEnds.last ?? 0) <= lines.count, "the lines of a batch must lie within its buffer")
+        for key in keyColumns {
+            precondition(key.ends.count == count && lineCodes.count == count, "a key column needs a value and a line code for each row")
+            precondition(Int(key.ends.last ?? 0) <= key.bytes.count, "the values of a key column must lie within its buffer")
+        }
         var end = 0
         for run in runs {
             precondition(run.rows.lowerBound >= end && run.rows.upperBound <= count, "runs must ascend within their batch")

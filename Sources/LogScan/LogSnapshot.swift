@@ -51,7 +51,7 @@ public struct ScanRequest: Sendable {
     }
 
     /// The names of the predicate and the hints that are not known to be stream labels.
-    public func hidableNames(_ hints: ScanHints) -> Set<String> { hidable.union(hints.measured?.names ?? []).subtracting(streamLabels) }
+    public func hidableNames(_ hints: ScanHints) -> Set<String> { hidable.union(hints.labelColumns.names).subtracting(streamLabels) }
 
     /// The names that have to be looked up in the metadata of a block.
     public func unboundNames(_ hints: ScanHints) -> Set<String> { hidableNames(hints).union(searchedMetadataNames) }
@@ -71,8 +71,8 @@ public struct ScanHints: Sendable {
     public var projection: (any LineProjection)?
     /// One for each line filter that is not exact. Storage may run all of them, so that no row is open and all can be projected.
     public var lineTesters: [any LineTester] = []
-    /// The label whose numeric value is returned in ``LogBatch/lineValues``, where it comes from the line.
-    public var measured: LabelOrigin?
+    /// The labels that may be returned beside projected lines.
+    public var labelColumns = LabelColumns()
     /// Whether projected lines need ``LogBatch/storedLineEnds``.
     public var readsLineLengths = false
     /// The limit of a caller that filters nothing: only the first so many rows of a unit, in the order of the request, are needed.

@@ -1,3 +1,4 @@
+import LogModel
 import LogScan
 
 /// Values that are decimal numbers: digits, and how many of them stand behind the point.
@@ -8,10 +9,13 @@ struct ColumnNumbers {
     /// Of each value the place of its number; empty: each has its own.
     private let codes: Stored<UInt32>
 
+    /// Whether a value may be written as `007` is.
+    private(set) var hasLeadingZeros = false
+
     @inline(__always)
-    subscript(index: Int) -> (digits: Int64, scale: Int) {
+    subscript(index: Int) -> ScaledInteger {
         let place = codes.count == 0 ? index : Int(codes[index])
-        return (digits[place], scales.count == 0 ? 0 : Int(scales[place]))
+        return ScaledInteger(digits: digits[place], scale: scales.count == 0 ? 0 : Int(scales[place]))
     }
 
     /// What is said of the values: of a dictionary each is asked about once, of others only those near the limit.
@@ -47,6 +51,7 @@ struct ColumnNumbers {
     /// Nil: there are others among them.
     init?(_ column: OpenColumn, _ memory: ColumnMemory) {
         guard let cursor = column.plain else { return nil }
+        hasLeadingZeros = cursor.kind == .digits
         switch cursor.kind {
         case .integers, .digits: (digits, scales, codes) = (cursor.numbers, .none, .none)
         case .decimals: (digits, scales, codes) = (cursor.numbers, cursor.codes, .none)
@@ -54,6 +59,8 @@ struct ColumnNumbers {
             var (numbers, points): ([Int64], [UInt32]) = ([], [])
             for index in 0..<cursor.texts.count {
                 guard let number = DigitText.decimal(cursor.texts[index].buffer) else { return nil }
+                let whole = cursor.texts[index].buffer.drop { $0 == UInt8(ascii: "-") }.prefix { $0 != UInt8(ascii: ".") }
+                if whole.count > 1 && whole.first == UInt8(ascii: "0") { hasLeadingZeros = true }
                 numbers.append(number.digits)
                 points.append(UInt32(number.scale))
             }

@@ -50,6 +50,7 @@ extension OpenColumn {
                     table[at] = UInt32(truncatingIfNeeded: row &+ 1)
                     codes[row] = distinct
                     distinct &+= 1
+                    if distinct > most { return }
                 } else {
                     codes[row] = codes[Int(table[at]) &- 1]
                 }
@@ -67,4 +68,26 @@ extension OpenColumn {
         guard span < 4 * UInt64(numbers.count) else { return nil }
         return RowCodes(numbers.map { UInt32(truncatingIfNeeded: $0 &- low) }, count: Int(span) + 1)
     }
+}
+
+extension ColumnBlock {
+    /// See ``OpenColumn/codes(most:times:)``. Every template with the column asks for them.
+    func codes(of number: Int, most: Int) throws(FormatError) -> RowCodes? {
+        let column = try column(number)
+        if let known = column.knownCodes, known.codes != nil || known.most >= most { return known.codes }
+        let codes = try column.codes(most: most, times: time(ofValueIn: number))
+        column.knownCodes = (codes, most)
+        return codes
+    }
+
+    /// The values of a column as texts: those of a dictionary or constant, or one for each value.
+    func texts(of number: Int) throws(FormatError) -> ColumnCursor {
+        let column = try column(number)
+        if let cursor = column.plain, cursor.kind == .dictionary || cursor.kind == .constant { return cursor }
+        var cursor = ColumnCursor(.texts)
+        cursor.texts = try column.written(time(ofValueIn: number))
+        return cursor
+    }
+
+    private func time(ofValueIn column: Int) -> (Int) -> Timestamp { { self.times[Int(self.rows(of: column)[$0])] } }
 }

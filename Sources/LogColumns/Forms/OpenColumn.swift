@@ -16,6 +16,8 @@ final class OpenColumn {
     private var texts: StoredTexts?
     /// Every template with the column asks for it.
     var knownScalars: Scalars?
+    /// The last result of ``codes(most:times:)``.
+    var knownCodes: (codes: RowCodes?, most: Int)?
 
     /// - Parameter picks: the numbers of the wanted values, ascending; nil: all.
     init(_ column: Column, _ frames: ColumnFrames, only picks: [Int]? = nil, times: [Timestamp]? = nil) throws(FormatError) {

@@ -26,12 +26,32 @@ extension ColumnBlock {
         }
     }
 
-    /// Of each template how its wanted lines are written instead; nil: as they are.
+    /// Returns the block to render from, and for each of its templates how the wanted lines are written instead; nil: as they are.
     ///
     /// - Parameter rowsMin: a template with fewer rows is not worth the analysis.
-    func projected(
+    func project(
         by projection: any LineProjection, in wanted: RowBits, decided: DecidedConjuncts, _ exceptions: TemplateExceptions,
         rowsMin: Int = 1
+    ) throws(FormatError) -> (block: ColumnBlock, projected: [ProjectedTemplate?]) {
+        var block = self
+        var projected = try projected(by: projection, in: wanted, decided: decided, exceptions, rowsMin: rowsMin)
+        var coarse = Set<Int>()
+        for (template, found) in zip(index.templates, projected) {
+            for slot in found?.coarseSlots ?? [] { coarse.insert(template.columns[slot]) }
+        }
+        if !coarse.isEmpty, !isSparse(wanted.population), let split = try splitting(coarse) {
+            let finer = try split.projected(by: projection, in: wanted, decided: decided, exceptions, rowsMin: rowsMin)
+            if zip(projected, finer).allSatisfy({ $0 == nil || $1 != nil }) {
+                block = split
+                projected = finer
+            }
+        }
+        block = try block.excerpted(&projected, in: wanted)
+        return (block, projected)
+    }
+
+    private func projected(
+        by projection: any LineProjection, in wanted: RowBits, decided: DecidedConjuncts, _ exceptions: TemplateExceptions, rowsMin: Int
     ) throws(FormatError) -> [ProjectedTemplate?] {
         var all = [ProjectedTemplate?](repeating: nil, count: index.templates.count)
         let isWanted = templates(with: wanted)
@@ -45,29 +65,6 @@ extension ColumnBlock {
             if all[place] == nil && isNoLonger(found, than: template) { all[place] = found }
         }
         return all
-    }
-
-    /// The same block, in which rows that fail a check of their projection have templates of their own, which are not projected.
-    func checked(_ projected: inout [ProjectedTemplate?]) throws(FormatError) -> ColumnBlock {
-        var rejected = RowBits(none: count)
-        for (place, template) in projected.enumerated() {
-            for check in template?.checks ?? [] {
-                let number = index.templates[place].columns[check.slot]
-                let own = rows(ofTemplates: projected.indices.map { $0 == place })
-                let ownRows = own.rows
-                let isAll = ownRows.count == index.columns[number].count
-                let values = isAll ? try column(number) : try column(number, only: users(of: number).places(of: own))
-                let verdicts = try values.map(times: { times[Int(ownRows[$0])] }, check.accepts)
-                for (row, isAccepted) in zip(ownRows, verdicts) where !isAccepted { rejected.insert(Int(row)) }
-            }
-        }
-        if rejected.isEmpty { return self }
-        guard let block = try separating(rejected) else {
-            projected = projected.map { $0?.checks.isEmpty == true ? $0 : nil }
-            return self
-        }
-        projected += repeatElement(nil, count: block.index.templates.count - projected.count)
-        return block
     }
 
     /// Lines that became longer would not fit where the others do.

@@ -58,10 +58,9 @@ extension ColumnSearch {
             batch.lineEnds.append(contentsOf: repeatElement(0, count: block.count))
         } else if let projection {
             let decided = DecidedConjuncts(undecided, among: wanted, in: narrow)
-            var projected = try narrow.projected(by: projection, in: wanted, decided: decided, values.exceptions)
-            let checked = try narrow.checked(&projected)
-            let measures = hints.measured.map(metadata.scope.binding) == .line
-            try Self.bring(wanted, of: checked, as: projected, measures: measures, decided, lineBytes, into: &batch)
+            let (shown, projected) = try narrow.project(by: projection, in: wanted, decided: decided, values.exceptions)
+            let rows = ProjectedRows(block: shown, projected: projected, wanted: wanted, lineBytes: lineBytes)
+            try rows.write(hints.labelColumns, metadata.scope, decided, into: &batch)
             if hints.readsLineLengths && !batch.lineCodes.isEmpty { batch.storedLineEnds = try lineEnds(of: wanted) }
         } else {
             try block.render(
@@ -115,12 +114,12 @@ extension ColumnSearch {
         var (shown, open) = (try narrowed([], projection), rows)
         var projected = [ProjectedTemplate?](repeating: nil, count: shown.index.templates.count)
         if let projection {
-            projected = try shown.projected(by: projection, in: open, decided: .init(), exceptions(in: shown), rowsMin: Self.testedRowsMin)
-            shown = try shown.checked(&projected)
+            let exceptions = exceptions(in: shown)
+            (shown, projected) = try shown.project(by: projection, in: open, decided: .init(), exceptions, rowsMin: Self.testedRowsMin)
         }
         if skipsWholeLines { open.subtract(shown.rows(ofTemplates: projected.map { $0 == nil })) }
         if open.isEmpty { return open }
-        try Self.bring(open, of: shown, as: projected, measures: false, .init(), lineBytes, into: &batch)
+        try ProjectedRows(block: shown, projected: projected, wanted: open, lineBytes: lineBytes).write(into: &batch)
         defer { batch.forgetLineCodes() }
         bytesRendered += Int(batch.lineEnds.last ?? 0)
         let written = batch.lineCodes.isEmpty ? open.rows : batch.lineRows.filter { $0 != .max }.sorted()

@@ -36,42 +36,6 @@ public struct ColumnSearch {
         (self.block, self.filters, self.lineBytes, self.map) = (block, filters, lineBytes, map)
     }
 
-    /// Writes the projected lines, each distinct one once.
-    static func bring(
-        _ wanted: RowBits, of block: ColumnBlock, as projected: [ProjectedTemplate?], measures: Bool, _ decided: DecidedConjuncts,
-        _ lineBytes: Int, into batch: inout LogBatch
-    ) throws(FormatError) {
-        var written = wanted
-        var shown = projected
-        batch.forgetLineCodes()
-        let block = try block.excerpted(projected, in: wanted)
-        let isMany = wanted.population > block.count / comparedShare
-        if isMany && projected.contains(where: { $0 != nil }) {
-            let measured = measures ? try MeasuredValues(block, projected, in: wanted) : nil
-            if let measured {
-                batch.lineValues = measured.byRow
-                shown = measured.withStandIns(projected, of: block) { $0.conjuncts.isEmpty }
-            }
-            let repeated = try RepeatedLines(block, projected, in: wanted) { template, slot in
-                slot.isTelling || !decided.cover(slot, of: template)
-                    || slot.isMeasured && measured?.slots[template] != slot.number
-            }
-            if let repeated {
-                (batch.lineCodes, batch.lineRows) = (repeated.codes, repeated.rows)
-                written = repeated.written(of: block.count)
-            }
-        }
-        // Projected lines that differ in this block may still repeat in others.
-        if batch.lineCodes.isEmpty && projected.contains(where: { $0 != nil }) {
-            batch.lineCodes += repeatElement(0, count: block.count)
-            batch.lineRows = wanted.rows
-            for (code, row) in batch.lineRows.enumerated() { batch.lineCodes[Int(row)] = UInt32(code) }
-        }
-        try block.render(
-            written.population == block.count ? nil : written, bytesMax: lineBytes, projected: shown, into: &batch.lines,
-            ends: &batch.lineEnds)
-    }
-
     /// Returns the ends that the lines of these rows have as they are stored.
     mutating func lineEnds(of rows: RowBits) throws(FormatError) -> [UInt32] {
         try block.render(rows.population == block.count ? nil : rows, bytesMax: lineBytes, into: &lines, ends: &ends)

@@ -1,112 +1,120 @@
 import LogModel
 import LogScan
 
-/// The numbers that a query adds up, `| json | unwrap took`, by row.
+/// The samples of a range aggregation by row, computed from the columns of their operands: `| json | unwrap took`.
 struct MeasuredValues {
-    /// NaN: the line says it.
-    private(set) var byRow: [Double] = []
-    /// By place of a template the slot whose numbers are all there.
-    private(set) var slots: [Int?]
-
-    init(_ block: ColumnBlock, _ projected: [ProjectedTemplate?], in wanted: RowBits) throws(FormatError) {
-        slots = Array(repeating: nil, count: projected.count)
-        var hashed: [Int: [(template: Int, slot: Int)]] = [:]
-        for (place, template) in projected.enumerated() where block.rowsOfTemplate[place] > 0 {
-            guard let slot = template?.slots.first(where: { $0.isMeasured && !$0.isTelling }) else { continue }
-            let column = block.index.templates[place].columns[slot.number]
-            if slot.isHashed {
-                hashed[column, default: []].append((place, slot.number))
-                continue
-            }
-            let values = block.values(of: column, templates: [place], in: wanted)
-            var isComplete = false
-            if let worth = slot.worth, let numbers = ColumnNumbers(try block.column(column), block.frames.memory) {
-                isComplete = fill(values, of: block) { worth(numbers[$0].digits, numbers[$0].scale) }
-            }
-            if !isComplete, let worth = slot.worthOfText { isComplete = try fill(values, of: block, fromTextsOf: column, worth) }
-            if isComplete {
-                slots[place] = slot.number
-            } else if !byRow.isEmpty {
-                for row in values.rows { byRow[Int(row)] = .nan }
-            }
-        }
-        for (column, places) in hashed { try hash(column, of: block, places: places) }
+    /// Where the values of an operand are in some templates.
+    private struct Operand: Equatable {
+        var column: Int
+        var before: [UInt8]
+        var behind: [UInt8]
     }
 
-    /// The projections with a digit in place of each slot whose numbers are all here. Those are then not rendered, and lines that differ only
-    /// in them are parsed once, whichever block they are in.
-    ///
-    /// - Parameter isUnfiltered: whether no filter reads a slot.
-    func withStandIns(_ projected: [ProjectedTemplate?], of block: ColumnBlock, isUnfiltered: (ProjectedTemplate.Slot) -> Bool)
-        -> [ProjectedTemplate?]
+    /// NaN: the line says it.
+    private(set) var byRow: [Double] = []
+    /// By template, the slots of the operands if its rows are measured.
+    private(set) var slots: [[Int]]
+    /// The rows of those templates that have no sample here.
+    private(set) var unmeasured: RowBits
+    /// By template, whether the stages accept a digit in place of its operand.
+    private var acceptsStandIn: [Bool]
+
+    init(_ rows: ProjectedRows, _ labels: LabelColumns, _ scope: NameScope) throws(FormatError) {
+        slots = Array(repeating: [], count: rows.projected.count)
+        acceptsStandIn = Array(repeating: false, count: slots.count)
+        unmeasured = RowBits(none: rows.block.count)
+        guard let measure = labels.measure, labels.operands.allSatisfy({ scope.binding(of: $0) == .line }) else { return }
+        // Templates mostly share their columns.
+        var groups: [(operands: [Operand], isMember: [Bool])] = []
+        for case (let place, let template?) in rows.projected.enumerated() {
+            let found = labels.operands.indices.compactMap { position in template.slots.first { $0.operand == position } }
+            guard found.count == labels.operands.count else { continue }
+            slots[place] = found.map { $0.number }
+            let operands = found.map { Operand(column: rows.column(of: $0, in: place), before: $0.before, behind: $0.behind) }
+            let group = groups.firstIndex { $0.operands == operands } ?? groups.count
+            if group == groups.count { groups.append((operands, Array(repeating: false, count: slots.count))) }
+            groups[group].isMember[place] = true
+        }
+        for (operands, isMember) in groups {
+            let members = rows.rows(ofTemplates: isMember)
+            var values = try Self.fromNumbers(operands, of: members, in: rows.block, measure)
+            let hasStandIn = !measure.isTemplate && (values != nil || operands[0].before.isEmpty && operands[0].behind.isEmpty)
+            if values == nil && operands.count == 1 { values = try Self.fromTexts(operands[0], of: members, in: rows.block, measure) }
+            for place in isMember.indices where isMember[place] {
+                acceptsStandIn[place] = hasStandIn
+                if values == nil { slots[place] = [] }
+            }
+            if let values { scatter(values, to: members) }
+        }
+    }
+
+    private mutating func scatter(_ values: [Double], to members: RowBits) {
+        if byRow.isEmpty { byRow = Array(repeating: .nan, count: members.count) }
+        let rows = members.rows
+        precondition(values.count == rows.count)
+        byRow.withUnsafeMutableBufferPointer { buffer in
+            let byRow = buffer
+            for (row, value) in zip(rows, values) { byRow[Int(row)] = value }
+        }
+        for at in values.indices where values[at].isNaN { unmeasured.insert(Int(rows[at])) }
+    }
+
+    private static func fromNumbers(_ operands: [Operand], of rows: RowBits, in block: ColumnBlock, _ measure: any RowMeasure)
+        throws(FormatError) -> [Double]?
     {
-        projected.enumerated().map { place, template in
-            guard let template, let number = slots[place], template.slots.count(where: { $0.number == number }) == 1,
+        var columns: [[ScaledInteger]] = []
+        for operand in operands {
+            guard operand.before.isEmpty, let numbers = ColumnNumbers(try block.column(operand.column), block.frames.memory),
+                !(numbers.hasLeadingZeros && measure.isTemplate)
+            else { return nil }
+            columns.append(block.users(of: operand.column).places(of: rows).map { numbers[$0] })
+        }
+        return measure.values(of: columns, units: operands.map { $0.behind })
+    }
+
+    /// Asks once for each value that is known to repeat.
+    private static func fromTexts(_ operand: Operand, of rows: RowBits, in block: ColumnBlock, _ measure: any RowMeasure)
+        throws(FormatError) -> [Double]
+    {
+        let source = try block.texts(of: operand.column)
+        let stamp = block.index.columns[operand.column].stamp
+        let isBare = operand.before.isEmpty && operand.behind.isEmpty
+        let isPlain = isBare && stamp.proves(.plain(orEmpty: true)) && !stamp.classes.contains(.beyondASCII)
+        var buffer: [UInt8] = []
+        func value(_ text: Int) -> Double {
+            let bare = source.texts[text].raw
+            if isPlain { return LabelColumns.isPresent(bare) ? measure.value(of: bare) : .nan }
+            buffer.removeAll(keepingCapacity: true)
+            buffer += operand.before
+            buffer += bare
+            buffer += operand.behind
+            return buffer.withUnsafeBytes { LabelColumns.isVerbatim($0, reservesEquals: true) ? measure.value(of: $0) : .nan }
+        }
+        let places = block.users(of: operand.column).places(of: rows)
+        guard source.kind != .texts || measure.isTemplate, let distinct = try block.codes(of: operand.column, most: block.count) else {
+            return places.map { value(source.text(of: $0)) }
+        }
+        var known = [Double?](repeating: nil, count: distinct.count)
+        return places.map { place in
+            let code = Int(distinct.codes[place])
+            let found = known[code] ?? value(source.text(of: place))
+            known[code] = found
+            return found
+        }
+    }
+
+    /// The projections with a digit in place of each measured slot that nothing else reads. Those are then not rendered, and lines that
+    /// differ only in them are parsed once, whichever block they are in.
+    func withStandIns(_ rows: ProjectedRows) -> [ProjectedTemplate?] {
+        rows.projected.enumerated().map { place, template in
+            guard let template, acceptsStandIn[place], let number = slots[place].first,
+                template.slots.count(where: { $0.number == number }) == 1,
                 let index = template.slots.firstIndex(where: { $0.number == number })
             else { return template }
             let slot = template.slots[index]
-            let stamp = block.index.columns[block.index.templates[place].columns[number]].stamp
-            // A format may fail for the stand-in, and a check holds only for the stored values.
-            guard isUnfiltered(slot), slot.worthOfText == nil, stamp.classes.contains(.digit),
-                !template.checks.contains(where: { $0.slot == number })
-            else { return template }
-            var texts = template.text.split(separator: 0, omittingEmptySubsequences: false).map { Array($0) }
-            let behind = texts.remove(at: index + 1)
-            texts[index] += [UInt8(ascii: "0")] + behind
-            return ProjectedTemplate(texts: texts, slots: template.slots.filter { $0.number != number }, rules: template.rules)
-        }
-    }
-
-    /// Hashes a column once for all templates that share it. One that has a value without a hash is left to the parser.
-    private mutating func hash(_ column: Int, of block: ColumnBlock, places: [(template: Int, slot: Int)]) throws(FormatError) {
-        let rows = block.rows(of: column)
-        let values = try block.column(column)
-        let time = { (value: Int) in block.times[Int(rows[value])] }
-        let stamp = block.index.columns[column].stamp
-        let hashes: [Double]
-        if stamp.proves(.plain(orEmpty: false)) && !stamp.classes.contains(.beyondASCII) {
-            hashes = try values.map(times: time) { ValueHash.ofPlainSpelling($0) }
-        } else {
-            hashes = try values.map(times: time, ValueHash.ofSpelling)
-        }
-        var isHashed = [Bool](repeating: false, count: slots.count)
-        for place in places { isHashed[place.template] = true }
-        let codes = block.codes
-        for (row, hash) in zip(rows, hashes) where hash.isNaN { isHashed[Int(codes[Int(row)])] = false }
-        if byRow.isEmpty { byRow = Array(repeating: .nan, count: block.count) }
-        byRow.withUnsafeMutableBufferPointer { byRow in
-            for (row, hash) in zip(rows, hashes) where isHashed[Int(codes[Int(row)])] { byRow[Int(row)] = hash }
-        }
-        for place in places where isHashed[place.template] { slots[place.template] = place.slot }
-    }
-
-    /// Asks once for each distinct value.
-    private mutating func fill(
-        _ values: (rows: [UInt32], values: [Int]), of block: ColumnBlock, fromTextsOf column: Int,
-        _ worth: (UnsafeRawBufferPointer) -> Double?
-    ) throws(FormatError) -> Bool {
-        let rows = block.rows(of: column)
-        let time = { (value: Int) in block.times[Int(rows[value])] }
-        let texts = try block.column(column).written(time)
-        guard let distinct = try block.column(column).codes(most: texts.count, times: time) else { return false }
-        var known = [Double?](repeating: nil, count: distinct.count)
-        return fill(values, of: block) { value in
-            let code = Int(distinct.codes[value])
-            if known[code] == nil { known[code] = worth(texts[value].raw) }
-            return known[code]
-        }
-    }
-
-    /// Returns false at the first value that has no worth.
-    @inline(__always)
-    private mutating func fill(_ values: (rows: [UInt32], values: [Int]), of block: ColumnBlock, _ worth: (Int) -> Double?) -> Bool {
-        if byRow.isEmpty { byRow = Array(repeating: .nan, count: block.count) }
-        return byRow.withUnsafeMutableBufferPointer { byRow in
-            for (row, value) in zip(values.rows, values.values) {
-                guard let worth = worth(value), !worth.isNaN else { return false }
-                byRow[Int(row)] = worth
-            }
-            return true
+            let stamp = rows.block.index.columns[rows.column(of: slot, in: place)].stamp
+            guard slot.conjuncts.isEmpty, !slot.isDistinguishing, stamp.classes.contains(.digit), stamp.shortest > 0 else { return template }
+            return template.replacing(slotAt: index, with: UInt8(ascii: "0"))
         }
     }
 }

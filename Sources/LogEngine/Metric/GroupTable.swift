@@ -35,7 +35,10 @@ struct GroupTable: Sendable {
 
     func labels(of number: Int) -> Labels { labels.texts.withBytes(number) { Labels(encodedUnchecked: $0) } }
 
-    mutating func add(_ samples: [Sample]) { states.add(samples) }
+    /// By group.
+    var encodedLabels: ByteTexts { labels.texts }
+
+    mutating func add(_ samples: UnsafeBufferPointer<Sample>) { states.add(samples) }
 
     mutating func compact(_ context: QueryContext) throws(QueryError) { try states.compact(context) }
 
@@ -47,7 +50,7 @@ struct GroupTable: Sendable {
         }
         for start in stride(from: 0, to: other.count, by: Self.mergedGroupsMax) {
             let batch = start..<min(other.count, start + Self.mergedGroupsMax)
-            let sources = batch.filter { other.labels.texts.withBytes($0) { Self.has($0, in: hashes) } }
+            let sources = hashes == .min ... .max ? Array(batch) : batch.filter { other.labels.texts.withBytes($0) { Self.has($0, in: hashes) } }
             states.merge(other.states, from: sources, into: labels.numbers(of: other.labels.texts, at: sources))
         }
     }

@@ -1,3 +1,4 @@
+import CShims
 import LogModel
 
 /// The accumulators of all groups of a range aggregation. It hides their type, so that a call carries a batch or a group, never a row.
@@ -7,7 +8,7 @@ protocol GroupStates: Sendable {
 
     func hasSamples(_ group: Int) -> Bool
 
-    mutating func add(_ samples: [Sample])
+    mutating func add(_ samples: UnsafeBufferPointer<Sample>)
 
     /// Merges the states of the same aggregation and grid: those of each group in `sources` into that at the same index of `targets`.
     mutating func merge(_ other: any GroupStates, from sources: [Int], into targets: [Int])
@@ -62,6 +63,7 @@ struct PaneStates<State: Accumulator>: Sendable {
     private static var none: Int32 { -1 }
     /// The streams of a block take turns, each with the same panes: so many of a group's last cells are searched for a pane.
     private static var searchedCells: Int { 2 }
+    private static var cachedCellsMax: Int { 4096 }
 
     private let grid: PaneGrid
     private let result: Result
@@ -92,23 +94,30 @@ struct PaneStates<State: Accumulator>: Sendable {
 
     // MARK: Adding
 
-    mutating func add(_ samples: [Sample]) {
-        samples.withUnsafeBufferPointer { samples in
-            var start = 0
-            while start < samples.count {
-                let first = samples[start]
-                var end = start + 1
-                while end < samples.count && samples[end].group == first.group && samples[end].pane == first.pane { end += 1 }
-                let run = UnsafeBufferPointer(rebasing: samples[start..<end])
-                update(Int(first.group), Int(first.pane)) { $0.add(run) }
-                start = end
-            }
+    mutating func add(_ samples: UnsafeBufferPointer<Sample>) {
+        addGroups(through: Int(samples.reduce(0) { max($0, $1.group) }))
+        prefetch(samples.lazy.map { Int($0.group) })
+        var start = 0
+        while start < samples.count {
+            let first = samples[start]
+            var end = start + 1
+            while end < samples.count && samples[end].group == first.group && samples[end].pane == first.pane { end += 1 }
+            let run = UnsafeBufferPointer(rebasing: samples[start..<end])
+            update(Int(first.group), Int(first.pane)) { $0.add(run) }
+            start = end
         }
     }
 
     mutating func merge(_ other: Self, from sources: [Int], into targets: [Int]) {
+        addGroups(through: targets.max() ?? 0)
+        prefetch(targets)
         var panes: [Pane<State>] = []
-        for (source, target) in zip(sources, targets) {
+        for (source, target) in zip(sources, targets) where other.hasSamples(source) {
+            if other.groups[source].cellCount == 1 {
+                let cell = other.cells[Int(other.groups[source].place)]
+                if !cell.state.isEmpty { update(target, Int(cell.pane)) { $0.merge(cell.state) } }
+                continue
+            }
             other.collect(source, into: &panes)
             for pane in panes { update(target, pane.number) { $0.merge(pane.state) } }
         }
@@ -145,11 +154,26 @@ struct PaneStates<State: Accumulator>: Sendable {
             change(&state)
             return state.heapBytes - before
         }
-        if number >= groups.count { groups += repeatElement(Group(), count: number + 1 - groups.count) }
+        addGroups(through: number)
         if !groups[number].isDense, let cell = cell(of: number, pane) {
             heapBytes += growth(of: &cells[cell].state)
         } else {
             heapBytes += growth(of: &dense[Int(groups[number].place)][pane])
+        }
+    }
+
+    @inline(__always)
+    private mutating func addGroups(through number: Int) {
+        if number >= groups.count { groups += repeatElement(Group(), count: number + 1 - groups.count) }
+    }
+
+    /// Loads the last cells of these groups together, where they are too many for the processor's cache.
+    @inline(__always)
+    private func prefetch(_ numbers: some Sequence<Int>) {
+        guard cells.count > Self.cachedCellsMax else { return }
+        cells.withUnsafeBufferPointer { cells in
+            guard let first = cells.baseAddress else { return }
+            for number in numbers { shim_prefetch(first + Int(groups[number].place)) }
         }
     }
 

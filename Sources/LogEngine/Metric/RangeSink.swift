@@ -14,8 +14,6 @@ struct RangeSink: RowSink {
         case distinct(RowField)
     }
 
-    /// So many samples are added to the states at once.
-    private static let batchSamples = 256
     /// Reserved ahead, so that not every row asks the budget.
     private static let spareBytes = 2 << 10
     /// Fewer are not worth gathering by kind.
@@ -31,7 +29,7 @@ struct RangeSink: RowSink {
     private var keys = ByteTexts()
     private let context: QueryContext
     private(set) var groups: GroupTable
-    private var pending: [Sample] = []
+    private let pending = SampleBuffer()
     private var tally = KindTally()
     private let known: KnownSamples
     private let countsBytes: Bool
@@ -88,7 +86,7 @@ struct RangeSink: RowSink {
     }
 
     private mutating func add(_ rows: RunRows, _ labels: inout RunLabels, _ batch: LogBatch, _ names: inout RowNames) throws(QueryError) {
-        guard case .counts = measure else { return try addSingly(rows, &labels, batch, &names) }
+        guard case .counts = measure, batch.keyColumns.isEmpty else { return try addSingly(rows, &labels, batch, &names) }
         if labels.kinds.codes.isEmpty && !countsBytes {
             if !tally.knows(0) { try learn(rows[0..<1], &labels, batch, &names) }
             guard let series = tally.slots[0].series else { return }
@@ -118,16 +116,46 @@ struct RangeSink: RowSink {
         try learn(rows, &labels, batch, &names)
         var pane = panes.pane(at: batch.timestamps[rows[0]] &+ offset)
         let (slots, times, values) = (tally.slots, batch.timestamps, batch.lineValues)
-        try rows.forEach { (row) throws(QueryError) in
-            let slot = slots[kinds[row]]
-            guard let series = slot.series else { return }
-            let time = times[row] &+ offset
-            if time > pane.sameTo { pane = panes.pane(at: time) }
-            var value = values.isEmpty || values[row].isNaN ? slot.value : values[row]
-            if countsBytes { value = Double(batch.storedLineLength(row)) }
-            passed += 1
-            try add(value, to: series, pane.number, time: time)
+        let (offset, countsBytes, arrival, pending) = (offset, countsBytes, arrival, pending)
+        let chunk = SampleBuffer.capacity / 2
+        for start in stride(from: 0, to: rows.count, by: chunk) {
+            if pending.count >= chunk { try flush() }
+            let part = rows[start..<min(rows.count, start + chunk)]
+            let keyed = batch.keyColumns.isEmpty ? [] : try groups(of: part, kinds, batch)
+            var counted = 0
+            // swift-format-ignore: ReplaceForEachWithForLoop
+            part.forEach { row in
+                let slot = slots[kinds[row]]
+                guard let series = slot.series else { return }
+                let group = keyed.isEmpty ? series : keyed[counted]
+                counted += 1
+                let time = times[row] &+ offset
+                if time > pane.sameTo { pane = panes.pane(at: time) }
+                guard let number = pane.number else { return }
+                var value = values.isEmpty || values[row].isNaN ? slot.value : values[row]
+                if countsBytes { value = Double(batch.storedLineLength(row)) }
+                pending.append(Sample(group: Int32(group), pane: Int32(number), value: value, time: time, arrival: arrival))
+            }
+            passed += counted
         }
+    }
+
+    /// Returns the group of each row that counts: that of its kind, with the row's own values from the key columns.
+    private mutating func groups(of rows: RunRows, _ kinds: RowKinds, _ batch: LogBatch) throws(QueryError) -> [Int] {
+        var counted: [(row: Int, set: Int)] = []
+        counted.reserveCapacity(rows.count)
+        let slots = tally.slots
+        // swift-format-ignore: ReplaceForEachWithForLoop
+        rows.forEach { row in if let series = slots[kinds[row]].series { counted.append((row, series)) } }
+        batch.appendLabels(of: counted, in: groups.encodedLabels, to: &keys)
+        return try resolveKeys()
+    }
+
+    private mutating func resolveKeys() throws(QueryError) -> [Int] {
+        let numbers = groups.numbers(of: keys)
+        keys.removeAll()
+        try reserve()
+        return numbers
     }
 
     /// Counts rows of one series, which are many, and few in each pane.
@@ -177,12 +205,7 @@ struct RangeSink: RowSink {
                 keys.append(key.encoded)
                 return (keys.count - 1, value)
             },
-            resolve: { () throws(QueryError) in
-                let numbers = groups.numbers(of: keys)
-                keys.removeAll()
-                try reserve()
-                return numbers
-            })
+            resolve: { () throws(QueryError) in try resolveKeys() })
     }
 
     /// Nil: such rows do not count.
@@ -233,20 +256,20 @@ struct RangeSink: RowSink {
     @inline(__always)
     private mutating func add(_ value: Double, rows: Int = 1, to group: Int, _ pane: Int?, time: Timestamp = 0) throws(QueryError) {
         guard let pane else { return }
+        if pending.count == SampleBuffer.capacity { try flush() }
         pending.append(Sample(group: Int32(group), pane: Int32(pane), value: value, rows: rows, time: time, arrival: arrival))
-        if pending.count == Self.batchSamples { try flush() }
     }
 
     @inline(never)
     private mutating func flush() throws(QueryError) {
-        groups.add(pending)
+        groups.add(pending.samples)
         if exact?.areTooMany(with: pending.count, groups: groups.count) == true && groups.byteCount > compactionBytes {
             try groups.compact(context)
             // Where compacting gains little the next time comes later, and the memory of the query is the bound.
             compactionBytes = max(compactionBytes, 2 * groups.byteCount)
             try context.reserve(groups, held: &reserved)
         }
-        pending.removeAll(keepingCapacity: true)
+        pending.removeAll()
         try reserve()
     }
 

@@ -25,7 +25,7 @@ extension SpecializedStates {
 
     func hasSamples(_ group: Int) -> Bool { panes.hasSamples(group) }
 
-    mutating func add(_ samples: [Sample]) { panes.add(samples) }
+    mutating func add(_ samples: UnsafeBufferPointer<Sample>) { panes.add(samples) }
 
     mutating func merge(_ other: any GroupStates, from sources: [Int], into targets: [Int]) {
         guard let other = other as? Self else { preconditionFailure("the states of different aggregations are merged") }

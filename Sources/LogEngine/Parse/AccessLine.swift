@@ -1,4 +1,5 @@
 import LogModel
+import LogScan
 
 /// The places of the fields in a line of an access log.
 ///
@@ -86,11 +87,19 @@ struct AccessLine {
         return false
     }
 
-    /// Appends a short request with the same method: a ``SlotExcerpt``.
-    static func appendMethod(of request: UnsafeRawBufferPointer, to excerpt: inout [UInt8]) {
-        guard let length = methodLength(request) else { return excerpt.append(contentsOf: request) }
-        excerpt.append(contentsOf: UnsafeRawBufferPointer(rebasing: request[...length]))
-        excerpt.append(UInt8(ascii: "0"))
+    /// Writes a short request with the same method.
+    final class MethodExcerpt: SlotExcerpt {
+        static let shared = MethodExcerpt()
+
+        let mayReject = false
+
+        func write(_ request: UnsafeRawBufferPointer, to output: UnsafeMutableRawBufferPointer) -> Int? {
+            var end = 0
+            let length = AccessLine.methodLength(request)
+            output.append(request.prefix(length.map { $0 + 2 } ?? request.count), at: &end)
+            if length != nil { output[end - 1] = UInt8(ascii: "0") }
+            return end
+        }
     }
 
     /// Nil unless the request has capital letters, a space, and a path.

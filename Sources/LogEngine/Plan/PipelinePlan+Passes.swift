@@ -108,25 +108,44 @@ extension PipelinePlan {
         guard !isPerValue, !demand.readsLine || demand.isAggregation, tracedSteps.count == steps.count, let used = usedLabels else {
             return
         }
-        // A label tells rows apart unless storage has checked all that is asked of it.
-        var telling = demand.labels
-        let converted = demand.hashesUnwrapped ? nil : demand.unwrap
-        let formatted = converted.flatMap { FormattedMeasure(steps, $0, demanded: demand.labels, names: names) }
-        // Where the format fails, a parsed label of its name stays.
-        if let formatted, let measured = demand.unwrap?.label, measured != formatted.source { telling = telling.union([measured]) }
-        for (index, step) in steps.enumerated() where index != formatted?.step {
-            let unchecked = undecidedConjuncts(of: index)
-            telling = telling.union(step.conjuncts.isEmpty ? step.effects.reads : NameSet(unchecked.flatMap(\.names)))
-            if let measured = demand.unwrap?.label, step.effects.changes.contains(measured) { telling = telling.union([measured]) }
+        project(used)
+    }
+
+    /// Lets storage shorten lines to the labels in use, and return keys and samples beside them.
+    private mutating func project(_ used: Set<String>) {
+        func isChanged(_ name: String) -> Bool { steps.contains { $0.effects.changes.contains(name) } }
+        let measured = demand.unwrap.map { [$0.label] } ?? []
+        let demanded = demand.labels.union(NameSet(measured))
+        var columns = LabelColumns()
+        var operands: [String] = []
+        var formatStep: Int?
+        if let unwrap = demand.unwrap, !isChanged(unwrap.label), unwrap.label.isStoredName {
+            columns.measure = demand.hashesUnwrapped ? HashMeasure() : UnwrapMeasure(conversion: unwrap.conversion)
+            operands = measured
+        } else if let unwrap = demand.unwrap, !demand.hashesUnwrapped,
+            let formatted = FormattedMeasure(steps, unwrap, demanded: demand.labels, names: names)
+        {
+            columns.measure = formatted
+            operands = formatted.sources
+            formatStep = formatted.step
         }
-        let demanded = demand.labels.union(NameSet(demand.unwrap.map { [$0.label] } ?? []))
-        let use = ParsedUse(
-            needed: used, telling: telling.withSources, filters: filters, unwrap: demand.unwrap,
-            hashesUnwrapped: demand.hashesUnwrapped, formatted: formatted, demanded: demanded)
+        // A label distinguishes rows unless storage has checked all that is asked of it.
+        let passed = demand.keys.filter { name in name.isStoredName && !isChanged(name) && steps.contains { $0.effects.adds.contains(name) } }
+        var distinguishing = demand.labels.subtracting(NameSet(passed)).union(NameSet(measured.filter { !operands.contains($0) }))
+        for (index, step) in steps.enumerated() where index != formatStep {
+            let unchecked = undecidedConjuncts(of: index)
+            distinguishing = distinguishing.union(step.conjuncts.isEmpty ? step.effects.reads : NameSet(unchecked.flatMap(\.names)))
+        }
+        distinguishing = distinguishing.withSources
+        let keys = passed.filter { !distinguishing.contains($0) }
+        let use = ParsedUse(needed: used, distinguishing: distinguishing, filters: filters, keys: keys, operands: operands, demanded: demanded)
         let (projection, sources) = use.projection(of: steps)
+        guard let projection else { return }
+        columns.keys = keys.map { LabelOrigin($0, .traced(lineSources: sources)) }
+        columns.operands = operands.map { LabelOrigin($0, .traced(lineSources: sources)) }
+        columns.reservesEquals = steps.contains { ["logfmt", "autoparse"].contains($0.syntax.parserName) }
         scanHints.projection = projection
         scanHints.readsLineLengths = demand.readsLine
-        let measured = formatted?.source ?? demand.unwrap?.label
-        scanHints.measured = measured.map { LabelOrigin($0, .traced(lineSources: sources)) }
+        scanHints.labelColumns = columns
     }
 }

@@ -18,6 +18,8 @@ struct PipelinePlan: Sendable {
         var readsLine = true
         /// Whether the consumer is a range aggregation, which reads no other metadata than `labels`, and of a line only its length.
         var isAggregation = false
+        /// Those of `labels` that it only groups by, and can take from ``LogBatch/keyColumns``.
+        var keys: [String] = []
         /// The label whose numeric value is aggregated. It is in `labels` only if it is also read in another way.
         var unwrap: Unwrap?
         /// It is that label's ``ValueHash`` that is aggregated.

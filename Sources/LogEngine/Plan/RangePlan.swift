@@ -38,6 +38,7 @@ struct RangePlan: Sendable {
         demand.isAggregation = true
         let readsError = rejectsErrors || aggregation.unwrap != nil || aggregation.countedLabel == RowNames.error
         demand.labels = grouping.names.union(filtered).withError.union(readsError ? .error : [])
+        demand.keys = Set(grouping.shown).sorted().filter { $0 != measured?.label && !filtered.withSources.contains($0) }
         demand.parserHints = kept.names.union(filtered).union(NameSet(measured.map { [$0.label] } ?? []))
         pipeline = try PipelinePlan(aggregation.log.withoutSort, for: demand, passes: passes)
         // Without `by`, lines still differ only in what the stages write, which may be few labels: the captures of a pattern.

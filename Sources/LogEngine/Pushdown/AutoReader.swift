@@ -87,7 +87,7 @@ final class AutoReader: Sendable {
         for field in AccessLine.Field.allCases where labels.contains(field.rawValue) {
             guard let range = field.isInRequest ? access.request : access[field] else { continue }
             var value = TemplateReader.Value(field.rawValue, at: range, in: text, slots: slots, isVerbatim: !field.isInRequest)
-            if field == .method { value.excerpt = { AccessLine.appendMethod(of: $0, to: &$1) } }
+            if field == .method { value.excerpt = AccessLine.MethodExcerpt.shared }
             values.append(value.shifted(by: view.slots.lowerBound))
         }
         let others = labels.subtracting(values.map(\.label))

@@ -30,7 +30,7 @@ struct ParsedProjection: LineProjection {
             guard let written = reader.texts(around: fields) else { return nil }
             if written != [[]] { texts = written }
         }
-        let slots = fields.map { use.slot($0.slot, of: $0.label, before: $0.before, behind: $0.behind) }
+        let slots = fields.map(use.slot(of:))
         return ProjectedTemplate(texts: texts, slots: slots, rules: reading.view.rules, unless: reading.view.unless)
     }
 }

@@ -1,4 +1,3 @@
-import GoTemplate
 import LogQL
 import LogScan
 
@@ -6,15 +5,13 @@ import LogScan
 struct ParsedUse {
     /// The only names that the query reads.
     let needed: Set<String>
-    /// Names whose values tell rows apart; the others are only filtered by `filters`, or measured.
-    let telling: NameSet
+    /// Names whose values need lines of their own. The others are only tested by `filters`, or are among `keys` and `operands`.
+    let distinguishing: NameSet
     /// The conjuncts of the predicate.
     let filters: [PushedFilter]
-    let unwrap: Unwrap?
-    /// Whether the unwrapped label is worth its ``ValueHash``.
-    let hashesUnwrapped: Bool
-    let formatted: FormattedMeasure?
-
+    /// See ``LabelColumns``.
+    let keys: [String]
+    let operands: [String]
     /// The labels that are read of a row that has passed.
     let demanded: NameSet
 
@@ -36,29 +33,35 @@ struct ParsedUse {
         return (FirstProjection([fields] + standIns), standIns.compactMap { $0?.lineSource })
     }
 
-    /// A slot whose value, between these texts, is that of one label.
-    func slot(_ number: Int, of name: String, before: [UInt8], behind: [UInt8]) -> ProjectedTemplate.Slot {
+    /// The consecutive slots that make the value of one label.
+    ///
+    /// - Parameter value: with a zero byte for each of them.
+    func slots(from first: Int, of name: String, value: some Collection<UInt8>) -> [ProjectedTemplate.Slot] {
+        let texts = value.split(separator: 0, omittingEmptySubsequences: false).map { Array($0) }
+        let count = texts.count - 1
         let conjuncts = filters.indices.filter { filters[$0].decides?.filter.names.contains(name) == true }
-        var slot = ProjectedTemplate.Slot(number, isTelling: telling.contains(name), conjuncts: conjuncts)
-        if let formatted {
-            guard name == formatted.source else { return slot }
-            slot.worthOfText = { formatted.value(of: before + $0 + behind) }
-            if let scaling = formatted.scaling, before.isEmpty, behind.isEmpty { slot.worth = { scaling.value(digits: $0, scale: $1) } }
-        } else if hashesUnwrapped, unwrap?.label == name {
-            slot.isHashed = before.isEmpty && behind.isEmpty
-            if !slot.isHashed { slot.isTelling = true }
-        } else if let unwrap, unwrap.label == name {
-            slot.worth = before.isEmpty ? UnwrapStage.worth(unwrap.conversion, before: behind) : nil
-            if slot.worth == nil { slot.isTelling = true }
-        } else if unwrap?.label.hasPrefix(name + "_extracted") == true {
-            slot.isTelling = true
-        } else if !slot.isTelling, !conjuncts.isEmpty {
-            let tests = conjuncts.flatMap { filters[$0].labels }.filter { $0.origin.name == name }
-            // Most comparisons are open to one side.
-            slot.standIn = ["0", "999999"].map { Array($0.utf8) }.first { value in
-                (before + value + behind).withUnsafeBytes { text in tests.allSatisfy { $0.verdict(ofField: text) == .passes } }
-            }
+        let operand = operands.firstIndex(of: name)
+        let isDistinguishing = distinguishing.contains(name) || count > 1 && (operand != nil || !conjuncts.isEmpty)
+        return (0..<count).map { index in
+            var slot = ProjectedTemplate.Slot(first + index, isDistinguishing: isDistinguishing, conjuncts: conjuncts)
+            slot.before = index == 0 ? texts[0] : []
+            slot.behind = texts[index + 1]
+            slot.key = keys.firstIndex(of: name).map { ($0, count) }
+            slot.operand = count == 1 ? operand : nil
+            if !isDistinguishing && !conjuncts.isEmpty && slot.key == nil && operand == nil { slot.standIn = standIn(for: slot, of: name) }
+            return slot
         }
-        return slot
+    }
+
+    func slot(of field: TemplateReader.Field) -> ProjectedTemplate.Slot {
+        slots(from: field.slot, of: field.label, value: field.before + [0] + field.behind)[0]
+    }
+
+    private func standIn(for slot: ProjectedTemplate.Slot, of name: String) -> [UInt8]? {
+        let tests = slot.conjuncts.flatMap { filters[$0].labels }.filter { $0.origin.name == name }
+        // Most comparisons are open to one side.
+        return ["0", "999999"].map { Array($0.utf8) }.first { value in
+            (slot.before + value + slot.behind).withUnsafeBytes { text in tests.allSatisfy { $0.verdict(ofField: text) == .passes } }
+        }
     }
 }

@@ -1,4 +1,3 @@
-import CShims
 import LogModel
 import LogQL
 import LogScan
@@ -20,9 +19,9 @@ struct PatternSlots: SlotAnalysis {
     private var prefix: [UInt8] = []
     /// Up to the last one that is read.
     private var captures: [Capture] = []
+    private let excerpts = TemplateMemo<PatternExcerpt.Expectation, PatternExcerpt>()
 
     private static let literalBytesMax = 64
-    private static let filler = UInt8(ascii: "0")
 
     static func canFollow(_ literal: [UInt8]) -> Bool { !literal.contains(0) && literal.count <= literalBytesMax }
 
@@ -60,20 +59,19 @@ struct PatternSlots: SlotAnalysis {
                 (at, next, isBegun) = (places[open] + 1, next + count, true)
                 continue
             }
-            if let label = capture.label, let use, inside.count == 1, !isBegun {
-                let (before, behind) = (template[at..<places[inside[0]]], template[(places[inside[0]] + 1)..<range.upperBound])
-                fates.keep(use.slot(inside[0], of: label, before: Array(before), behind: Array(behind)))
+            if let label = capture.label, let use, let first = inside.first, !isBegun {
+                fates.keep(use.slots(from: first, of: label, value: template[range]))
             } else if capture.label != nil {
                 fates.keep(inside)
             }
             guard let hit else { return fates }
             (at, next, isBegun) = (hit + capture.literal.count, next + 1, false)
         }
-        fates.end = at
+        fates.span = 0..<at
         return fates
     }
 
-    /// Adds the check of a slot that may hold literals, and returns how many it is expected to hold.
+    /// Adds the excerpt of a slot that may hold literals, and returns how many it is expected to hold.
     ///
     /// - Parameters:
     ///   - before: the text of the current capture directly before the slot.
@@ -96,17 +94,11 @@ struct PatternSlots: SlotAnalysis {
         let after = rest.prefix { $0 != 0 }
         guard after.count >= following.count - 1 || after.count == rest.count else { return nil }
         let isRead = (first...first + literals.count).map { $0 < captures.count && captures[$0].label != nil }
-        let check = Check(
+        let expected = PatternExcerpt.Expectation(
             before: before, after: Array(after.prefix(following.count)), literals: literals, following: following, isRead: isRead)
-        fates.checks.append(ProjectedTemplate.Check(slot: slot, accepts: check.accepts))
-        let standIn = [Self.filler] + literals.flatMap { $0 + [Self.filler] }
-        if !isRead.contains(true) && standIn.withUnsafeBytes(check.accepts) {
-            fates.standIns[slot] = standIn
-            return literals.count
-        }
         var kept = ProjectedTemplate.Slot(slot)
-        // No occurrence of a literal can include the filler, so each is found where it was.
-        if isRead.contains(false) && !(literals + [following]).joined().contains(Self.filler) { kept.excerpt = { check.excerpt($0, &$1) } }
+        kept.excerpt = excerpts.value(expected) { PatternExcerpt(expected) }
+        fates.coarseSlots.append(slot)
         fates.keep(kept)
         return literals.count
     }
@@ -128,87 +120,5 @@ struct PatternSlots: SlotAnalysis {
             }
         }
         return false
-    }
-
-    /// Accepts a value in which exactly the expected literals end, and in which the following one does not begin.
-    ///
-    /// All workers call it for every value, so its texts are in unmanaged memory: they would contend for the reference counts of arrays.
-    private final class Check: @unchecked Sendable {
-        // Sendable: nothing is written after `init`.
-        private let before: UnsafeRawBufferPointer
-        private let after: UnsafeRawBufferPointer
-        private let literals: UnsafeMutableBufferPointer<UnsafeRawBufferPointer>
-        private let following: UnsafeRawBufferPointer
-        /// For each part of a value before, between and after the literals.
-        private let isRead: UnsafeMutableBufferPointer<Bool>
-
-        init(before: [UInt8], after: [UInt8], literals: [[UInt8]], following: [UInt8], isRead: [Bool]) {
-            self.isRead = .allocate(capacity: isRead.count)
-            _ = self.isRead.initialize(fromContentsOf: isRead)
-            self.before = Self.copy(before)
-            self.after = Self.copy(after)
-            self.following = Self.copy(following)
-            self.literals = .allocate(capacity: literals.count)
-            _ = self.literals.initialize(fromContentsOf: literals.map(Self.copy))
-        }
-
-        deinit {
-            for text in literals + [before, after, following] { text.deallocate() }
-            literals.deallocate()
-            isRead.deallocate()
-        }
-
-        private static func copy(_ bytes: [UInt8]) -> UnsafeRawBufferPointer {
-            let copy = UnsafeMutableRawBufferPointer.allocate(byteCount: bytes.count, alignment: 1)
-            copy.copyBytes(from: bytes)
-            return UnsafeRawBufferPointer(copy)
-        }
-
-        func accepts(_ value: UnsafeRawBufferPointer) -> Bool { withContext(value) { accepts($0, end: before.count + value.count) } }
-
-        /// Replaces the parts of an accepted value that are not read with the filler.
-        func excerpt(_ value: UnsafeRawBufferPointer, _ excerpt: inout [UInt8]) {
-            withContext(value) { text in
-                let end = before.count + value.count
-                var at = 0
-                for part in 0...literals.count {
-                    let literal = part < literals.count ? literals[part] : UnsafeRawBufferPointer(start: nil, count: 0)
-                    let hit = literal.isEmpty ? end : shim_find(text.baseAddress, text.count, at, literal.baseAddress, literal.count)
-                    precondition(hit >= 0, "the value was not accepted")
-                    let capture = (at..<hit).clamped(to: before.count..<end)
-                    at = hit + literal.count
-                    if isRead[part] {
-                        excerpt.append(contentsOf: UnsafeRawBufferPointer(rebasing: text[capture]))
-                    } else if !capture.isEmpty {
-                        excerpt.append(PatternSlots.filler)
-                    }
-                    excerpt.append(contentsOf: UnsafeRawBufferPointer(rebasing: text[(hit..<at).clamped(to: before.count..<end)]))
-                }
-            }
-        }
-
-        /// Calls `body` with the value between the texts around its slot.
-        private func withContext<T>(_ value: UnsafeRawBufferPointer, _ body: (UnsafeRawBufferPointer) -> T) -> T {
-            if before.isEmpty && after.isEmpty { return body(value) }
-            let end = before.count + value.count
-            return withUnsafeTemporaryAllocation(byteCount: end + after.count, alignment: 1) { text in
-                text.copyMemory(from: before)
-                UnsafeMutableRawBufferPointer(rebasing: text[before.count...]).copyMemory(from: value)
-                UnsafeMutableRawBufferPointer(rebasing: text[end...]).copyMemory(from: after)
-                return body(UnsafeRawBufferPointer(rebasing: text[..<(end + after.count)]))
-            }
-        }
-
-        private func accepts(_ text: UnsafeRawBufferPointer, end: Int) -> Bool {
-            var at = 0
-            for literal in literals {
-                let hit = shim_find(text.baseAddress, text.count, at, literal.baseAddress, literal.count)
-                guard hit >= 0, hit + literal.count <= end else { return false }
-                at = hit + literal.count
-            }
-            if following.isEmpty { return true }
-            let hit = shim_find(text.baseAddress, text.count, at, following.baseAddress, following.count)
-            return hit < 0 || hit >= end
-        }
     }
 }

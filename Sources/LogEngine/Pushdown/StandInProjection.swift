@@ -5,16 +5,17 @@ import LogScan
 struct SlotFates {
     /// By the number of the slot; the others get a stand-in.
     private(set) var kept: [Int: ProjectedTemplate.Slot] = [:]
-    /// Stand-ins that are not one byte.
-    var standIns: [Int: [UInt8]] = [:]
-    var checks: [ProjectedTemplate.Check] = []
-    /// The template is not read beyond this place.
-    var end: Int?
+    /// See ``ProjectedTemplate/coarseSlots``.
+    var coarseSlots: [Int] = []
+    /// The template is not read outside of this range.
+    var span: Range<Int>?
 
     /// A slot that is kept for two reasons tells lines apart.
     mutating func keep(_ slot: ProjectedTemplate.Slot) {
         kept[slot.number] = kept[slot.number] == nil ? slot : ProjectedTemplate.Slot(slot.number)
     }
+
+    mutating func keep(_ slots: [ProjectedTemplate.Slot]) { for slot in slots { keep(slot) } }
 
     mutating func keep(_ slots: some Sequence<Int>) { for slot in slots { keep(ProjectedTemplate.Slot(slot)) } }
 }
@@ -93,11 +94,13 @@ struct StandInProjection: LineProjection {
         let view = reading.view
         var fates = SlotFates()
         fates.keep(view.earlierSlots)
+        var found = view.earlierLabels
         for value in reading.values {
-            if let field = value.field, let use, !view.earlierLabels.contains(value.label) {
-                fates.keep(use.slot(field.slot, of: field.label, before: field.before, behind: field.behind))
+            // The first value of a label stays.
+            if found.insert(value.label).inserted, let field = value.field, let use {
+                fates.keep(use.slot(of: field))
             } else {
-                for slot in value.keptSlots { fates.keep(slot) }
+                fates.keep(value.keptSlots)
             }
         }
         // Together, all stages must accept a digit as the stand-in.
@@ -108,31 +111,32 @@ struct StandInProjection: LineProjection {
                 fates = found
                 continue
             }
-            guard found.checks.isEmpty else { return nil }
             for var slot in found.kept.values {
+                // The other stages read the whole value.
+                if slot.excerpt?.mayReject == true { return nil }
+                slot.excerpt = nil
                 slot.number += view.slots.lowerBound
                 fates.keep(slot)
             }
         }
         // Lines as they are hardly repeat.
         if template == [0] && !fates.kept.isEmpty { return nil }
-        return written(template[..<(fates.end ?? template.count)], slots, fates, view)
+        return written(template, slots, fates, view)
     }
 
-    private func written(_ template: ArraySlice<UInt8>, _ slots: [SlotBytes], _ fates: SlotFates, _ view: LineView) -> ProjectedTemplate {
-        let texts = template.split(separator: 0, omittingEmptySubsequences: false)
+    private func written(_ template: [UInt8], _ slots: [SlotBytes], _ fates: SlotFates, _ view: LineView) -> ProjectedTemplate {
+        let span = fates.span ?? template.indices
+        let texts = template[span].split(separator: 0, omittingEmptySubsequences: false)
         var (written, kept) = ([Array(texts[0])], [ProjectedTemplate.Slot]())
-        for (number, text) in texts.dropFirst().enumerated() {
+        for (number, text) in zip(template[..<span.lowerBound].count { $0 == 0 }..., texts.dropFirst()) {
             if let slot = fates.kept[number] {
                 kept.append(slot)
                 written.append([])
-            } else if let standIn = fates.standIns[number] {
-                written[written.count - 1] += standIn
             } else if !slots[number].mayBeEmpty {
                 written[written.count - 1].append(isAlone ? slots[number].example : Self.digit)
             }
             written[written.count - 1] += text
         }
-        return ProjectedTemplate(texts: written, slots: kept, rules: view.rules, unless: view.unless, checks: fates.checks)
+        return ProjectedTemplate(texts: written, slots: kept, rules: view.rules, unless: view.unless, coarseSlots: fates.coarseSlots)
     }
 }

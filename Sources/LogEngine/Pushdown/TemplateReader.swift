@@ -29,7 +29,7 @@ struct TemplateReader: Sendable {
         /// Nil unless it has one slot, and no escapes around it.
         var field: Field?
         /// Set if it is a part of one slot.
-        var excerpt: SlotExcerpt?
+        var excerpt: (any SlotExcerpt)?
 
         /// - Parameters:
         ///   - slots: the positions of all slots in the template.

@@ -25,6 +25,8 @@ struct RegexStates: Sendable {
     private(set) var leadingLoop: States = 0
     /// Those of each named group.
     private(set) var groups: [String: States] = [:]
+    /// Whether it has `^`, `$` or `\b`.
+    private(set) var hasAssertions = false
     private var work = 0
 
     /// What a piece of the pattern begins and ends with.
@@ -51,6 +53,7 @@ struct RegexStates: Sendable {
         if startsWord { parts.removeFirst() }
         let endsWord = !isAtEnd && parts.last == .place(.wordBoundary)
         if endsWord { parts.removeLast() }
+        hasAssertions = isAtStart || isAtEnd || startsWord || endsWord
         // Only a loop of one character gets states.
         if case .repetition(_, least: 0, most: nil, _)? = parts.first { leadingLoop = 1 << following.count }
         guard let whole = try? add(.concatenation(parts)), !whole.mayBeEmpty else { return nil }

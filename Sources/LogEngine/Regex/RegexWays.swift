@@ -10,6 +10,8 @@ struct RegexWays {
     struct Passage {
         /// Those that may take bytes of the slot.
         var states: States
+        /// The partial matches that may reach it.
+        var entering: States
         /// The value decides nothing.
         var isWhole: Bool
     }
@@ -49,8 +51,8 @@ struct RegexWays {
         for at in lastStart..<steps.count { steps[at].possible &= ~RegexStates.before }
     }
 
-    /// By slot.
-    var passages: [Passage] { passages(won: Array(repeating: 0, count: steps.count)) }
+    /// By slot, and the range of the template in which matches can lie.
+    var passages: (bySlot: [Passage], span: Range<Int>) { passages(won: Array(repeating: 0, count: steps.count)) }
 
     /// The slots on which it depends whether a line matches at all. A way ends as soon as it is sure to lead to a match.
     var decidingSlots: [Int] {
@@ -60,11 +62,11 @@ struct RegexWays {
             later = leading(all, to: step.sure & later)
             won.append(later)
         }
-        return passages(won: won.reversed()).enumerated().filter { !$0.element.isWhole }.map(\.offset)
+        return passages(won: won.reversed()).bySlot.enumerated().filter { !$0.element.isWhole }.map(\.offset)
     }
 
     /// - Parameter won: by step, the states before it that are not followed any further.
-    private func passages(won: [States]) -> [Passage] {
+    private func passages(won: [States]) -> (bySlot: [Passage], span: Range<Int>) {
         var reached = RegexStates.before
         var forward: [(before: States, inside: States, won: States)] = []
         for (step, won) in zip(steps, won) {
@@ -76,18 +78,22 @@ struct RegexWays {
             reached = inside | (step.slot?.mayBeEmpty == true ? reached : 0)
         }
         var (useful, passages): (States, [Passage]) = (reached & regex.last, [])
-        for (step, reached) in zip(steps, forward).reversed() {
+        var span: Range<Int>?
+        for (at, reached) in forward.enumerated().reversed() {
+            let step = steps[at]
             let inside = Self.closure(useful & reached.inside) { later in
                 RegexStates.union(reached.inside) { following($0, inside: step) & later == 0 ? 0 : 1 << $0 }
             }
+            if inside & ~RegexStates.outside != 0 { span = at..<(span?.upperBound ?? at + 1) }
             let across = step.slot?.mayBeEmpty == true ? useful & reached.before : 0
             if step.slot != nil {
                 let changes = RegexStates.union(inside) { following($0, inside: step) & inside & ~(1 << $0) }
-                passages.append(Passage(states: inside, isWhole: (inside | across) & ~step.sure == 0 && changes == 0))
+                let isWhole = (inside | across) & ~step.sure == 0 && changes == 0
+                passages.append(Passage(states: inside, entering: reached.before & ~RegexStates.outside, isWhole: isWhole))
             }
             useful = leading(reached.before, to: inside) | across | reached.won
         }
-        return passages.reversed()
+        return (passages.reversed(), span ?? 0..<0)
     }
 
     /// The first step at which every line has a match; their count where there is none.

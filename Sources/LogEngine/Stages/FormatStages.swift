@@ -89,12 +89,6 @@ struct LabelFormatStage: PipelineStage {
             })
     }
 
-    /// Nil unless its only assignment is a template that changes a unit.
-    var scaling: TemplateScaling? {
-        guard assignments.count == 1, case .template(_, let template, _) = assignments[0] else { return nil }
-        return template.scaling
-    }
-
     private func run(_ line: RowLine, _ labels: inout RowLabels, _ names: inout RowNames, time: Timestamp) throws(QueryError) {
         // One template alone has no renames to see or not to see.
         let isAlone = assignments.count == 1

@@ -1,5 +1,6 @@
 import LogModel
 import LogQL
+import LogScan
 
 /// `| unwrap duration(latency)`: the value of a row is that of a label.
 struct UnwrapStage {
@@ -15,7 +16,7 @@ struct UnwrapStage {
 
     /// Nil: the row is skipped. A value that cannot be converted marks the row, for the filters behind `unwrap` to drop it.
     func value(_ labels: inout RowLabels) -> Double? {
-        guard let converted = labels.withValue(name, { $0.isEmpty ? nil : convert($0) }) ?? nil else { return nil }
+        guard let converted = labels.withValue(name, { $0.isEmpty ? nil : conversion.convert($0) }) ?? nil else { return nil }
         var value = 0.0
         switch converted {
         case .success(let number): value = number
@@ -24,25 +25,32 @@ struct UnwrapStage {
         for filter in filters where !filter.passes(&labels) { return nil }
         return value
     }
+}
 
-    /// What a value `digits / 10^scale` before a text is worth, without writing it; nil: the text has to be looked at.
-    static func worth(_ conversion: Unwrap.Conversion, before text: [UInt8]) -> (@Sendable (_ digits: Int64, _ scale: Int) -> Double?)? {
-        switch conversion {
-        case .none:
-            guard text.isEmpty else { return nil }
-            return { digits, scale in ValueText.number(digits, scale) }
-        case .duration, .durationSeconds:
-            guard let unit = text.withUnsafeBytes({ ValueText.unit($0) }) else { return nil }
-            return { digits, scale in ValueText.duration(digits, scale, unit: unit).map { Double($0) / 1e9 } }
-        case .bytes: return nil
-        }
-    }
-
-    private func convert(_ bytes: UnsafeRawBufferPointer) -> Result<Double, ValueFault> {
-        switch conversion {
+extension Unwrap.Conversion {
+    fileprivate func convert(_ bytes: UnsafeRawBufferPointer) -> Result<Double, ValueFault> {
+        switch self {
         case .none: ValueText.number(bytes)
         case .duration, .durationSeconds: ValueText.duration(bytes).map { Double($0) / 1e9 }
         case .bytes: ValueText.byteSize(bytes).map { Double($0) }
         }
     }
+}
+
+/// The conversion of `unwrap`, for storage to apply to the column of its label.
+struct UnwrapMeasure: RowMeasure {
+    let conversion: Unwrap.Conversion
+    let isTemplate = false
+
+    func values(of operands: [[ScaledInteger]], units: [[UInt8]]) -> [Double]? {
+        switch conversion {
+        case .none: return units[0].isEmpty ? operands[0].map { ValueText.number($0.digits, $0.scale) ?? .nan } : nil
+        case .duration, .durationSeconds:
+            guard let unit = units[0].withUnsafeBytes({ ValueText.unit($0) }) else { return nil }
+            return operands[0].map { ValueText.duration($0.digits, $0.scale, unit: unit).map { Double($0) / 1e9 } ?? .nan }
+        case .bytes: return nil
+        }
+    }
+
+    func value(of text: UnsafeRawBufferPointer) -> Double { (try? conversion.convert(text).get()) ?? .nan }
 }

@@ -18,6 +18,13 @@ public struct ByteTexts: Equatable, Sendable {
         ends.append(UInt32(bytes.count))
     }
 
+    /// Appends the text that `write` writes, which returns its length.
+    @inline(__always)
+    public mutating func append(atMost limit: Int, _ write: (UnsafeMutablePointer<UInt8>) -> Int) {
+        if limit > 0 { bytes.append(atMost: limit, write) }
+        ends.append(UInt32(bytes.count))
+    }
+
     /// Keeps the capacity.
     public mutating func removeAll() {
         bytes.removeAll(keepingCapacity: true)

@@ -21,25 +21,31 @@ public struct NumberedTexts: Sendable {
 
     /// The numbers of some texts of a batch. In a large table, their lookups wait for memory together.
     public mutating func numbers(of batch: ByteTexts, at places: [Int]) -> [Int] {
-        // Each is a hash until it is looked up.
-        var numbers = places.map { batch.withBytes($0, KeyedHash.of) }
-        for start in stride(from: 0, to: places.count, by: Self.prefetchedMax) {
-            let lanes = start..<min(places.count, start + Self.prefetchedMax)
-            for lane in lanes { index.prefetch(numbers[lane]) }
-            for lane in lanes {
-                guard let likely = index.number(numbers[lane], where: { _ in true }) else { continue }
-                texts.withBytes(likely) { if let text = $0.baseAddress { shim_prefetch(text) } }
+        batch.bytes.withUnsafeBytes { bytes in
+            func text(_ lane: Int) -> UnsafeRawBufferPointer { UnsafeRawBufferPointer(rebasing: bytes[batch.range(places[lane])]) }
+            // Each is a hash until it is looked up.
+            var numbers = places.indices.map { KeyedHash.of(text($0)) }
+            for start in stride(from: 0, to: places.count, by: Self.prefetchedMax) {
+                let lanes = start..<min(places.count, start + Self.prefetchedMax)
+                for lane in lanes { index.prefetch(numbers[lane]) }
+                for lane in lanes {
+                    guard let likely = index.number(numbers[lane], where: { _ in true }) else { continue }
+                    texts.withBytes(likely) { if let text = $0.baseAddress { shim_prefetch(text) } }
+                }
+                for lane in lanes { numbers[lane] = number(of: text(lane), hash: numbers[lane]).number }
             }
-            for lane in lanes { numbers[lane] = batch.withBytes(places[lane]) { number(of: $0, hash: numbers[lane]).number } }
+            return numbers
         }
-        return numbers
     }
 
     @inline(__always)
     private mutating func number(of text: UnsafeRawBufferPointer, hash: Int) -> (number: Int, isNew: Bool) {
         if let known = index.number(hash, where: { isText($0, text) }) { return (known, false) }
         index.add(hash)
-        texts.append(text)
+        texts.append(atMost: text.count) { out in
+            UnsafeMutableRawBufferPointer(start: out, count: text.count).copyMemory(from: text)
+            return text.count
+        }
         return (texts.count - 1, true)
     }
 

@@ -15,6 +15,18 @@ public struct LogBatch: Sendable {
         }
     }
 
+    /// The values of one label, laid out as lines are. A row without bytes here has the value that its line gives.
+    public struct KeyColumn: Sendable {
+        public let name: [UInt8]
+        public var bytes: [UInt8] = []
+        public var ends: [UInt32] = []
+
+        public init(name: String) { self.name = Array(name.utf8) }
+
+        @inlinable
+        public func range(_ row: Int) -> Range<Int> { (row == 0 ? 0 : Int(ends[row - 1]))..<Int(ends[row]) }
+    }
+
     public var runs: [Run] = []
     public var timestamps: [Timestamp] = []
     /// Cumulative line lengths; empty when the scan did not ask for lines. `count_over_time` needs none. A row that does not count may have
@@ -34,6 +46,10 @@ public struct LogBatch: Sendable {
     public var lineRows: [UInt32] = []
     /// Where a query adds up a value of each line: it, by row, as rows of one number may differ in it. NaN: the line says it. Empty: all lines do.
     public var lineValues: [Double] = []
+    /// Where a query groups by labels with many values: those values, as rows of one number may differ in them too.
+    public var keyColumns: [KeyColumn] = []
+    /// Lines with a lower number may stand for rows that differ in `keyColumns`. Any other line has the values of its row.
+    public var sharedLineCount = 0
     /// Where a query counts bytes and has `lineCodes`: the `lineEnds` that the lines of the rows that count would have as they are stored.
     public var storedLineEnds: [UInt32] = []
     /// Ascending rows that count; nil: all of them.
@@ -74,6 +90,7 @@ public struct LogBatch: Sendable {
         lineCodes.removeAll(keepingCapacity: true)
         lineRows.removeAll(keepingCapacity: true)
         lineValues.removeAll(keepingCapacity: true)
+        keyColumns.removeAll()
         storedLineEnds.removeAll(keepingCapacity: true)
     }
 

@@ -32,13 +32,17 @@ public struct RowCodes: Sendable {
                         }
                     }
                 } else {
-                    var numbers: [UInt64: UInt32] = [0: 0]
+                    var pairs: [UInt64] = [0]
+                    var index = HashIndex(capacity: codes.count + 1)
+                    index.add(withUnsafeBytes(of: pairs[0], KeyedHash.of))
                     for row in codes.indices {
                         let pair = UInt64(codes[row]) << 32 | UInt64(others[row])
-                        if let known = numbers[pair] {
-                            codes[row] = known
+                        let hash = withUnsafeBytes(of: pair, KeyedHash.of)
+                        if let known = index.number(hash, where: { pairs[$0] == pair }) {
+                            codes[row] = UInt32(known)
                         } else {
-                            numbers[pair] = next
+                            index.add(hash)
+                            pairs.append(pair)
                             made(Int(codes[row]), Int(others[row]))
                             codes[row] = next
                             next += 1

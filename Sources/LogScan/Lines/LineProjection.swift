@@ -15,40 +15,27 @@ public final class ProjectedTemplate: Sendable {
     public struct Slot: Sendable {
         /// Its number in the template as it was.
         public var number: Int
-        /// Whether it is a grouping key. Otherwise its value is only tested by `conjuncts`, or aggregated where `worth` is set, so that one
-        /// line may stand for all that differ only in it.
-        public var isTelling: Bool
+        /// Whether rows that differ in it need lines of their own. Otherwise only `conjuncts`, `key` and `operand` read it.
+        public var isDistinguishing: Bool
         /// The positions of the conjuncts of the request's predicate that read it.
         public var conjuncts: [Int]
-        /// What a value is worth that is written as `digits / 10^scale`, with `scale` digits behind the point; nil: its text has to be looked at.
-        public var worth: (@Sendable (_ digits: Int64, _ scale: Int) -> Double?)?
-        /// The same of any value, which is asked once for each that differs in a block, where `worth` does not tell all.
-        public var worthOfText: (@Sendable (UnsafeRawBufferPointer) -> Double?)?
-        /// Its values are worth their ``ValueHash``.
-        public var isHashed = false
+        /// The position in ``LabelColumns/keys`` of the label that it is a part of, and how many consecutive slots that label has.
+        public var key: (position: Int, slotCount: Int)?
+        /// The position in ``LabelColumns/operands`` of the label whose only slot it is.
+        public var operand: Int?
+        /// The text of that label before and after the slot.
+        public var before: [UInt8] = []
+        public var behind: [UInt8] = []
         /// Set if the query reads only a part of its values.
-        public var excerpt: SlotExcerpt?
-
-        public var isMeasured: Bool { worth != nil || worthOfText != nil || isHashed }
+        public var excerpt: (any SlotExcerpt)?
 
         /// A value that passes these conjuncts, where nothing else looks at it: it may be written for all that do.
         public var standIn: [UInt8]?
 
-        public init(_ number: Int, isTelling: Bool = true, conjuncts: [Int] = []) {
+        public init(_ number: Int, isDistinguishing: Bool = true, conjuncts: [Int] = []) {
             self.number = number
-            self.isTelling = isTelling
+            self.isDistinguishing = isDistinguishing
             self.conjuncts = conjuncts
-        }
-    }
-
-    /// A line stays as it is unless the value of this slot is accepted.
-    public struct Check: Sendable {
-        /// Its number in the template as it was.
-        public let slot: Int
-        public let accepts: @Sendable (UnsafeRawBufferPointer) -> Bool
-
-        public init(slot: Int, accepts: @escaping @Sendable (UnsafeRawBufferPointer) -> Bool) {
-            (self.slot, self.accepts) = (slot, accepts)
         }
     }
 
@@ -59,13 +46,15 @@ public final class ProjectedTemplate: Sendable {
     public let rules: [SlotRule]
     /// Lines stay as they are if one of them holds these.
     public let unless: LineFactors?
-    public let checks: [Check]
+    /// The numbers of the slots of which the query reads only parts. Where a column stores parts separately, storage makes each a slot
+    /// and asks again.
+    public let coarseSlots: [Int]
     /// The same with the stand-ins in their slots; none where no slot has one.
     public let withStandIns: [ProjectedTemplate]
 
     /// - Parameter texts: around the slots, one more than there are slots; without zero bytes.
-    public init(texts: [[UInt8]], slots: [Slot], rules: [SlotRule], unless: LineFactors? = nil, checks: [Check] = []) {
-        self.checks = checks
+    public init(texts: [[UInt8]], slots: [Slot], rules: [SlotRule], unless: LineFactors? = nil, coarseSlots: [Int] = []) {
+        self.coarseSlots = coarseSlots
         (text, self.slots, self.rules, self.unless) = (Array(texts.joined(separator: [0])), slots, rules, unless)
         if slots.allSatisfy({ $0.standIn == nil }) {
             withStandIns = []
@@ -75,6 +64,28 @@ public final class ProjectedTemplate: Sendable {
         for (slot, text) in zip(slots, texts.dropFirst()) {
             if let standIn = slot.standIn { fewer[fewer.count - 1] += standIn + text } else { fewer.append(text) }
         }
-        withStandIns = [ProjectedTemplate(texts: fewer, slots: slots.filter { $0.standIn == nil }, rules: rules, checks: checks)]
+        let written = slots.filter { $0.standIn == nil }
+        withStandIns = [ProjectedTemplate(texts: fewer, slots: written, rules: rules, coarseSlots: coarseSlots)]
+    }
+
+    /// The same text with a byte in place of one of its slots, only for rendering.
+    public func replacing(slotAt index: Int, with byte: UInt8) -> ProjectedTemplate {
+        var text = text
+        var others = slots
+        var place = -1
+        for _ in 0...index { place = text[(place + 1)...].firstIndex(of: 0) ?? place }
+        text[place] = byte
+        others.remove(at: index)
+        return ProjectedTemplate(text: text, slots: others)
+    }
+
+    /// Only for rendering.
+    public init(text: [UInt8], slots: [Slot]) {
+        self.text = text
+        self.slots = slots
+        rules = []
+        unless = nil
+        coarseSlots = []
+        withStandIns = []
     }
 }

@@ -11,7 +11,7 @@ public indirect enum PredicateTree<Leaf: Sendable>: Sendable {
 
     public var leaves: [Leaf] {
         switch self {
-        case .all(let children), .any(let children): children.flatMap(\.leaves)
+        case .all(let children), .any(let children): children.flatMap { $0.leaves }
         case .not(let child): child.leaves
         case .leaf(let leaf): [leaf]
         }
@@ -37,7 +37,7 @@ public indirect enum PredicateTree<Leaf: Sendable>: Sendable {
         case .all(let children): return .all(children.map { $0.given(verdict) })
         case .any(let children):
             let children = children.map { $0.given(verdict) }
-            return children.contains(where: \.isTrue) ? .all([]) : .any(children)
+            return children.contains { $0.isTrue } ? .all([]) : .any(children)
         case .not(let child):
             let child = child.given(verdict)
             return child.isTrue ? .any([]) : .not(child)

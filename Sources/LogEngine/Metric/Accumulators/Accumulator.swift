@@ -57,3 +57,24 @@ struct RangeWindow {
 
     var seconds: Double { Double(range) / 1e9 }
 }
+
+/// The samples that wait to be added together. One worker uses it, so appending checks only the capacity.
+final class SampleBuffer {
+    static let capacity = 512
+
+    private let storage = UnsafeMutablePointer<Sample>.allocate(capacity: capacity)
+    @exclusivity(unchecked) private(set) var count = 0
+
+    deinit { storage.deallocate() }
+
+    var samples: UnsafeBufferPointer<Sample> { UnsafeBufferPointer(start: storage, count: count) }
+
+    @inline(__always)
+    func append(_ sample: Sample) {
+        precondition(count < Self.capacity)
+        storage[count] = sample
+        count += 1
+    }
+
+    func removeAll() { count = 0 }
+}

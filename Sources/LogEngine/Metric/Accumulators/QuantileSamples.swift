@@ -15,7 +15,7 @@ struct QuantileSamples: Accumulator {
     private static let arrayBytes = 32
     /// Sums of weights from a peer cannot overflow.
     private static let weightMax = 1 << 40
-    /// With at most so many windows for a sample, sorting each window costs less than a tree.
+    /// With at most so many windows for a sample, selecting in each window costs less than a tree.
     private static let sortedWindowsMax: Int64 = 4
 
     private(set) var values: [Double] = []
@@ -26,7 +26,7 @@ struct QuantileSamples: Accumulator {
     var heapBytes: Int { isEmpty ? 0 : Self.arrayBytes + values.count * Self.sampleBytes }
 
     mutating func add(_ samples: UnsafeBufferPointer<Sample>) {
-        values += samples.lazy.map { $0.value }
+        for sample in samples { values.append(sample.value) }
         if !weights.isEmpty { weights += repeatElement(1, count: samples.count) }
     }
 
@@ -123,20 +123,46 @@ extension QuantileSamples {
 
     func quantile(_ rank: Double, of samples: Range<Int>) -> Double {
         let count = weights.isEmpty ? samples.count : weights[samples].reduce(0, +)
-        // Most queried ranks are high: what is below a value that enough others reach need not be sorted.
+        // Most queried ranks are high: what is below a value that enough others reach cannot be selected.
         let needed = rank > 0.5 && rank <= 1 ? count - Int(rank * Double(count - 1)) : count
         let least = reached(by: needed, of: samples)
         var window: [(value: Double, weight: Int)] = []
         for index in samples where least.map({ values[index] >= $0 }) ?? true { window.append((values[index], weight(index))) }
-        window.sort { WindowRanks.isBefore($0.value, $1.value) }
-        return Self.interpolate(rank, count: count) { place in
-            var below = count
-            var at = window.count
-            while below > place {
-                at -= 1
-                below -= window[at].weight
+        let omitted = count - window.reduce(0) { $0 + $1.weight }
+        return Self.interpolate(rank, count: count) { Self.select($0 - omitted, in: &window) }
+    }
+
+    /// Returns the value at a place in the order of the weighted values, by quickselect with a pivot that input cannot predict.
+    private static func select(_ place: Int, in values: inout [(value: Double, weight: Int)]) -> Double {
+        var place = place
+        var range = values.indices
+        while true {
+            let pivot = values[range.lowerBound + Int(UInt(bitPattern: withUnsafeBytes(of: range, KeyedHash.of)) % UInt(range.count))].value
+            let equal = partition(&values, range) { WindowRanks.isBefore($0, pivot) }
+            let greater = partition(&values, equal..<range.upperBound) { !WindowRanks.isBefore(pivot, $0) }
+            let below = values[range.lowerBound..<equal].reduce(0) { $0 + $1.weight }
+            let through = values[equal..<greater].reduce(below) { $0 + $1.weight }
+            if place < below {
+                range = range.lowerBound..<equal
+            } else if place < through {
+                return pivot
+            } else {
+                range = greater..<range.upperBound
+                place -= through
             }
-            return window[at].value
+        }
+    }
+
+    /// Moves the values that are `isFirst` to the front of a range, and returns their end.
+    @inline(__always)
+    private static func partition(_ values: inout [(value: Double, weight: Int)], _ range: Range<Int>, _ isFirst: (Double) -> Bool) -> Int {
+        values.withUnsafeMutableBufferPointer { values in
+            var end = range.lowerBound
+            for at in range {
+                values.swapAt(at, end)
+                end += isFirst(values[end].value) ? 1 : 0
+            }
+            return end
         }
     }
 

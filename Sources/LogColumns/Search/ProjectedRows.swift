@@ -1,0 +1,60 @@
+import LogModel
+import LogScan
+
+/// Some rows of a block with their projections. It writes each distinct line once, and beside the lines the labels that are taken by row.
+struct ProjectedRows {
+    let block: ColumnBlock
+    /// By template; nil: its lines are written as they are.
+    let projected: [ProjectedTemplate?]
+    let wanted: RowBits
+    /// Raw bytes of the block's lines.
+    let lineBytes: Int
+
+    func write(
+        _ labels: LabelColumns = LabelColumns(), _ scope: NameScope = NameScope(), _ decided: DecidedConjuncts = DecidedConjuncts(),
+        into batch: inout LogBatch
+    ) throws(FormatError) {
+        var written = wanted
+        var shown = projected
+        batch.forgetLineCodes()
+        let isProjected = projected.contains { $0 != nil }
+        if isProjected && wanted.population > block.count / ColumnSearch.comparedShare {
+            let measured = try MeasuredValues(self, labels, scope)
+            let keys = try KeyValues(self, labels, scope)
+            var separate = measured.unmeasured
+            separate.formUnion(keys.undecoded)
+            let repeated = try RepeatedLines(block, projected, in: wanted, separate: separate) { template, slot in
+                slot.isDistinguishing || !decided.cover(slot, of: template)
+                    || slot.operand != nil && !measured.slots[template].contains(slot.number)
+                    || slot.key != nil && !keys.slots[template].contains(slot.number)
+            }
+            batch.lineValues = measured.byRow
+            if separate.isEmpty { shown = measured.withStandIns(self) }
+            if let repeated {
+                batch.lineCodes = repeated.codes
+                batch.lineRows = repeated.rows
+                batch.sharedLineCount = repeated.sharedCount
+                batch.keyColumns = keys.columns
+                written = repeated.written(of: block.count)
+            }
+        }
+        // Projected lines that differ in this block may still repeat in others.
+        if batch.lineCodes.isEmpty && isProjected {
+            batch.lineCodes += repeatElement(0, count: block.count)
+            batch.lineRows = wanted.rows
+            for (code, row) in batch.lineRows.enumerated() { batch.lineCodes[Int(row)] = UInt32(code) }
+        }
+        try block.render(
+            written.population == block.count ? nil : written, bytesMax: lineBytes, projected: shown, into: &batch.lines,
+            ends: &batch.lineEnds)
+    }
+
+    /// The wanted rows of some templates, which are given by their places.
+    func rows(ofTemplates isIn: [Bool]) -> RowBits {
+        var rows = block.rows(ofTemplates: isIn)
+        rows.formIntersection(wanted)
+        return rows
+    }
+
+    func column(of slot: ProjectedTemplate.Slot, in place: Int) -> Int { block.index.templates[place].columns[slot.number] }
+}

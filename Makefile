@@ -45,8 +45,9 @@ MINUTES ?= 30
 SAMPLES ?= ../shared/samples
 FAULTS  ?= ../shared/faults
 INSIGHT ?= ../shared/bench/insight.py
-SHIPPING = env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m unittest
-SHIPPING_TESTS := shipping.test_files shipping.test_reload shipping.test_docker shipping.test_services
+UNITTEST = env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m unittest
+# The arguments for unittest that select every test_*.py of a folder of scripts/test.
+FOLDER = discover --top-level-directory scripts/test --start-directory scripts/test/$(1)
 ACCIDENTS := scripts/setup/python -m accidents
 
 .DEFAULT_GOAL := help
@@ -114,7 +115,7 @@ test-rest: build-tests build ## the tests that need outside servers, WebKit, ngi
 	@$(TIMED) "library tests with outside servers" $(SWIFT_TEST) --skip EndToEndTests --filter '$(HEAVY_TESTS)'
 	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) $(if $(SIGYN_TEST_LONG),--seed 0 --rounds 300,--seed 800)
 	@$(CONCURRENTLY) stage-end-to-end-rest stage-kubernetes stage-migration stage-erasure stage-health stage-advice stage-manual \
-	  stage-sharing stage-sign-on stage-grpc stage-bulk stage-mcp stage-aws-stack stage-web-rest stage-arm64
+	  stage-monitoring stage-sharing stage-sign-on stage-grpc stage-bulk stage-mcp stage-aws-stack stage-web-rest stage-arm64
 
 test-long:        ## make test-all with all rounds and the release programs, then soak, streams and fuzz
 	@SIGYN_TEST_LONG=1 SIGYN_CRASH_ROUNDS=200 ROUNDS=50 $(MAKE) test-all BUILD=$(BUILD)
@@ -128,7 +129,7 @@ web-test:         ## test the web UI in Chromium and WebKit, and behind nginx [O
 shipping-test: BUILD = dev
 shipping-test:    ## test logship with rotations, outages, reloads, kills and a Docker mock [ROUNDS=3 SEED=1]
 	@$(MAKE) build BUILD=$(BUILD)
-	@$(TIMED) shipping $(SHIPPING) $(SHIPPING_TESTS)
+	@$(TIMED) shipping $(UNITTEST) $(call FOLDER,shipping)
 
 kubernetes-test: build ## test logship's discovery against kube-apiserver and etcd, installed with micromamba
 	@$(MAKE) stage-kubernetes
@@ -154,20 +155,13 @@ stage-end-to-end:
 	@$(STAGE) env $(NO_OUTSIDE_SERVERS) $(SWIFT_TEST) --filter EndToEndTests --skip '$(HEAVY_TESTS)'
 stage-web:
 	@$(STAGE) scripts/test/web-test $(BINARIES) --part core
-stage-shipping:
-	@$(STAGE) $(SHIPPING) $(SHIPPING_TESTS)
-stage-health:
-	@$(STAGE) $(SHIPPING) health.test_cluster health.test_process health.test_protections
-stage-sharing:
-	@$(STAGE) $(SHIPPING) sharing.test_property sharing.test_access sharing.test_activity sharing.test_costs sharing.test_searches \
-		sharing.test_full_disk
-stage-sign-on:
-	@$(STAGE) $(SHIPPING) sign_on.test_tokens sign_on.test_roles sign_on.test_login
+stage-shipping stage-health stage-sharing stage-sign-on stage-migration stage-erasure stage-manual stage-monitoring:
+	@$(STAGE) $(UNITTEST) $(call FOLDER,$(subst -,_,$(@:stage-%=%)))
 stage-grpc:
 	@programs=$$(scripts/setup/conda-tools grpc-tools) && GRPC_PROGRAMS=$$programs SIGYN_BINARIES=$(BINARIES) \
-	  $(STAGE) scripts/setup/python-grpc -m unittest otlp_grpc.test_clients otlp_grpc.test_limits otlp_grpc.test_redaction
+	  $(STAGE) scripts/setup/python-grpc -m unittest $(call FOLDER,otlp_grpc)
 stage-bulk:
-	@scripts/test/clients/install && $(STAGE) $(SHIPPING) bulk.test_clients
+	@scripts/test/clients/install && $(STAGE) $(UNITTEST) $(call FOLDER,bulk)
 stage-released-stores:
 	@$(STAGE) scripts/setup/python scripts/test/upgrade_fixtures.py --binaries $(BINARIES) \
 	  $(addprefix Tests/EndToEndTests/Fixtures/,af7b7e8 15adc04 5f37ebd)
@@ -176,14 +170,7 @@ stage-advice:
 stage-end-to-end-rest:
 	@$(STAGE) $(SWIFT_TEST) --filter '$(HEAVY_END_TO_END_TESTS)'
 stage-kubernetes:
-	@programs=$$(scripts/setup/conda-tools kubernetes-tools) && KUBERNETES_PROGRAMS=$$programs $(STAGE) $(SHIPPING) shipping.kubernetes shipping.helm_chart
-stage-migration:
-	@$(STAGE) $(SHIPPING) migration.test_import migration.test_service
-stage-erasure:
-	@$(STAGE) $(SHIPPING) erasure.test_copies erasure.test_selection
-stage-manual:
-	@$(STAGE) $(SHIPPING) manual.test_references manual.test_tasks manual.test_examples manual.test_monitoring manual.test_sharing \
-	  manual.test_deletion manual.test_ingest_rules
+	@programs=$$(scripts/setup/conda-tools kubernetes-tools) && KUBERNETES_PROGRAMS=$$programs $(STAGE) $(UNITTEST) shipping.kubernetes shipping.helm_chart
 stage-mcp:
 	@$(STAGE) scripts/test/mcp-test $(BINARIES)
 stage-aws-stack:

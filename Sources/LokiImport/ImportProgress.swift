@@ -34,7 +34,7 @@ public struct ImportProgress: Equatable, Sendable {
     let journey: String
     public let range: TimeRange
     public let labels: [String]
-    /// `--since` and `--until`; nil in a file of af7b7e8.
+    /// `--since` and `--until`; nil in a file of 0.2.0.
     public let flags: String?
     /// Version 1 has copied the streams of the labels before this one. A stream belongs to the first of `labels` that it has.
     private var label = 0
@@ -81,7 +81,7 @@ public struct ImportProgress: Equatable, Sendable {
             range[0] <= range[1], done.count == 3, done[0] <= words("labels").count,
             heading == headings[0] || (day.count == 2 && day[0] >= range[0])
         else { throw CommandFailure(sentence: "\(path) is not a valid state file: remove it, and the import starts over") }
-        // Files written by af7b7e8 contain the passwords of both URLs.
+        // Files written by 0.2.0 contain the passwords of both URLs.
         let stored = (field("journey") ?? "").split(separator: " ", omittingEmptySubsequences: false).map(String.init).enumerated()
             .map { $0 < 2 ? Secret(url: $1).description : $1 }
         guard stored.joined(separator: " ") == journey else {

@@ -64,7 +64,7 @@ struct ImportCommand: ParsableCommand {
             start: try Self.time(since, "--since", now), end: try until.map { try Self.time($0, "--until", now) } ?? now + 1)
         if range.isEmpty { throw CommandFailure(sentence: "--since \(since) is not before the end of the range", isUsage: true) }
         let (source, target) = (try client(from, fromHeaders, retries: RetryPolicy(attemptsMax: 1)), try client(to, toHeaders))
-        // af7b7e8 put the URL's password into the default name. An import that it started continues with that file.
+        // Version 0.2.0 put the URL's password into the default name. An import that it started continues with that file.
         let legacyPath = Self.statePath(from, tenant)
         let path = state ?? (access(legacyPath, F_OK) == 0 ? legacyPath : Self.statePath(Secret(url: from).description, tenant))
         let journey = "\(source.address) \(target.address) \(tenant ?? "-")"

@@ -136,7 +136,7 @@ def describe_old_stray(round: Round, old: Program) -> None:
 
 def test(round: Round, seed: int, old: Program, new: Program) -> None:
     chance, workload = Random(seed), round.workload
-    # One after the other: nodes of af7b7e8 that create a catalog together may take it for damaged.
+    # One after the other: nodes of 0.2.0 that create a catalog together may take it for damaged.
     for node in round.nodes:
         node.start()
     start_load(round, seed)
@@ -172,7 +172,7 @@ def main() -> int:
         deployment = Deployment(old, work / layout.name.lower(), layout, 3 if layout.is_cluster else 1)
         deployment.settings.update(SETTINGS)
         round = Round(deployment)
-        # af7b7e8 may apply the global period before the overrides when it starts, which no later release can prevent.
+        # Version 0.2.0 may apply the global period before the overrides when it starts, which no later release can prevent.
         deployment.settings["retention.period"] = "365d"
         try:
             test(round, arguments.seed, old, new)

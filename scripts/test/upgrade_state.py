@@ -1,4 +1,4 @@
-"""The part of a released store that came with 15adc04: a label summary, a firing alert, a silence and the page cache."""
+"""The part of a released store that came with 0.3.0: a label summary, a firing alert, a silence and the page cache."""
 import json
 import time
 from typing import Any

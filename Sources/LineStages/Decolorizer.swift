@@ -29,4 +29,15 @@ public enum Decolorizer {
         out.append(contentsOf: line[at..<line.count])
         return true
     }
+
+    /// Appends `line` without its sequences to `text`. One between two word bytes becomes a space, so that no new word arises.
+    public static func strip(_ line: UnsafeRawBufferPointer, into text: inout [UInt8], separating isWordByte: (UInt8) -> Bool) {
+        var at = 0
+        while at < line.count {
+            let sequence = nextSequence(in: line, from: at) ?? line.count..<line.count
+            if at < sequence.lowerBound, let last = text.last, isWordByte(last), isWordByte(line[at]) { text.append(UInt8(ascii: " ")) }
+            text.append(contentsOf: line[at..<sequence.lowerBound])
+            at = sequence.upperBound
+        }
+    }
 }

@@ -25,16 +25,24 @@ struct Alternative: Sendable {
             add(word: atom.values[0], isLiteral: atom.isQuoted)
             return
         }
+        if key == "_exists_", typed == nil, atom.values.count == 1 {
+            let exists = Atom(isNegated: atom.isNegated, comparison: (atom.values[0], .equal), values: ["*"], text: atom.text)
+            self = try Alternative(exists, hasServiceNames: hasServiceNames)
+            return
+        }
         let operation = typed == .notEqual ? .equal : typed == .notMatches ? .matches : typed ?? .equal
         let names = Self.names(of: key, hasServiceNames: hasServiceNames)
         if let range = atom.range {
             conditions = try names.map { (name) throws(SyntaxError) in try Self.condition(name, in: range, atom.text) }
         }
+        if atom.values.count > 1, atom.values.contains(where: { $0 == "AND" || $0 == "NOT" || $0.hasPrefix(">") || $0.hasPrefix("<") }) {
+            throw SyntaxError(.query, "invalid list \(atom.text): expected values, as in status:(500 OR 502), or status:[500 TO 599]")
+        }
         for value in atom.values {
             let level = key == "level" ? Condition(level: operation, value) : nil
             conditions += level.map { [$0] } ?? names.compactMap { Condition(name: $0, operation, value) }
         }
-        let mayBeText = typed == nil && atom.values.count == 1 && !Self.conditionKeys.contains(key)
+        let mayBeText = typed == nil && !atom.values.isEmpty && !Self.conditionKeys.contains(key)
         // Neither `http://shop` nor `std::vector` names a field.
         if conditions.isEmpty || mayBeText && (atom.values[0].hasPrefix("//") || atom.values[0].hasPrefix(":")) {
             conditions = []

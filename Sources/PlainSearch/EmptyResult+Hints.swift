@@ -25,6 +25,7 @@ extension EmptyResultDiagnosis {
         let spelled = TextSearch.spelling(ofName: name)
         var values = try await sampledValues(of: name, "\(query) | search \(spelled)=~\".+\"")
         if values.isEmpty {
+            if let hint = try await hint(forArray: key, value: alternative.value, after: query) { return hint }
             let known = try await logs.streamLabels(valuesOf: nil, in: range) + sample(query).map(\.name) + ["service", "level"]
             let nearest = Nearest.texts(to: name, among: known.filter { $0 != PlainSearch.serviceName })
             let corrections = term.text.hasPrefix(key) ? nearest.map { $0 + String(term.text.dropFirst(key.count)) } : []
@@ -32,6 +33,7 @@ extension EmptyResultDiagnosis {
         }
         let examples = values.prefix(Self.examplesMax).map { "`\($0)`" }.joined(separator: ", ")
         let remark = examples.isEmpty ? nil : "`\(key)` has values such as \(examples)."
+        if let hint = Self.hint(forUnitOf: term, alternative, values: values) { return hint }
         guard let value = alternative.value else { return Hint(remark: remark) }
         // The newest lines may lack a rare value.
         let similar = GoQuote.quoted("(?is).*" + LogQLText.escaped(value) + ".*")
@@ -52,13 +54,27 @@ extension EmptyResultDiagnosis {
         return Hint(remark: "It is a condition, and lines have it only as text.", corrections: ["\"\(condition)\""])
     }
 
+    /// Nil unless lines have a JSON array of this name, which the parsers skip.
+    private func hint(forArray key: String, value: String?, after query: String) async throws -> Hint? {
+        let member = key.split(separator: ".").last?.trimmingPrefix("@") ?? ""
+        let arrays = "\(query) | search \(GoQuote.quoted("\"" + LogQLText.escaped(member) + #"":\s*\["#))"
+        guard try await hasLines(arrays) else { return nil }
+        let remark = "`\(key)` is an array, which conditions do not read: search for its values as words."
+        return Hint(remark: remark, corrections: value.map { [$0.contains(where: \.isWhitespace) ? "\"\($0)\"" : $0] } ?? [])
+    }
+
+    /// Nil unless a comparison is of another kind than all values, as `took>1` is with `250ms`.
+    private static func hint(forUnitOf term: PlainSearch.Term, _ alternative: Alternative, values: [String]) -> Hint? {
+        guard case .order(_, let bounds)? = alternative.conditions.first?.test, let typed = Quantity(bounds[0].literal),
+            let example = values.first(where: { Quantity($0) != nil && $0 != "0" }), let stored = Quantity(example),
+            !values.contains(where: { Quantity($0) == typed && $0 != "0" })
+        else { return nil }
+        let remark = "It compares a \(typed), but the values are \(stored)s such as `\(example)`."
+        let units = typed != .number || bounds.count > 1 ? [] : stored == .duration ? ["s", "ms"] : ["kb", "mb"]
+        return Hint(remark: remark, corrections: units.map { term.text + $0 })
+    }
+
     private func hint(forWord word: String, after query: String) async throws -> Hint {
-        if let key = word.prefixMatch(of: /([\w.]++)[=:<>!]/)?.1, let remedy = PlainSearch.remedy(forKey: String(key)) {
-            return Hint(remark: "It is searched as text: \(remedy).")
-        }
-        if ["and", "or", "not"].contains(word) {
-            return Hint(remark: "Between words, the operator is `\(word.uppercased())`.", corrections: [word.uppercased()])
-        }
         if word == "|" { return Hint(remark: "A `|` is text unless a stage follows it.") }
         if word.hasSuffix(":") { return Hint(remark: "A condition has no space after the colon, as in `\(word)value`.") }
         if try await logs.streamLabels(valuesOf: PlainSearch.serviceName, in: range).contains(word) {

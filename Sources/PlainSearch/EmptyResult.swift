@@ -51,12 +51,13 @@ public struct EmptyResultDiagnosis: Sendable {
         let terms = services + search.terms.filter { !$0.selectsServices }
         let selector = try search.logQL(of: services, extractsFields: false)
         if let result = try await diagnoseRange(selector, all: try search.logQL(of: [], extractsFields: false)) { return result }
+        if let result = try await diagnoseSpelling(search) { return result }
         for (index, term) in terms.enumerated() {
             if try await hasLines(try search.logQL(of: Array(terms[...index]), extractsFields: false)) { continue }
             let before = Array(terms[..<index])
             let hint = try await hint(for: term, after: try search.logQL(of: before, extractsFields: true))
             let message = Self.message(term.text, after: before.map(\.text)) + (hint.remark.map { " " + $0 } ?? "")
-            let suggestions = hint.corrections.map { search.replacing(term, by: $0) }
+            let suggestions = hint.corrections.map { correction in search.replacing([term]) { _ in correction } }
             return EmptyResult(cause: .term, message: message, term: term.text, suggestions: suggestions)
         }
         return Self.unknown
@@ -84,6 +85,18 @@ public struct EmptyResultDiagnosis: Sendable {
     }
 
     func hasLines(_ query: String) async throws -> Bool { try await !logs.newestLines(query, in: range, limit: 1).isEmpty }
+
+    /// Nil unless the search has lines once its terms of other languages are respelled.
+    private func diagnoseSpelling(_ search: PlainSearch) async throws -> EmptyResult? {
+        let foreign = search.terms.filter { ForeignTerm.respelled($0.text) != nil }
+        guard let first = foreign.first else { return nil }
+        let text = search.replacing(foreign) { ForeignTerm.respelled($0.text) ?? $0.text }
+        let query = try? PlainSearch(parsing: text, hasServiceNames: search.hasServiceNames).logQL()
+        guard let query, try await hasLines(query) else { return nil }
+        let listed = foreign.map { "`\($0.text)`" }.joined(separator: " and ")
+        let message = "No line matches, because plain search takes \(listed) literally."
+        return EmptyResult(cause: .term, message: message, term: first.text, suggestions: [text])
+    }
 
     /// Nil if another range would not help.
     private func diagnoseRange(_ selector: String, all: String) async throws -> EmptyResult? {

@@ -14,13 +14,10 @@ enum LogQLText {
         return String(pattern)
     }
 
-    /// The same for use after `(?i)`, with the pairs that Unicode's simple case folding lacks: `ß` and `SS`, and Turkish `İ` and `ı`.
+    /// The same for use after `(?i)`. `search` reads these letters as ASCII too, so that `straße` and `STRASSE` find each other.
     static func inAnyCase(_ text: String) -> String {
-        let isTurkish = text.unicodeScalars.contains(where: "ıİşŞğĞ".unicodeScalars.contains)
-        return escaped(text).unicodeScalars.map { scalar -> String in
-            if scalar == "ß" || scalar == "ẞ" { return "(?:ß|ss)" }
-            return isTurkish && "iIıİ".unicodeScalars.contains(scalar) ? "(?:i|ı|İ)" : String(scalar)
-        }.joined()
+        let spellings: [Unicode.Scalar: String] = ["İ": "i", "ı": "i", "ß": "ss", "ẞ": "ss"]
+        return escaped(text).unicodeScalars.map { spellings[$0] ?? String($0) }.joined()
     }
 
     /// What follows a name in a plain search for exactly this value: `=POST`, `=="a b"`.
@@ -33,21 +30,14 @@ enum LogQLText {
 extension PlainSearch {
     /// The name that the parsers give a key: `user.first-name` becomes `user_first_name`.
     public static func fieldName(_ key: String) -> String {
-        let name = key.unicodeScalars.map { $0.isWordScalar ? Character($0) : "_" }
-        return (name.first?.isNumber == true ? "_" : "") + String(name)
-    }
-
-    /// Says how to read a key with letters beyond ASCII; nil for other keys. The parsers give `имя` and `код` the same name, `___`.
-    static func remedy(forKey key: String) -> String? {
-        if key.unicodeScalars.allSatisfy(\.isASCII) { return nil }
-        let path = GoQuote.quoted("[\(GoQuote.quoted(key))]")
-        return "field names have only ASCII letters, so give `\(key)` another name first, as in `| json value=\(path)`"
+        let name = key.unicodeScalars.map { GoRune.isNameCharacter($0.value) ? $0 : "_" }
+        return (name.first?.isDigit == true ? "_" : "") + String(String.UnicodeScalarView(name))
     }
 }
 
 extension Unicode.Scalar {
     var isDigit: Bool { ("0"..."9").contains(self) }
 
-    /// An ASCII letter, a digit or `_`.
-    var isWordScalar: Bool { isDigit || self == "_" || isASCII && properties.isAlphabetic }
+    /// A letter, digit or mark of any script, or `_`.
+    var isKeyScalar: Bool { properties.isIDContinue }
 }

@@ -76,10 +76,10 @@ public struct PlainSearch: Sendable {
         text = id
     }
 
-    /// Returns the whole text with other text in the place of a term.
-    func replacing(_ term: Term, by replacement: String) -> String {
+    /// Returns the whole text with other text in the place of some terms, which are in their order.
+    func replacing(_ terms: [Term], by replacement: (Term) -> String) -> String {
         var units = Array(text.utf16)
-        units.replaceSubrange(term.range, with: replacement.utf16)
+        for term in terms.reversed() { units.replaceSubrange(term.range, with: replacement(term).utf16) }
         return String(decoding: units, as: UTF16.self)
     }
 

@@ -2,6 +2,14 @@ import LogModel
 
 /// The number, duration or size in a comparison such as `size<10kb`.
 enum Quantity {
+    case number, duration, size
+
+    /// Nil for other text.
+    init?(_ text: String) {
+        guard Self.literal(text) != nil else { return nil }
+        self = text.last?.isNumber == true ? .number : text.lowercased().hasSuffix("b") ? .size : .duration
+    }
+
     /// Returns it as LogQL spells it; nil for other text.
     static func literal(_ text: String) -> String? {
         if text.wholeMatch(of: /-?(?:[0-9]*+\.)?[0-9]++(?:e-?[0-9]++)?/) != nil { return text }

@@ -105,16 +105,21 @@ struct TermScanner {
         ]
     }
 
-    /// Consumes `(500 OR 502)`.
+    /// Consumes `(500 OR 502)`, `(500 502)` or `(500, 502)`.
     private mutating func list() -> [String]? {
         let start = position
         guard take("(") else { return nil }
         var values: [String] = []
-        repeat {
+        skipSpaces()
+        while !isAtEnd(true) {
+            if let phrase = quoted(isInGroup: true, isInList: true) {
+                values.append(phrase)
+            } else {
+                values += word(isInGroup: true).split(separator: ",").map(String.init)
+            }
             skipSpaces()
-            values.append(quoted(isInGroup: true) ?? word(isInGroup: true))
-            skipSpaces()
-        } while take(keyword: "OR") || take(keyword: "or")
+            _ = take(keyword: "OR") || take(keyword: "or")
+        }
         if values.count > 1 && take(")") && isAtEnd(true) { return values }
         position = start
         return nil
@@ -133,8 +138,8 @@ struct TermScanner {
     /// Consumes a key and its sign. After nil the position is arbitrary.
     private mutating func comparison() -> (key: String, operation: Condition.Operator?)? {
         let start = position
-        guard let first = current, first == "@" || first.isWordScalar && !first.isDigit else { return nil }
-        while let scalar = current, scalar.isWordScalar || ".@-".unicodeScalars.contains(scalar) { position += 1 }
+        guard let first = current, first == "@" || first.isKeyScalar && !first.isDigit else { return nil }
+        while let scalar = current, scalar.isKeyScalar || ".@-".unicodeScalars.contains(scalar) { position += 1 }
         let key = text(start..<position)
         var operation: Condition.Operator?
         if take(":") {
@@ -151,7 +156,7 @@ struct TermScanner {
     }
 
     /// Consumes a phrase whose closing quote ends the term. In `"`, a backslash escapes only `"` and itself.
-    private mutating func quoted(isInGroup: Bool) -> String? {
+    private mutating func quoted(isInGroup: Bool, isInList: Bool = false) -> String? {
         let start = position
         guard let opening = current, opening == "\"" || opening == "'" || Self.curlyQuotes.contains(opening) else { return nil }
         let closing = Self.curlyQuotes.contains(opening) ? Self.curlyQuotes.union(["\""]) : [opening]
@@ -160,7 +165,7 @@ struct TermScanner {
         while var scalar = current {
             position += 1
             if closing.contains(scalar) {
-                if isAtEnd(isInGroup) { return String(phrase) }
+                if isAtEnd(isInGroup) || isInList && current == "," { return String(phrase) }
                 break
             }
             if opening == "\"", scalar == "\\", let escaped = current, escaped == "\"" || escaped == "\\" {

@@ -18,6 +18,7 @@ struct AutoParser: Sendable {
     private static let colorStart = [escape]
 
     init(names: inout LabelNameTable) {
+        names.keepsNamedLetters = true
         accessNames = AccessLine.Field.allCases.map { ($0, names.pin($0.rawValue)) }
     }
 
@@ -51,7 +52,8 @@ struct AutoParser: Sendable {
         if Self.isObject(line) { return parseJSON(line, mayBeWrapper: mayBeWrapper, &names, &found) }
         if Bytes.find(Self.colorStart, in: line) == nil { return parseUncolored(line, mayBeWrapper: mayBeWrapper, &names, &found) }
         var text = found.takeBuffer()
-        Self.removeColors(line, into: &text)
+        // The stored line then spells out every word of a value, which indexes rely on.
+        Decolorizer.strip(line, into: &text, separating: Self.joinsWords)
         text.withUnsafeBytes { text in
             found.copyValues(from: text) { parseUncolored(text, mayBeWrapper: mayBeWrapper, &names, &$0) }
         }
@@ -92,17 +94,6 @@ struct AutoParser: Sendable {
         _ = LogfmtParser().parse(UnsafeRawBufferPointer(rebasing: line[..<access.extent.lowerBound]), names: &names, into: &found)
         let rest = UnsafeRawBufferPointer(rebasing: line[access.extent.upperBound...])
         found.copyValues(from: rest) { _ = LogfmtParser().parse(rest, names: &names, into: &$0) }
-    }
-
-    /// A sequence within a word becomes a space. So the stored line spells out every word of a value, which indexes rely on.
-    private static func removeColors(_ line: UnsafeRawBufferPointer, into text: inout [UInt8]) {
-        var at = 0
-        while at < line.count {
-            let sequence = Decolorizer.nextSequence(in: line, from: at) ?? line.count..<line.count
-            if at < sequence.lowerBound, let last = text.last, joinsWords(last), joinsWords(line[at]) { text.append(UInt8(ascii: " ")) }
-            text.append(contentsOf: line[at..<sequence.lowerBound])
-            at = sequence.upperBound
-        }
     }
 
     private static func joinsWords(_ byte: UInt8) -> Bool { ValueLiteral.isAllowed(byte) || byte == UInt8(ascii: "\\") }

@@ -52,6 +52,9 @@ public struct LabelNameTable: Sendable {
 
     public init() {}
 
+    /// Whether a key keeps its letters beyond ASCII if the query names it so. Otherwise `имя` and `код` are both `___`.
+    var keepsNamedLetters = false
+
     /// Only these names are reported by parsers; nil: all.
     public var wanted: Set<String>? {
         didSet { for index in names.indices { isWanted[index] = wants(names[index]) } }
@@ -145,13 +148,20 @@ public struct LabelNameTable: Sendable {
             if isOverfull { return nil }
         }
         let full = Sanitizer.labelName(parent: parent < 0 ? nil : nameBytes[parent], key: key)
-        let name = full.isEmpty ? -1 : intern(full)
+        let name = full.isEmpty ? -1 : intern(namedSpelling(of: key, in: parent) ?? full)
         keys.append(
             Key(hash: hash, parent: Int32(parent), name: Int32(name), start: keyBytes.count, count: key.count, next: -1))
         keyBytes.append(contentsOf: key)
         slots[slot] = Int32(keys.count - 1)
         if keys.count * 2 > slots.count { grow() }
         return follow(Int32(keys.count - 1))
+    }
+
+    private func namedSpelling(of key: UnsafeRawBufferPointer, in parent: Int) -> [UInt8]? {
+        guard keepsNamedLetters, key.contains(where: { $0 >= 0x80 }) else { return nil }
+        let name = Sanitizer.labelName(parent: parent < 0 ? nil : nameBytes[parent], key: key, keepsLetters: true)
+        let asParent = name + [UInt8(ascii: "_")]
+        return nameBytes[..<pinned].contains { $0 == name || $0.starts(with: asParent) } ? name : nil
     }
 
     private mutating func follow(_ index: Int32) -> Int? {

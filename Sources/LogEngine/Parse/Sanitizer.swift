@@ -5,7 +5,9 @@ enum Sanitizer {
     /// Every character (not byte) outside `[A-Za-z0-9_]` becomes `_`; a name that begins with a digit gets `_` before it.
     ///
     ///     key.dot → key_dot      0num → _0num      é → _      (parent a) 0num → a_0num
-    static func labelName(parent: [UInt8]?, key: UnsafeRawBufferPointer) -> [UInt8] {
+    ///
+    /// - Parameter keepsLetters: letters and digits beyond ASCII stay.
+    static func labelName(parent: [UInt8]?, key: UnsafeRawBufferPointer, keepsLetters: Bool = false) -> [UInt8] {
         let key = Bytes.trimmedSpace(key)
         guard !key.isEmpty else { return [] }
         var out: [UInt8] = []
@@ -23,8 +25,9 @@ enum Sanitizer {
                 out.append(Bytes.isNameByte(byte) ? byte : UInt8(ascii: "_"))
                 at += 1
             } else {
-                out.append(UInt8(ascii: "_"))
-                at += GoRune.decode(key, at: at).count
+                let (value, count) = GoRune.decode(key, at: at)
+                if keepsLetters && GoRune.isNameCharacter(value) { out += key[at..<at + count] } else { out.append(UInt8(ascii: "_")) }
+                at += count
             }
         }
         return out

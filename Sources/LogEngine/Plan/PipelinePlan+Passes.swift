@@ -42,10 +42,12 @@ extension PipelinePlan {
     private var liveness: [Live] { steps.reversed().reduce(into: [liveAtEnd]) { $0.append($0[$0.count - 1].before($1)) }.reversed() }
 
     /// The labels that have to come from metadata or parsers; nil: all.
-    var usedLabels: Set<String>? {
+    var usedLabels: Set<String>? { parsedLabels(and: liveness[0].labels) }
+
+    private func parsedLabels(and others: NameSet) -> Set<String>? {
         let live = liveness
         let afterParsers = steps.indices.filter { steps[$0].effects.adds != [] }.map { live[$0 + 1].labels.union(steps[$0].effects.reads) }
-        return afterParsers.reduce(live[0].labels) { $0.union($1) }.subtracting(.error).withSources.members
+        return afterParsers.reduce(others) { $0.union($1) }.subtracting(.error).withSources.members
     }
 
     private mutating func removeNoOps() {
@@ -105,9 +107,9 @@ extension PipelinePlan {
             return
         }
         isPerValue = !stepsWithoutFormattedFilters.contains(where: \.effects.readsLine)
-        guard !isPerValue, !demand.readsLine || demand.isAggregation, tracedSteps.count == steps.count, let used = usedLabels else {
-            return
-        }
+        // A search for text reads all metadata, but before the parsers none of their labels.
+        let used = steps.contains { $0.stage is TextSearchStage && $0.effects.readsLine } ? parsedLabels(and: []) : usedLabels
+        guard !isPerValue, !demand.readsLine || demand.isAggregation, tracedSteps.count == steps.count, let used else { return }
         // A label tells rows apart unless storage has checked all that is asked of it.
         var telling = demand.labels
         let converted = demand.hashesUnwrapped ? nil : demand.unwrap

@@ -42,7 +42,8 @@ final class ParserChain: Sendable {
     init?(_ parsers: [PipelinePlan.Step], of steps: ArraySlice<PipelinePlan.Step>, after rewrites: LineRewrites, labels: Set<String>) {
         let merged = Self.merged(parsers.map(\.syntax))
         readers = merged.compactMap { TemplateReader($0) }
-        guard readers.count == merged.count else { return nil }
+        // The readers do not know of ``LabelNameTable/keepsNamedLetters``.
+        guard readers.count == merged.count, labels.allSatisfy({ $0.utf8.allSatisfy { $0 < 0x80 } }) else { return nil }
         let formats = readers.map(\.format)
         guard formats.count <= 1 || formats == [.json, .logfmt] || formats == [.logfmt, .json] else { return nil }
         // A label that the first parser sets to the empty value is not left to the second.

@@ -28,24 +28,22 @@ extension TextSearchStage {
 
 /// What storage can look for in place of a pattern.
 private struct SearchedText {
-    let unescaped: LineCondition
-    /// Nil if no escape can hide a match.
-    let escaped: LineFactors?
+    let text: EscapedText
 
     init?(_ filter: LineFilter) {
-        unescaped = LineConditions.condition(filter)
-        escaped = EscapedText.factors(hiding: unescaped.factors)
+        text = EscapedText(filter)
         // Bytes that are not UTF-8 are U+FFFD in labels, but not in storage.
-        let hasReplacement = unescaped.factors.needles.contains { $0.bytes.firstRange(of: "\u{FFFD}".utf8) != nil }
-        if unescaped.factors == .anything || hasReplacement { return nil }
+        let hasReplacement = text.stored.factors.needles.contains { $0.bytes.firstRange(of: "\u{FFFD}".utf8) != nil }
+        if text.stored.factors == .anything || hasReplacement { return nil }
     }
 
-    var factors: LineFactors { escaped.map { .some([unescaped.factors, $0]) } ?? unescaped.factors }
+    var factors: LineFactors { text.hidden.map { .some([text.stored.factors, $0]) } ?? text.stored.factors }
 
     var predicate: RowPredicate {
-        var tests = [RowTest.line(unescaped.factors, isExact: unescaped.isExact), .metadataValue(factors)]
-        if let escaped { tests.append(.line(escaped, isExact: false)) }
-        return .any(tests.map { .leaf($0) })
+        var stored = RowPredicate.leaf(.line(text.stored.factors, isExact: text.stored.isExact))
+        if !text.misleading.isEmpty { stored = .all([stored, .not(.leaf(.line(.some(text.misleading), isExact: false)))]) }
+        let hidden: [RowPredicate] = text.hidden.map { [.leaf(.line($0, isExact: false))] } ?? []
+        return .any([stored, .leaf(.metadataValue(factors))] + hidden)
     }
 }
 

@@ -45,6 +45,8 @@ struct StandInProjection: LineProjection {
     private let use: ParsedUse?
     /// Whether only one analysis reads the stored line.
     private let isAlone: Bool
+    /// Lines with one of these are searched in another form than they are stored in.
+    private var escapes: [LineFactors] = []
     private let known = TemplateMemo<Key, ProjectedTemplate?>()
 
     private static let digit = UInt8(ascii: "0")
@@ -59,6 +61,10 @@ struct StandInProjection: LineProjection {
             case .regexp(let pattern): captures.append(RegexpSlots(pattern, labels: use.needed))
             case .pattern(let pattern): captures.append(PatternSlots(pattern, labels: use.needed))
             case .lineFilter(let filter): filters.append(FilterSlots(filter))
+            case .search(let search) where rewrites.isEmpty:
+                let texts = search.alternatives.compactMap(\.lineFilter)
+                for text in texts { filters.append(FilterSlots(text)) }
+                escapes += texts.flatMap { EscapedText($0).markers }
             default: parsers.append(step)
             }
         }
@@ -90,7 +96,8 @@ struct StandInProjection: LineProjection {
 
     private func make(_ template: [UInt8], _ slots: [SlotBytes]) -> ProjectedTemplate? {
         guard let reading = chain.read(template, isWritten: true) else { return nil }
-        let view = reading.view
+        var view = reading.view
+        if !escapes.isEmpty { view.exclude(.some(escapes)) }
         var fates = SlotFates()
         fates.keep(view.earlierSlots)
         for value in reading.values {

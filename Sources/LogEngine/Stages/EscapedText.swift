@@ -1,83 +1,48 @@
+import LineStages
 import LogModel
+import LogQL
 import LogScan
 
-/// The escapes that JSON encoders write, as `search` reads them: `\/`, `\"`, `\n`, and `\u` for a character that ``isEscapable(_:)``.
-enum EscapedText {
-    /// JSON in a string of JSON in Docker's wrapper is escaped three times.
-    private static let depthMax = 3
-    private static let backslash = UInt8(ascii: "\\")
+/// What a stored text must hold for ``ReadableText`` to change whether a pattern of `search` is found in it.
+struct EscapedText {
     /// Above so many, the escapes that a line must have are shortened to their common prefixes.
     private static let markersMax = 8
+    private static let backslash = UInt8(ascii: "\\")
 
-    /// No encoder escapes ASCII letters, digits and the most common signs. So a search for those can prune by its own bytes.
-    static func isEscapable(_ scalar: Unicode.Scalar) -> Bool {
-        // These two fold to ASCII letters.
-        guard scalar.isASCII else { return scalar != "\u{212A}" && scalar != "\u{17F}" }
-        return scalar.value < 0x20 || "\"\\/<>&'+=`\u{7F}".unicodeScalars.contains(scalar)
+    let stored: LineCondition
+    let readable: ReadableText
+    /// One of them is in a text that holds the factors only as it is read.
+    private let hiding: [LineFactors]
+    /// One of them is in a text whose match may start within an escape, as `nerror` does in `\nerror`.
+    let misleading: [LineFactors]
+    /// The bytes that a letter beyond ASCII may stand for.
+    private let respelled: [UInt8]
+
+    init(_ filter: LineFilter) {
+        stored = LineConditions.condition(filter)
+        let needles = stored.factors.needles
+        let letters = ReadableText.letters.filter { letter in needles.contains { $0.isFolded && $0.bytes.contains(letter.ascii) } }
+        let showsEscapes = needles.contains { $0.bytes.contains(Self.backslash) }
+        readable = ReadableText(letters: letters, showsEscapes: showsEscapes)
+        respelled = letters.flatMap(\.ascii)
+        misleading = showsEscapes ? [] : needles.compactMap(Self.escape(around:))
+
+        var hidden = needles.flatMap { String(decoding: $0.bytes, as: UTF8.self).unicodeScalars }.filter(ReadableText.isEscapable)
+        // Colors and these letters also hide a match without being escaped.
+        let unescaped = letters.map(\.scalar) + (hidden.isEmpty ? [] : ["\u{1B}"])
+        hidden += unescaped
+        var markers = Set(hidden.flatMap(Self.spellings))
+        if markers.count > Self.markersMax { markers = Set(markers.map { String($0.prefix(4)) }) }
+        hiding =
+            markers.sorted().map { .needle(LineNeedle(folding: Array($0.utf8))) } + unescaped.map { .needle(LineNeedle(Array($0.utf8))) }
     }
 
-    /// Whether the test holds for the text after one or more rounds of decoding.
-    static func anyDecoding(of text: UnsafeRawBufferPointer, satisfies test: (UnsafeRawBufferPointer) -> Bool) -> Bool {
-        guard text.contains(backslash) else { return false }
-        return withUnsafeTemporaryAllocation(byteCount: text.count, alignment: 1) { buffer in
-            var decoded = UnsafeMutableRawBufferPointer(rebasing: buffer[..<text.count])
-            decoded.copyMemory(from: text)
-            for _ in 0..<depthMax {
-                let count = decode(decoded)
-                if count == decoded.count { return false }
-                decoded = UnsafeMutableRawBufferPointer(rebasing: decoded[..<count])
-                if test(UnsafeRawBufferPointer(decoded)) { return true }
-            }
-            return false
-        }
-    }
+    /// What a text holds if only its reading holds the factors; nil if there is no such text.
+    var hidden: LineFactors? { hiding.isEmpty ? nil : .every([.some(hiding), verbatim(stored.factors)]) }
 
-    /// Decodes in place, and returns the new length. Invalid escapes stay as they are.
-    private static func decode(_ text: UnsafeMutableRawBufferPointer) -> Int {
-        let source = UnsafeRawBufferPointer(text)
-        var (read, written) = (0, 0)
-        while read < source.count {
-            guard source[read] == backslash, let (scalar, length) = escape(source, at: read) else {
-                text[written] = source[read]
-                (read, written) = (read + 1, written + 1)
-                continue
-            }
-            read += length
-            UTF8.encode(scalar) { byte in
-                text[written] = byte
-                written += 1
-            }
-        }
-        return written
-    }
-
-    private static func escape(_ text: UnsafeRawBufferPointer, at start: Int) -> (scalar: Unicode.Scalar, length: Int)? {
-        guard start + 1 < text.count else { return nil }
-        let simple = JSONUnescape.simple[Int(text[start + 1])]
-        if simple != 0 { return (Unicode.Scalar(simple), 2) }
-        guard var value = codeUnit(text, at: start) else { return nil }
-        var length = 6
-        if (0xD800..<0xDC00).contains(value), let low = codeUnit(text, at: start + 6), (0xDC00..<0xE000).contains(low) {
-            value = 0x10000 + ((value - 0xD800) << 10) + (low - 0xDC00)
-            length = 12
-        }
-        // A backslash from `\u005c` could start an escape that has no marker in the stored text.
-        guard let scalar = Unicode.Scalar(value), scalar != "\\", isEscapable(scalar) else { return nil }
-        return (scalar, length)
-    }
-
-    private static func codeUnit(_ text: UnsafeRawBufferPointer, at start: Int) -> UInt32? {
-        guard start + 6 <= text.count, text[start] == backslash, text[start + 1] == UInt8(ascii: "u") else { return nil }
-        return Hex.codeUnit(text, at: start + 2, end: text.count).map { UInt32($0) }
-    }
-
-    /// Returns what a text holds if only its decoding holds the factors; nil if there is no such text.
-    static func factors(hiding factors: LineFactors) -> LineFactors? {
-        let escapable = factors.needles.flatMap { String(decoding: $0.bytes, as: UTF8.self).unicodeScalars }.filter(isEscapable)
-        var markers = Set(escapable.flatMap(spellings))
-        if markers.isEmpty { return nil }
-        if markers.count > markersMax { markers = Set(markers.map { String($0.prefix(4)) }) }
-        return .every([unescapable(factors), .some(markers.sorted().map { .needle(LineNeedle(folding: Array($0.utf8))) })])
+    /// A text without any of them matches if and only if it does as it is stored.
+    var markers: [LineFactors] {
+        stored.isExact ? hiding + misleading : hiding + [Self.backslash, 0x1B].map { .needle(LineNeedle([$0])) }
     }
 
     /// The escapes of a character; of a surrogate pair, the first half.
@@ -88,14 +53,22 @@ enum EscapedText {
         return short.map { "\\" + String(Unicode.Scalar(UInt8($0))) } + [long]
     }
 
-    /// The factors with only those parts of their needles that no escape stands for.
-    private static func unescapable(_ factors: LineFactors) -> LineFactors {
+    private static func escape(around needle: LineNeedle) -> LineFactors? {
+        let start = Array(needle.bytes.prefix(3).prefix { $0 < 0x80 })
+        guard let first = start.first else { return nil }
+        let short: [[UInt8]] = "bfnrt".utf8.contains(first) ? [start] : []
+        let long: [[UInt8]] = "0123456789abcdefABCDEFu".utf8.contains(first) ? [[UInt8(ascii: "u")]] : []
+        return (short + long).isEmpty ? nil : .some((short + long).map { .needle(LineNeedle(folding: [backslash] + $0)) })
+    }
+
+    /// The factors with only those parts of their needles that every text spells out.
+    private func verbatim(_ factors: LineFactors) -> LineFactors {
         switch factors {
         case .anything: return .anything
-        case .all(let parts): return .every(parts.map(unescapable))
-        case .any(let parts): return .some(parts.map(unescapable))
+        case .all(let parts): return .every(parts.map(verbatim))
+        case .any(let parts): return .some(parts.map(verbatim))
         case .needle(let needle):
-            let runs = needle.bytes.split { $0 >= 0x80 || isEscapable(Unicode.Scalar($0)) }
+            let runs = needle.bytes.split { !ReadableText.isWordByte($0) || respelled.contains($0 | 0x20) }
             return .every(runs.map { .needle(needle.isFolded ? LineNeedle(folding: Array($0)) : LineNeedle(Array($0))) })
         }
     }

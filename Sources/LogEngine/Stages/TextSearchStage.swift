@@ -5,19 +5,19 @@ import LogScan
 
 /// `search "regex" or status>=500`: keeps the rows for which an alternative holds.
 struct TextSearchStage: PipelineStage {
-    /// A regular expression for the line and the metadata values, as they are stored and with JSON's escapes decoded.
+    /// A regular expression for the line and the metadata values, as a person reads them.
     private struct TextTest {
         let test: LineTest
-        /// False if decoding cannot make a match.
-        let decodes: Bool
+        /// Nil if the stored text decides.
+        let readable: ReadableText?
         let excludedName: Int32
         /// Beside a stream label of that name, the level has another.
         let displacedName: Int32
 
         init(_ filter: LineFilter, names: inout RowNames) throws(QueryError) {
             do throws(StageSetupError) { test = try LineTest(filter) } catch { throw QueryError(.badRequest, "parse error : \(error)") }
-            let condition = LineConditions.condition(filter)
-            decodes = !condition.isExact || EscapedText.factors(hiding: condition.factors) != nil
+            let text = EscapedText(filter)
+            readable = text.markers.isEmpty ? nil : text.readable
             excludedName = names.number(SearchedMetadata.excludedName)
             displacedName = names.extracted(excludedName)
         }
@@ -36,7 +36,7 @@ struct TextSearchStage: PipelineStage {
         }
 
         private func isFound(in text: UnsafeRawBufferPointer) -> Bool {
-            test.isFound(in: text) || decodes && EscapedText.anyDecoding(of: text, satisfies: test.isFound)
+            readable?.anyReading(of: text, satisfies: test.isFound) ?? test.isFound(in: text)
         }
     }
 

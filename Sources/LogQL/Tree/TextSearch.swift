@@ -27,7 +27,15 @@ public struct TextSearch: Equatable, Sendable {
     public static func spelling(ofName name: String) -> String {
         let lowercased = name.lowercased()
         let isKeyword = Word(rawValue: lowercased) != nil || lowercased == "not" || lowercased == "in"
-        return isKeyword || !PatternText.isName(Array(name.utf8)) ? "field(\(GoQuote.quoted(name)))" : name
+        return isKeyword || !isName(name) ? "field(\(GoQuote.quoted(name)))" : name
+    }
+
+    /// As the lexer reads one: it may have letters and digits of any script.
+    fileprivate static func isName(_ name: String) -> Bool {
+        let ascii = name.unicodeScalars.map {
+            !$0.isASCII && GoRune.isNameCharacter($0.value) ? UInt8(ascii: "_") : UInt8(clamping: $0.value)
+        }
+        return PatternText.isName(ascii)
     }
 }
 
@@ -78,7 +86,7 @@ extension Parser {
         advance()
         let name = try string()
         try expect(.closeParen)
-        guard PatternText.isName(Array(name.utf8)) else { throw .meaning("invalid `search`: expected a label name in field()") }
+        guard TextSearch.isName(name) else { throw .meaning("invalid `search`: expected a label name in field()") }
         return name
     }
 

@@ -70,10 +70,7 @@ struct StatsParser {
         return name
     }
 
-    private func field(_ name: String) throws(SyntaxError) -> String {
-        if let remedy = PlainSearch.remedy(forKey: name) { throw SyntaxError(.query, "invalid `stats`: \(remedy)") }
-        return aliases[name] ?? PlainSearch.fieldName(String(name.trimmingPrefix("@")))
-    }
+    private func field(_ name: String) -> String { aliases[name] ?? PlainSearch.fieldName(String(name.trimmingPrefix("@"))) }
 
     private static func function(named name: String) -> StatsClause.Function? {
         guard let digits = name.wholeMatch(of: /p(100|[0-9]{1,2}(?:\.[0-9]{1,6})?)/)?.1 else { return functions[name] }
@@ -92,8 +89,7 @@ struct StatsParser {
             if !take("*") && tokens.first != ")" { key = try name("a field or `)`") }
             try require(")")
         }
-        let field = try key.map { (key) throws(SyntaxError) in try self.field(key) }
-        return StatsClause.Measure(name: "\(word)(\(key ?? ""))", function: function, field: field)
+        return StatsClause.Measure(name: "\(word)(\(key ?? ""))", function: function, field: key.map(field))
     }
 
     private mutating func measure() throws(SyntaxError) -> StatsClause.Measure {
@@ -109,7 +105,7 @@ struct StatsParser {
             if ["time", "bin"].contains(key.lowercased()) && take("(") {
                 try step()
             } else {
-                result.groups.append(StatsClause.GroupField(name: key, field: try field(key)))
+                result.groups.append(StatsClause.GroupField(name: key, field: field(key)))
             }
         } while take(",") || !isAtStageEnd && tokens.first != ")"
         if isEnclosed { try require(")") }

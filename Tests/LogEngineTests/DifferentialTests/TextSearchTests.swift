@@ -13,13 +13,15 @@ import Testing
 struct TextSearchTests {
     private static let ids = ["4bf92f3577b34da6a3ce929d0e0e4736", "00f067aa0ba902b7a3ce929d0e0e4736", "ffffffffffffffffa3ce929d0e0e4736"]
     private static let words = ["alice", "Bob", "checkout-7f", "größe", "error", "pod", "a\u{1}b", "10.0.0.1", "4711"] + escapedWords
-    private static let escapedWords = [#"gr\u00F6\u00dfe"#, #"a\/b"#, #"\\u041eшибка"#, "ОШИБКА", "a/b", "ᲂшибка", #"b\u006fb"#]
+    private static let escapedWords =
+        [#"gr\u00F6\u00dfe"#, #"a\/b"#, #"\\u041eшибка"#, "ОШИБКА", "a/b", "ᲂшибка", #"b\u006fb"#]
+        + [#"a\nerror"#, "nerror", #"\u003error"#, "ALİCE", #"al\u0130ce"#, "Straße", "a\u{1B}[0m/b", #"a\u001b[1m/b"#, "al\u{1B}[0mice"]
     private static let conditions =
         ["user=`alice`", "pod=`alice`", "not pod=~`a.*`", "n>=2 and n<5", "user>100", "user=``", "app=`1`"]
         + ["not user=`alice`", "not app=`1`", "app=`1` or pod=`Bob` or user=`Bob`", "not app>0", "user=`Bob`"]
     private static let patterns =
         ["(?i)ALICE", "bob", "(?i)bob|carol", "check.*7f", "^alice$", "(?i)GRÖßE", "error", "pod", "level", "0\\.0", "71", ".", "absent"]
-        + ["(?i)ошибка", "a/b", "(?i)Ж|a/", "gr.*e"] + ids
+        + ["(?i)ошибка", "a/b", "(?i)Ж|a/", "gr.*e", "(?i)nerror", "(?i)strasse", #"\\n"#, "request", "(?i)user=alice"] + ids
 
     private static func open(_ folder: TemporaryFolder, _ encoding: BlockEncoding) throws -> LogStore {
         var options = StorageOptions()
@@ -40,7 +42,8 @@ struct TextSearchTests {
         var entries = EntryColumns()
         for row in 0..<Int.random(in: 5...120, using: &random) {
             let fields = "\(twin)user=\(value(of: "user")) n=\(row % 7)"
-            let line = random.oneIn(3) ? fields : "request \(value(of: "trace")) done"
+            let json = #"{"user":"\#(value(of: "user"))","n":\#(row % 7)}"#
+            let line = [fields, json, "request \(value(of: "trace")) done"].randomElement(using: &random)!
             entries.append(time: Int64(row * 8 + number) * 1_000_000, line: line, metadata: names.map { Label($0, value(of: $0)) })
         }
         let labels =
@@ -56,7 +59,7 @@ struct TextSearchTests {
             "", "", "", "!~ \(pattern)", "|= `1`", "| logfmt", "| drop pod", "| line_format `{{.user}}`", "| label_format x=user",
             "| autoparse", "| autoparse", "| logfmt | drop user",
         ]
-        let after = ["", "", "| logfmt | n > 2", "| user=`alice`", "| search `(?i)bob`", "!= `done`"]
+        let after = ["", "", "| logfmt | n > 2", "| user=`alice`", "| search `(?i)bob`", "!= `done`", "| autoparse | search n>2"]
         let parts = [before.randomElement(using: &random)!, "| search", tests.randomElement(using: &random)!]
         return (parts + [after.randomElement(using: &random)!]).joined(separator: " ")
     }
@@ -107,6 +110,22 @@ struct TextSearchTests {
         let (streams, statistics) = try await Self.run("| autoparse | search status>=399 or `nowhere`", over: store)
         #expect(Self.lines(streams) == ["msg=served status=399"])
         #expect(statistics.bytesRendered < 200)
+        try store.close()
+    }
+
+    @Test(arguments: ["", "| autoparse | search status>=500"]) func `counting a word does not render its lines`(more: String) async throws {
+        let folder = TemporaryFolder()
+        let store = try Self.open(folder, .columns)
+        var entries = EntryColumns()
+        for row in 0..<600 { entries.append(time: Int64(row + 1), line: "request \(row) took=\(row * 7) status=\(200 + row % 2 * 300)") }
+        try await store.append([StreamBatch(labels: Labels([Label("app", "a")]), entries: entries)], tenant: "t")
+        try await store.flush()
+        guard case .metric(let metric) = try Query(parsing: "sum(count_over_time({app=`a`} | search `(?i)request` \(more) [1s]))") else {
+            throw UnexpectedCase()
+        }
+        let request = InstantQueryRequest(query: metric, time: 1000)
+        let (_, statistics) = try await EngineHarness.engine().runInstant(request, over: store.snapshot(tenant: "t"))
+        #expect((1..<200).contains(statistics.bytesRendered))
         try store.close()
     }
 

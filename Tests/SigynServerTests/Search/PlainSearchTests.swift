@@ -21,7 +21,9 @@ import Testing
     private static let lines: KeyValuePairs<String, Line> = [
         "json": Line(
             service: "shop", text: #"{"level":"error","msg":"Read timed out","status":502,"req":{"url":"/items/59"},"took":"2s"}"#),
-        "ok": Line(service: "shop", text: #"{"level":"info","msg":"paid \#(trace)","status":200,"req":{"url":"/pay*"},"took":"90ms"}"#),
+        "ok": Line(
+            service: "shop",
+            text: #"{"level":"info","msg":"paid \#(trace)","status":200,"req":{"url":"/pay*"},"took":"90ms","tags":["red"]}"#),
         "logfmt": Line(service: "cart", text: #"level=warn msg="upstream reset" status=503 took=soon size=5kb offset=7"#),
         "fatal": Line(service: "cart", text: "level=fatal at (Handler.java:7) see http://wiki a | b"),
         "access": Line(service: "nginx", text: #"::1 - - "GET /pay HTTP/1.1" 500 12 "-" "curl""#, metadata: [("level", .text("debug"))]),
@@ -54,6 +56,7 @@ import Testing
         "service=cart (took>1s OR -status>=500)": "fatal", "service>1 OR service=auth": "metadata alice",
         "offset>3": "logfmt", "offset=7 OR pattern=a OR offset<1": "logfmt", "service=cart -offset=7": "fatal",
         #"status>=500 | status in ({service_name="cart"} | logfmt)"#: "logfmt", #"!~ "e" | distinct status"#: "access",
+        "_exists_:took": "json ok logfmt", "status:(500 503)": "logfmt access", #"status=("500", 503,504)"#: "logfmt access docker",
         "method:GET": "access", #"path:"/pay""#: "access", "status:>=503": "logfmt docker", "@status:502": "json",
         "status:[500 TO 502]": "json access", "status:{500 TO *]": "json logfmt docker", "Handler.java:7": "fatal",
         "service=shop and status=502": "json", "status=502 or status=504": "json docker", "service=shop and not status=502": "ok",
@@ -164,8 +167,29 @@ import Testing
     }
 
     @Test func `letters whose other case is longer, or Turkish, match too`() async throws {
-        let count = try await counter(["STRASSE", "Straße", "İŞLEM", "işlem"])
-        #expect(try await [count("straße"), count("işlem"), count("İŞLEM")] == [2, 2, 2])
+        let count = try await counter(["STRASSE", "Straße", "İŞLEM", "işlem", "İstanbul", #"{"to":"\u0130zmir"}"#, "ısı"])
+        let expected: KeyValuePairs = [
+            "straße": 2, "strasse": 2, "işlem": 2, "İŞLEM": 2, "istanbul": 1, "IZMIR": 1, "ISI": 1, "-strasse": 5,
+        ]
+        for (text, lines) in expected { #expect(try await count(text) == lines, "\(text)") }
+    }
+
+    @Test func `text is read without its escapes and colors`() async throws {
+        let count = try await counter([
+            #"{"msg":"failed\nerror:\u0020a\u003cb"}"#, #"{"log":"{\"msg\":\"x\\nerror\"}\n"}"#, #"C:\new"#, #"{"dir":"C:\\new"}"#,
+            "\u{1B}[31mWARN\u{1B}[0m:disk_full", #"{"log":"\u001b[31mWARN\u001b[0m\u001b[2m:disk_full\n"}"#,
+        ])
+        let expected: KeyValuePairs = [
+            "nerror": 0, "-nerror": 6, "error": 2, "u003c": 0, #""error: a<b""#: 1, #"failed\nerror"#: 1, "new": 2, #"C:\new"#: 2,
+            #""warn:disk""#: 2, #"-"warn:disk""#: 4,
+        ]
+        for (text, lines) in expected { #expect(try await count(text) == lines, "\(text)") }
+    }
+
+    @Test func `names beyond ASCII are told apart`() async throws {
+        let count = try await counter([#"{"имя":"Иван","код":5}"#, #"{"код":"Иван"}"#, #"{"\u7528户":{"größe":7}}"#, "नाम=राम"])
+        let expected: KeyValuePairs = ["имя=Иван": 1, "код:Иван": 1, "код>4": 1, "-имя=*": 3, "用户.größe>=7": 1, "नाम=राम": 1]
+        for (text, lines) in expected { #expect(try await count(text) == lines, "\(text)") }
     }
 
     @Test func `streams without a service name are searched`() async throws {
@@ -187,6 +211,10 @@ import Testing
             ("service=shop stauts>=500", "stauts>=500", "service=shop status>=500"),
             ("method=get", "method=get", "method=GET"), ("url=/items/59", "url=/items/59", "req_url=/items/59"),
             ("paid status>=500 a", "status>=500", nil), ("nginx", "nginx", "service=nginx"), ("reset or timed", "or", "reset OR timed"),
+            ("timed and not paid", "and", "timed AND NOT paid"), ("took>1", "took>1", "took>1s"), ("status>1s", "status>1s", nil),
+            ("tags=red", "tags=red", "red"), ("+timed && !paid", "+timed", "timed AND -paid"), ("t?med", "t?med", "t*med"),
+            ("status IN (500,503)", "IN", "status = (500,503)"), ("status:501..503", "status:501..503", "status:[501 TO 503]"),
+            ("/t.med/", "/t.med/", #"|~ "(?i)t.med""#), ("status:=500", "status:=500", "status=500"),
             (#"{service_name="shop"} |= "paid" |= "nowhere""#, #"|= "nowhere""#, nil),
         ]
         for (search, term, suggestion) in expected {
@@ -194,8 +222,6 @@ import Testing
             #expect(diagnosis["cause"]?.string == "term" && diagnosis["term"]?.string == term, "\(diagnosis.text)")
             #expect(diagnosis["suggestions"]?.array?.first?.string == suggestion, "\(diagnosis.text)")
         }
-        let beyondASCII = try #require(try await translate("имя=Иван", "&diagnose=true", harness)["diagnosis"])
-        #expect(beyondASCII["message"]?.string?.contains("| json value=") == true, "\(beyondASCII.text)")
         let route = "/sigyn/api/v1/translate?diagnose=true&query=service%3Dshop+paid"
         for times in ["&start=1786990000&end=1786990100", "&start=1797000000&end=1797000100"] {
             let other = try #require(try JSONValue(parsing: await harness.get(route + times).text)["diagnosis"])
@@ -233,7 +259,8 @@ import Testing
             "[500 TO 599]": "needs a field", "(a b OR c)": "parentheses", "(a=1 and b=2) or c=3": "parentheses", "a=~(": "regexp",
             "| jso": "syntax error", "a | sort req.url": "req_url", "a | distinct": "invalid stage", "a | r in (b)": "invalid stage",
             "a | limit 5": "invalid stage", "a=1 | head 5": "--limit", "| where a=1": "without it", "a:[1 TO x]": "invalid range",
-            String(repeating: "a ", count: 65): "64 terms", String(repeating: "a", count: 17_000): "16384 bytes",
+            "status:(>=500 AND <600)": "invalid list", String(repeating: "a ", count: 65): "64 terms",
+            String(repeating: "a", count: 17_000): "16384 bytes",
         ]
         for (text, message) in mistakes {
             let response = await get("/sigyn/api/v1/translate", text, "", harness)

@@ -184,11 +184,12 @@ import Testing
         for name in ["lines", "blocks"] { #expect(three?[name] == one?[name]) }
     }
 
-    @Test func `a key beyond ASCII is read under another name`() async throws {
+    @Test func `keys beyond ASCII are told apart`() async throws {
         let harness = try RouteHarness("limits: {reject_old_samples: false}")
-        await push(lines: [#"{"код":500,"вес":7}"#], harness)
-        let result = try await stats(#"| json value="[\"вес\"]" | stats sum(value)"#, harness)
-        #expect(result["rows"]?.text.contains("7") == true && result["rows"]?.text.contains("500") == false, "\(result.text)")
+        await push(lines: [#"{"код":500,"вес":7,"имя":"Иван"}"#, #"{"\u0432\u0435\u0441":2,"имя":"Иван"}"#, "вес=1 имя=Пётр"], harness)
+        try await harness.services.store.flush()
+        let result = try await stats("| stats sum(вес), count(код) by имя", harness)
+        #expect(result["rows"]?.text == #"[{"by":["Иван"],"values":[9,1]},{"by":["Пётр"],"values":[1,0]}]"#, "\(result.text)")
     }
 
     @Test func `invalid queries say what is expected, and the limits of queries apply`() async throws {
@@ -200,7 +201,6 @@ import Testing
             "a=1": "ends in `| stats`", "| stats p95": "expected `(`", "| stats p101(a)": "count_distinct", "| stats sum()": "a field",
             "| stats count() by": "a field", "| stats count() by a | sort b": "one of the columns a, count()",
             "| stats count() | a>1": "filters go before", "| stats count() | head 0": "above 0", "| stats count, count": "only once",
-            "| stats count() by имя": "| json value=", "| stats sum(größe)": "only ASCII letters",
             "| stats count() by time(0s)": "time(5m)", "| stats count() by time(1ms)": "11000 steps",
             "| stats count() by a | head 3": "max_query_series", #"rate({a="b"}[1m]) | stats count()"#: "expected a log query",
         ]

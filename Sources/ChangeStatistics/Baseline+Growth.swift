@@ -28,6 +28,14 @@ extension Baseline {
     private static let repetitionMin = 0.25
     /// One event is evidence only against a baseline of so many lines.
     private static let singleEventBaseMin = 1000.0
+    /// A clump is over within so many bins.
+    private static let clumpBinsMax = 8
+    /// The events of one failure that is retried.
+    private static let attemptsMax = 5
+    /// A clump is routine if it has at most this many times the lines of the baseline's earlier ones.
+    private static let routineFactor = 3.0
+    /// Error rates wander by up to this factor, so that a smaller rise needs more evidence.
+    private static let errorDriftMax = 4.0
     /// A burst is a bin with this many times the lines of the baseline's highest, and with this many observations more.
     private static let burstFactor = 3.0
     private static let burstExcessMin = 30.0
@@ -38,6 +46,9 @@ extension Baseline {
         guard tally.count > 0 else { return nil }
         if severity != .normal, var finding = novelty(of: tally, severity: severity, in: family) {
             if increase(of: tally, against: slices, in: family)?.isMarginal == false { finding.isMarginal = false }
+            // Where rare errors are usual, one more failure with its retries is too.
+            let isOneFailure = isClump(tally) && tally.times.events <= Self.attemptsMax
+            if isOneFailure && family.rarePatterns > 0 && severity != .fatal { finding.isMarginal = true }
             return finding
         }
         guard severity != .normal || share(of: tally).value >= Self.shareMin && !family.isUsualChurn(tally, self) else { return nil }
@@ -87,14 +98,27 @@ extension Baseline {
         // One heavy user or job makes ordinary lines more frequent for a moment. Errors, and warnings that go on, need less evidence.
         let isLasting = isSustained(tally, above: base.value)
         let isCertain = surprise >= family.clearThreshold + log(moreTests)
-        let isClear = family.severity == .normal ? isCertain && (isLasting || isBurst(all)) : isCertain || isLasting
+        let earlierCount = isWhole ? 0 : tally.baseCount - base.count
+        // A job that fails on every run, or a connection that is reset now and then.
+        let isRoutine = isClump(tally) && tally.count <= Self.routineFactor * earlierCount
+        let isClear =
+            switch family.severity {
+            case .normal: isCertain && (isLasting || isBurst(all))
+            case .warning: isCertain || isLasting
+            case .error, .fatal: isCertain || now >= Self.errorDriftMax * base.value
+            }
         let isNew = comparesTimes && tally.baseCount == 0
         return Finding(
             change: isNew ? .new : isBurst(tally) ? .burst : .increase, expected: base.value * all.count, surprise: surprise,
             score: Evidence.information(now, against: base),
             novelty: isNew ? .new : comparesTimes && base.count == 0 ? .recurring : .familiar,
-            earlierCount: isWhole ? 0 : tally.baseCount - base.count,
-            isMarginal: comparesTimes && family.severity < .error && !isClear)
+            earlierCount: earlierCount, isMarginal: comparesTimes && (isRoutine || !isClear))
+    }
+
+    /// Whether all its lines are close together, and it has ended.
+    private func isClump(_ tally: FactTally) -> Bool {
+        guard let first = tally.bins.firstIndex(where: { $0 > 0 }), let last = tally.bins.lastIndex(where: { $0 > 0 }) else { return false }
+        return last - first < Self.clumpBinsMax && all.bins[(last + 1)...].count { $0 > 0 } > 1
     }
 
     private func isSustained(_ tally: FactTally, above usualShare: Double) -> Bool {

@@ -20,6 +20,8 @@ public struct LineChange: Sendable, Equatable {
     public var value: String
     /// The parsers that the field needs besides those of the query: `json`, `logfmt`, or a `regexp` stage.
     public var parsers: [String] = []
+    /// Of a pattern: the stages that select the lines that were counted. Empty if it cannot be separated from other patterns.
+    public var stages: [String] = []
     /// Of the lines that have it.
     public var share = 0.0
     public var baseShare = 0.0

@@ -33,6 +33,9 @@ struct ChangeEvaluator {
         if volume == nil && candidates.allSatisfy(\.finding.isMarginal) { return result }
         let ranking = ChangeRanking(facts: facts, tallies: tallies, context: context)
         result.changes = try ranking.changes(candidates, volume: volume, limit: request.limit)
+        for (index, change) in result.changes.enumerated() where change.kind == .pattern {
+            result.changes[index].stages = try facts.stages(selecting: change, context)
+        }
         return result
     }
 }

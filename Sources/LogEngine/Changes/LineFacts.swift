@@ -61,6 +61,9 @@ struct LineFacts {
     var measurements: Set<Int32> = []
     var numericNames = 0
     private(set) var services: LineServices
+    private let patterns: [String]
+    /// By side.
+    private let overlaps: [PatternOverlaps]
     private var names = TextNumbers()
     /// By fact: a prefix, and its value.
     private var keys = TextNumbers()
@@ -73,6 +76,10 @@ struct LineFacts {
     init(_ samples: [LineSample], timeline: ChangeTimeline, _ context: QueryContext) throws(QueryError) {
         services = LineServices(samples)
         let miner = try PatternMiner(samples, context)
+        patterns = miner.patterns
+        overlaps = try samples.indices.map { (side) throws(QueryError) in
+            try PatternOverlaps(samples[side], patterns: miner.patterns, owners: miner.numbers[side], context)
+        }
         var (table, found, reserved) = (LabelNameTable(), ExtractedLabels(), 0)
         for (side, sample) in samples.enumerated() {
             let levels = sample.levels.map { level in Array(level.utf8).withUnsafeBytes { name($0) } }
@@ -89,7 +96,7 @@ struct LineFacts {
                 let start = ofRows.count
                 let service = services.number(of: row, in: sample)
                 let origin = Origin(level: levels[Int(row.level)], severity: severities[Int(row.level)], service: service)
-                let number = miner.numbers[side][index]
+                let number = overlaps[side].owners[index]
                 var pattern = miner.patterns[Int(number)]
                 pattern.withUTF8 { bytes in
                     let text = UnsafeRawBufferPointer(bytes)
@@ -130,6 +137,28 @@ struct LineFacts {
 
     func value(of fact: Int32) -> String {
         keys.texts.withBytes(Int(fact)) { String(decoding: $0.dropFirst(Self.keyPrefixBytes), as: UTF8.self) }
+    }
+
+    /// Returns the stages that select the lines that count for the change of a pattern; none if it needs too many exclusions.
+    func stages(selecting change: LineChange, _ context: QueryContext) throws(QueryError) -> [String] {
+        var exclusions: [String] = []
+        if let pattern = patterns.firstIndex(of: change.value) {
+            let side = change.count < change.expected ? 1 : 0
+            guard let found = try overlaps[side].exclusions(of: Int32(pattern), context) else { return [] }
+            exclusions = found
+        }
+        var stages = ["|> " + GoQuote.quoted(change.value)] + exclusions.map { "!> " + GoQuote.quoted($0) }
+        let same = facts.indices.filter { facts[$0].kind == .pattern && value(of: Int32($0)) == change.value }.map { facts[$0] }
+        // Only errors and warnings are counted by service.
+        if let service = change.service, same.contains(where: { $0.severity != .normal && name($0.name) == change.name }) {
+            let tests = ([service.value] + change.otherServices).map { "\(service.name)=\(GoQuote.quoted($0))" }
+            stages.insert("| " + tests.joined(separator: " or "), at: 0)
+        }
+        if same.contains(where: { name($0.name) != change.name }) {
+            let isDetected = Array(LineSampler.detectedLevel.utf8).withUnsafeBytes { names.known($0) } != nil
+            stages.append("| \(isDetected ? LineSampler.detectedLevel : "level")=\(GoQuote.quoted(change.name))")
+        }
+        return stages
     }
 
     private mutating func addFields(

@@ -77,6 +77,7 @@ enum DrilldownReader {
             case "p50", "p99": out.quantiles.append(try reader.double())
             case "baseP50", "baseP99": out.baseQuantiles.append(try reader.double())
             case "parsers": out.parsers = try QueryAnswer.strings(&reader)
+            case "stages": out.stages = try QueryAnswer.strings(&reader)
             case "name": out.name = try reader.string()
             case "value": out.value = try reader.string()
             case "parser": out.parsers = [try reader.string()]

@@ -133,6 +133,7 @@ public enum DrilldownResponses {
                     object.string("parser", parser)
                     object.strings("parsers", change.parsers)
                 }
+                if !change.stages.isEmpty { object.strings("stages", change.stages) }
                 object.raw("share", share(change.share))
                 object.raw("baseShare", share(change.baseShare))
                 object.string("change", change.change.rawValue)

@@ -167,6 +167,8 @@ extension Tool {
             members.append((change.kind == .pattern ? "level" : "name", .shortened(change.name)))
             members.append(("value", .shortened(change.value, to: patternBytesMax)))
         }
+        let filter = change.stages.joined(separator: " ")
+        if change.stages.count > 1 && filter.utf8.count <= filterBytesMax { members.append(("filter", .text(filter))) }
         if let service = change.service { members.append(("service", .shortened(service.value))) }
         if !change.otherServices.isEmpty {
             members.append(("other_services", .shortened(change.otherServices.joined(separator: ", "))))

@@ -19,18 +19,23 @@ struct ChangeNoiseTests {
 
     private static func nanoseconds(_ seconds: Double) -> Timestamp { Timestamp(seconds * 1e9) }
 
-    private func compare(_ lines: [Line]) async throws -> LineChanges {
+    private static let window = TimeRange(start: nanoseconds(start), end: nanoseconds(end))
+
+    private func snapshot(_ lines: [Line]) -> MemorySnapshot {
         let streams = Dictionary(grouping: lines.sorted { $0.seconds < $1.seconds }, by: \.service).sorted { $0.key < $1.key }
-        let snapshot = MemorySnapshot(
+        return MemorySnapshot(
             streams.map { service, lines in
                 let entries = lines.map { MemorySnapshot.Entry(Self.nanoseconds($0.seconds), $0.text, ["detected_level": $0.level]) }
                 return (["env": "test", "service": service], entries)
             }, rowsPerUnit: 500)
+    }
+
+    private func compare(_ lines: [Line]) async throws -> LineChanges {
         let query = LogQuery(matchers: [Matcher("env", .equal, "test")])
         let request = ChangeRequest(
-            lines: .init(query: query, time: TimeRange(start: Self.nanoseconds(Self.start), end: Self.nanoseconds(Self.end))),
+            lines: .init(query: query, time: Self.window),
             base: .init(query: query, time: TimeRange(start: 0, end: Self.nanoseconds(Self.start))))
-        return try await EngineHarness.engine().findChanges(request, over: snapshot).0
+        return try await EngineHarness.engine().findChanges(request, over: snapshot(lines)).0
     }
 
     private func steady(from first: Double = 0, _ text: (_ isCompared: Bool) -> String = { _ in "request done" }) -> [Line] {
@@ -96,6 +101,31 @@ struct ChangeNoiseTests {
         let rare = (1...12).map { Line(seconds: Double($0) * 60, text: "failed" + String(repeating: " again", count: $0), level: "error") }
         #expect(try await compare(steady() + rare + errors("disk is full", in: "shop", from: 810, to: 820)).changes == [])
         #expect(try await compare(steady() + rare + errors("disk is full", in: "shop", from: 810, to: 840)).changes.first?.count == 6)
+    }
+
+    @Test(arguments: [true, false]) func `one retried failure is no change where rare errors are usual`(isUsual: Bool) async throws {
+        let rare = isUsual ? errors("lease was lost", in: "shop", from: 300, to: 301) : []
+        let found = try await compare(steady() + rare + errors("disk is full", in: "shop", from: 810, to: 820, every: 2)).changes
+        #expect(found.isEmpty == isUsual, "\(found)")
+    }
+
+    @Test func `a job that fails on every run is no change until it fails for longer`() async throws {
+        let earlier = [210.0, 510].flatMap { errors("export failed", in: "cron", from: $0, to: $0 + 25, every: 1.5) }
+        #expect(try await compare(steady() + earlier + errors("export failed", in: "cron", from: 810, to: 835, every: 1.5)).changes == [])
+        #expect(try await compare(steady() + earlier + errors("export failed", in: "cron", from: 810, every: 1.5)).changes != [])
+    }
+
+    @Test func `the stages of a pattern select the lines that were counted`() async throws {
+        var lines = steady() + errors("job 7 failed", in: "mail", from: 0, every: 2) + errors("job 7 failed", in: "bank", from: 820)
+        lines += errors("job 8 of batch nightly failed", in: "bank", from: 0, every: 2)
+        lines += stride(from: 0, to: Self.end, by: 2).map { Line(seconds: $0 + 0.1, text: "job 9 failed", service: "bank", level: "debug") }
+        let found = try #require(try await compare(lines).changes.first { $0.kind == .pattern })
+        let query = try LogQuery(parsingFilter: #"{env="test"} "# + found.stages.joined(separator: " "))
+        let request = LogQueryRequest(query: query, time: Self.window, limit: 1000)
+        guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot(lines)).0 else {
+            throw UnexpectedCase()
+        }
+        #expect(streams.flatMap(\.entries).count == found.count && found.stages.contains { $0.hasPrefix("!>") }, "\(found)")
     }
 
     @Test func `an earlier incident does not hide the same one`() async throws {

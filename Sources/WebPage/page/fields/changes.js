@@ -7,7 +7,7 @@ import {appendPattern, appendText, number, percent, plural} from "../common/text
 import {lasting, rangeLabel, second, spoken} from "../common/time.js";
 
 /**
- * @typedef {{kind: string, change: string, name: string, value: string, parsers?: string[], share: number, baseShare: number, count: number,
+ * @typedef {{kind: string, change: string, name: string, value: string, parsers?: string[], stages?: string[], share: number, baseShare: number, count: number,
  *     expected: number, p50?: number, p99?: number, baseP50?: number, baseP99?: number, service?: string, serviceLabel?: string,
  *     otherServices?: string[], relatedPatterns?: number, start?: string, earlierCount?: number}} Change
  * @typedef {{kind: string, start: string, end: string, count: number, expected: number, lasting?: boolean}} Spike
@@ -71,12 +71,11 @@ function nearestSpike(spikes, start) {
  * @param {string} query
  * @param {Change} change
  */
-function filtered(query, {kind, name, value, parsers = [], service, serviceLabel, otherServices}) {
+function filtered(query, {kind, name, value, parsers = [], stages = [`|> ${quote(value)}`]}) {
     if (kind === "volume") return query;
     if (kind === "number") return withStage(withParsers(query, parsers), `| ${name} ${value}`);
     if (kind !== "pattern") return withField(query, name, value, kind === "field" ? parsers : kind);
-    const hasOneService = service && serviceLabel && !otherServices;
-    return withStage(hasOneService ? withField(query, serviceLabel, service, "label") : query, `|> ${quote(value)}`);
+    return stages.reduce((text, stage) => withStage(text, stage), query);
 }
 
 /** @param {Spike} spike */
@@ -120,7 +119,7 @@ function row(found, timeText, onclick) {
     if (kind === "pattern") appendPattern(what, value);
     else appendText(what, kind === "volume" ? "all lines" : kind === "number" ? `${name} ${value}` : `${name} = ${value}`);
     return el("tr", {}, el("td", {class: "kind"}, el("span", {class: `badge ${change}`}, titles[change])),
-        el("th", {scope: "row"}, el("button", {type: "button", class: "quiet", title: "Show these lines", onclick}, what), detail(found, timeText)),
+        el("th", {scope: "row"}, el("button", {type: "button", class: "quiet", title: kind === "pattern" && !found.stages ? "Show these and similar lines" : "Show these lines", onclick}, what), detail(found, timeText)),
         el("td", {}, kind !== "volume" && [el("b", {}, percent(share)), el("small", {}, `baseline ${percent(baseShare)}`)]));
 }
 

@@ -1,4 +1,5 @@
 import Glibc
+import LogAnalysis
 import LogEngine
 import LogModel
 import LogQL
@@ -75,6 +76,19 @@ package struct LocalQuery {
         }
     }
 
+    /// Aggregates the lines of a log query.
+    package func stats(_ clause: StatsClause) throws(CommandFailure) -> (result: StatsResult, warnings: [String]) {
+        guard case .log(let log) = query else { throw CommandFailure(sentence: "invalid query: expected a log query before `| stats`") }
+        if clause.isOverTime { throw CommandFailure(sentence: "cannot use time() with --stdin, whose lines have no times: remove it") }
+        let engine = QueryEngine(threads: 1, limits: Self.limits)
+        let snapshot = try readAll(at: WallClock.system.now())
+        return try answer { () async throws(QueryError) in
+            let request = try StatsRequest(log, clause: clause, time: snapshot.time, step: nil, plain: false)
+            let (result, statistics) = try await engine.runStats(request, over: snapshot)
+            return (result, Set(statistics.warnings).sorted())
+        }
+    }
+
     private func emptySnapshot(at start: Timestamp) -> LineSnapshot {
         guard readsLevels else { return LineSnapshot(labels: labels, start: start) }
         let detector = LevelDetector(fields: PushLimits().logLevelFields)
@@ -106,8 +120,8 @@ package struct LocalQuery {
         return limits
     }
 
-    private func answer(_ work: @Sendable @escaping () async throws(QueryError) -> QueryResult) throws(CommandFailure) -> QueryResult {
-        let outcome: Result<QueryResult, QueryError> = Waiting.result {
+    private func answer<Value: Sendable>(_ work: @Sendable @escaping () async throws(QueryError) -> Value) throws(CommandFailure) -> Value {
+        let outcome: Result<Value, QueryError> = Waiting.result {
             do throws(QueryError) { return .success(try await work()) } catch { return .failure(error) }
         }
         do throws(QueryError) { return try outcome.get() } catch { throw CommandFailure(sentence: error.message) }

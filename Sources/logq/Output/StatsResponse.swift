@@ -1,4 +1,6 @@
+import LogAnalysis
 import LogModel
+import LogQL
 import LogqLines
 import LokiAPI
 import PlainSearch
@@ -32,6 +34,8 @@ struct StatsResponse {
     let warnings: [String]
     let cost: JSONValue
 
+    var isEmpty: Bool { lineCount == 0 || totals.isEmpty }
+
     init(_ query: String, in range: TimeRange, step: Int64?, client: LokiClient) throws(CommandFailure) {
         var form = FormValues()
         form.append("query", query)
@@ -64,6 +68,24 @@ struct StatsResponse {
         lineCount = Int(json["lines"]?.integer ?? 0)
         warnings = json["warnings"]?.array?.compactMap(\.string) ?? []
         cost = json["cost"] ?? .null
+    }
+
+    /// Runs the search over the lines of stdin.
+    init(ofStandardInput search: StatsSearch) throws {
+        let clause: StatsClause
+        do throws(SyntaxError) { (logQL, clause) = try search.translated(hasServiceNames: false) } catch {
+            throw CommandFailure(sentence: "\(error)")
+        }
+        let result: StatsResult
+        (result, warnings) = try LocalQuery(logQL, showsLevels: clause.fields.contains("detected_level")).stats(clause)
+        groupNames = clause.groups.map(\.name)
+        measures = zip(clause.measures, result.units).map { Measure(name: $0.name, unit: $1.rawValue, logQL: "") }
+        totals = result.rows.map { Row(group: $0.group, values: $0.values) }
+        points = result.rows.map { _ in [] }
+        step = nil
+        groupCount = result.groupCount
+        lineCount = result.lineCount
+        cost = .null
     }
 
     /// Says why no line matches; empty if one does.

@@ -65,6 +65,13 @@ extension EndToEnd {
             #expect(call.output == "first\nsecond\nthird\n" && call.requests.count == 1, "\(call.error)")
         }
 
+        @Test func `--stdin takes stats`() throws {
+            let call = try LogqCall(["query", "--stdin", "took<2s | stats count(), max(took) by level", "-o", "csv"], input: Self.input)
+            #expect(call.output == "level,count(),max(took)\ninfo,2,0.5\nerror,1,1\n", "\(call.error)")
+            #expect(try LogqCall(["query", "--stdin", "| stats count()"], input: "").exit == .status(1))
+            #expect(try LogqCall(["query", "--stdin", "| stats count() by time()"], input: Self.input).error.contains("have no times"))
+        }
+
         @Test func `--stdin takes plain searches, and sorts all of its input`() throws {
             #expect(try LogqCall(["query", "--stdin", "level=error took<2s"], input: Self.input).output == text(3))
             let many = (0..<30_000).map { "n=\($0 * 7 % 30_000) pad" }.joined(separator: "\n")

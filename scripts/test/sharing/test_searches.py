@@ -1,4 +1,4 @@
-"""Saved searches with credentials, in the audit log, in a cluster, and through a backup and a move."""
+"""Saved searches and dashboards with credentials, in the audit log, in a cluster, and through a backup and a move."""
 
 import json
 
@@ -7,6 +7,8 @@ from server_process import LOOPBACK
 from sharing.harness import SIGYN, Client, SharingTest
 
 SEARCHES = SIGYN + "searches"
+DASHBOARDS = SIGYN + "dashboards"
+PANELS = [{"title": "Errors", "query": "level=error"}, {"title": "Slow", "query": "| stats p95(took) by path"}]
 
 
 def save(client, name, query="level=error"):
@@ -15,6 +17,14 @@ def save(client, name, query="level=error"):
 
 def names(client):
     return [search["name"] for search in client.get(SEARCHES)["searches"]]
+
+
+def save_dashboard(client, panels=PANELS, **more):
+    return client.send("POST", DASHBOARDS, {"name": "Shop", "panels": panels} | more)
+
+
+def panels(client):
+    return [dashboard["panels"] for dashboard in client.get(DASHBOARDS)["dashboards"]]
 
 
 class SavedSearchTest(SharingTest):
@@ -32,6 +42,20 @@ class SavedSearchTest(SharingTest):
         self.assertEqual([added[key] for key in ("identity", "object", "query")], ["ann", saved["id"], "level=error"])
         self.assertEqual([removed[key] for key in ("identity", "path")], ["ann", f"{SEARCHES}/{saved['id']}"])
 
+    def test_changes_of_dashboards_need_a_permission_and_are_recorded(self):
+        self.set_credentials(reader={}, ann={"rights": ["read", "rules"]}, shop={"selectors": ['{app="shop"}']})
+        server = self.node()
+        ann, reader = Client(server, "ann"), Client(server, "reader")
+        self.assert_response(save_dashboard(reader), 403)
+        saved = json.loads(save_dashboard(ann).checked("the dashboard"))
+        self.assertEqual([panels(reader), panels(Client(server, "shop"))], [[PANELS], []])
+        self.assert_response(ann.send("DELETE", f"{DASHBOARDS}/{saved['id']}"), 204)
+        added, removed = Client(server).audit('| event="saved_search" | json | status!=""')
+        self.assertEqual([added[key] for key in ("identity", "object", "route")], ["ann", saved["id"], DASHBOARDS])
+        for panel in PANELS:
+            self.assertIn(panel["query"], json.dumps(added))
+        self.assertEqual([removed[key] for key in ("identity", "path")], ["ann", f"{DASHBOARDS}/{saved['id']}"])
+
     def test_the_nodes_of_a_cluster_share_them(self):
         first, second = (Client(node, tenant="a") for node in self.cluster(2))
         saved = json.loads(save(first, "gone").checked("the search"))
@@ -40,6 +64,12 @@ class SavedSearchTest(SharingTest):
         self.assert_response(second.send("DELETE", f"{SEARCHES}/{saved['id']}"), 204)
         self.assertEqual(names(first), ["kept"])
 
+        read = json.loads(save_dashboard(first).checked("the dashboard"))
+        self.assertEqual(panels(second), [PANELS])
+        save_dashboard(second, PANELS[:1], replaces=read["updated"]).checked("the change")
+        self.assert_response(save_dashboard(first, PANELS[1:], replaces=read["updated"]), 409)
+        self.assertEqual(panels(first), [PANELS[:1]])
+
     def test_a_backup_and_a_move_to_a_cluster_keep_them(self):
         def run(*arguments, **variables):
             result = self.run_program("sigyn", *arguments, SIGYN_STORAGE_DISK_RESERVE="1MiB", **variables)
@@ -47,6 +77,7 @@ class SavedSearchTest(SharingTest):
 
         server = self.node()
         save(Client(server, tenant="a"), "kept").checked("the search")
+        save_dashboard(Client(server, tenant="a")).checked("the dashboard")
         server.stop(kill=True)
         run("backup", "backups", "--data", "node")
         run("restore", "backups", "--data", "restored")
@@ -62,4 +93,5 @@ class SavedSearchTest(SharingTest):
             "AWS_SECRET_ACCESS_KEY": "secret",
         }
         run("move", "--data", "restored", **cluster)
-        self.assertEqual(names(Client(self.node("other"), tenant="a")), ["kept"])
+        moved = Client(self.node("other"), tenant="a")
+        self.assertEqual([names(moved), panels(moved)], [["kept"], [PANELS]])

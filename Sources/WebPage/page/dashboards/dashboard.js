@@ -1,7 +1,7 @@
 // Shows the log dashboards from the same JSON files that Grafana imports, with their variables.
 import {postJSON, Refusal, send} from "../common/api.js";
 import {byId, el, menuKeys, popUp} from "../common/dom.js";
-import {inSteps, renderers, showLines} from "./panels.js";
+import {drawPanels, inSteps, renderers, showLines} from "./panels.js";
 import {translate} from "../logql/plain.js";
 import {escapeRegex, quote, tokens, unquote} from "../logql/query.js";
 import {moved, view} from "../common/state.js";
@@ -18,7 +18,6 @@ import {moved, view} from "../common/state.js";
 const titles = {alb: "Load balancers", cloudfront: "CloudFront", errors: "Errors", logs: "Logs"};
 /** @type {Map<string, Dashboard>} */
 const files = new Map();
-const concurrency = 3;
 
 /** @param {Variable} variable */
 const chosen = ({name}) => /** @type {Record<string, string[]>} */ (view.variables)[name] ?? [];
@@ -126,22 +125,12 @@ export async function showDashboard(context, progress, ownTabs) {
     box.classList.add("invalid");
     const end = await selectorEnd(variables, context);
     box.classList.remove("invalid");
-    const queue = [...file.panels.entries()];
-    let done = 0;
-    await Promise.all(Array.from({length: concurrency}, async () => {
-        for (let next = queue.shift(); next && !signal.aborted; next = queue.shift()) {
-            const [head, body] = /** @type {HTMLElement[]} */ (Array.from(panels.children[next[0]].children));
-            const panel = {...next[1], targets: next[1].targets.map((target) => ({...target, expr: interpolate(target.expr, variables, end)}))};
-            const own = {...context, ...inSteps(context), width: body.clientWidth};
-            head.onclick = () => showLines(own, panel.targets[0]);
-            const content = await renderers[panel.type](panel, own).catch((error) => {
-                if (error.status === 401) throw error;
-                return [el("p", {class: "wrong"}, error.message)];
-            });
-            if (signal.aborted) return;
-            body.replaceChildren(...content);
-            progress(++done / file.panels.length);
-        }
-    }));
+    await drawPanels(panels, signal, progress, (index, body) => {
+        const written = file.panels[index];
+        const panel = {...written, targets: written.targets.map((target) => ({...target, expr: interpolate(target.expr, variables, end)}))};
+        const own = {...context, ...inSteps(context), width: body.clientWidth};
+        /** @type {HTMLElement} */ (body.previousElementSibling).onclick = () => showLines(own, panel.targets[0]);
+        return renderers[panel.type](panel, own);
+    });
     return file.title;
 }

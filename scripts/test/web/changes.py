@@ -5,6 +5,7 @@ import time
 import urllib.parse
 
 from harness import push, test
+from oncall import counted
 
 SECOND = 10**9
 
@@ -106,6 +107,25 @@ def earlier_incident(web):
     push(server, sorted(lines), {"service": "again"})
     text = compared(opened(web, server, '{service="again"}', end - 120, end)).locator(".changes tr").first.inner_text()
     assert "expected 0" in text and "happened before: 40 lines" in text and "since" in text, text
+
+
+@test
+def lines_of_a_pattern(web):
+    """a pattern finding leads to the lines that were counted, and terms can follow"""
+    server = web.server("changes")
+    end = int(time.time()) // 60 * 60 - 60
+    lines = [(at * SECOND, f"level=error job {at % 9} of batch nightly failed") for at in range(end - 1080, end, 2)]
+    lines += [(at * SECOND + 1, f"level=error job {at % 10} failed") for at in range(end - 60, end - 20)]
+    push(server, sorted(lines), {"service": "overlap"})
+    view = opened(web, server, "service=overlap", end - 120, end)
+    finding = compared(view).locator(".changes tr").first
+    assert "40 lines" in finding.inner_text()
+    finding.get_by_role("button").click()
+    counted(view, 40)
+    text = urllib.parse.parse_qs(urllib.parse.urlsplit(view.page.url).fragment)["q"][0]
+    assert " !> " in text, text
+    view.ask(text + ' "job 3"')
+    counted(view, 4)
 
 
 @test

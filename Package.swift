@@ -82,8 +82,11 @@ let package = Package(
             ]),
         program(
             "logq", .cold,
-            uses: ["ArgumentParser", "BuildInfo", "Delivery", "LogModel", "LogQL", "LogqLines", "LokiAPI", "PlainSearch", "Rules"]),
-        module("LogqLines", .warm, uses: ["LogEngine", "LogModel", "LogParsing", "LogQL", "LokiAPI"]),
+            uses: [
+                "ArgumentParser", "BuildInfo", "Delivery", "LogAnalysis", "LogModel", "LogQL", "LogqLines", "LokiAPI", "PlainSearch",
+                "Rules",
+            ]),
+        module("LogqLines", .warm, uses: ["LogAnalysis", "LogEngine", "LogModel", "LogParsing", "LogQL", "LokiAPI"]),
         program("logship", .cold, uses: ["ArgumentParser", "BuildInfo", "Delivery", "LogModel", "LogParsing", "LogShipping", "ShipSetup"]),
 
         // Applications depend on it, so it must stay `.warm`, which has no unsafe flags, and use none of our modules.

@@ -139,6 +139,26 @@ static CURLcode perform_with_system_authorities(CURL *c, char *error) {
     return code;
 }
 
+// The method "MAIL" submits the body over SMTP. Its `headers` are "from:ADDRESS", "to:ADDRESS", "user:NAME", "password:TEXT" and "tls:",
+// which requires STARTTLS. `recipients` must outlive the transfer.
+static CURLcode set_envelope(CURL *c, const shim_exchange_request *r, struct curl_slist **recipients) {
+    CURLcode code = curl_easy_setopt(c, CURLOPT_PROTOCOLS_STR, "smtp,smtps");
+    for (const char *const *line = r->headers; code == CURLE_OK && line && *line; line++) {
+        const char *value = strchr(*line, ':') + 1;
+        if (strncmp(*line, "from:", 5) == 0) code = curl_easy_setopt(c, CURLOPT_MAIL_FROM, value);
+        if (strncmp(*line, "to:", 3) == 0 && !(*recipients = curl_slist_append(*recipients, value))) code = CURLE_OUT_OF_MEMORY;
+        if (strncmp(*line, "user:", 5) == 0) code = curl_easy_setopt(c, CURLOPT_USERNAME, value);
+        if (strncmp(*line, "password:", 9) == 0) code = curl_easy_setopt(c, CURLOPT_PASSWORD, value);
+        if (strncmp(*line, "tls:", 4) == 0) code = curl_easy_setopt(c, CURLOPT_USE_SSL, (long)CURLUSESSL_ALL);
+    }
+    curl_easy_setopt(c, CURLOPT_HTTPHEADER, NULL);
+    curl_easy_setopt(c, CURLOPT_MAIL_RCPT, *recipients);
+    // QUIT is then part of this transfer. The overall timeout does not apply to it.
+    curl_easy_setopt(c, CURLOPT_FORBID_REUSE, 1L);
+    curl_easy_setopt(c, CURLOPT_SERVER_RESPONSE_TIMEOUT, r->timeout_ms < 3600000 ? r->timeout_ms / 1000 + 1 : 3600L);
+    return code;
+}
+
 int shim_exchange_perform(shim_exchange *x, const shim_exchange_request *r, long *status, char *error) {
     CURL *c = x->curl;
     curl_easy_reset(c);  // keeps connections
@@ -185,9 +205,10 @@ int shim_exchange_perform(shim_exchange *x, const shim_exchange_request *r, long
     shim_set_proxy(c, r->url, r->proxy);
     if (r->unix_socket) curl_easy_setopt(c, CURLOPT_UNIX_SOCKET_PATH, r->unix_socket);
     if (r->no_proxy) curl_easy_setopt(c, CURLOPT_NOPROXY, "*");
+    bool is_mail = strcmp(r->method, "MAIL") == 0;
     if (strcmp(r->method, "HEAD") == 0) {
         curl_easy_setopt(c, CURLOPT_NOBODY, 1L);
-    } else if (strcmp(r->method, "PUT") == 0) {
+    } else if (strcmp(r->method, "PUT") == 0 || is_mail) {
         curl_easy_setopt(c, CURLOPT_UPLOAD, 1L);
         curl_easy_setopt(c, CURLOPT_INFILESIZE_LARGE, (curl_off_t)r->body_count);
         curl_easy_setopt(c, CURLOPT_READFUNCTION, send_part);
@@ -201,10 +222,13 @@ int shim_exchange_perform(shim_exchange *x, const shim_exchange_request *r, long
     } else if (strcmp(r->method, "GET") != 0) {
         curl_easy_setopt(c, CURLOPT_CUSTOMREQUEST, r->method);
     }
-    CURLcode code = has_authorities ? curl_easy_perform(c) : perform_with_system_authorities(c, error);
+    struct curl_slist *recipients = NULL;
+    CURLcode code = is_mail ? set_envelope(c, r, &recipients) : CURLE_OK;
+    if (code == CURLE_OK) code = has_authorities ? curl_easy_perform(c) : perform_with_system_authorities(c, error);
     curl_easy_getinfo(c, CURLINFO_RESPONSE_CODE, status);
     if (code != CURLE_OK && error[0] == 0) strncpy(error, curl_easy_strerror(code), SHIM_EXCHANGE_ERROR_MAX - 1);
     curl_slist_free_all(list);
+    curl_slist_free_all(recipients);
     // What is on this stack and in the request goes away now.
     curl_easy_setopt(c, CURLOPT_ERRORBUFFER, NULL);
     curl_easy_setopt(c, CURLOPT_NOPROGRESS, 1L);

@@ -2,8 +2,22 @@ import LogModel
 
 /// The functions, predefined variables and limits of one use of templates.
 public struct TemplateDialect: Sendable {
+    /// The escaping of every action's result, for templates that are executed with `execute(data:host:)`.
+    public struct Escaping: Sendable {
+        /// An action whose last command calls one of these functions is not escaped.
+        let exempt: Set<String>
+        let escape: @Sendable ([UInt8]) -> [UInt8]
+
+        public init(exempt: Set<String>, escape: @escaping @Sendable ([UInt8]) -> [UInt8]) { (self.exempt, self.escape) = (exempt, escape) }
+
+        func applies(to pipe: TemplatePipe) -> Bool {
+            guard case .identifier(_, let name, _) = pipe.commands.last?.arguments.first else { return true }
+            return !exempt.contains(name)
+        }
+    }
+
     /// Every function by name, including Go's built-in ones.
-    public let functions: [String: TemplateFunction]
+    public var functions: [String: TemplateFunction]
     /// The maximum work of one execution. ``TemplateContext`` defines a step.
     public var stepsMax = 400_000
     public var outputBytesMax = TemplateContext.bytesMax
@@ -15,6 +29,7 @@ public struct TemplateDialect: Sendable {
     public var variables: [(name: String, field: String)] = []
     /// Added to the columns of the first line in execution errors.
     public var firstColumn = 0
+    public var escaping: Escaping?
 
     /// - Parameter tables: functions in addition to the built-in ones. A later table overrides an earlier one.
     public init(_ tables: [String: TemplateFunction]...) {

@@ -95,7 +95,13 @@ struct TemplateRun {
                 let value = try evaluate(pipe, dot)
                 if pipe.declarations.isEmpty {
                     at(pipe)
+                    let start = output.count
                     try printed(value)
+                    if let escaping = program.dialect.escaping, escaping.applies(to: pipe) {
+                        let escaped = escaping.escape(Array(output[start...]))
+                        output.removeSubrange(start...)
+                        try write(escaped)
+                    }
                 }
             case .branch(let branch):
                 let scope = variables.count

@@ -73,3 +73,7 @@ enum GoTimeFormat {
         return String(decoding: [separator] + shown, as: UTF8.self)
     }
 }
+
+extension GoTime {
+    public func formatted(_ layout: String) -> String { GoTimeFormat.format(self, layout) }
+}

@@ -3,35 +3,99 @@ import LogModel
 import Logging
 import Rules
 import ServerConfig
+import ServerSupport
 import Synchronization
 
-/// Hands notifications to the receivers' queues.
+/// Hands notifications to the receivers' queues, and reloads the receivers file.
 public final class Notifier: Sendable {
-    /// Of all receivers, including those of recorded series.
-    public let channels: [ReceiverChannel]
-    let senders: [NotificationSender]
-    private let config: Config
-    private let clock: WallClock
-    private let log: Logger
+    typealias WriterFactory = @Sendable (ReceiverChannel) throws(DiskError) -> RemoteWriter
 
-    init(_ receivers: [Receiver], _ config: Config, _ around: ReceiverChannel.Surroundings) throws(DiskError) {
-        (self.config, clock, log) = (config, around.clock, around.log)
-        channels = receivers.map { ReceiverChannel($0, around) }
-        senders = try channels.filter { $0.receiver.kind != .remoteWrite }.map { channel throws(DiskError) in
-            try NotificationSender(channel, pageURL: config.pageURL, clock: around.clock)
-        }
+    private struct Reloading {
+        var file: WatchedFiles
+        var isRunning = false
     }
 
+    private let config: Config
+    private let around: ReceiverChannel.Surroundings
+    private let makeWriter: WriterFactory?
+    private let members = Mutex(ReceiverSet())
+    /// Held during a reload, which blocks on the disk.
+    private let reloading: Mutex<Reloading>
+    private let reloadError = Mutex<String?>(nil)
+    /// The notifications whose receiver has been removed.
+    let unknown = Atomic(0)
+
+    /// - Parameters:
+    ///   - receivers: nil reads them from the settings and the receivers file.
+    ///   - makeWriter: needed for receivers of recorded series.
+    init(_ receivers: [Receiver]?, _ config: Config, _ around: ReceiverChannel.Surroundings, makeWriter: WriterFactory? = nil) throws {
+        (self.config, self.around, self.makeWriter) = (config, around, makeWriter)
+        var file = WatchedFiles([config.ruler.receiversFile])
+        _ = file.haveChanged()
+        reloading = Mutex(Reloading(file: file))
+        _ = try replace(with: try receivers ?? [Receiver](config.ruler))
+    }
+
+    /// Of all receivers, including those of recorded series.
+    public var channels: [ReceiverChannel] { members.withLock { $0.active.map(\.channel) } }
+    var senders: [NotificationSender] { members.withLock { $0.active.compactMap(\.sender) } }
+    var writers: [RemoteWriter] { members.withLock { $0.active.compactMap(\.writer) } }
+    var now: Timestamp { around.clock.now() }
+    /// Whether there are receivers of alerts, or a reload can add some.
+    var canNotify: Bool { !senders.isEmpty || !config.ruler.receiversFile.isEmpty }
+    /// Whether the last load of the receivers file has succeeded.
+    public var isCurrent: Bool { reloadError.withLock { $0 == nil } }
+
+    /// Starts the queues, and allows reloads.
     func start() {
-        for sender in senders { sender.start() }
+        for member in members.withLock({ $0.active }) { member.start() }
+        reloading.withLock { $0.isRunning = !config.ruler.receiversFile.isEmpty }
     }
 
     /// Blocks for at most about this time, while what waits is sent.
     func stop(within nanoseconds: Int64) {
-        let end = clock.monotonic() + nanoseconds
-        for sender in senders { sender.queue.stop(within: nanoseconds) }
-        for sender in senders { sender.queue.waitUntilFinished(nanoseconds: max(0, end - clock.monotonic())) }
+        reloading.withLock { $0.isRunning = false }
+        let end = around.clock.monotonic() + nanoseconds
+        let (active, removed) = members.withLock { ($0.active, $0.removed) }
+        let queues = (active + removed).compactMap(\.sender?.queue)
+        for member in removed { member.writer?.queue.stop(within: 0) }
+        for queue in queues { queue.stop(within: nanoseconds) }
+        for queue in queues { queue.waitUntilFinished(nanoseconds: max(0, end - around.clock.monotonic())) }
     }
+
+    /// Applies a changed receivers file; an invalid one changes nothing. Blocks on the disk.
+    public func reloadIfChanged() {
+        reloading.withLock { reloading in
+            guard reloading.isRunning else { return }
+            prune()
+            // The error may be in another file, such as a secret that has not arrived yet.
+            guard reloading.file.haveChanged() || !isCurrent else { return }
+            do {
+                for member in try replace(with: try [Receiver](config.ruler)) { member.start() }
+                reloadError.withLock { $0 = nil }
+                around.log.info("reloaded the receivers file", metadata: ["receivers": "\(channels.count)"])
+            } catch {
+                let reason = "\(error)"
+                if reloadError.withLock({ exchange(&$0, with: reason) }) == reason { return }
+                around.log.error("cannot reload the receivers file, keeping the previous receivers", metadata: ["error": "\(reason)"])
+            }
+        }
+    }
+
+    /// Returns the new members, which have not been started. Calls must not overlap.
+    func replace(with receivers: [Receiver]) throws(DiskError) -> [ReceiverSet.Member] {
+        var changed = members.withLock { $0 }
+        let added = try changed.replace(with: receivers, at: around.clock.monotonic()) { receiver throws(DiskError) in
+            let channel = ReceiverChannel(receiver, around)
+            if receiver.hasDiskQueue, let makeWriter { return .writer(try makeWriter(channel)) }
+            return .sender(try NotificationSender(channel, pageURL: config.pageURL, clock: around.clock))
+        }
+        members.withLock { $0 = changed }
+        return added
+    }
+
+    /// Forgets the removed receivers whose time is over.
+    func prune() { members.withLock { $0.prune() } }
 
     func audience(of tenant: String) -> Audience {
         var audience = Audience()
@@ -40,11 +104,12 @@ public final class Notifier: Sendable {
         (audience.links.externalURL, audience.links.pageURL) = (config.ruler.externalBase, config.pageURL)
         (audience.links.datasource, audience.links.tenant) = (config.ruler.datasourceUID, config.authEnabled ? tenant : nil)
         for receiver in senders.map(\.channel.receiver) where receiver.isFor(tenant) {
+            if !receiver.route.takesAll { audience.routes[receiver.name] = receiver.route }
             if receiver.kind == .alertmanager {
                 audience.alertmanagers.append(receiver.name)
             } else {
                 audience.chats.append(
-                    Audience.Chat(name: receiver.name, wantsResolved: receiver.wantsResolved, wantsContext: receiver.kind == .chat(.json)))
+                    Audience.Chat(name: receiver.name, wantsResolved: receiver.wantsResolved, wantsContext: receiver.kind.isWebhook))
             }
         }
         return audience
@@ -52,33 +117,42 @@ public final class Notifier: Sendable {
 
     /// - Parameter completion: called when the receiver needs it no more.
     func send(_ message: NotificationSender.Message, to name: String, completion: (@Sendable () -> Void)? = nil) {
-        guard let sender = senders.first(where: { $0.channel.receiver.name == name && $0.channel.receiver.isFor(message.tenant) }) else {
-            unknown.add(1, ordering: .relaxed)
-            log.error(
-                "a notification is lost: its receiver is not configured any more",
-                metadata: ["receiver": "\(name)", "tenant": "\(message.tenant)"])
+        // An evaluation may have planned it just before a reload removed its receiver.
+        let sender = members.withLock { $0.active + $0.removed }.compactMap(\.sender).first {
+            $0.channel.receiver.name == name && $0.channel.receiver.isFor(message.tenant) && !$0.channel.isExpired
+        }
+        guard let sender else {
+            lose(message, of: name)
             completion?()
             return
         }
+        var message = message
+        message.onExpiry = { [self, lost = message] in lose(lost, of: name) }
         sender.add(message) { _ in completion?() }
     }
 
-    /// The notifications whose receiver has been removed.
-    let unknown = Atomic(0)
+    private func lose(_ message: NotificationSender.Message, of name: String) {
+        unknown.add(1, ordering: .relaxed)
+        around.log.error(
+            "a notification is lost: its receiver is not configured any more",
+            metadata: ["receiver": "\(name)", "tenant": "\(message.tenant)"])
+    }
 
     /// Makes one attempt to send a test notification, past the queue. Blocks. Returns nil if the tenant has no such receiver.
     public func test(_ name: String, tenant: String) -> ReceiverResponse? {
-        guard let channel = channels.first(where: { $0.receiver.name == name && $0.receiver.isFor(tenant) }) else { return nil }
-        guard let sender = senders.first(where: { $0.channel === channel }) else {
-            return channel.post(RemoteWriter.Request(tenant: tenant, body: WriteRequestBody.snappy([])).http)
+        let endpoints = channels.map(\.endpoint)
+        guard let endpoint = endpoints.first(where: { $0.receiver.name == name && $0.receiver.isFor(tenant) }) else { return nil }
+        if endpoint.receiver.hasDiskQueue {
+            return endpoint.post(RemoteWriter.Request(tenant: tenant, body: WriteRequestBody.snappy([])).http)
         }
+        let now = self.now
         var notice = AlertNotice(
             labels: Labels(config.ruler.externalLabelSet.pairs.filter { $0.name != "alertname" } + [Label("alertname", "SigynTest")]),
-            annotations: [Label("summary", "This is a test notification from Sigyn.")], value: 1, startsAt: clock.now(),
-            endsAt: clock.now() + 300 * .nanosecondsPerSecond, isResolved: false)
+            annotations: [Label("summary", "This is a test notification from Sigyn.")], value: 1, startsAt: now,
+            endsAt: now + 300 * .nanosecondsPerSecond, isResolved: false)
         notice.link = config.pageURL
         let message = NotificationSender.Message(tenant: tenant, lane: "", notification: Notification(receivers: [name], notices: [notice]))
-        return sender.request(message).map(channel.post)
+        return endpoint.receiver.request(message, pageURL: config.pageURL, at: now).map(endpoint.send)
             ?? ReceiverResponse(kind: .rejected, reason: "alert_relabel_configs drop the test alert")
     }
 }

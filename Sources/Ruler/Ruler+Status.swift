@@ -10,7 +10,8 @@ extension Ruler {
     public func receiversJSON(_ view: RuleView) -> [UInt8] {
         let tenant = view.tenant
         let runs = (states(of: tenant, includesRemoved: true) + selfAlerts.reports(of: tenant)).map(\.run)
-        let outboxes = runs.filter { view.shows($0.group) }.map(\.outbox)
+        let shown = runs.filter { view.shows($0.group) }
+        let outboxes = shown.map(\.outbox)
         var object = JSONObject()
         object.objects("receivers", notifier.channels.filter { $0.receiver.isFor(tenant) }) { channel, object in
             let name = channel.receiver.name
@@ -21,20 +22,23 @@ extension Ruler {
             // A receiver's error may quote any alert of the tenant.
             object.string("lastError", error.map { view.showsAll ? $0 : "the last request has failed" } ?? "")
             if channel.receiver.kind != .remoteWrite { object.int("waiting", outboxes.reduce(0) { $0 + $1.count(for: name) }) }
+            if let selector = channel.receiver.route.selector { object.string("matchers", selector) }
+            if channel.receiver.route.isDefault { object.bool("default", true) }
         }
+        let unrouted = unrouted(shown, tenant: tenant, at: notifier.now)
+        if !unrouted.isEmpty { object.objects("unrouted", unrouted) { $1.labels("labels", $0) } }
+        if !notifier.isCurrent { object.bool("reloadFailed", true) }
         return object.closed
     }
 
     /// The body of `GET /sigyn/api/v1/silences`.
     public func silencesJSON(_ view: RuleView, at now: Timestamp) -> [UInt8] {
         let tenant = view.tenant
-        let external = notifier.audience(of: tenant).externalLabels
+        let audience = notifier.audience(of: tenant)
         let ofGroups = states(of: tenant).map(\.run).filter { view.shows($0.group) }.flatMap(\.activeLabels)
         let reports = view.showsAll ? selfAlerts.reports(of: tenant) : []
         let ofServer = Set(reports.flatMap(\.run.activeLabels)).subtracting(ofGroups)
-        let alerts = (ofGroups + ofServer).map { own in
-            Labels(own.pairs + external.pairs.filter { !own.has($0.name) })
-        }
+        let alerts = (ofGroups + ofServer).map(audience.outgoing)
         var object = JSONObject()
         object.objects("silences", silences.all(of: tenant).filter(view.shows)) { silence, object in
             silence.write(to: &object)
@@ -50,7 +54,7 @@ extension Ruler {
         page.gauge("sigyn_rule_groups", "Rule groups loaded.", Double(held.count))
         page.gauge("sigyn_rules", "Rules loaded.", Double(held.reduce(0) { $0 + $1.rules.count }))
         let mistakes = fileMistakes
-        if held.isEmpty && mistakes == nil && notifier.channels.isEmpty { return }
+        if held.isEmpty && mistakes == nil && notifier.channels.isEmpty && !notifier.canNotify { return }
         page.gauge(
             "sigyn_rules_failing", "Rules whose last evaluation failed.",
             Double(held.reduce(0) { $0 + $1.rules.count { $0.health == .err } }))
@@ -63,6 +67,7 @@ extension Ruler {
         metrics.write(to: &page)
         page.counter("sigyn_rule_state_failures_total", "Failures to save alert state.", stateWriter.failures)
         writeReceivers(to: &page)
+        writeRouting(to: &page)
     }
 
     private func writeReceivers(to page: inout MetricsPage) {

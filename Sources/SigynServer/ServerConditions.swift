@@ -29,6 +29,9 @@ enum ServerConditions {
             reload("SigynCertificateInvalid", of: config.tls.certificateFile, effect: "the previous certificate and client CAs apply") {
                 [tls = context.tls] in tls?.isCurrent ?? true
             },
+            reload("SigynReceiversInvalid", of: config.ruler.receiversFile, effect: "the previous receivers apply") { [weak context] in
+                context?.services?.ruler.notifier.isCurrent ?? true
+            },
             ServerCondition("SigynSizeLimitExceeded") { store.retention.sizeLimitExcess?.description },
             ServerCondition("SigynEarlyEviction") { earlyEviction(in: store) },
             ServerCondition("SigynDeleteRequestOverdue") {

@@ -81,28 +81,29 @@ final class ServerContext: Sendable {
         set { current.withLock { $0 = newValue } }
     }
 
-    /// Looks for new certificates and credentials for ever, on a thread of its own.
+    /// Looks for new certificates, credentials and receivers for ever, on a thread of its own.
     func watchFiles() {
-        guard tls != nil || access.isOn else { return }
+        guard tls != nil || access.isOn || !loaded.config.ruler.receiversFile.isEmpty else { return }
         grants.record(access)
         let microseconds = UInt32(clamping: loaded.config.server.reloadInterval / 1000)
         OwnThread.start { [self] in
             while true {
                 usleep(microseconds)
-                reloadCertificateAndAccess()
+                reloadWatchedFiles()
             }
         }
     }
 
-    private func reloadCertificateAndAccess() {
+    private func reloadWatchedFiles() {
         tls?.reloadIfChanged()
         access.reloadIfChanged()
         grants.record(access)
+        services?.ruler.notifier.reloadIfChanged()
     }
 
     /// For SIGHUP: reads now the files that are otherwise polled. Of the configuration only the log level can change; other changes are named.
     func reload(_ reread: () throws -> LoadedConfig) {
-        reloadCertificateAndAccess()
+        reloadWatchedFiles()
         tenants.poll()
         services?.ruler.pollFolder()
         do {

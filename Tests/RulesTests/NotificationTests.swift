@@ -50,6 +50,50 @@ import Testing
         return texts
     }
 
+    private mutating func route(_ routes: [String: String]) throws {
+        audience.chats = routes.keys.sorted().map { Audience.Chat(name: $0) }
+        audience.routes = try routes.filter { $0.value != "all" }.mapValues { text in
+            text == "default" ? AlertRoute(isDefault: true) : AlertRoute(matching: try LabelMatching(try Query.parseMatchers(text)))
+        }
+    }
+
+    /// By receiver, what it is told after one evaluation.
+    private mutating func routed(_ hosts: String) async throws -> [String: String] {
+        var texts: [String: String] = [:]
+        for notification in try await next(hosts) {
+            let text = notification.notices.map { ($0.isResolved ? "-" : "+") + ($0.labels["host"] ?? "") }.joined()
+            for name in notification.receivers { texts[name, default: ""] += text }
+        }
+        return texts
+    }
+
+    @Test mutating func `an alert goes to the receivers that match it, or else to the default`() async throws {
+        audience.externalLabels = Labels([Label("region", "eu")])
+        try route(["x": #"{host=~"a|b"}"#, "y": #"{host="b", region="eu"}"#, "rest": "default", "archive": "all"])
+        audience.alertmanagers = ["manager"]
+        audience.routes["manager"] = audience.routes["y"]
+        #expect(try await routed("abc") == ["x": "+a+b", "y": "+b", "manager": "+b", "rest": "+c", "archive": "+a+b+c"])
+        #expect(!run.hasNews(for: audience, at: step * Self.second, silences: []))
+        #expect(try await routed("b") == ["x": "-a", "rest": "-c", "archive": "-a-c"])
+    }
+
+    @Test mutating func `after a route has changed, the new receiver is told, and both get the resolution`() async throws {
+        try route(["x": #"{host="a"}"#, "y": #"{host="z"}"#])
+        #expect(try await routed("ab") == ["x": "+a"])
+        #expect(run.unrouted(for: audience, at: 0, silences: []).map { $0["host"] } == ["b"])
+        try route(["x": #"{host="z"}"#, "y": "default"])
+        #expect(try await routed("ab") == ["y": "+a+b"])
+        #expect(run.unrouted(for: audience, at: 0, silences: []).isEmpty)
+        #expect(try await routed("") == ["x": "-a", "y": "-a-b"])
+    }
+
+    @Test mutating func `the failure of the only receiver of self-alerts is sent to the others`() throws {
+        try route(["pager": #"{severity="page"}"#, "chat": "default"])
+        func failure(of name: String) -> Labels { Labels([Label("alertname", "SigynReceiverFailing"), Label("receiver", name)]) }
+        #expect(audience.receivers(of: failure(of: "pager")) == ["chat"] && audience.receivers(of: failure(of: "chat")) == ["pager"])
+        #expect(audience.receivers(of: Labels([Label("alertname", "SigynRuleFailing")])) == ["chat"])
+    }
+
     @Test mutating func `a silenced alert is sent when its silence ends, and a known one is resolved during it`() async throws {
         #expect(try await told("a") == ["+a"])
         silences = [

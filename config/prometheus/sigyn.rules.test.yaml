@@ -380,6 +380,26 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'sigyn_receivers_file_current{job="sigyn", instance="a"}', values: 1x4 0x35}
+      - {series: 'sigyn_receivers_file_current{job="sigyn", instance="b"}', values: 1x40}
+      - {series: 'sigyn_alerts_unrouted{job="sigyn", instance="a"}', values: 0x4 1x35}
+      - {series: 'sigyn_alerts_unrouted{job="sigyn", instance="b"}', values: 0x4 1x35}
+    alert_rule_test:
+      - {alertname: SigynReceiversInvalid, eval_time: 4m, exp_alerts: []}
+      - {alertname: SigynAlertsUnrouted, eval_time: 4m, exp_alerts: []}
+      - alertname: SigynReceiversInvalid
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: sigyn, instance: a}
+            exp_annotations: {summary: "The receivers file is invalid; the server would not start with it."}
+      - alertname: SigynAlertsUnrouted
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: sigyn}
+            exp_annotations: {summary: "Alerts fire that no receiver takes. Run `logq receivers unrouted`."}
+
+  - interval: 1m
+    input_series:
       - {series: 'sigyn_rules_failing{job="sigyn", instance="a"}', values: 0x4 1x35}
       - {series: 'sigyn_rules_failing{job="sigyn", instance="b"}', values: 0x4 1x35}
     alert_rule_test:

@@ -191,6 +191,16 @@ groups:
 
   - name: sigyn-ruler
     rules:
+      - alert: SigynReceiversInvalid
+        expr: sigyn_receivers_file_current == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The receivers file is invalid; the server would not start with it."}
+      - alert: SigynAlertsUnrouted
+        expr: max by (job) (sigyn_alerts_unrouted) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "Alerts fire that no receiver takes. Run `logq receivers unrouted`."}
       - alert: SigynRulesFailing
         expr: max by (job) (sigyn_rules_failing) > 0
         for: 5m

@@ -1,5 +1,4 @@
 import Delivery
-import HTTPTransport
 import LogModel
 import Rules
 
@@ -15,6 +14,8 @@ final class NotificationSender: Sendable {
         /// May block for a few seconds.
         var readiness: @Sendable () -> Readiness = { .ready }
         var onError: @Sendable (String) -> Void = { _ in }
+        /// Called when it is dropped because its receiver was removed.
+        var onExpiry: @Sendable () -> Void = {}
 
         var byteCount: Int { notification.byteCount }
     }
@@ -52,23 +53,32 @@ final class NotificationSender: Sendable {
     }
 
     private func send(_ message: Message) -> DeliveryOutcome<Message> {
-        let (isAlertmanager, count) = (channel.receiver.kind == .alertmanager, message.notification.notices.count)
-        if isAlertmanager && count > AlertmanagerBody.alertsMax { return .replace(split(message, every: AlertmanagerBody.alertsMax)) }
-        var request: ReceiverRequest?
+        if channel.isExpired {
+            message.onExpiry()
+            return .done
+        }
+        let endpoint = channel.endpoint
+        let receiver = endpoint.receiver
+        let (isAlertmanager, count) = (receiver.kind == .alertmanager, message.notification.notices.count)
+        if count > receiver.kind.alertsMax { return .replace(split(message, every: receiver.kind.alertsMax)) }
+        func attempt(_ request: Receiver.Rendering) -> ReceiverResponse {
+            channel.record(endpoint.send(request), tenant: message.tenant, lane: message.lane)
+        }
+        var request: Receiver.Rendering?
         switch message.readiness() {
-        case .inherited(let seconds) where seconds < channel.receiver.timeoutSeconds:
-            return .retry(.lane, afterSeconds: channel.receiver.timeoutSeconds - seconds)
-        case .ready, .inherited: request = self.request(message)
+        case .inherited(let seconds) where seconds < receiver.timeoutSeconds:
+            return .retry(.lane, afterSeconds: receiver.timeoutSeconds - seconds)
+        case .ready, .inherited: request = receiver.request(message, pageURL: pageURL, at: clock.now())
         case .obsolete: break
         }
         guard let request else {
             channel.clear(lane: message.lane)
             return .done
         }
-        let response = channel.send(request, lane: message.lane)
+        let response = attempt(request)
         switch response.kind {
         case .accepted: return .done
-        case .tooLarge where count > 1 && (isAlertmanager || channel.receiver.kind == .chat(.json)):
+        case .tooLarge where count > 1 && (isAlertmanager || receiver.kind.isWebhook):
             return .replace(split(message, every: (count + 1) / 2))
         case .rejected where isAlertmanager, .tooLarge where isAlertmanager:
             // It has stored the valid alerts of the request.
@@ -77,8 +87,8 @@ final class NotificationSender: Sendable {
         case .rejected, .tooLarge:
             var brief = message
             brief.isBrief = true
-            if channel.receiver.kind != .chat(.json), let request = self.request(brief),
-                channel.send(request, lane: message.lane).kind == .accepted
+            if receiver.kind != .chat(.json), let request = receiver.request(brief, pageURL: pageURL, at: clock.now()),
+                attempt(request).kind == .accepted
             {
                 return .done
             }
@@ -93,51 +103,14 @@ final class NotificationSender: Sendable {
 
     private func split(_ message: Message, every count: Int) -> [Message] {
         let (notices, context) = (message.notification.notices, message.notification.context)
+        // One firing alert is enough to keep the status of a webhook true.
+        let firing = (context + notices).filter { !$0.isResolved }.prefix(1)
         return stride(from: 0, to: notices.count, by: count).map { start in
             var part = message
             part.notification.notices = Array(notices[start...].prefix(count))
-            // One firing alert is enough to keep the status of a webhook true.
-            part.notification.context = Array((context + notices).lazy.filter { !$0.isResolved }.prefix(1)).filter {
-                !part.notification.notices.contains($0)
-            }
+            part.notification.context = firing.filter { !part.notification.notices.contains($0) }
             part.notification.omitted += notices.count + context.count - part.notification.notices.count - part.notification.context.count
             return part
         }
-    }
-
-    /// Returns nil if relabeling leaves nothing to send.
-    func request(_ message: Message) -> ReceiverRequest? {
-        let chat = ChatMessage(message.notification.notices, isBrief: message.isBrief)
-        var request = ReceiverRequest(tenant: message.tenant, body: [])
-        switch channel.receiver.kind {
-        case .chat(.slack): request.body = chat.slack
-        case .chat(.discord): request.body = chat.discord
-        case .chat(.mattermost): request.body = chat.mattermost
-        case .chat(.teams): request.body = chat.teams
-        case .chat(.json): request.body = WebhookBody.json(message.notification, tenant: message.tenant, externalURL: pageURL)
-        case .sns(let topic):
-            var form = [("Action", "Publish"), ("Version", "2010-03-31"), ("TopicArn", topic)] + chat.sns.map { ($0.name, $0.value) }
-            if topic.hasSuffix(".fifo") {
-                form += [("MessageGroupId", "sigyn"), ("MessageDeduplicationId", message.notification.identity)]
-            }
-            request.body = Array(form.map { "\($0)=\(PercentEncoding.encode($1))" }.joined(separator: "&").utf8)
-            request.headers = [HTTPHeader("Content-Type", "application/x-www-form-urlencoded; charset=utf-8")]
-        case .alertmanager:
-            // After a long wait, a firing alert must not arrive as expired.
-            let validUntil = clock.now().saturatingAdd(message.notification.validity)
-            let notices = message.notification.notices.compactMap { notice -> AlertNotice? in
-                guard let labels = Relabeling.apply(channel.receiver.relabeling, to: notice.labels), !labels.isEmpty else { return nil }
-                var notice = notice
-                (notice.labels, notice.endsAt) = (
-                    labels,
-                    notice.isResolved || validUntil.saturatingSubtract(notice.endsAt) < .nanosecondsPerSecond ? notice.endsAt : validUntil
-                )
-                return notice
-            }
-            if notices.isEmpty { return nil }
-            (request.body, request.path) = (AlertmanagerBody.json(notices), "/api/v2/alerts")
-        case .remoteWrite: return nil
-        }
-        return request
     }
 }

@@ -1,5 +1,6 @@
 import HTTPTransport
 import LogModel
+import Rules
 import ServerSupport
 
 /// Where alerts or recorded series are sent.
@@ -8,6 +9,9 @@ public struct Receiver: Sendable {
         case alertmanager
         case chat(ChatForm)
         case sns(topic: String)
+        case pagerDuty(routingKey: SecretSource)
+        case mail(MailMessage, requiresTLS: Bool)
+        case webhook(WebhookTemplate)
         case remoteWrite
     }
 
@@ -34,6 +38,9 @@ public struct Receiver: Sendable {
     /// Applied to the labels of what it gets.
     var relabeling: [Relabeling] = []
     var wantsResolved = true
+    var route = AlertRoute()
+    /// False if its name comes from its position in the file.
+    var isNamed = true
 
     public func isFor(_ tenant: String) -> Bool { tenants.isEmpty || tenants.contains(tenant) }
 }
@@ -57,7 +64,25 @@ extension Receiver.Kind {
         case .alertmanager: "alertmanager"
         case .chat(let form): form.rawValue
         case .sns: "sns"
+        case .pagerDuty: "pagerduty"
+        case .mail: "email"
+        case .webhook: "webhook"
         case .remoteWrite: "remote_write"
+        }
+    }
+
+    var isMail: Bool { if case .mail = self { true } else { false } }
+
+    /// Whether its body lists every alert, including the rule's unchanged ones.
+    var isWebhook: Bool { if case .webhook = self { true } else { self == .chat(.json) } }
+
+    /// The maximum number of changed alerts in one request.
+    var alertsMax: Int {
+        switch self {
+        case .alertmanager: AlertmanagerBody.alertsMax
+        case .webhook: WebhookTemplate.alertsMax
+        case .pagerDuty: 1
+        case .chat, .sns, .mail, .remoteWrite: .max
         }
     }
 }

@@ -40,37 +40,65 @@ public final class ReceiverChannel: Sendable {
         var connect: @Sendable (Receiver) -> @Sendable (ReceiverRequest) -> ReceiverResponse = { ReceiverConnection($0).post }
     }
 
-    public let receiver: Receiver
-    /// A single attempt that leaves no trace.
-    let post: @Sendable (ReceiverRequest) -> ReceiverResponse
+    /// One version of the receiver's configuration. A request is rendered for, and sent to, the same one.
+    struct Endpoint: Sendable {
+        let receiver: Receiver
+        /// A single attempt that leaves no trace.
+        let post: @Sendable (ReceiverRequest) -> ReceiverResponse
+
+        func send(_ rendering: Receiver.Rendering) -> ReceiverResponse {
+            switch rendering {
+            case .request(let request): post(request)
+            case .failure(let response): response
+            }
+        }
+    }
+
+    /// `expiry` is the monotonic time at which a removed receiver gets no more attempts.
+    private let configured: Mutex<(endpoint: Endpoint, expiry: Int64?)>
     private let around: Surroundings
     private let current = Mutex(Status())
 
-    init(_ receiver: Receiver, _ around: Surroundings) { (self.receiver, self.around, post) = (receiver, around, around.connect(receiver)) }
+    init(_ receiver: Receiver, _ around: Surroundings) {
+        self.around = around
+        configured = Mutex((Endpoint(receiver: receiver, post: around.connect(receiver)), nil))
+    }
 
+    var endpoint: Endpoint { configured.withLock { $0.endpoint } }
+    public var receiver: Receiver { endpoint.receiver }
+    var isExpired: Bool { configured.withLock { $0.expiry }.map { $0 <= around.clock.monotonic() } ?? false }
     var status: Status { current.withLock { $0 } }
 
-    func send(_ request: ReceiverRequest, lane: String) -> ReceiverResponse {
-        let response = post(request)
+    /// Applies to the following attempts, and cancels an expiry.
+    func configure(_ receiver: Receiver) {
+        let endpoint = Endpoint(receiver: receiver, post: around.connect(receiver))
+        configured.withLock { $0 = (endpoint, nil) }
+    }
+
+    /// An earlier expiry stays.
+    func expire(at time: Int64) { configured.withLock { $0.expiry = $0.expiry ?? time } }
+
+    /// Logs and counts the result of an attempt, and returns it.
+    func record(_ response: ReceiverResponse, tenant: String, lane: String) -> ReceiverResponse {
         guard response.kind != .accepted else {
             let settled = current.withLock { status in
                 status.accepted += 1
-                return status.failures.filter { $0.value.isSettled && $0.value.tenant == request.tenant }.keys
+                return status.failures.filter { $0.value.isSettled && $0.value.tenant == tenant }.keys
             }
             for lane in settled + [lane] { clear(lane: lane) }
             return response
         }
-        let first = Failure(tenant: request.tenant, reason: "", since: around.clock.now())
+        let first = Failure(tenant: tenant, reason: "", since: around.clock.now())
         let isNew = current.withLock { status in
             if response.kind == .rejected || response.kind == .tooLarge { status.rejected += 1 } else { status.failed += 1 }
-            let isNew = status.failure(of: request.tenant) == nil
+            let isNew = status.failure(of: tenant) == nil
             status.failures[lane, default: first].attempts += 1
             status.failures[lane]?.reason = response.reason
             status.failures[lane]?.isSettled = false
             return isNew
         }
         if isNew {
-            around.log.warning("cannot send to a receiver", metadata: metadata(["tenant": request.tenant, "reason": response.reason]))
+            around.log.warning("cannot send to a receiver", metadata: metadata(["tenant": tenant, "reason": response.reason]))
         }
         return response
     }

@@ -7,7 +7,7 @@ import LokiAPI
 import Rules
 import Synchronization
 
-/// A POST to a receiver.
+/// A POST to a receiver, or an e-mail.
 struct ReceiverRequest: Sendable {
     var tenant: String
     var body: [UInt8]
@@ -46,6 +46,7 @@ final class ReceiverConnection: Sendable {
 
     @Sendable func post(_ request: ReceiverRequest) -> ReceiverResponse {
         do {
+            if case .mail(let mail, let requiresTLS) = receiver.kind { return try submit(request.body, mail, requiresTLS: requiresTLS) }
             let send = { [client = client.withLock { $0 }] (request: HTTPRequest) in try client.send(request, bodyMax: 1 << 20) }
             let request = try http(request)
             return classify(try signer?.send(request, with: send) ?? send(request))
@@ -54,6 +55,17 @@ final class ReceiverConnection: Sendable {
             if (error as? HTTPFailure)?.kind == .untrusted { client.withLock { $0 = HTTPClient(connectionsMax: 2, tls: tls) } }
             return ReceiverResponse(kind: .failed, reason: "\(error)")
         }
+    }
+
+    private func submit(_ body: [UInt8], _ mail: MailMessage, requiresTLS: Bool) throws(ConfigError) -> ReceiverResponse {
+        var submission = SMTPSubmission(
+            url: try receiver.url.read(), sender: mail.from.text, recipients: mail.to.map(\.text), message: body)
+        submission.requiresTLS = requiresTLS
+        if case .basic(let user, let password) = receiver.authorization { submission.login = (user, Secret(try password.read())) }
+        do throws(SMTPSubmission.Failure) { try submission.send(tls: tls, timeoutSeconds: receiver.timeoutSeconds) } catch {
+            return ReceiverResponse(kind: error.isAboutContent ? .rejected : .failed, status: error.code, reason: error.reason)
+        }
+        return ReceiverResponse(kind: .accepted)
     }
 
     func http(_ request: ReceiverRequest) throws(ConfigError) -> HTTPRequest {
@@ -91,10 +103,10 @@ final class ReceiverConnection: Sendable {
         let body = String(decoding: http.body.prefix(2000), as: UTF8.self)
         var response = ReceiverResponse(kind: ResponseClass(status: http.status, body: body), status: http.status)
         switch receiver.kind {
-        case .chat: response.kind = ResponseClass(status: http.status, body: body, mayReturnPages: true)
+        case .chat, .webhook: response.kind = ResponseClass(status: http.status, body: body, mayReturnPages: true)
         // SNS returns 400 for throttling, expired credentials and errors of KMS, too.
         case .sns: response.kind = body.contains("<MessageId>") ? .accepted : body.contains("InvalidParameter") ? .rejected : .failed
-        case .alertmanager, .remoteWrite: break
+        case .alertmanager, .remoteWrite, .pagerDuty, .mail: break
         }
         let text = body.split(whereSeparator: \.isWhitespace).joined(separator: " ").cut(to: 300)
         response.reason = Secret.redactingURLs(in: "HTTP \(http.status): \(text)")

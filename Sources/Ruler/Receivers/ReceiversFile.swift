@@ -1,6 +1,7 @@
 import AWS
 import HTTPTransport
 import LogModel
+import Rules
 import ServerConfig
 import YAMLInput
 import Yams
@@ -15,41 +16,85 @@ import Yams
 ///       - {url_file: /run/secrets/chat, form: slack}
 ///     sns:
 ///       - {topic_arn: "arn:aws:sns:eu-west-1:123456789012:alerts"}
+///     pagerduty:
+///       - {routing_key_file: /run/secrets/pagerduty, matchers: '{severity="page"}'}
+///     email:
+///       - {url: "smtp://mail.example:587", from: sigyn@example.com, to: [ops@example.com], default: true}
+///     webhooks:
+///       - {url: https://hooks.example, body: '{"text": "{{ .Text }}"}'}
 ///     alert_relabel_configs: [{regex: pod, action: labeldrop}]
 ///
 /// What is wrong is said with its place and never with its value: it may be a secret.
 struct ReceiversFile: ConfigNodeReader {
+    private enum Section: String, CaseIterable {
+        case alertmanagers, chats, sns, pagerduty, email, webhooks
+        case remoteWrite = "remote_write"
+
+        /// Default names are this and a number.
+        var prefix: String {
+            [.alertmanagers: "alertmanager", .chats: "chat", .webhooks: "webhook", .remoteWrite: "write"][self] ?? rawValue
+        }
+
+        /// The keys that make up a receiver's kind.
+        var ownKeys: [String] {
+            switch self {
+            case .sns: ["topic_arn"]
+            case .pagerduty: ["routing_key", "routing_key_file"]
+            case .email: ["from", "to", "require_tls"]
+            case .webhooks: ["body", "content_type"]
+            case .alertmanagers, .chats, .remoteWrite: []
+            }
+        }
+    }
+
     let name: String
 
     func read(_ yaml: String) throws(ConfigError) -> (receivers: [Receiver], alertRelabeling: [Relabeling]) {
         var (receivers, alertRelabeling) = ([Receiver](), [Relabeling]())
-        let sections: [String: (prefix: String, kind: Receiver.Kind)] = [
-            "alertmanagers": ("alertmanager", .alertmanager), "remote_write": ("write", .remoteWrite), "chats": ("chat", .chat(.slack)),
-            "sns": ("sns", .sns(topic: "")),
-        ]
         for (key, node) in try ConfigFile.mapping(yaml, name, example: "alertmanagers: []") ?? Node.Mapping([]) {
             if key.string == "alert_relabel_configs" {
                 alertRelabeling = try relabeling(node)
                 continue
             }
-            guard let (prefix, kind) = sections[key.string ?? ""] else {
-                throw error(key, "unknown key; valid keys: alertmanagers, remote_write, chats, sns and alert_relabel_configs")
+            guard let section = Section(rawValue: key.string ?? "") else {
+                let valid = Section.allCases.map(\.rawValue).joined(separator: ", ")
+                throw error(key, "unknown key; valid keys: \(valid) and alert_relabel_configs")
             }
-            for (index, node) in try list(node).enumerated() { receivers.append(try receiver(node, "\(prefix)-\(index + 1)", kind)) }
+            for (index, node) in try list(node).enumerated() {
+                receivers.append(try receiver(node, "\(section.prefix)-\(index + 1)", section))
+            }
         }
         return (receivers, alertRelabeling)
     }
 
-    private func receiver(_ node: Node, _ standardName: String, _ kind: Receiver.Kind) throws(ConfigError) -> Receiver {
-        let keys = try mapping(node, "a receiver must be a mapping with keys such as url")
-        var receiver = Receiver(name: standardName, kind: kind, url: .text(Secret("")))
-        if case .sns = kind {
+    /// Returns a receiver with its kind and the defaults of its section.
+    private func initial(_ node: Node, _ keys: Node.Mapping, _ standardName: String, _ section: Section) throws(ConfigError) -> Receiver {
+        var receiver = Receiver(name: standardName, kind: .alertmanager, url: .text(Secret("")))
+        switch section {
+        case .alertmanagers: break
+        case .remoteWrite: receiver.kind = .remoteWrite
+        case .chats: receiver.kind = .chat(.slack)
+        case .webhooks: receiver.kind = try webhook(keys, in: node)
+        case .pagerduty:
+            receiver.kind = try pagerDuty(keys, in: node)
+            receiver.url = .text(Secret(url: PagerDutyEvent.url))
+        case .email:
+            receiver.kind = try mail(keys, in: node)
+            receiver.timeoutSeconds = 30
+        case .sns:
             guard let topic = keys["topic_arn"]?.string.flatMap({ Receiver(name: standardName, topic: $0) }) else {
                 throw error(keys["topic_arn"] ?? node, "invalid topic_arn: expected \(Receiver.topicExample)")
             }
             receiver = topic
         }
-        let (isChat, isTopic) = (kind == .chat(.slack), kind == .sns(topic: ""))
+        receiver.isNamed = keys["name"] != nil
+        return receiver
+    }
+
+    private func receiver(_ node: Node, _ standardName: String, _ section: Section) throws(ConfigError) -> Receiver {
+        let keys = try mapping(node, "a receiver must be a mapping with keys such as url")
+        var receiver = try initial(node, keys, standardName, section)
+        let (isChat, isTopic, isMail, getsAlerts) = (section == .chats, section == .sns, section == .email, section != .remoteWrite)
         if ["basic_auth", "bearer_token", "bearer_token_file"].count(where: { keys[$0] != nil }) > 0 && (isTopic || keys["sigv4"] != nil) {
             throw error(node, "a receiver that is signed for AWS cannot have basic_auth or a bearer token")
         }
@@ -69,17 +114,19 @@ struct ReceiversFile: ConfigNodeReader {
                 }
                 receiver.timeoutSeconds = Double(duration) / 1e9
             case "basic_auth": receiver.authorization = try basic(value)
-            case "bearer_token": receiver.authorization = .bearer(.text(Secret(try text(value))))
-            case "bearer_token_file": receiver.authorization = .bearer(try secretFile(value))
-            case "sigv4": receiver.authorization = try signature(value, receiver.authorization)
-            case "headers":
+            case "bearer_token" where !isMail: receiver.authorization = .bearer(.text(Secret(try text(value))))
+            case "bearer_token_file" where !isMail: receiver.authorization = .bearer(try secretFile(value))
+            case "sigv4" where !isMail: receiver.authorization = try signature(value, receiver.authorization)
+            case "headers" where !isMail:
                 for (name, value) in try mapping(value, "headers must map names to strings") {
                     receiver.headers.append(HTTPHeader(try text(name), try text(value)))
                 }
             case "tls": receiver.tls = try tls(value)
-            case "topic_arn" where isTopic: break
-            case "write_relabel_configs" where kind == .remoteWrite: receiver.relabeling = try relabeling(value)
-            case "send_resolved" where isChat || isTopic: receiver.wantsResolved = try flag(value)
+            case let own where section.ownKeys.contains(own): break
+            case "matchers" where getsAlerts: receiver.route.matching = try matching(value)
+            case "default" where getsAlerts: receiver.route.isDefault = try flag(value)
+            case "write_relabel_configs" where !getsAlerts: receiver.relabeling = try relabeling(value)
+            case "send_resolved" where getsAlerts && section != .alertmanagers: receiver.wantsResolved = try flag(value)
             case "form" where isChat:
                 form = Receiver.ChatForm(rawValue: try text(value))
                 if form == nil {
@@ -90,6 +137,12 @@ struct ReceiversFile: ConfigNodeReader {
         }
         let url = try receiver.url.read()
         if url.isEmpty { throw error(node, "a receiver needs url or url_file") }
+        if isMail && (url.contains("@") || !url.hasPrefix("smtp://") && !url.hasPrefix("smtps://")) {
+            throw error(node, "invalid url: expected smtp://HOST:PORT or smtps://HOST:PORT, with any login in basic_auth")
+        }
+        if case .webhook = receiver.kind, receiver.headers["content-type"] != nil {
+            throw error(node, "invalid header Content-Type: expected content_type, which also selects the escaping")
+        }
         if isChat { receiver.kind = .chat(form ?? Receiver.ChatForm(url: url)) }
         if case .signatureV4(let service, "", let profile) = receiver.authorization {
             // aps-workspaces.eu-west-1.amazonaws.com
@@ -187,23 +240,23 @@ struct ReceiversFile: ConfigNodeReader {
     }
 
     /// It has to be readable now, too.
-    private func secretFile(_ node: Node) throws(ConfigError) -> SecretSource {
+    func secretFile(_ node: Node) throws(ConfigError) -> SecretSource {
         let source = SecretSource.file(try text(node))
         _ = try source.read()
         return source
     }
 
-    private func flag(_ node: Node) throws(ConfigError) -> Bool {
+    func flag(_ node: Node) throws(ConfigError) -> Bool {
         guard let flag = SettingText.flag(try text(node)) else { throw error(node, "expected true or false") }
         return flag
     }
 
-    private func text(_ node: Node) throws(ConfigError) -> String {
+    func text(_ node: Node) throws(ConfigError) -> String {
         guard case .scalar(let scalar) = node else { throw error(node, "expected a string") }
         return scalar.string
     }
 
-    private func list(_ node: Node) throws(ConfigError) -> [Node] {
+    func list(_ node: Node) throws(ConfigError) -> [Node] {
         if node.isNull { return [] }
         guard case .sequence(let sequence) = node else { throw error(node, "expected a list") }
         return Array(sequence)

@@ -55,7 +55,7 @@ final class RemoteWriter: Sendable {
         let files = try QueueFiles(Format(), on: disk, directory: directory)
         queue = try channel.makeQueue(files: files, retry: .unlimited(baseSeconds: 0.05, capSeconds: 5))
         let backlog = DiskPlan.Expendable(
-            .backlog, bytes: { [queue] in max(0, queue.bytes - Self.keptBytes) },
+            .backlog, bytes: { [weak queue = queue] in max(0, (queue?.bytes ?? 0) - Self.keptBytes) },
             release: { [weak self] in self?.release(bytes: $0, files: $1) })
         plan.add(backlog)
     }
@@ -96,7 +96,7 @@ final class RemoteWriter: Sendable {
     }
 
     private func send(_ request: Request) -> DeliveryOutcome<Request> {
-        let response = channel.send(request.http, lane: request.lane)
+        let response = channel.record(channel.endpoint.post(request.http), tenant: request.tenant, lane: request.lane)
         switch response.kind {
         case .accepted: break
         // Thanos returns 409 for samples that are out of order.

@@ -63,11 +63,11 @@ enum ChatMarkup {
     }
 
     /// - Parameter url: its query is percent-encoded.
-    func link(_ url: String) -> String {
+    func link(title: String, url: String) -> String {
         switch self {
-        case .slack: "<\(escaped(url))|lines>"
-        case .markdown: "[lines](\(url))"
-        case .plain: url
+        case .slack: "<\(escaped(url))|\(title)>"
+        case .markdown: "[\(title)](\(url))"
+        case .plain: "\(title): \(url)"
         }
     }
 }

@@ -12,9 +12,10 @@ public struct ChatMessage: Sendable {
     private struct Entry {
         var isResolvedAmongFiring: Bool
         var summary: String
+        var period: String?
         var labels: String?
         var line: String?
-        var link: String?
+        var links: [(title: String, url: String)]
     }
 
     private let notices: [AlertNotice]
@@ -34,17 +35,24 @@ public struct ChatMessage: Sendable {
             ? "\u{1F525} \(name) is firing" + (notices.count > 1 ? " (\(firing))" : "") : "\u{2705} \(name) is resolved" + reason
     }
 
-    /// - Parameter detailed: the number of entries that have their line and link.
+    private var subjectPrefix: String { firing > 0 ? "[FIRING:\(firing)] " : "[RESOLVED] " }
+
+    /// One line, with the summary of a single alert.
+    var subject: String {
+        let summary = notices.count == 1 && !isBrief ? notices[0].summary.map { ": " + $0 } : nil
+        return subjectPrefix + ChatMarkup.plain.code(((notices.first?.name ?? "") + (summary ?? "")).cut(to: 150))
+    }
+
+    /// - Parameter detailed: the number of entries that have their line and links.
     private func entries(count: Int, detailed: Int, textMax: Int) -> [Entry] {
         notices.prefix(count).enumerated().map { number, notice in
-            let summary = ["summary", "description", "message", "text"].lazy.compactMap(notice.annotation).first
-            let labels = notice.labels.pairs.filter { $0.name != "alertname" }.map { "\($0.name)=\($0.value)" }.joined(separator: ", ")
+            let labels = notice.labelText
             return Entry(
                 isResolvedAmongFiring: notice.isResolved && firing > 0,
-                summary: (summary ?? (labels.isEmpty ? "value \(GoNumber.general(notice.value))" : labels)).cut(to: textMax),
-                labels: summary == nil || labels.isEmpty ? nil : labels.cut(to: textMax),
+                summary: notice.summaryOrLabels.cut(to: textMax), period: notice.period?.cut(to: 100),
+                labels: notice.summary == nil || labels.isEmpty ? nil : labels.cut(to: textMax),
                 line: number < detailed && !notice.isResolved ? notice.line?.cut(to: min(textMax, Self.lineMax)) : nil,
-                link: number < detailed && !notice.link.isEmpty ? notice.link : nil)
+                links: number < detailed ? notice.links : [])
         }
     }
 
@@ -67,7 +75,8 @@ public struct ChatMessage: Sendable {
     func text(_ markup: ChatMarkup, lengthMax: Int) -> String {
         fitted { entries in
             let lines = entries.flatMap { entry in
-                let parts = [markup.text(entry.summary), entry.labels.map(markup.code), entry.link.map(markup.link)].compactMap(\.self)
+                let texts = [markup.text(entry.summary), entry.period.map(markup.text), entry.labels.map(markup.code)].compactMap(\.self)
+                let parts = texts + entry.links.map { markup.link(title: $0.title, url: $0.url) }
                 return ["\u{2022} " + (entry.isResolvedAmongFiring ? "\u{2705} resolved: " : "") + parts.joined(separator: "  ")]
                     + [entry.line.map(markup.code)].compactMap(\.self)
             }
@@ -106,24 +115,20 @@ public struct ChatMessage: Sendable {
         func run(_ text: String, _ more: (name: String, value: JSONValue)...) -> JSONValue {
             .members([("type", .text("TextRun")), ("text", .text(ChatMarkup.inert(text)))] + more)
         }
-        func block(_ runs: JSONValue?...) -> JSONValue {
-            .members([("type", .text("RichTextBlock")), ("inlines", .array(runs.compactMap(\.self)))])
-        }
+        func block(_ runs: [JSONValue]) -> JSONValue { .members([("type", .text("RichTextBlock")), ("inlines", .array(runs))]) }
         return fitted { entries in
-            var body = [block(run(title(.plain), ("weight", .text("Bolder"))))]
+            var body = [block([run(title(.plain), ("weight", .text("Bolder")))])]
             for entry in entries {
                 // The action needs an absolute address.
-                let action = entry.link.flatMap {
-                    $0.hasPrefix("http") ? JSONValue.members([("type", .text("Action.OpenUrl")), ("url", .text($0))]) : nil
+                let links = entry.links.filter { $0.url.hasPrefix("http") }.map {
+                    run($0.title, ("selectAction", .members([("type", .text("Action.OpenUrl")), ("url", .text($0.url))])))
                 }
-                body.append(
-                    block(
-                        run((entry.isResolvedAmongFiring ? "\u{2705} resolved: " : "") + entry.summary + "  "),
-                        entry.labels.map { run($0 + "  ", ("isSubtle", .boolean(true))) }, action.map { run("lines", ("selectAction", $0)) }
-                    ))
-                if let line = entry.line { body.append(block(run(line, ("fontType", .text("Monospace"))))) }
+                let summary = run((entry.isResolvedAmongFiring ? "\u{2705} resolved: " : "") + entry.summary + "  ")
+                let details = [entry.period, entry.labels].compactMap(\.self).map { run($0 + "  ", ("isSubtle", .boolean(true))) }
+                body.append(block([summary] + details + Array(links.map { [$0] }.joined(separator: [run("  ")]))))
+                if let line = entry.line { body.append(block([run(line, ("fontType", .text("Monospace")))])) }
             }
-            if let footer = footer(entries.count) { body.append(block(run(footer))) }
+            if let footer = footer(entries.count) { body.append(block([run(footer)])) }
             let card = JSONValue.members([
                 ("$schema", .text("http://adaptivecards.io/schemas/adaptive-card.json")), ("type", .text("AdaptiveCard")),
                 ("version", .text("1.2")), ("body", .array(body)), ("msteams", .members([("width", .text("Full"))])),
@@ -143,7 +148,7 @@ public struct ChatMessage: Sendable {
         message.string("default", text(.plain, lengthMax: 32_000))
         message.string("sms", text(.plain, lengthMax: 600))
         return [
-            ("Subject", (firing > 0 ? "[FIRING:\(firing)] " : "[RESOLVED] ") + name), ("MessageStructure", "json"),
+            ("Subject", subjectPrefix + name), ("MessageStructure", "json"),
             ("Message", String(decoding: message.closed, as: UTF8.self)),
         ]
     }

@@ -1,14 +1,11 @@
 import LogModel
 import LokiAPI
 
-/// Version 4 of Alertmanager's webhook, grouped by `alertname`, with `tenant` and each alert's `value` and `line` added.
+/// Version 4 of Alertmanager's webhook, grouped by `alertname`, with `tenant` and each alert's `value`, `line` and `silenceURL` added.
 public enum WebhookBody {
     public static func json(_ notification: Notification, tenant: String, externalURL: String) -> [UInt8] {
         let all = notification.notices + notification.context
         let name = all.first?.name ?? ""
-        func common(_ pairs: (AlertNotice) -> [Label]) -> [Label] {
-            all.dropFirst().reduce(all.first.map(pairs) ?? []) { $0.filter(pairs($1).contains) }
-        }
         var object = JSONObject()
         object.string("version", "4")
         object.string("groupKey", "{}:{alertname=\(GoQuote.quoted(name))}")
@@ -17,8 +14,8 @@ public enum WebhookBody {
         object.string("receiver", "sigyn")
         object.string("tenant", tenant)
         object.pairs("groupLabels", [Label("alertname", name)])
-        object.pairs("commonLabels", common(\.labels.pairs))
-        object.pairs("commonAnnotations", common(\.annotations))
+        object.pairs("commonLabels", all.common(\.labels.pairs))
+        object.pairs("commonAnnotations", all.common(\.annotations))
         object.string("externalURL", externalURL)
         object.objects("alerts", all) { notice, alert in
             alert.string("status", notice.isResolved ? "resolved" : "firing")
@@ -27,10 +24,18 @@ public enum WebhookBody {
             alert.string("startsAt", TimeText.rfc3339(notice.startsAt))
             alert.string("endsAt", notice.isResolved ? TimeText.rfc3339(notice.endsAt) : "0001-01-01T00:00:00Z")
             alert.string("generatorURL", notice.link)
+            if !notice.silenceURL.isEmpty { alert.string("silenceURL", notice.silenceURL) }
             alert.string("fingerprint", notice.fingerprint)
             alert.string("value", GoNumber.general(notice.value))
             if let line = notice.line { alert.string("line", line) }
         }
         return object.closed
+    }
+}
+
+extension [AlertNotice] {
+    /// Returns the labels or annotations that all have.
+    func common(_ pairs: (AlertNotice) -> [Label]) -> [Label] {
+        dropFirst().reduce(first.map(pairs) ?? []) { $0.filter(pairs($1).contains) }
     }
 }

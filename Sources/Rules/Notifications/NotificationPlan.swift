@@ -17,6 +17,8 @@ public struct Audience: Sendable {
 
     public var alertmanagers: [String] = []
     public var chats: [Chat] = []
+    /// By name. A receiver that is not listed takes every alert.
+    public var routes: [String: AlertRoute] = [:]
     public var resendDelay: Int64 = 60 * .nanosecondsPerSecond
     public var chatResendDelay: Int64 = 4 * 3600 * .nanosecondsPerSecond
     public var externalLabels = Labels()
@@ -61,7 +63,10 @@ extension GroupRun {
     public func hasNews(for audience: Audience, at time: Timestamp, silences: [Silence]) -> Bool {
         rules.lazy.flatMap(\.book.alerts.values).contains { alert in
             alert.state == .firing
-                && audience.chats.contains { alert.isDue(for: .chat($0.name), at: time, resendDelay: audience.chatResendDelay) }
+                && audience.chats.contains {
+                    alert.isDue(for: .chat($0.name), at: time, resendDelay: audience.chatResendDelay)
+                        && audience.sends(alert.labels, to: $0.name)
+                }
                 && !silences.cover(AlertNotice(alert, externalLabels: audience.externalLabels, validUntil: 0).labels, at: time)
         }
     }
@@ -100,7 +105,8 @@ extension GroupRun {
             let notices = dueForAlertmanagers(
                 audience, at: time, validity: validity, repeats: audience.alertmanagers.contains(where: wantsRepeats))
             for name in audience.alertmanagers {
-                var notification = Notification(receivers: [name], notices: wantsRepeats(name) ? notices : notices.filter { !$0.isRepeat })
+                let routed = notices.filter { audience.sends($0.labels, to: name) }
+                var notification = Notification(receivers: [name], notices: wantsRepeats(name) ? routed : routed.filter { !$0.isRepeat })
                 notification.validity = validity
                 add(notification)
             }
@@ -185,7 +191,7 @@ extension GroupRun {
         return notices
     }
 
-    /// A silenced alert stays due. One that the chat knows of is resolved there even while it is silenced.
+    /// A silenced alert stays due. One that the chat knows of is resolved there even while it is silenced, or after its route has changed.
     private mutating func due(
         _ source: Source, for chat: Audience.Chat, _ audience: Audience, at time: Timestamp, repeats: Bool, isSilenced: (Labels) -> Bool
     ) -> Notification {
@@ -203,6 +209,7 @@ extension GroupRun {
         }
         for alert in book.sorted(where: source.includes) {
             guard alert.isDue(for: receiver, at: time, resendDelay: audience.chatResendDelay), repeats || !alert.isKnown(to: receiver),
+                alert.state == .resolved || audience.sends(alert.labels, to: chat.name),
                 alert.state == .resolved
                     || !isSilenced(AlertNotice(alert, externalLabels: audience.externalLabels, validUntil: time).labels)
             else {

@@ -19,7 +19,7 @@ enum AlertFunctions {
 
     // MARK: numbers and times
 
-    private static let numbers: [String: TemplateFunction] = [
+    static let numbers: [String: TemplateFunction] = [
         "humanize": onNumber { .string(HumanText.number($0)) },
         "humanize1024": onNumber { .string(HumanText.binary($0)) },
         "humanizeDuration": onNumber { .string(HumanText.duration($0)) },

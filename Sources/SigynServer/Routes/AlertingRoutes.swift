@@ -43,6 +43,10 @@ enum AlertingRoutes {
             let (ruler, tenant) = try await ruler(call)
             return json(ruler.receiversJSON(call.ruleView(tenant)))
         },
+        Route("/sigyn/api/v1/receivers/route", [.get], .admin) { call in
+            let (ruler, tenant) = try await ruler(call)
+            return json(try ruler.routeJSON(labels: try call.form()["labels"] ?? "", tenant: tenant))
+        },
         Route("/sigyn/api/v1/receivers/*/test", [.post], .admin, toChange: .rules) { call in
             let ((ruler, tenant), name) = (try await ruler(call), try URLEscape.unescaped(path: call.name[...]))
             guard let response = await Blocking.runDedicated({ () throws(Never) in ruler.notifier.test(name, tenant: tenant) }).get() else {

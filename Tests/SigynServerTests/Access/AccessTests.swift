@@ -53,6 +53,7 @@ import Testing
         "/loki/api/v1/rules/*/*": .read, "/api/prom/rules": .read, "/api/prom/rules/*": .read, "/api/prom/rules/*/*": .read,
         "/prometheus/api/v1/rules": .read, "/prometheus/api/v1/alerts": .read, "/explore": .nothing, "/sigyn/api/v1/silences": .read,
         "/sigyn/api/v1/silences/*": .read, "/sigyn/api/v1/receivers": .read, "/sigyn/api/v1/receivers/*/test": .read,
+        "/sigyn/api/v1/receivers/route": .read,
         "/sigyn/api/v1/translate": .read, "/sigyn/api/v1/searches": .read, "/sigyn/api/v1/searches/*": .read,
         "/sigyn/api/v1/ingest_rules/preview": .read,
         "/sigyn/api/v1/export": .read, "/sigyn/api/v1/patterns": .read, "/sigyn/api/v1/backtest": .read,

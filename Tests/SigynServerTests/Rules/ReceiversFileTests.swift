@@ -51,6 +51,20 @@ import Testing
         #expect(try request(to: receivers[3]).url == "rotated")
     }
 
+    @Test func `matchers are a selector, or a list of which all must hold`() throws {
+        let (receivers, _) = try ReceiversFile(name: "r.yaml").read(
+            """
+            pagerduty: [{routing_key: k, matchers: '{severity="page", team!="a"}'}]
+            email: [{url: 'smtps://x', from: a@b, to: [c@d], matchers: [severity="page", team!="a"], default: true}]
+            webhooks: [{url: 'http://x'}]
+            """)
+        #expect(receivers.map(\.name) == ["pagerduty-1", "email-1", "webhook-1"])
+        #expect(receivers.map(\.kind.title) == ["pagerduty", "email", "json"])
+        #expect(receivers.prefix(2).allSatisfy { $0.route.selector == #"{severity="page", team!="a"}"# })
+        #expect(receivers.map(\.route.isDefault) == [false, true, false] && receivers[2].route.takesAll)
+        #expect(try request(to: receivers[0]).url == "https://events.pagerduty.com/v2/enqueue")
+    }
+
     @Test func `an address with a user becomes a header`() throws {
         var config = Config.Ruler()
         config.alertmanagerURL = ["http://us%20er:p%40ss@host:1/pre/fix/", "http://plain"].map { Secret(url: $0) }
@@ -77,6 +91,17 @@ import Testing
         "alert_relabel_configs: [{action: hashmod, target_label: a, modulus: hidden}]",
         "chats: [{url: 'http://hidden', form: pigeon}]", "remote_write: [{url: 'http://x', name: ../hidden}]",
         "alertmanagers: [{url: 'http://x', headers: {A: \"hidden\\n\"}}]",
+        "chats: [{url: 'http://hidden', matchers: {severity: page}}]", "chats: [{url: 'http://hidden', matchers: []}]",
+        "chats: [{url: 'http://hidden', matchers: '{a=~\"(\"}'}]", "chats: [{url: 'http://hidden', matchers: }]",
+        "chats: [{url: 'http://hidden', matchers: '{a=\"b\"} |= \"c\"'}]",
+        "remote_write: [{url: 'http://hidden', default: true}]", "pagerduty: [{url: 'http://hidden'}]",
+        "email: [{url: 'http://hidden', from: a@b, to: c@d}]", "email: [{url: 'smtp://u:hidden@x', from: a@b, to: c@d}]",
+        "email: [{url: 'smtp://x', from: a@b}]", "email: [{url: 'smtp://x', from: a@b, to: \"c@d\\r\\nBcc: hidden\"}]",
+        "email: [{url: 'smtp://x', from: a@b, to: c@d, require_tls: false, basic_auth: {username: u, password: hidden}}]",
+        "email: [{url: 'smtp://x', from: a@b, to: c@d, bearer_token: hidden}]",
+        "webhooks: [{url: 'http://x', body: '{\"key\": \"hidden\", \"text\": {{ .Text }}}'}]",
+        "webhooks: [{url: 'http://x', body: hidden, content_type: text/csv}]",
+        "webhooks: [{url: 'http://x', body: '1', headers: {content-type: hidden}}]",
     ])
     func `a mistake has its place, and no value that may be secret`(yaml: String) {
         let error = #expect(throws: ConfigError.self) { try ReceiversFile(name: "r.yaml").read(yaml) }

@@ -11,8 +11,8 @@ import Testing
 @testable import ServerConfig
 @testable import SigynServer
 
-/// Alerts fire and resolve at random while receivers hang, reject and throttle, the catalog fails, and the node that has the groups is stopped,
-/// killed or replaced. Every receiver must get every change of state, in order.
+/// Alerts fire and resolve at random while receivers hang, reject and throttle, the catalog fails, receivers are reloaded, and the node that
+/// has the groups is stopped, killed or replaced. Every receiver must get every change of state, in order.
 private final class AlertWorld: @unchecked Sendable {
     // Sendable: threads of a simulation run one at a time.
     private static let second = Timestamp.nanosecondsPerSecond
@@ -24,6 +24,7 @@ private final class AlertWorld: @unchecked Sendable {
         var isOwner = true
         var groups: [GroupState] = []
         var stop: () -> Void = {}
+        var notifier: Notifier?
     }
 
     private let simulation: Simulation
@@ -106,6 +107,7 @@ private final class AlertWorld: @unchecked Sendable {
             self.memories.merge(change.remembering) { $1 }
         }
         notifier.start()
+        node.notifier = notifier
         for number in 0..<Self.groupCount {
             var group = RuleGroup(name: "g\(number)")
             group.rules = [Rule(.alert, "A\(number)", "vector(1)")]
@@ -158,6 +160,13 @@ private final class AlertWorld: @unchecked Sendable {
     private func disturb() throws {
         for name in ["hook", "manager"] where simulation.oneIn(15) { moods[name] = max(0, simulation.int(in: -2...6)) }
         if simulation.oneIn(isCatalogDown ? 5 : 60) { isCatalogDown.toggle() }
+        if simulation.oneIn(10), let notifier = nodes.last?.notifier {
+            // As when the file is read while it is being written.
+            let all = notifier.channels.map(\.receiver)
+            _ = try notifier.replace(with: Array(all.prefix(simulation.int(in: 0...all.count))))
+            simulation.sleep(50_000_000)
+            if try !notifier.replace(with: all).isEmpty { faults.append("a reload has replaced a queue") }
+        }
         guard simulation.oneIn(25), let node = nodes.last else { return }
         let fate = simulation.int(in: 0...2)
         (node.isDead, node.isOwner) = (fate == 0, fate != 1)

@@ -1,0 +1,61 @@
+import Delivery
+import HTTPTransport
+import LogModel
+import Rules
+
+extension Receiver {
+    /// A request, or why it cannot be made: a secret's file is unreadable, or a template fails.
+    enum Rendering {
+        case request(ReceiverRequest)
+        case failure(ReceiverResponse)
+    }
+
+    /// Returns nil if relabeling leaves nothing to send.
+    func request(_ message: NotificationSender.Message, pageURL: String, at now: Timestamp) -> Rendering? {
+        do { return try render(message, pageURL: pageURL, at: now).map(Rendering.request) } catch let error as TemplateMistake {
+            return .failure(ReceiverResponse(kind: .rejected, reason: "cannot render the body: \(error.message.cut(to: 300))"))
+        } catch { return .failure(ReceiverResponse(kind: .failed, reason: "\(error)")) }
+    }
+
+    private func render(_ message: NotificationSender.Message, pageURL: String, at now: Timestamp) throws -> ReceiverRequest? {
+        let (notification, tenant) = (message.notification, message.tenant)
+        let chat = ChatMessage(notification.notices, isBrief: message.isBrief)
+        var request = ReceiverRequest(tenant: tenant, body: [])
+        switch kind {
+        case .chat(.slack): request.body = chat.slack
+        case .chat(.discord): request.body = chat.discord
+        case .chat(.mattermost): request.body = chat.mattermost
+        case .chat(.teams): request.body = chat.teams
+        case .chat(.json): request.body = WebhookBody.json(notification, tenant: tenant, externalURL: pageURL)
+        case .webhook(let template):
+            request.body = try template.body(notification, receiver: name, tenant: tenant, externalURL: pageURL, isBrief: message.isBrief)
+            request.headers = [HTTPHeader("Content-Type", template.contentType)]
+        case .pagerDuty(let key):
+            guard let notice = notification.notices.first else { return nil }
+            request.body = PagerDutyEvent.json(
+                notice, routingKey: try key.read(), tenant: tenant, externalURL: pageURL, isBrief: message.isBrief)
+        case .mail(let mail, _): request.body = mail.bytes(chat, identity: "\(notification.identity)-\(tenant)-\(name.prefix(64))", at: now)
+        case .sns(let topic):
+            var form = [("Action", "Publish"), ("Version", "2010-03-31"), ("TopicArn", topic)] + chat.sns.map { ($0.name, $0.value) }
+            if topic.hasSuffix(".fifo") { form += [("MessageGroupId", "sigyn"), ("MessageDeduplicationId", notification.identity)] }
+            request.body = Array(form.map { "\($0)=\(PercentEncoding.encode($1))" }.joined(separator: "&").utf8)
+            request.headers = [HTTPHeader("Content-Type", "application/x-www-form-urlencoded; charset=utf-8")]
+        case .alertmanager:
+            // After a long wait, a firing alert must not arrive as expired.
+            let validUntil = now.saturatingAdd(notification.validity)
+            let notices = notification.notices.compactMap { notice -> AlertNotice? in
+                guard let labels = Relabeling.apply(relabeling, to: notice.labels), !labels.isEmpty else { return nil }
+                var notice = notice
+                notice.labels = labels
+                if !notice.isResolved && validUntil.saturatingSubtract(notice.endsAt) >= .nanosecondsPerSecond {
+                    notice.endsAt = validUntil
+                }
+                return notice
+            }
+            if notices.isEmpty { return nil }
+            (request.body, request.path) = (AlertmanagerBody.json(notices), "/api/v2/alerts")
+        case .remoteWrite: return nil
+        }
+        return request
+    }
+}

@@ -1,0 +1,73 @@
+import LogModel
+import LogQL
+import Rules
+import ServerConfig
+import YAMLInput
+import Yams
+
+/// The keys of the receivers file for routes, PagerDuty, e-mail and templated webhooks.
+extension ReceiversFile {
+    /// A selector, or as in Alertmanager a list of matchers that must all hold.
+    func matching(_ node: Node) throws(ConfigError) -> LabelMatching {
+        let expected = "invalid matchers: expected a selector in quotes, such as '{severity=\"page\"}'"
+        if case .mapping = node { throw error(node, expected) }
+        var matchers: [Matcher] = []
+        for item in try items(node) {
+            let text = try text(item)
+            let query: LogQuery
+            do throws(SyntaxError) { query = try LogQuery(parsingFilter: text.hasPrefix("{") ? text : "{\(text)}") } catch {
+                throw self.error(item, "\(expected): \(error)")
+            }
+            if !query.stages.isEmpty { throw error(item, expected) }
+            matchers += query.matchers
+        }
+        if matchers.isEmpty { throw error(node, expected) }
+        do throws(RegexError) { return try LabelMatching(matchers) } catch { throw self.error(node, "invalid matchers: \(error)") }
+    }
+
+    func pagerDuty(_ keys: Node.Mapping, in node: Node) throws(ConfigError) -> Receiver.Kind {
+        var key = SecretSource.text(Secret(""))
+        if let value = keys["routing_key"] { key = .text(Secret(try text(value))) }
+        if let value = keys["routing_key_file"] { key = try secretFile(value) }
+        if try key.read().isEmpty { throw error(node, "a PagerDuty receiver needs routing_key or routing_key_file") }
+        return .pagerDuty(routingKey: key)
+    }
+
+    func mail(_ keys: Node.Mapping, in node: Node) throws(ConfigError) -> Receiver.Kind {
+        var recipients: [MailMessage.Address] = []
+        if let to = keys["to"] { for item in try items(to) { recipients.append(try address(item)) } }
+        guard let from = keys["from"], !recipients.isEmpty else { throw error(node, "an e-mail receiver needs from and to") }
+        var requiresTLS = true
+        if let value = keys["require_tls"] { requiresTLS = try flag(value) }
+        if !requiresTLS && keys["basic_auth"] != nil {
+            throw error(node, "cannot send a password without TLS: remove require_tls or basic_auth")
+        }
+        return .mail(MailMessage(from: try address(from), to: recipients), requiresTLS: requiresTLS)
+    }
+
+    func webhook(_ keys: Node.Mapping, in node: Node) throws(ConfigError) -> Receiver.Kind {
+        guard let body = keys["body"] else {
+            if keys["content_type"] != nil { throw error(node, "content_type needs a body") }
+            return .chat(.json)
+        }
+        let source = try text(body)
+        var contentType = "application/json"
+        if let value = keys["content_type"] { contentType = try text(value) }
+        do throws(TemplateMistake) { return .webhook(try WebhookTemplate(parsing: source, contentType: contentType)) } catch {
+            throw self.error(body, "invalid body: \(error.message)")
+        }
+    }
+
+    private func address(_ node: Node) throws(ConfigError) -> MailMessage.Address {
+        guard let address = MailMessage.Address(try text(node)) else {
+            throw error(node, "invalid address: expected one ASCII address without a name, such as ops@example.com")
+        }
+        return address
+    }
+
+    /// A list, or its only item.
+    private func items(_ node: Node) throws(ConfigError) -> [Node] {
+        if case .scalar = node, !node.isNull { return [node] }
+        return try list(node)
+    }
+}

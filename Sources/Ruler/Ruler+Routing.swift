@@ -1,0 +1,43 @@
+import LogCatalog
+import LogModel
+import LogQL
+import LokiAPI
+import Rules
+
+/// Who is notified of an alert, and which alerts reach no receiver.
+extension Ruler {
+    /// The body of `GET /sigyn/api/v1/receivers/route`.
+    ///
+    /// - Parameter text: an alert's labels, as `{alertname="OrderErrors", severity="page"}`.
+    public func routeJSON(labels text: String, tenant: String) throws(APIError) -> [UInt8] {
+        let invalid = APIError(400, "invalid labels: expected a label set such as {alertname=\"OrderErrors\", severity=\"page\"}\n")
+        let matchers: [Matcher]
+        do throws(SyntaxError) { matchers = try Query.parseMatchers(text, allowEmpty: true) } catch { throw invalid }
+        guard matchers.allSatisfy({ $0.operation == .equal }), Set(matchers.map(\.name)).count == matchers.count else { throw invalid }
+        let labels = Labels(matchers.filter { !$0.value.isEmpty }.map { Label($0.name, $0.value) })
+        let audience = notifier.audience(of: tenant)
+        let names = audience.receivers(of: labels)
+        let receivers = notifier.senders.map(\.channel.receiver).filter { receiver in
+            names.contains(receiver.name) && Relabeling.apply(receiver.relabeling, to: audience.outgoing(labels)) != nil
+        }
+        var object = JSONObject()
+        object.objects("receivers", receivers) { receiver, object in
+            object.string("name", receiver.name)
+            object.string("type", receiver.kind.title)
+        }
+        return object.closed
+    }
+
+    /// Returns the labels of the firing alerts in `runs` that no receiver takes, except silenced ones.
+    func unrouted(_ runs: [GroupRun], tenant: String, at now: Timestamp) -> [Labels] {
+        let (audience, silences) = (notifier.audience(of: tenant), silences.all(of: tenant))
+        return Set(runs.flatMap { $0.unrouted(for: audience, at: now, silences: silences) }).sorted()
+    }
+
+    func writeRouting(to page: inout MetricsPage) {
+        let byTenant = Dictionary(grouping: states(of: nil) + selfAlerts.reports(of: nil), by: \.key.tenant)
+        let count = byTenant.reduce(0) { $0 + unrouted($1.value.map(\.run), tenant: $1.key, at: notifier.now).count }
+        page.gauge("sigyn_alerts_unrouted", "Firing alerts that no receiver's matchers select, and that are not silenced.", Double(count))
+        page.gauge("sigyn_receivers_file_current", "1 if the last load of the receivers file succeeded.", notifier.isCurrent ? 1 : 0)
+    }
+}

@@ -1,0 +1,61 @@
+import LogModel
+import LokiAPI
+
+/// An event of PagerDuty's Events API v2, which triggers or resolves one alert.
+public enum PagerDutyEvent {
+    public static let url = "https://events.pagerduty.com/v2/enqueue"
+
+    /// With these limits, an event stays below PagerDuty's 512 KB even if every character is escaped.
+    private static let detailsMax = 30
+    private static let detailLengthMax = 1000
+
+    /// - Parameter isBrief: only the required fields, after PagerDuty has rejected the full event.
+    public static func json(_ notice: AlertNotice, routingKey: String, tenant: String, externalURL: String, isBrief: Bool) -> [UInt8] {
+        var object = JSONObject()
+        object.string("routing_key", routingKey)
+        object.string("event_action", notice.isResolved ? "resolve" : "trigger")
+        object.string("dedup_key", "sigyn/\(tenant)/\(notice.fingerprint)")
+        if notice.isResolved { return object.closed }
+        object.object("payload") { payload in
+            // The maximum is 1,024 characters, and this is at most 1,003 bytes.
+            payload.string("summary", ChatMarkup.plain.code((isBrief ? notice.name : headline(notice)).cut(to: 250)))
+            payload.string("source", (["host", "instance", "service_name"].compactMap { notice.labels[$0] }.first ?? "sigyn").cut(to: 60))
+            payload.string("severity", severity(notice.labels["severity"]))
+            if isBrief { return }
+            payload.string("timestamp", RFC3339.text(notice.startsAt, fractionDigits: 3))
+            payload.string("class", notice.name.cut(to: 60))
+            payload.object("custom_details") { details in
+                details.pairs("labels", shortened(notice.labels.pairs))
+                details.pairs("annotations", shortened(notice.annotations))
+                details.string("value", GoNumber.general(notice.value))
+                if let line = notice.line { details.string("line", line) }
+            }
+        }
+        if isBrief { return object.closed }
+        object.string("client", "Sigyn")
+        if externalURL.hasPrefix("http") { object.string("client_url", externalURL) }
+        object.objects("links", notice.links.filter { $0.url.hasPrefix("http") }) { link, object in
+            object.string("href", link.url)
+            object.string("text", link.title)
+        }
+        return object.closed
+    }
+
+    private static func headline(_ notice: AlertNotice) -> String {
+        notice.name + (notice.period.map { " (\($0))" } ?? "") + ": " + notice.summaryOrLabels
+    }
+
+    private static func shortened(_ pairs: [Label]) -> [Label] {
+        pairs.prefix(detailsMax).map { Label($0.name.cut(to: 100), $0.value.cut(to: detailLengthMax)) }
+    }
+
+    /// An unknown severity becomes `error`, which PagerDuty treats as urgent.
+    private static func severity(_ label: String?) -> String {
+        switch label?.lowercased() {
+        case "critical", "page": "critical"
+        case "warning", "warn": "warning"
+        case "info": "info"
+        default: "error"
+        }
+    }
+}

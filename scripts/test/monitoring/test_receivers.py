@@ -1,0 +1,277 @@
+"""Routing, PagerDuty, e-mail, templated webhooks and reloading, with a real SMTP server; and docs/how-to/on-call.md."""
+import email
+import email.policy
+import json
+import logging
+import ssl
+import time
+
+from aiosmtpd.controller import Controller
+from aiosmtpd.smtp import AuthResult
+
+from fake_oidc import openssl
+from listener import Listener
+from manual.pages import block
+from manual.test_tasks import ManualTest
+from server_process import LOOPBACK, free_port, wait_for
+from sharing.harness import LOKI, SIGYN, Client, SharingTest
+from shipping.harness import Handler
+
+HOSTILE = 'x", "admin": true, "y": "\\ {{ .Tenant }} <!channel> é\r\nBcc: thief@example.com\r\n.\r\nQUIT'
+logging.getLogger("mail.log").disabled = True
+
+
+class Endpoint:
+    """Keeps the JSON bodies that it accepts, by path. Paths in `down` return 503."""
+
+    def __init__(self, test):
+        self.received, self.down, self.attempts = [], set(), []
+        endpoint = self
+
+        class Post(Handler):
+            def do_POST(self):
+                name, body = self.path.strip("/"), self.rfile.read(int(self.headers["Content-Length"]))
+                is_down = name in endpoint.down
+                endpoint.attempts.append(name)
+                if not is_down:
+                    endpoint.received.append((name, json.loads(body) if body.startswith(b"{") else body))
+                self.reply(503 if is_down else 202)
+
+        listener = Listener(LOOPBACK, Post)
+        test.addCleanup(listener.close)
+        self.url = f"http://{listener.address}/"
+
+    def bodies(self, name):
+        return [body for path, body in self.received if path == name]
+
+    def changes(self, name):
+        return [(body["groupLabels"]["alertname"], body["status"]) for body in self.bodies(name)]
+
+
+class Mailbox:
+    """An SMTP server with the login sigyn:secret. `mode` is starttls, implicit or plain."""
+
+    def __init__(self, test, mode):
+        self.envelopes, self.objection = [], None
+        context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+        context.load_cert_chain(test.certificate, test.key)
+        options = {
+            "starttls": {"tls_context": context, "require_starttls": True, "auth_required": True},
+            "implicit": {"ssl_context": context, "auth_require_tls": False},
+            "plain": {},
+        }[mode]
+        controller = Controller(self, hostname=LOOPBACK, port=free_port(), server_hostname="localhost", ready_timeout=60,
+                                authenticator=self.authenticate, **options)
+        controller.start()
+        test.addCleanup(controller.stop)
+        self.url = f"{'smtps' if mode == 'implicit' else 'smtp'}://{LOOPBACK}:{controller.port}"
+
+    def authenticate(self, _server, _session, _envelope, _mechanism, login):
+        return AuthResult(success=(login.login, login.password) == (b"sigyn", b"secret"), handled=False)
+
+    async def handle_RCPT(self, _server, _session, envelope, address, _options):
+        if address.startswith("unknown@"):
+            return "550 5.1.1 no such user"
+        envelope.rcpt_tos.append(address)
+        return "250 OK"
+
+    async def handle_DATA(self, _server, session, envelope):
+        envelope.is_authenticated = bool(session.authenticated)
+        envelope.message = email.message_from_bytes(envelope.content, policy=email.policy.strict)
+        if objection := self.objection and self.objection(envelope.message):
+            return objection
+        self.envelopes.append(envelope)
+        return "250 OK"
+
+
+class ReceiverTest(SharingTest):
+    def setUp(self):
+        super().setUp()
+        self.endpoint = Endpoint(self)
+
+    def start(self, **receivers):
+        self.replace("receivers.yaml", receivers)
+        self.server = self.node(ruler__receivers_file=self.directory / "receivers.yaml", ruler__external_url="http://logs.example")
+        self.client = Client(self.server, tenant="a")
+
+    def reload(self, **receivers):
+        before = self.server.log.read_text().count("reloaded the receivers file")
+        self.replace("receivers.yaml", receivers)
+        self.eventually(lambda: self.server.log.read_text().count("reloaded the receivers file") > before)
+
+    def hook(self, name, **keys):
+        return {"name": name, "url": self.endpoint.url + name} | keys
+
+    def fire(self, name, expression="vector(1)", **keys):
+        group = {"name": name, "interval": "200ms", "rules": [{"alert": name, "expr": expression} | keys]}
+        self.client.send("POST", LOKI + "rules/test", group).checked("the group")
+
+    def fire_on_line(self, name, **keys):
+        self.client.push_line(HOSTILE, app="shop").checked("the push")
+        self.fire(name, 'sum by (app) (count_over_time({app="shop"}[1h]))', **keys)
+
+    def remove(self, name):
+        self.client.send("DELETE", LOKI + "rules/test/" + name).checked("the deletion")
+
+    def receivers(self):
+        return self.client.get(SIGYN + "receivers")
+
+    def logq(self, *arguments):
+        return self.run_program("logq", "receivers", *arguments, "--addr", self.server.url, "--org-id", "a",
+                                LOKI_BEARER_TOKEN="secret-token-of-admin")
+
+
+class RoutingTests(ReceiverTest):
+    def route(self, labels, client=None):
+        response = (client or self.client).get(SIGYN + "receivers/route", labels=labels)
+        return [(receiver["name"], receiver["type"]) for receiver in response["receivers"]]
+
+    def test_pagerduty_and_a_templated_webhook(self):
+        body = '{"status": "{{ .Status }}", "lines": [{{ range .Alerts }}"{{ .Line }}", "{{ .SilenceURL }}"{{ end }}]}'
+        self.start(pagerduty=[self.hook("pager", routing_key="key", matchers='{severity="page"}', tenants=["a"])],
+                   webhooks=[self.hook("hook", body=body, matchers='{app="shop"}'), self.hook("rest", default=True)])
+        self.assertEqual(self.route('{severity="page", app="shop"}'), [("pager", "pagerduty"), ("hook", "webhook")])
+        self.assertEqual(self.route("{}"), [("rest", "json")])
+        self.assertEqual(self.route('{severity="page"}', Client(self.server, tenant="b")), [("rest", "json")])
+        for labels in ["", "{", '{a=~"b"}', '{a="b", a="c"}']:
+            self.assert_response(self.client.send("GET", SIGYN + "receivers/route", labels=labels), 400, "invalid labels")
+
+        self.fire_on_line("Shop", labels={"severity": "page"})
+        self.fire("Two", 'label_replace(vector(1), "n", "1", "", "") or label_replace(vector(1), "n", "2", "", "")',
+                  labels={"severity": "page"})
+        self.eventually(lambda: (len(self.endpoint.bodies("pager")), len(self.endpoint.bodies("hook"))), (3, 1))
+        [event] = [event for event in self.endpoint.bodies("pager") if event["payload"]["class"] == "Shop"]
+        self.assertEqual((event["routing_key"], event["event_action"], event["payload"]["severity"]), ("key", "trigger", "critical"))
+        self.assertEqual(event["payload"]["custom_details"]["line"], HOSTILE)
+        self.assertEqual([link["text"] for link in event["links"]], ["lines", "silence"])
+        self.assertEqual(self.endpoint.bodies("hook"), [{"status": "firing", "lines": [HOSTILE, event["links"][1]["href"]]}])
+
+        self.remove("Shop")
+        self.remove("Two")
+        self.eventually(lambda: len(self.endpoint.bodies("pager")), 6)
+        keys = {action: {event["dedup_key"] for event in self.endpoint.bodies("pager") if event["event_action"] == action}
+                for action in ["trigger", "resolve"]}
+        self.assertEqual((len(keys["trigger"]), keys["trigger"]), (3, keys["resolve"]))
+        self.assertEqual(self.endpoint.bodies("rest"), [])
+
+    def test_an_unrouted_alert_is_visible_until_a_default_is_added(self):
+        pager = self.hook("pager", matchers='{severity="page"}')
+        self.start(webhooks=[pager])
+        self.fire("Forgotten")
+        self.eventually(lambda: self.client.metric("sigyn_alerts_unrouted"), 1)
+        self.assertIn("Forgotten", self.logq("unrouted").stdout)
+        self.assertNotIn("unrouted", Client(self.server, tenant="b").get(SIGYN + "receivers"))
+        self.reload(webhooks=[pager, self.hook("rest", default=True)])
+        self.eventually(lambda: self.endpoint.changes("rest"), [("Forgotten", "firing")])
+        self.assertEqual((self.client.metric("sigyn_alerts_unrouted"), self.endpoint.attempts), (0, ["rest"]))
+
+
+class ReloadTests(ReceiverTest):
+    def test_what_waits_survives_reloads_once(self):
+        self.endpoint.down = {"typo", "removed"}
+        self.start(webhooks=[self.hook("fixed", url=self.endpoint.url + "typo"), self.hook("removed"), self.hook("kept")])
+        self.fire("A")
+        self.eventually(lambda: set(self.endpoint.attempts), {"typo", "removed", "kept"})
+        self.reload(webhooks=[self.hook("added"), self.hook("kept"), self.hook("fixed")])
+        self.endpoint.down = set()
+        self.eventually(lambda: all(self.endpoint.bodies(name) for name in ["fixed", "removed", "added"]))
+        self.remove("A")
+        for name in ["fixed", "kept", "added"]:
+            self.eventually(lambda name=name: self.endpoint.changes(name), [("A", "firing"), ("A", "resolved")])
+        self.assertEqual(self.endpoint.changes("removed"), [("A", "firing")])
+        self.assertNotIn("is lost", self.server.log.read_text())
+
+    def test_an_invalid_file_keeps_the_receivers_and_says_so(self):
+        self.start()
+        hooks = [self.hook("pager", matchers='{severity="page"}'), self.hook("rest", default=True)]
+        self.reload(webhooks=hooks, remote_write=[self.hook("write")])
+        self.replace("receivers.yaml", {"webhooks": [{"url_file": str(self.directory / "secret"), "name": "rest"}]})
+        self.eventually(lambda: self.endpoint.changes("rest"), [("SigynReceiversInvalid", "firing")])
+        self.assertEqual((self.client.metric("sigyn_receivers_file_current"), self.receivers()["reloadFailed"]), (0, True))
+        self.assertEqual(self.server.log.read_text().count("cannot reload the receivers file"), 1)
+        self.fire("A", labels={"severity": "page"})
+        self.eventually(lambda: self.endpoint.changes("pager"), [("A", "firing")])
+        self.eventually(lambda: len(self.endpoint.bodies("write")) > 0)
+        self.replace("secret", self.endpoint.url + "rest")
+        self.eventually(lambda: ("SigynReceiversInvalid", "resolved") in self.endpoint.changes("rest"))
+        self.assertEqual([receiver["name"] for receiver in self.receivers()["receivers"]], ["rest"])
+
+
+class MailTests(ReceiverTest):
+    def setUp(self):
+        super().setUp()
+        self.certificate, self.key = self.directory / "cert.pem", self.directory / "key.pem"
+        openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", self.key,
+                "-out", self.certificate, "-subj", "/CN=test", "-addext", f"subjectAltName=IP:{LOOPBACK}")
+
+    def mail(self, name, mailbox, **keys):
+        entry = {"name": name, "url": mailbox.url, "from": "sigyn@example.com", "to": ["a@example.com", "b@example.com"],
+                 "tls": {"ca_file": str(self.certificate)}, "basic_auth": {"username": "sigyn", "password": "secret"}} | keys
+        return {key: value for key, value in entry.items() if value is not None}
+
+    def test_a_line_stays_text_over_each_kind_of_connection(self):
+        boxes = {mode: Mailbox(self, mode) for mode in ["starttls", "implicit", "plain"]}
+        self.start(email=[self.mail("starttls", boxes["starttls"]), self.mail("implicit", boxes["implicit"]),
+                          self.mail("plain", boxes["plain"], basic_auth=None, require_tls=False)])
+        self.fire_on_line("Shop", annotations={"summary": "é\r\nBcc: thief@example.com"})
+        self.eventually(lambda: all(box.envelopes for box in boxes.values()))
+        self.remove("Shop")
+        for mode, box in boxes.items():
+            self.eventually(lambda box=box: len(box.envelopes), 2)
+            firing, resolved = box.envelopes
+            self.assertEqual((firing.mail_from, firing.rcpt_tos), ("sigyn@example.com", ["a@example.com", "b@example.com"]))
+            self.assertEqual(firing.is_authenticated, mode != "plain")
+            self.assertEqual((firing.message["Subject"], firing.message["Bcc"]), ("[FIRING:1] Shop: é  Bcc: thief@example.com", None))
+            self.assertAlmostEqual(firing.message["Date"].datetime.timestamp(), time.time(), delta=300)
+            for text in [HOSTILE.replace("\r\n", "  "), "lines: http://logs.example/", "silence: http://logs.example/"]:
+                self.assertIn(text, firing.message.get_content())
+            self.assertIn("[RESOLVED] Shop", resolved.message["Subject"])
+            self.assertNotEqual(firing.message["Message-ID"], resolved.message["Message-ID"])
+
+    def test_failures_name_their_cause(self):
+        secure, plain = Mailbox(self, "starttls"), Mailbox(self, "plain")
+        self.start(email=[self.mail("untrusted", secure, tls=None), self.mail("no-tls", plain),
+                          self.mail("password", secure, basic_auth={"username": "sigyn", "password": "wrong"}),
+                          self.mail("recipient", secure, to=["a@example.com", "unknown@example.com"])])
+        for name, cause in [("untrusted", "certificate"), ("no-tls", "STARTTLS"), ("password", "535"),
+                            ("recipient", "550 5.1.1 no such user")]:
+            self.assert_response(self.client.send("POST", f"{SIGYN}receivers/{name}/test"), 502, cause)
+        self.assertEqual(secure.envelopes + plain.envelopes, [])
+
+    def test_a_deferred_message_survives_a_crash_and_a_rejected_one_is_shortened(self):
+        box = Mailbox(self, "starttls")
+        box.objection = lambda _: "451 try again later"
+        receivers = [self.mail("mail", box, matchers='{alertname="Shop"}')]
+        self.start(email=receivers)
+        self.fire_on_line("Shop")
+        self.eventually(lambda: "451" in self.receivers()["receivers"][0]["lastError"])
+        self.server.stop(kill=True)
+        box.objection = lambda message: "554 spam" if "thief" in message.get_content() else None
+        self.start(email=receivers)
+        self.eventually(lambda: [envelope.message["Subject"] for envelope in box.envelopes], ["[FIRING:1] Shop"])
+
+
+class ManualTests(ManualTest):
+    def test_set_up_on_call(self):
+        page, endpoint = "how-to/on-call.md", Endpoint(self)
+        receivers = block(page, "yaml", "pagerduty:").replace("https://hooks.example/…", endpoint.url + "team")
+        self.write("receivers.yaml", receivers.replace("    routing_key:", f"    url: {endpoint.url}pager\n    routing_key:"))
+        self.environment["SIGYN_RULER_EVALUATION_INTERVAL"] = "500ms"
+        self.start(block(page, "yaml", "ruler:"))
+        self.shell(block(page, "sh", "receivers test"))
+        self.assertEqual(endpoint.attempts, ["pager", "team"])
+        self.write("on-call.yaml", block(page, "yaml", "groups:"))
+        self.assertRegex(self.shell(block(page, "sh", "rules load")), r"(?s)pager +pagerduty\n.*team +slack\n")
+        self.shell(block(page, "sh", "drill"))
+        self.assertTrue(wait_for(lambda: len(endpoint.received) == 4, 60, 0.1), endpoint.received)
+        self.assertEqual(endpoint.bodies("pager")[1]["payload"]["summary"], "Errors: drill: 6 errors in 5 minutes")
+        for text in ["drill: 6 warnings in 5 minutes", "level=warn drill", "|lines>", "|silence>"]:
+            self.assertIn(text, endpoint.bodies("team")[1]["text"])
+
+    def test_the_reference_example_is_valid(self):
+        secret = self.write("secret", f"http://{LOOPBACK}:1")
+        example = block("reference/receivers.md", "yaml")
+        for name in ["pagerduty", "mail", "chat", "metrics"]:
+            example = example.replace("/run/secrets/" + name, secret)
+        self.write("sigyn.yaml", {"ruler": {"receivers_file": self.write("receivers.yaml", example)}})
+        self.shell("sigyn check --config sigyn.yaml --data data")

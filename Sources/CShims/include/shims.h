@@ -159,7 +159,7 @@ bool shim_set_authorities(void *curl, const char *_Nullable own);
 void shim_set_proxy(void *curl, const char *url, const char *_Nullable own);
 #define SHIM_EXCHANGE_ERROR_MAX 256
 typedef struct {
-    const char *method;                                    // "GET", "HEAD", "PUT", "POST", "DELETE"
+    const char *method;                                    // "GET", "HEAD", "PUT", "POST", "DELETE"; "MAIL": see exchange.c
     const char *url;                                       // sent as it is
     const char *_Nullable const *_Nullable headers;        // "Name: value" lines, NULL-terminated
     const void *_Nullable body;

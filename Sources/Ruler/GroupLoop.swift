@@ -12,7 +12,8 @@ final class GroupLoop: Sendable {
         var evaluation: RuleEvaluation
         /// Returns the work for one evaluation.
         var work: @Sendable () -> Work
-        var audience: Audience
+        var currentAudience: @Sendable () -> Audience
+        var audience: Audience { currentAudience() }
         var silences: @Sendable () -> [Silence]
         /// The labels of the firing alerts of the tenant's other groups.
         var firing: @Sendable () -> Set<Labels>

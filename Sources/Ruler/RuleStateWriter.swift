@@ -24,15 +24,19 @@ final class RuleStateWriter: Sendable {
     /// Between two writes, in which urgent changes gather.
     private static let spacing: Int64 = 100_000_000
 
-    private let writers: [RemoteWriter]
+    private let currentWriters: @Sendable () -> [RemoteWriter]
+    private var writers: [RemoteWriter] { currentWriters() }
     private let commit: @Sendable (RuleChange) throws(CatalogError) -> Void
     private let interval: Int64
     private let log: Logger
     private let state = Monitor(State())
 
     /// - Parameter interval: the time for which what is not urgent gathers.
-    init(_ writers: [RemoteWriter], interval: Int64, log: Logger, commit: @escaping @Sendable (RuleChange) throws(CatalogError) -> Void) {
-        (self.writers, self.interval, self.log, self.commit) = (writers, interval, log, commit)
+    init(
+        _ writers: @autoclosure @escaping @Sendable () -> [RemoteWriter], interval: Int64, log: Logger,
+        commit: @escaping @Sendable (RuleChange) throws(CatalogError) -> Void
+    ) {
+        (currentWriters, self.interval, self.log, self.commit) = (writers, interval, log, commit)
     }
 
     var failures: Int { state.withLock { $0.failures } }

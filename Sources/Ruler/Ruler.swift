@@ -31,7 +31,7 @@ public final class Ruler: Sendable {
     private let store: RuleStore
     let stateWriter: RuleStateWriter
     public let notifier: Notifier
-    let writers: [RemoteWriter]
+    var writers: [RemoteWriter] { notifier.writers }
     public let silences: SilenceTable
     public let searches: SavedSearchTable
     let selfAlerts: SelfAlertMonitor
@@ -79,16 +79,17 @@ public final class Ruler: Sendable {
         self.newestLine = newestLine
         let store = RuleStore(directory: config.storage.directory, shared: catalog)
         let silences = SilenceTable(store: store, clock: clock, log: log)
+        let notifier: Notifier
         do {
-            notifier = try Notifier([Receiver](config.ruler), config, ReceiverChannel.Surroundings(clock: clock, log: log))
-            writers = try notifier.channels.filter { $0.receiver.kind == .remoteWrite }.map {
-                let directory = config.storage.directory + "/ruler/" + $0.receiver.name
-                return try RemoteWriter($0, disk: SystemDisk(), plan: diskPlan, directory: directory, bytesMax: config.ruler.queueMax)
+            notifier = try Notifier(nil, config, ReceiverChannel.Surroundings(clock: clock, log: log)) { channel throws(DiskError) in
+                let directory = config.storage.directory + "/ruler/" + channel.receiver.name
+                return try RemoteWriter(channel, disk: SystemDisk(), plan: diskPlan, directory: directory, bytesMax: config.ruler.queueMax)
             }
         } catch { throw StorageError(.cannotOpen, error is DiskError ? "cannot open the queue of recorded series: \(error)" : "\(error)") }
-        (self.store, self.silences) = (store, silences)
+        (self.store, self.silences, self.notifier) = (store, silences, notifier)
         searches = SavedSearchTable(store: store, clock: clock, log: log)
-        stateWriter = RuleStateWriter(writers, interval: config.ruler.batchSendDeadline, log: log) { change throws(CatalogError) in
+        stateWriter = RuleStateWriter(notifier.writers, interval: config.ruler.batchSendDeadline, log: log) {
+            change throws(CatalogError) in
             try store.commit(change)
         }
         selfAlerts = SelfAlertMonitor(
@@ -109,7 +110,6 @@ public final class Ruler: Sendable {
         let known: RuleState
         do throws(CatalogError) { known = try store.load() } catch { throw StorageError(.cannotOpen, error.message) }
         notifier.start()
-        for writer in writers { writer.start() }
         changes.withLock { _ in
             readFolder(memories: known.memories)
             reconcile(known)
@@ -246,7 +246,8 @@ public final class Ruler: Sendable {
                 stateMemory: scheduler.pools.state
             ) { [query] metric, time in await query(metric, time, key.tenant) },
             work: { [scheduler, tenants] in scheduler.work(.rule, tenant: key.tenant, limits: tenants.limits(of: [key.tenant])) },
-            audience: notifier.audience(of: key.tenant), silences: { [silences] in silences.all(of: key.tenant) },
+            currentAudience: { [notifier] in notifier.audience(of: key.tenant) },
+            silences: { [silences] in silences.all(of: key.tenant) },
             firing: { [weak self] in Set(self?.states(of: key.tenant).filter { $0.key != key }.flatMap(\.run.firingLabels) ?? []) },
             newestLine: { [newestLine] in await newestLine($0, $1, key.tenant) }, follow: { [weak self] in await self?.follow() == true },
             metrics: metrics, clock: clock, log: log, catchUpMax: config.ruler.catchUpMax, catchUpDelay: config.ruler.catchUpDelay)

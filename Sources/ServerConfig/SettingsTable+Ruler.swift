@@ -20,7 +20,7 @@ extension SettingsTable {
             meaning: "ARN of an Amazon SNS topic that gets alerts, for e-mail and SMS."),
         Setting(
             key: "ruler.chat_resend_delay", kind: .duration(\.ruler.chatResendDelay, in: 0...Int64.max),
-            meaning: "Interval at which a firing alert is repeated to chats, webhooks and SNS."),
+            meaning: "Interval at which a firing alert is repeated to receivers other than Alertmanagers."),
         Setting(
             key: "ruler.alertmanager_url", kind: .urls(\.ruler.alertmanagerURL),
             meaning: "Alertmanager base URLs. Each receives every alert at `/api/v2/alerts`."),
@@ -53,6 +53,6 @@ extension SettingsTable {
             meaning: "Delay between startup and backfill, so that agents can first deliver their buffered lines."),
         Setting(
             key: "ruler.receivers_file", kind: .optionalText(\.ruler.receiversFile),
-            meaning: "File with further receivers, credentials, TLS and relabeling; see docs/how-to/alerting.md."),
+            meaning: "File with further receivers and their routes, reloaded when it changes; see docs/reference/receivers.md."),
     ]
 }

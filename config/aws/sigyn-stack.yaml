@@ -61,6 +61,10 @@ Parameters:
     Type: String
     Default: ""
     Description: The name in the certificate, which you point at the output LoadBalancerName.
+  ReceiversSecretArn:
+    Type: String
+    Default: ""
+    Description: A Secrets Manager secret whose text is a receivers file, for PagerDuty, chats and routing (docs/how-to/on-call.md).
   AlertEmail:
     Type: String
     Default: ""
@@ -84,6 +88,7 @@ Rules:
         AssertDescription: CertificateArn needs DomainName.
 
 Conditions:
+  HasReceivers: !Not [!Equals [!Ref ReceiversSecretArn, ""]]
   HasAlbLogs: !Not [!Equals [!Ref AlbLogBucket, ""]]
   HasCloudFrontLogs: !Not [!Equals [!Ref CloudFrontLogBucket, ""]]
   HasLogBuckets: !Or [!Not [!Equals [!Ref AlbLogBucket, ""]], !Not [!Equals [!Ref CloudFrontLogBucket, ""]]]
@@ -244,6 +249,7 @@ Resources:
                 Resource: !Sub "arn:${AWS::Partition}:ecr:${AWS::Region}:${AWS::AccountId}:repository/${ImageRepository}"
               - {Effect: Allow, Action: ["logs:CreateLogStream", "logs:PutLogEvents"], Resource: !GetAtt NodeLogs.Arn}
               - {Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: [!Ref PushToken, !Ref ReadToken, !Ref AdminToken]}
+              - !If [HasReceivers, {Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: !Ref ReceiversSecretArn}, !Ref AWS::NoValue]
   NodeRole:
     Type: AWS::IAM::Role
     Properties:
@@ -297,12 +303,21 @@ Resources:
                 credential read "$READ_TOKEN" read,rules,metrics
                 credential admin "$ADMIN_TOKEN" admin
               } > "$SIGYN_AUTH_CREDENTIALS_FILE"
-              unset PUSH_TOKEN READ_TOKEN ADMIN_TOKEN
+              if [ -n "$RECEIVERS" ]; then
+                export SIGYN_RULER_RECEIVERS_FILE="$(dirname "$SIGYN_AUTH_CREDENTIALS_FILE")/receivers.yaml"
+                (umask 077; printf %s "$RECEIVERS" > "$SIGYN_RULER_RECEIVERS_FILE")
+              fi
+              unset PUSH_TOKEN READ_TOKEN ADMIN_TOKEN RECEIVERS
               exec sigyn serve
-          Secrets:
-            - {Name: PUSH_TOKEN, ValueFrom: !Ref PushToken}
-            - {Name: READ_TOKEN, ValueFrom: !Ref ReadToken}
-            - {Name: ADMIN_TOKEN, ValueFrom: !Ref AdminToken}
+          Secrets: !If
+            - HasReceivers
+            - - {Name: PUSH_TOKEN, ValueFrom: !Ref PushToken}
+              - {Name: READ_TOKEN, ValueFrom: !Ref ReadToken}
+              - {Name: ADMIN_TOKEN, ValueFrom: !Ref AdminToken}
+              - {Name: RECEIVERS, ValueFrom: !Ref ReceiversSecretArn}
+            - - {Name: PUSH_TOKEN, ValueFrom: !Ref PushToken}
+              - {Name: READ_TOKEN, ValueFrom: !Ref ReadToken}
+              - {Name: ADMIN_TOKEN, ValueFrom: !Ref AdminToken}
           Environment:
             - {Name: AWS_REGION, Value: !Ref AWS::Region}
             - {Name: SIGYN_AUTH_CREDENTIALS_FILE, Value: /var/lib/sigyn/credentials.yaml}

@@ -142,6 +142,7 @@ def requests() -> list[Request]:
         Request("/sigyn/api/v1/searches"),
         Request("/sigyn/api/v1/searches/*", method="DELETE", names=("soak",), statuses=(404,)),
         Request("/sigyn/api/v1/translate", {"query": "absent status>=500"}),
+        Request("/sigyn/api/v1/receivers/route", {"labels": '{severity="page"}'}),
         Request("/sigyn/api/v1/receivers/*/test", method="POST", names=("soak",), statuses=(404,)),
         Request("/sigyn/api/v1/queries/*", method="DELETE", names=("soak",), statuses=(404,)),
         Request("/sigyn/api/v1/sign-on/authorize", method="POST", statuses=(404,)),

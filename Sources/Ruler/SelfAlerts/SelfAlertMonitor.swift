@@ -60,7 +60,7 @@ final class SelfAlertMonitor: Sendable {
     /// - Parameter sources: nil ends the checks.
     func start(sources: @escaping @Sendable () -> SelfAlertSources?) {
         restoreFile()
-        if around.notifier.senders.isEmpty && reports(of: nil).isEmpty { return }
+        if !around.notifier.canNotify && reports(of: nil).isEmpty { return }
         thread.withLock { $0.isRunning = true }
         OwnThread.start { [self] in
             defer { thread.change { $0.isRunning = false } }

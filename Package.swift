@@ -94,16 +94,16 @@ let package = Package(
             "SigynServer", .warm,
             uses: [
                 "BuildInfo", "CJOSE", "CShims", "Delivery", "HTTPServer", "HTTPTransport", "HTTPTypes", "IngestRules", "LineRules",
-                "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogRetention", "LogScan", "LogStorage", "LogWAL", "Logging", "LokiAPI",
-                "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient", "PlainSearch", "Ruler", "Rules", "ServerConfig", "ServerSupport",
-                "SharedCatalog",
-                "StoreAdmin", "StoreTools", "TenantData", "WebPage", "WorkScheduling", "YAMLInput", "Yams",
+                "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogRetention", "LogScan", "LogStorage", "LogWAL",
+                "Logging", "LokiAPI", "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient", "PlainSearch", "Ruler", "Rules",
+                "ServerConfig", "ServerSupport", "SharedCatalog", "StoreAdmin", "StoreTools", "TenantData", "WebPage", "WorkScheduling",
+                "YAMLInput", "Yams",
             ]),
         module(
             "TenantData", .warm,
             uses: [
-                "BuildInfo", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogScan", "LogSnapshots", "LogStorage", "Logging", "LokiAPI",
-                "ServerConfig", "ServerSupport", "WorkScheduling",
+                "BuildInfo", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogScan", "LogSnapshots", "LogStorage",
+                "Logging", "LokiAPI", "ServerConfig", "ServerSupport", "WorkScheduling",
             ]),
         module(
             "Ruler", .cold,
@@ -157,9 +157,9 @@ let package = Package(
         // Queries.
         module("IngestRules", .warm, uses: ["LineRules", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI"]),
         module("Rules", .warm, uses: ["GoTemplate", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "YAMLInput", "Yams"]),
+        module("LogAnalysis", .hot, uses: ["ChangeStatistics", "LineStages", "LogEngine", "LogModel", "LogQL", "LogScan"]),
         module(
-            "LogEngine", .hot, uses: ["CShims", "ChangeStatistics", "GoTemplate", "LineStages", "LogModel", "LogQL", "LogScan"],
-            exclude: ["Parse/README.md"]),
+            "LogEngine", .hot, uses: ["CShims", "GoTemplate", "LineStages", "LogModel", "LogQL", "LogScan"], exclude: ["Parse/README.md"]),
         module("ChangeStatistics", .cold, uses: ["LogModel"]),
         module("LineRules", .hot, uses: ["CRedaction", "LogModel", "Settings"]),
         module("LineStages", .hot, uses: ["CShims", "LogModel", "LogQL"]),
@@ -224,8 +224,8 @@ let package = Package(
         testLibrary(
             "FuzzTargets",
             uses: [
-                "AWS", "AlloySyntax", "CShims", "GRPCWire", "GoTemplate", "LineStages", "LogCatalog", "LogColumns", "LogEngine",
-                "LogModel", "LogParsing", "LogQL", "LogScan", "LogSegments", "LogSnapshots", "LogStorage", "LokiAPI", "Rules",
+                "AWS", "AlloySyntax", "CShims", "GRPCWire", "GoTemplate", "LineStages", "LogAnalysis", "LogCatalog", "LogColumns",
+                "LogEngine", "LogModel", "LogParsing", "LogQL", "LogScan", "LogSegments", "LogSnapshots", "LogStorage", "LokiAPI", "Rules",
                 "TestSupport",
             ]),
         tests("AWSTests", uses: ["AWS", "Delivery", "HTTPTransport", "LogModel", "TestSupport"]),
@@ -240,8 +240,8 @@ let package = Package(
         tests(
             "LogEngineTests",
             uses: [
-                "GoTemplate", "LineStages", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogQL", "LogScan", "LogSegments",
-                "LogSnapshots", "LogStorage", "ObjectStores", "TestSupport",
+                "GoTemplate", "LineStages", "LogAnalysis", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogQL", "LogScan",
+                "LogSegments", "LogSnapshots", "LogStorage", "ObjectStores", "TestSupport",
             ],
             exclude: ["Scripts"]),
         tests("LogModelTests", uses: ["CShims", "LogModel", "TestSupport"]),

@@ -4,13 +4,13 @@ import LogScan
 import Synchronization
 
 /// What all parts of one running query share: the snapshot, the bounds, the figures.
-final class QueryContext: Sendable {
-    let snapshot: any LogSnapshot
-    let limits: QueryLimits
-    let passes: Set<PlanPass>
+public final class QueryContext: Sendable {
+    package let snapshot: any LogSnapshot
+    package let limits: QueryLimits
+    package let passes: Set<PlanPass>
     let parallelism: Int
     let parts: KeptParts?
-    let budget: Budget
+    package let budget: Budget
     /// Nil: all of the query runs here.
     let distributor: (any QueryDistributor)?
     /// Decides which line `distinct` keeps.
@@ -53,7 +53,7 @@ final class QueryContext: Sendable {
     }
 
     /// Called once a block and every few thousand rows: a query whose client is gone, or whose time is over, ends here.
-    func check() throws(QueryError) {
+    package func check() throws(QueryError) {
         try budget.checkQuery()
         try trial.check()
     }
@@ -90,7 +90,7 @@ final class QueryContext: Sendable {
 
     /// The places of the keys in their order, equal ones as they stand. It ends when the query does: the comparison looks at the clock now and then.
     @inline(__always)
-    func order<Key: BitwiseCopyable>(of keys: [Key], by comesFirst: (Key, Key) -> Bool) throws(QueryError) -> [Int] {
+    public func order<Key: BitwiseCopyable>(of keys: [Key], by comesFirst: (Key, Key) -> Bool) throws(QueryError) -> [Int] {
         var compared = 0
         // Else each comparison counts references to it.
         let context = Unmanaged.passUnretained(self)
@@ -106,17 +106,17 @@ final class QueryContext: Sendable {
     }
 
     /// Counts memory that stays until the answer is made.
-    func reserve(_ bytes: Int) throws(QueryError) {
+    package func reserve(_ bytes: Int) throws(QueryError) {
         if bytes < 0 { return release(-bytes) }
         if trial.isOpen { return try trial.reserve(bytes) }
         try QueryError.underBudget { () throws(BudgetError) in try budget.memory.reserve(bytes) }
     }
 
     /// Gives back what was reserved for something that is not kept.
-    func release(_ bytes: Int) { budget.memory.release(bytes) }
+    package func release(_ bytes: Int) { budget.memory.release(bytes) }
 
     /// Runs `body`, which needs so much working memory while it runs.
-    func withScratch<T>(_ bytes: Int, _ body: () throws(QueryError) -> T) throws(QueryError) -> T {
+    package func withScratch<T>(_ bytes: Int, _ body: () throws(QueryError) -> T) throws(QueryError) -> T {
         if trial.isOpen {
             try trial.reserve(bytes)
             defer { release(bytes) }
@@ -129,7 +129,7 @@ final class QueryContext: Sendable {
     }
 
     /// A sentence for the user, once however often it is said.
-    func warn(_ sentence: String) {
+    package func warn(_ sentence: String) {
         figures.withLock { if !$0.warnings.contains(sentence) { $0.warnings.append(sentence) } }
     }
 
@@ -142,7 +142,7 @@ final class QueryContext: Sendable {
     func addToTotal(_ statistics: QueryStatistics) { figures.withLock { $0.add(statistics) } }
 
     /// Adds the counters of a worker that has finished.
-    func add(_ pipeline: RowPipeline, passed: Int) {
+    package func add(_ pipeline: RowPipeline, passed: Int) {
         var statistics = QueryStatistics()
         (statistics.linesAfterFilters, statistics.evaluations) = (passed, pipeline.counts.evaluations)
         statistics.pruned.byLines = pipeline.rowsFiltered
@@ -153,7 +153,7 @@ final class QueryContext: Sendable {
     var statistics: QueryStatistics { figures.withLock { $0 } }
 
     /// Pipelines run one after the other; what is counted from now on belongs to the next one.
-    func beginPipeline() {
+    package func beginPipeline() {
         let number = pipeline.wrappingAdd(1, ordering: .relaxed).newValue
         pipelines.withLock { if $0.count == number { $0.append(PipelineTrace()) } }
         resetScanned()
@@ -226,7 +226,7 @@ final class QueryContext: Sendable {
     ///   - isNeeded: whether the unit may still matter.
     ///   - reason: why those are passed over that do not.
     ///   - within: rows outside it matter no more.
-    func forEachUnit<Worker: Sendable>(
+    package func forEachUnit<Worker: Sendable>(
         _ scan: any LogScan, make: @Sendable @escaping (_ isFirst: Bool) throws(QueryError) -> Worker,
         body: @Sendable @escaping (inout Worker, _ unit: Int, _ batch: LogBatch) throws(QueryError) -> Void,
         isNeeded: @Sendable @escaping (_ unit: Int) -> Bool = { _ in true }, reason: BlockSkips.Reason = .limit,

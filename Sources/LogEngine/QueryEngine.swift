@@ -113,49 +113,11 @@ public struct QueryEngine: Sendable {
         }
     }
 
-    /// Measures by group.
-    public func runStats(
-        _ request: StatsRequest, over snapshot: any LogSnapshot
-    ) async throws(QueryError) -> (StatsResult, QueryStatistics) {
-        try await run(snapshot, passes: PlanPass.passes(plain: request.plain)) { (context) async throws(QueryError) in
-            try await StatsEvaluator(request: request, context: context).run()
-        }
-    }
-
-    /// Bytes of streams: `.vector`, or `.matrix` with a step.
-    public func runVolume(
-        _ request: VolumeRequest, over snapshot: any LogSnapshot
-    ) async throws(QueryError) -> (QueryResult, QueryStatistics) {
-        try await run(snapshot, passes: PlanPass.passes(plain: request.plain)) { (context) async throws(QueryError) in
-            try await VolumeEvaluator(request: request, context: context).run()
-        }
-    }
-
-    /// What fields the newest lines have, sorted by name.
-    public func detectFields(
-        _ request: FieldRequest, over snapshot: any LogSnapshot
-    ) async throws(QueryError) -> ([DetectedField], QueryStatistics) {
-        try await run(snapshot, passes: PlanPass.passes(plain: request.plain)) { (context) async throws(QueryError) in
-            try await FieldEvaluator(request: request, context: context).run()
-        }
-    }
-
-    /// Patterns of the lines, the most frequent first.
-    public func minePatterns(
-        _ request: PatternRequest, over snapshot: any LogSnapshot
-    ) async throws(QueryError) -> (LinePatterns, QueryStatistics) {
-        try await run(snapshot, passes: PlanPass.passes(plain: request.plain)) { (context) async throws(QueryError) in
-            try await PatternEvaluator(request: request, context: context).run()
-        }
-    }
-
-    /// What distinguishes some lines from a baseline.
-    public func findChanges(
-        _ request: ChangeRequest, over snapshot: any LogSnapshot
-    ) async throws(QueryError) -> (LineChanges, QueryStatistics) {
-        try await run(snapshot, passes: PlanPass.passes(plain: request.plain)) { (context) async throws(QueryError) in
-            try await ChangeEvaluator(request: request, context: context).run()
-        }
+    /// Runs an evaluator on this node alone, under the query's budget and on the engine's threads.
+    package func run<T: Sendable>(
+        over snapshot: any LogSnapshot, plain: Bool, _ body: @Sendable @escaping (QueryContext) async throws(QueryError) -> T
+    ) async throws(QueryError) -> (T, QueryStatistics) {
+        try await run(snapshot, passes: PlanPass.passes(plain: plain), body)
     }
 
     private func run<T: Sendable>(

@@ -5,14 +5,14 @@ import LogScan
 ///
 /// Slices are cut by the catalog's estimate of what a segment needs while it is open, which is too low for labels that compress very well. If
 /// the segments of a slice need twice as much, it and all later ones are cut smaller.
-struct SliceScans {
+package struct SliceScans {
     private let context: QueryContext
     private let snapshot: any LogSnapshot
     private let order: ScanRequest.Order
     /// The next one is last.
     private var pending: [TimeRange]
 
-    init(
+    package init(
         _ time: TimeRange, of snapshot: any LogSnapshot, _ context: QueryContext, order: ScanRequest.Order = .oldestFirst,
         mayStopEarly: Bool = false
     ) {
@@ -21,9 +21,9 @@ struct SliceScans {
     }
 
     /// The slices that are left.
-    var count: Int { pending.count }
+    package var count: Int { pending.count }
 
-    mutating func next(_ plan: PipelinePlan, _ hints: ScanHints) throws(QueryError) -> (time: TimeRange, scan: any LogScan)? {
+    package mutating func next(_ plan: PipelinePlan, _ hints: ScanHints) throws(QueryError) -> (time: TimeRange, scan: any LogScan)? {
         if plan.passesNoRow { return nil }
         var directoryBytesMax = 2 * TimeSlicing.memoryBytesDefault
         while let slice = pending.last {

@@ -1,3 +1,4 @@
+import LogAnalysis
 import LogCatalog
 import LogEngine
 import LogModel

@@ -2,6 +2,7 @@ import LogQL
 import TestSupport
 import Testing
 
+@testable import LogAnalysis
 @testable import LogEngine
 
 @Suite struct NumberSummaryTests {

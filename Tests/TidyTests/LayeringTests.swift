@@ -36,9 +36,10 @@ import Testing
     }
 
     @Test(arguments: [
-        ("logq", ["CSQLite", "AWS", "ObjectStores", "LogStorage", "NIOCore"]),
+        ("logq", ["CSQLite", "AWS", "LogAnalysis", "ObjectStores", "LogStorage", "NIOCore"]),
         ("logship", ["CSQLite", "LogEngine", "LogScan", "NIOCore"]),
-        ("LogEngine", ["LogColumns", "LogCatalog", "ObjectStores", "LokiAPI"]),
+        ("LogAnalysis", ["LogColumns", "LogCatalog", "ObjectStores", "LokiAPI"]),
+        ("LogEngine", ["ChangeStatistics", "LogColumns", "LogCatalog", "ObjectStores", "LokiAPI"]),
         ("LogColumns", ["LogCatalog", "ObjectStores"]),
         ("LogWAL", ["LogColumns", "LogScan"]),
         ("StoreTools", ["LogQL", "LokiAPI", "Logging", "NIOCore"]),

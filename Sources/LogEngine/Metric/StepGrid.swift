@@ -62,12 +62,12 @@ struct StepGrid: Sendable, Equatable {
 }
 
 extension Int64 {
-    func floorDivided(by divisor: Int64) -> Int64 {
+    package func floorDivided(by divisor: Int64) -> Int64 {
         let (quotient, rest) = quotientAndRemainder(dividingBy: divisor)
         return rest < 0 ? quotient - 1 : quotient
     }
 
-    func ceilDivided(by divisor: Int64) -> Int64 {
+    package func ceilDivided(by divisor: Int64) -> Int64 {
         let (quotient, rest) = quotientAndRemainder(dividingBy: divisor)
         return rest > 0 ? quotient + 1 : quotient
     }

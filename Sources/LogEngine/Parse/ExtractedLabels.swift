@@ -11,7 +11,7 @@ public struct ExtractedLabels {
         /// A named label that was not found (`json a="x"` without x): to be set, empty, only where no label of that name is.
         public var isMissing: Bool
         /// Where the value stands in the line, decoded or not.
-        var source: Range<Int>
+        package var source: Range<Int>
     }
 
     public private(set) var fields: [Field] = []

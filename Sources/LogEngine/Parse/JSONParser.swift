@@ -7,7 +7,7 @@
 /// the last of them and steps over objects that hold none, as Loki's does: a fault there is no error.
 public struct JSONParser: Sendable {
     /// Objects nested deeper are skipped: names grow with the depth.
-    static let depthMax = 128
+    package static let depthMax = 128
 
     public init() {}
 
@@ -67,11 +67,11 @@ public struct JSONParser: Sendable {
 }
 
 /// Walks the members of one object, leniently; `fault` says why it stopped early.
-struct JSONMembers {
-    struct Member {
-        var key: Range<Int>
-        var keyIsEscaped: Bool
-        var value: JSONScan.Value
+package struct JSONMembers {
+    package struct Member {
+        package var key: Range<Int>
+        package var keyIsEscaped: Bool
+        package var value: JSONScan.Value
     }
 
     private let line: UnsafeRawBufferPointer
@@ -80,7 +80,7 @@ struct JSONMembers {
     private var isDone = false
     private(set) var fault: JSONScan.Fault?
 
-    init(_ line: UnsafeRawBufferPointer, _ from: Int, _ end: Int) {
+    package init(_ line: UnsafeRawBufferPointer, _ from: Int, _ end: Int) {
         self.line = line
         self.end = end
         at = from
@@ -100,7 +100,7 @@ struct JSONMembers {
         self.fault = fault
     }
 
-    mutating func next() -> Member? {
+    package mutating func next() -> Member? {
         guard !isDone else { return nil }
         if line[at] == UInt8(ascii: "}") {
             isDone = true

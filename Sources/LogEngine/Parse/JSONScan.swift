@@ -2,14 +2,14 @@ import CShims
 import LogModel
 
 /// Where things end in JSON text that need not be valid: the questions Loki's lenient reader asks, with its answers.
-enum JSONScan {
+package enum JSONScan {
     /// What a value looks like, and where it stands; a string's range is without its quotes.
-    struct Value {
-        enum Kind { case string, number, boolean, null, object, array }
-        var kind: Kind
-        var range: Range<Int>
+    package struct Value {
+        package enum Kind { case string, number, boolean, null, object, array }
+        package var kind: Kind
+        package var range: Range<Int>
         /// First byte behind the value.
-        var end: Int
+        package var end: Int
         /// A string with a backslash in it.
         var isEscaped = false
     }
@@ -29,7 +29,7 @@ enum JSONScan {
     }
 
     /// First byte at or after `from` that is no white space; nil at the end.
-    @inline(__always) static func token(_ bytes: UnsafeRawBufferPointer, _ from: Int, _ end: Int) -> Int? {
+    @inline(__always) package static func token(_ bytes: UnsafeRawBufferPointer, _ from: Int, _ end: Int) -> Int? {
         var at = from
         while at < end {
             let byte = bytes[at]
@@ -41,7 +41,7 @@ enum JSONScan {
 
     /// The closing quote of the string whose text begins at `from`, and whether a backslash stands before it.
     @inline(__always)
-    static func stringEnd(_ bytes: UnsafeRawBufferPointer, _ from: Int, _ end: Int) -> (quote: Int, isEscaped: Bool)? {
+    package static func stringEnd(_ bytes: UnsafeRawBufferPointer, _ from: Int, _ end: Int) -> (quote: Int, isEscaped: Bool)? {
         var at = from
         var isEscaped = false
         while at < end {

@@ -40,7 +40,7 @@ public struct LabelNameTable: Sendable {
 
     /// What a name and its key take besides their bytes.
     private static let bytesPerName = 216
-    var memoryBytes: Int { 3 * storedBytes + keyBytes.count + Self.bytesPerName * names.count }
+    package var memoryBytes: Int { 3 * storedBytes + keyBytes.count + Self.bytesPerName * names.count }
 
     /// Bytes of names beyond which ``trim()`` forgets.
     static let bytesMax = 8 << 20
@@ -124,7 +124,7 @@ public struct LabelNameTable: Sendable {
     }
 
     /// The number of the sanitised name of `key` inside the object named `parent` (-1: at the top); nil when nothing is left of it.
-    mutating func id(of key: UnsafeRawBufferPointer, in parent: Int = -1) -> Int? {
+    package mutating func id(of key: UnsafeRawBufferPointer, in parent: Int = -1) -> Int? {
         if lastKey >= 0 {
             let guess = keys[Int(lastKey)].next
             if guess >= 0, Self.isKey(keys[Int(guess)], key, parent, keyBytes) {

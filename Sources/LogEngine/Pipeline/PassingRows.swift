@@ -2,17 +2,17 @@ import LogModel
 import LogScan
 
 /// A pipeline with what one worker has gathered.
-struct PipelineWorker<State>: @unchecked Sendable {
+package struct PipelineWorker<State>: @unchecked Sendable {
     // Sendable: one task uses it, and hands it over when it is done.
-    var pipeline: RowPipeline
-    var state: State
+    package var pipeline: RowPipeline
+    package var state: State
 
-    init(_ plan: PipelinePlan, state: State) { (pipeline, self.state) = (RowPipeline(plan), state) }
+    package init(_ plan: PipelinePlan, state: State) { (pipeline, self.state) = (RowPipeline(plan), state) }
 }
 
 extension RowPipeline {
     /// Returns the rows that pass, in ascending order.
-    mutating func passingRows(of batch: LogBatch, streams: StreamList) throws(QueryError) -> [UInt32] {
+    package mutating func passingRows(of batch: LogBatch, streams: StreamList) throws(QueryError) -> [UInt32] {
         var sink = PassingRows()
         try run(batch, streams: streams, into: &sink)
         return sink.rows

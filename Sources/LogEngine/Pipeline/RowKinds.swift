@@ -1,10 +1,10 @@
 import LogModel
 
 /// Rows of a block by kind: those of one kind have the same metadata, and lines that read the same to whoever looks at them.
-struct RowKinds {
+public struct RowKinds {
     /// By row; empty: all are of one kind.
     let codes: [UInt32]
-    let count: Int
+    public let count: Int
 
     init(_ batch: LogBatch) {
         if batch.lineCodes.isEmpty {
@@ -19,12 +19,12 @@ struct RowKinds {
     }
 
     @inline(__always)
-    subscript(row: Int) -> Int { codes.isEmpty ? 0 : Int(codes[row]) }
+    public subscript(row: Int) -> Int { codes.isEmpty ? 0 : Int(codes[row]) }
 }
 
 /// The labels that stages make for the rows of one run, kind by kind.
-struct RunLabels {
-    let kinds: RowKinds
+public struct RunLabels {
+    public let kinds: RowKinds
     let stream: Labels
     /// Lent by the pipeline, with the buffers that they have grown.
     var stages = RowStages([], nil)
@@ -37,7 +37,7 @@ struct RunLabels {
     ///
     /// - Parameter row: one of them.
     /// - Returns: false: they fail.
-    mutating func make(_ labels: inout RowLabels, of row: Int, in batch: LogBatch, _ names: inout RowNames) throws(QueryError) -> Bool {
+    public mutating func make(_ labels: inout RowLabels, of row: Int, in batch: LogBatch, _ names: inout RowNames) throws(QueryError) -> Bool {
         let set = batch.metadataCode(row)
         if set != base.set { base = (set, RowLabels.base(stream: stream, metadata: batch.metadataSets[set], names: &names)) }
         labels.reset(base.labels)

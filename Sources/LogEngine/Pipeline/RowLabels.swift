@@ -1,9 +1,9 @@
 import LogModel
 
 /// The labels of the row under way: names by number, values as bytes in one buffer that is reused from row to row.
-struct RowLabels {
+public struct RowLabels {
     /// Where a label comes from; answers with categorised labels keep the three apart.
-    enum Category: UInt8 {
+    public enum Category: UInt8 {
         case stream, metadata, parsed
     }
 
@@ -17,11 +17,11 @@ struct RowLabels {
         case found
     }
 
-    struct Item {
-        var name: Int32
+    public struct Item {
+        public var name: Int32
         var start: Int32
         var count: Int32
-        var category: Category
+        public var category: Category
         var standing: Standing
     }
 
@@ -34,7 +34,7 @@ struct RowLabels {
     /// Bytes of the values of one row, those that were replaced included. `label_format` can make labels of labels without end.
     static let bytesMax = 16 << 20
 
-    private(set) var items: [Item] = []
+    public private(set) var items: [Item] = []
     /// For `search`, under the `_extracted` twin of their name: the first field that a label hid, and metadata that a parser replaced.
     private(set) var hidden: [Item] = []
     private var bytes: [UInt8] = []
@@ -47,6 +47,8 @@ struct RowLabels {
     private(set) var errorDetails: [UInt8] = []
     /// The row's ``SortRank``; empty until a `sort` has run.
     var rank: [UInt8] = []
+
+    public init() {}
 
     mutating func reset(_ base: Base) {
         items.removeAll(keepingCapacity: true)
@@ -83,7 +85,7 @@ struct RowLabels {
         return try withValue(items[index], body)
     }
 
-    func withValue<T>(_ item: Item, _ body: (UnsafeRawBufferPointer) throws -> T) rethrows -> T {
+    public func withValue<T>(_ item: Item, _ body: (UnsafeRawBufferPointer) throws -> T) rethrows -> T {
         try bytes.withUnsafeBytes { try body(UnsafeRawBufferPointer(rebasing: $0[Int(item.start)..<Int(item.start + item.count)])) }
     }
 

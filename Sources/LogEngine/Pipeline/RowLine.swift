@@ -1,5 +1,5 @@
 /// The line of the row under way: the stored bytes, or what a stage has made of them.
-struct RowLine {
+public struct RowLine {
     private var stored = UnsafeRawBufferPointer(start: nil, count: 0)
     private var made: [UInt8] = []
     private var spare: [UInt8] = []
@@ -13,7 +13,7 @@ struct RowLine {
 
     var count: Int { isMade ? made.count : stored.count }
 
-    func withBytes<T>(_ body: (UnsafeRawBufferPointer) throws -> T) rethrows -> T {
+    public func withBytes<T>(_ body: (UnsafeRawBufferPointer) throws -> T) rethrows -> T {
         isMade ? try made.withUnsafeBytes(body) : try body(stored)
     }
 

@@ -1,11 +1,11 @@
 import LogModel
 
 /// Label names by number, shared by all stages of one worker; and the `_extracted` twin of a name.
-struct RowNames: Sendable {
+public struct RowNames: Sendable {
     static let error = "__error__"
     static let errorDetails = "__error_details__"
 
-    var table = LabelNameTable()
+    public var table = LabelNameTable()
     private var known = NumberedTexts()
     private var knownNumbers: [Int32] = []
     private var twins: [Int32: Int32] = [:]

@@ -3,7 +3,7 @@ import LogQL
 import LogScan
 
 /// The stages of a query for one worker: leading line filters run on whole blocks, what follows row by row.
-struct RowPipeline {
+public struct RowPipeline {
     private let blockFilters: [LineFilterStage]
     private var stages: RowStages
     private let isPerValue: Bool
@@ -20,7 +20,7 @@ struct RowPipeline {
     /// Work between two looks at the clock: rows, and KiB of their lines.
     private static let workPerCheck = 256
 
-    init(_ plan: PipelinePlan) {
+    package init(_ plan: PipelinePlan) {
         blockFilters = plan.blockFilters.compactMap { $0.stage as? LineFilterStage }
         stages = RowStages(plan.steps.map(\.stage), Budget.current)
         (names, isPerValue) = (plan.names, plan.isPerValue || plan.steps.isEmpty)
@@ -30,7 +30,7 @@ struct RowPipeline {
     var counts: StageCounts { stages.counts }
 
     /// Hands the rows of a block that pass to the sink.
-    mutating func run<Sink: RowSink>(_ batch: LogBatch, streams: StreamList, into sink: inout Sink) throws(QueryError) {
+    public mutating func run<Sink: RowSink>(_ batch: LogBatch, streams: StreamList, into sink: inout Sink) throws(QueryError) {
         if let pending { throw QueryError(.badRequest, "cannot use `\(pending)` in this request") }
         let rows = passingBlockFilters(batch, of: chosen?.rows(of: batch, streams: streams) ?? batch.selection)
         try stages.budget?.checkQuery()
@@ -128,7 +128,7 @@ struct RowPipeline {
 }
 
 /// What takes the rows that pass a pipeline.
-protocol RowSink {
+public protocol RowSink {
     /// Whether the sink is better served with the last rows of a run first.
     var newestFirst: Bool { get }
 
@@ -146,7 +146,7 @@ protocol RowSink {
 }
 
 extension RowSink {
-    var newestFirst: Bool { false }
+    public var newestFirst: Bool { false }
 
-    func needs(_ time: Timestamp) -> Bool { true }
+    public func needs(_ time: Timestamp) -> Bool { true }
 }

@@ -1,12 +1,12 @@
 import LogModel
 
 /// Rows of one run, their times ascending: a range, or a list.
-enum RunRows {
+public enum RunRows {
     case all(Range<Int>)
     case listed(ArraySlice<UInt32>)
 
     @inline(__always)
-    func forEach<E: Error>(newestFirst: Bool = false, _ body: (Int) throws(E) -> Void) throws(E) {
+    public func forEach<E: Error>(newestFirst: Bool = false, _ body: (Int) throws(E) -> Void) throws(E) {
         switch (self, newestFirst) {
         case (.all(let range), false): for row in range { try body(row) }
         case (.all(let range), true): for row in range.reversed() { try body(row) }
@@ -15,7 +15,7 @@ enum RunRows {
         }
     }
 
-    var count: Int {
+    public var count: Int {
         switch self {
         case .all(let range): range.count
         case .listed(let rows): rows.count
@@ -23,7 +23,7 @@ enum RunRows {
     }
 
     /// Row by its place among them.
-    subscript(place: Int) -> Int {
+    public subscript(place: Int) -> Int {
         switch self {
         case .all(let range): range.lowerBound + place
         case .listed(let rows): Int(rows[rows.startIndex + place])

@@ -1,17 +1,17 @@
 /// A set of label names: some names, or all but some.
-struct NameSet: Sendable, Equatable, ExpressibleByArrayLiteral {
+package struct NameSet: Sendable, Equatable, ExpressibleByArrayLiteral {
     private var names: Set<String>
     private var isComplement = false
 
-    static let all = NameSet([]).complement
+    package static let all = NameSet([]).complement
     /// Stands for the error of a row, which is not a label: a parsed key named `__error__` does not set it.
     static let error: NameSet = ["(error)"]
 
     private static let extractedSuffix = "_extracted"
 
-    init(_ names: some Sequence<String>) { self.names = Set(names) }
+    package init(_ names: some Sequence<String>) { self.names = Set(names) }
 
-    init(arrayLiteral names: String...) { self.names = Set(names) }
+    package init(arrayLiteral names: String...) { self.names = Set(names) }
 
     /// Nil if the set is infinite.
     var members: Set<String>? { isComplement ? nil : names }
@@ -40,7 +40,7 @@ struct NameSet: Sendable, Equatable, ExpressibleByArrayLiteral {
     func overlaps(_ other: NameSet) -> Bool { intersection(other) != [] }
 
     /// Adds ``error`` where `__error__` or `__error_details__` shows it.
-    var withError: NameSet { contains(RowNames.error) || contains(RowNames.errorDetails) ? union(.error) : self }
+    package var withError: NameSet { contains(RowNames.error) || contains(RowNames.errorDetails) ? union(.error) : self }
 
     /// Adds `app` for `app_extracted`, which is where a value of `app` goes when the row has that label already.
     var withSources: NameSet {

@@ -3,7 +3,7 @@ import LogQL
 import LogScan
 
 /// How the rows of one selector are read and what runs over them.
-struct PipelinePlan: Sendable {
+package struct PipelinePlan: Sendable {
     struct Step: Sendable {
         let syntax: Stage
         /// The stages after it as the query has them, which a parser's behavior depends on.
@@ -13,7 +13,7 @@ struct PipelinePlan: Sendable {
     }
 
     /// What the consumer reads of a row that has passed.
-    struct Demand: Sendable {
+    package struct Demand: Sendable {
         var labels = NameSet.all
         var readsLine = true
         /// Whether the consumer is a range aggregation, which reads no other metadata than `labels`, and of a line only its length.
@@ -41,7 +41,7 @@ struct PipelinePlan: Sendable {
     let inputs: StageInputs?
     /// The first stage that lacks its input. Such a plan can be estimated, but not run.
     private(set) var pending: Stage?
-    let matching: LabelMatching
+    package let matching: LabelMatching
     let demand: Demand
     let passes: Set<PlanPass>
     /// Line filters that run on whole blocks, before the steps.
@@ -49,9 +49,9 @@ struct PipelinePlan: Sendable {
     var steps: [Step] = []
     /// The conjuncts of the predicate for storage; each is also checked by a block filter or a step. Projections know them by position.
     var filters: [PushedFilter] = []
-    var scanHints = ScanHints.none
+    package var scanHints = ScanHints.none
     /// Numbers the labels that the steps name, and tells parsers which ones to extract.
-    var names = RowNames()
+    package var names = RowNames()
     /// Whether rows with the same labels and metadata need only one evaluation.
     var isPerValue = false
     private(set) var isDeterministic = true
@@ -59,7 +59,11 @@ struct PipelinePlan: Sendable {
     var removed: [(stage: Stage, pass: PlanPass)] = []
 
     /// - Throws: `.badRequest` for a selector or stage that does not compile.
-    init(_ query: LogQuery, for demand: Demand = Demand(), passes: Set<PlanPass>, inputs: StageInputs? = nil) throws(QueryError) {
+    package init(_ query: LogQuery, for demand: Demand = .rows(), passes: Set<PlanPass>) throws(QueryError) {
+        try self.init(query, for: demand, passes: passes, inputs: nil)
+    }
+
+    init(_ query: LogQuery, for demand: Demand = .rows(), passes: Set<PlanPass>, inputs: StageInputs?) throws(QueryError) {
         do throws(RegexError) { matching = try LabelMatching(query.matchers) } catch {
             throw QueryError(.badRequest, "parse error : \(error)")
         }
@@ -112,7 +116,7 @@ struct PipelinePlan: Sendable {
     }
 
     /// The same plan with stages of its own, for another thread: threads that share a regular expression contend for its lock.
-    func recompiled() throws(QueryError) -> PipelinePlan {
+    package func recompiled() throws(QueryError) -> PipelinePlan {
         var copy = self
         for path in [\PipelinePlan.blockFilters, \.steps] {
             copy[keyPath: path] = try self[keyPath: path].map { (step) throws(QueryError) in try step.recompiled(&copy.names) }
@@ -148,6 +152,13 @@ struct PipelinePlan: Sendable {
             parts += ["("] + step.following.map(\.description) + [")"]
         }
         return (parts + ["needs"] + (names.table.needed?.sorted() ?? ["*"])).joined(separator: " ")
+    }
+}
+
+extension PipelinePlan.Demand {
+    /// The demand of a consumer that, like a log query, sees the errors of every stage.
+    package static func rows(labels: NameSet = .all, readsLine: Bool = true) -> Self {
+        Self(labels: labels, readsLine: readsLine, keepsUnreadFormats: !readsLine)
     }
 }
 

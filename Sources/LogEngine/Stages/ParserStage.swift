@@ -116,7 +116,7 @@ struct ParserStage: PipelineStage {
 
 extension Stage {
     /// Nil for a stage that is not a parser.
-    var parserName: String? {
+    package var parserName: String? {
         switch self {
         case .json: "json"
         case .logfmt: "logfmt"

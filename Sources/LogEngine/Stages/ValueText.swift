@@ -1,14 +1,14 @@
 import LogModel
 
 /// Why a label's value is no number, duration or size; `details` as Go words it.
-struct ValueFault: Error {
+package struct ValueFault: Error {
     var details: String
 }
 
 /// Values of labels as numbers, for label filters and `unwrap`.
-enum ValueText {
+package enum ValueText {
     /// Go's ParseFloat: `1_000` is 1000, `1e400` out of range.
-    static func number(_ bytes: UnsafeRawBufferPointer) -> Result<Double, ValueFault> {
+    package static func number(_ bytes: UnsafeRawBufferPointer) -> Result<Double, ValueFault> {
         if let value = plainNumber(bytes) { return .success(value) }
         var text = [UInt8](bytes)
         if text.contains(underscore) {
@@ -70,7 +70,7 @@ enum ValueText {
     }
 
     /// Nanoseconds, Go's ParseDuration.
-    static func duration(_ bytes: UnsafeRawBufferPointer) -> Result<Int64, ValueFault> {
+    package static func duration(_ bytes: UnsafeRawBufferPointer) -> Result<Int64, ValueFault> {
         if let value = plainDuration(bytes) { return .success(value) }
         let text = String(decoding: bytes, as: UTF8.self)
         do throws(DurationText.Fault) { return .success(try DurationText.parseGo(bytes: Array(text.utf8))) } catch {
@@ -132,7 +132,7 @@ enum ValueText {
     }
 
     /// Bytes: `5KB`, `1.5 MiB`, `12`.
-    static func byteSize(_ bytes: UnsafeRawBufferPointer) -> Result<UInt64, ValueFault> {
+    package static func byteSize(_ bytes: UnsafeRawBufferPointer) -> Result<UInt64, ValueFault> {
         do throws(ByteSizeText.Fault) { return .success(try ByteSizeText.parse(String(decoding: bytes, as: UTF8.self))) } catch {
             return .failure(ValueFault(details: error.description))
         }

@@ -1,6 +1,7 @@
 import BuildInfo
 import HTTPServer
 import HTTPTypes
+import LogAnalysis
 import LogEngine
 import LogModel
 import LogQL

@@ -1,5 +1,6 @@
 import HTTPServer
 import HTTPTypes
+import LogAnalysis
 import LogEngine
 import LogModel
 import LogQL

@@ -1,3 +1,4 @@
+import LogAnalysis
 import LogEngine
 import LogModel
 import LogQL

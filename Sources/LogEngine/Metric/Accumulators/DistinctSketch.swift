@@ -4,7 +4,7 @@ import LogScan
 /// Counts distinct ``ValueHash``es in at most 64 KiB: exactly while they are few, and then as a HyperLogLog with a standard error of 0.41 %.
 ///
 /// Its estimate depends only on the set of hashes, not on how they were divided or ordered.
-struct DistinctSketch: Accumulator {
+package struct DistinctSketch: Accumulator {
     private static let indexBits = 16
     private static let registerCount = 1 << indexBits
     /// The rank of a hash whose bits after the index are all zero.
@@ -18,13 +18,15 @@ struct DistinctSketch: Accumulator {
     private var count = 0
     private var registers: [UInt8] = []
 
+    package init() {}
+
     var isEmpty: Bool { count == 0 && registers.isEmpty }
-    var heapBytes: Int { isEmpty ? 0 : Self.arrayBytes + MemoryLayout<UInt32>.stride * table.count + registers.count }
+    package var heapBytes: Int { isEmpty ? 0 : Self.arrayBytes + MemoryLayout<UInt32>.stride * table.count + registers.count }
 
     mutating func add(_ samples: UnsafeBufferPointer<Sample>) { insert(samples.lazy.map { UInt32($0.value) }) }
 
     @inline(__always)
-    mutating func insert(_ hash: UInt32) {
+    package mutating func insert(_ hash: UInt32) {
         guard registers.isEmpty else { return raiseRegister(hash) }
         if table.isEmpty { table = [0, 0] }
         let place = place(of: hash)
@@ -79,7 +81,7 @@ struct DistinctSketch: Accumulator {
         for hash in exchange(&table, with: []) where hash != 0 { raiseRegister(hash) }
     }
 
-    mutating func merge(_ other: DistinctSketch) {
+    package mutating func merge(_ other: DistinctSketch) {
         if isEmpty {
             self = other
         } else if other.registers.isEmpty {
@@ -93,7 +95,7 @@ struct DistinctSketch: Accumulator {
     }
 
     /// The improved raw estimator of Ertl (2017), which has no bias at small or large counts.
-    var estimate: Double {
+    package var estimate: Double {
         if registers.isEmpty { return Double(count) }
         var histogram = [Int](repeating: 0, count: Self.rankMax + 1)
         for rank in registers { histogram[Int(rank)] &+= 1 }

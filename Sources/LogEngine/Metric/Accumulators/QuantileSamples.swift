@@ -3,9 +3,9 @@ import LogModel
 
 /// The values of a quantile. Where there are too many (``ExactSamples``), those within 1 % of one another become one value with a weight
 /// (the buckets of DDSketch, VLDB 2019).
-struct QuantileSamples: Accumulator {
+package struct QuantileSamples: Accumulator {
     /// A value, with the room to grow its array and to sort it.
-    static let sampleBytes = 32
+    package static let sampleBytes = 32
     /// The maximum distance of a value from that of its bucket, as a share of it.
     static let error = 0.01
     private static let gamma = (1 + error) / (1 - error)
@@ -18,19 +18,25 @@ struct QuantileSamples: Accumulator {
     /// With at most so many windows for a sample, sorting each window costs less than a tree.
     private static let sortedWindowsMax: Int64 = 4
 
-    private(set) var values: [Double] = []
+    package private(set) var values: [Double] = []
     /// How often each value counts; empty: once.
     private(set) var weights: [Int] = []
 
+    package init() {}
+
     var isEmpty: Bool { values.isEmpty }
-    var heapBytes: Int { isEmpty ? 0 : Self.arrayBytes + values.count * Self.sampleBytes }
+    package var heapBytes: Int { isEmpty ? 0 : Self.arrayBytes + values.count * Self.sampleBytes }
 
     mutating func add(_ samples: UnsafeBufferPointer<Sample>) {
         values += samples.lazy.map { $0.value }
         if !weights.isEmpty { weights += repeatElement(1, count: samples.count) }
     }
 
-    mutating func merge(_ other: QuantileSamples) {
+    package mutating func add(_ value: Double) {
+        withUnsafePointer(to: Sample(group: 0, pane: 0, value: value)) { add(UnsafeBufferPointer(start: $0, count: 1)) }
+    }
+
+    package mutating func merge(_ other: QuantileSamples) {
         if isEmpty {
             self = other
             return
@@ -42,7 +48,7 @@ struct QuantileSamples: Accumulator {
         values += other.values
     }
 
-    mutating func compact() {
+    package mutating func compact() {
         let old = exchange(&self, with: QuantileSamples())
         var index = HashIndex()
         // Logged numbers repeat, and a logarithm costs more than all the rest.
@@ -121,7 +127,7 @@ extension QuantileSamples {
         }
     }
 
-    func quantile(_ rank: Double, of samples: Range<Int>) -> Double {
+    package func quantile(_ rank: Double, of samples: Range<Int>) -> Double {
         let count = weights.isEmpty ? samples.count : weights[samples].reduce(0, +)
         // Most queried ranks are high: what is below a value that enough others reach need not be sorted.
         let needed = rank > 0.5 && rank <= 1 ? count - Int(rank * Double(count - 1)) : count

@@ -1,0 +1,254 @@
+import ChangeStatistics
+import LogEngine
+import LogModel
+
+/// What the sampled lines of both sides have: a pattern, and values of labels, metadata and fields. Each such fact has a number.
+struct LineFacts {
+    static let slices = FactTally.sliceCount
+
+    struct Row {
+        var time: Timestamp
+        /// In `ofRows`.
+        var facts: Range<Int32>
+        var weight: Float
+        /// The part of the weight that comes from blocks that were not read.
+        var blockWeight: Float
+        var block: Int32
+        /// In ``LineFacts/services``.
+        var service: Int32
+        /// In the ``ChangeTimeline``.
+        var bin: Int16
+        /// Of the baseline; ``LineFacts/slices`` for the lines that are compared with it.
+        var slice: Int8
+        var isError: Bool
+
+        var isBase: Bool { slice < LineFacts.slices }
+    }
+
+    struct Fact {
+        /// Index into `names`.
+        var name: Int32
+        var kind: LineChange.Kind
+        var needsJSON = false
+        var needsLogfmt = false
+        var rows: Int32 = 0
+        /// Its value as a number; seconds if it is a duration.
+        var number = Double.nan
+        var isDuration = false
+        /// Of a pattern, or of the level that a value names.
+        var severity = Severity.normal
+        var isAccessPattern = false
+    }
+
+    /// The level and service of the current row.
+    private struct Origin {
+        var level: Int32
+        var severity: Severity?
+        var service: Int32
+    }
+
+    /// A key begins with the number of the name, the kind and the number of the service.
+    private static let keyPrefixBytes = 9
+    private static let valueBytesMax = 200
+    private static let fieldsOfLineMax = 100
+    private static let errorNames = ["error", "err", "error_message", "err_message", "exception", "reason"].map { Array($0.utf8) }
+
+    private(set) var rows: [Row] = []
+    private(set) var ofRows: [Int32] = []
+    private(set) var facts: [Fact] = []
+    /// Of the facts of kind `number`.
+    var quantiles: [Int32: (lines: [Double], base: [Double])] = [:]
+    /// The names whose single values mean nothing, and the number of names that were examined for a shift.
+    var measurements: Set<Int32> = []
+    var numericNames = 0
+    private(set) var services: LineServices
+    private var names = TextNumbers()
+    /// By fact: a prefix, and its value.
+    private var keys = TextNumbers()
+    private var key: [UInt8] = []
+    private var mask = LineMask()
+    /// By name, the last row that had it.
+    private var lastRows: [Int] = []
+
+    /// - Parameter samples: the lines, and the baseline.
+    init(_ samples: [LineSample], timeline: ChangeTimeline, _ context: QueryContext) throws(QueryError) {
+        services = LineServices(samples)
+        let miner = try PatternMiner(samples, context)
+        var (table, found, reserved) = (LabelNameTable(), ExtractedLabels(), 0)
+        for (side, sample) in samples.enumerated() {
+            let levels = sample.levels.map { level in Array(level.utf8).withUnsafeBytes { name($0) } }
+            let severities = sample.levels.map(PatternSeverity.of(level:))
+            // By pattern and level.
+            var patternSeverities: [SIMD2<Int32>: Severity] = [:]
+            for (index, row) in sample.rows.enumerated() {
+                if index & 0xFF == 0 {
+                    try context.check()
+                    let needed = 2 * (keys.texts.memoryBytes + 48 * facts.count + 8 * ofRows.count + 40 * rows.count + table.memoryBytes)
+                    try context.reserve(needed - exchange(&reserved, with: needed))
+                    table.trim()
+                }
+                let start = ofRows.count
+                let service = services.number(of: row, in: sample)
+                let origin = Origin(level: levels[Int(row.level)], severity: severities[Int(row.level)], service: service)
+                let number = miner.numbers[side][index]
+                var pattern = miner.patterns[Int(number)]
+                pattern.withUTF8 { bytes in
+                    let text = UnsafeRawBufferPointer(bytes)
+                    let severity = patternSeverities[SIMD2(number, row.level)] ?? PatternSeverity.of(pattern: text, level: origin.severity)
+                    patternSeverities[SIMD2(number, row.level)] = severity
+                    let fact = add(pattern: text, severity: severity, origin)
+                    facts[fact].isAccessPattern = miner.accessPatterns.contains(number)
+                }
+                sample.withLine(row) { line in
+                    let message = LineMessage(line)
+                    sample.forEachLabel(of: row) { category, name, value in
+                        if category == .parsed && message != nil && LineMessage.isKey(name) { return }
+                        add(category == .stream ? .label : category == .metadata ? .metadata : .field, name: name, value)
+                    }
+                    addFields(of: line, except: message?.text, origin, &table, &found)
+                }
+                let bin = timeline.bin(of: row.time, isBase: side == 1)
+                rows.append(
+                    Row(
+                        time: row.time, facts: Int32(start)..<Int32(ofRows.count), weight: Float(sample.weight(of: row)),
+                        blockWeight: Float(sample.blockWeights[Int(row.slice)]), block: row.slice &<< 20 ^ row.block, service: service,
+                        bin: Int16(bin), slice: Int8(timeline.slice(ofBin: bin)), isError: row.isError))
+            }
+        }
+        markErrorLevels()
+    }
+
+    private mutating func markErrorLevels() {
+        let levelName = Array(LineSampler.detectedLevel.utf8).withUnsafeBytes { names.known($0) }
+        for number in facts.indices where facts[number].kind != .pattern && Int(facts[number].name) == levelName {
+            if LineSample.isError(level: value(of: Int32(number))) { facts[number].severity = .warning }
+        }
+    }
+
+    func facts(of row: Row) -> ArraySlice<Int32> { ofRows[Int(row.facts.lowerBound)..<Int(row.facts.upperBound)] }
+
+    func name(_ number: Int32) -> String { names.texts.string(Int(number)) }
+
+    func value(of fact: Int32) -> String {
+        keys.texts.withBytes(Int(fact)) { String(decoding: $0.dropFirst(Self.keyPrefixBytes), as: UTF8.self) }
+    }
+
+    private mutating func addFields(
+        of line: UnsafeRawBufferPointer, except message: Range<Int>?, _ origin: Origin, _ table: inout LabelNameTable,
+        _ found: inout ExtractedLabels
+    ) {
+        found.removeAll()
+        let isJSON = line.first == UInt8(ascii: "{") && JSONParser().parse(line, names: &table, into: &found) == nil
+        if let text = message ?? (isJSON ? nil : line.indices) {
+            TextFields.forEach(in: UnsafeRawBufferPointer(rebasing: line[text])) { add(.field, name: $0, $1) }
+        }
+        if !isJSON {
+            found.removeAll()
+            guard line.contains(UInt8(ascii: "=")) else { return }
+            _ = LogfmtParser().parse(line, names: &table, into: &found)
+        }
+        var objects = PrintedObjects(in: line)
+        for field in found.fields.prefix(Self.fieldsOfLineMax) where field.isDecoded || field.range != message {
+            if !isJSON && objects.contain(field.source) { continue }
+            table.bytes(field.name).withUnsafeBytes { name in
+                if message != nil && LineMessage.isKey(name) { return }
+                if !field.isDecoded, field.range.count > 8, Self.errorNames.contains(where: name.elementsEqual),
+                    addPattern(of: UnsafeRawBufferPointer(rebasing: line[field.range]), origin)
+                {
+                    return
+                }
+                guard let fact = found.withValue(field, of: line, { add(.field, name: name, $0) }) else { return }
+                if isJSON { facts[fact].needsJSON = true } else { facts[fact].needsLogfmt = true }
+            }
+        }
+    }
+
+    /// An error's text often has addresses and times in it, so that no two values are equal. Returns false if this one has none.
+    private mutating func addPattern(of value: UnsafeRawBufferPointer, _ origin: Origin) -> Bool {
+        mask.read(value)
+        guard mask.bytes.first != AccessMask.marker else { return false }
+        let parts = LineMask.joiningVariables(mask.bytes).split(separator: LineMask.variable)
+        guard mask.bytes.contains(LineMask.variable), parts.contains(where: { $0.count >= 8 }) else { return false }
+        let pattern = Array(([[]] + parts + [[]]).joined(separator: "<_>".utf8))
+        _ = pattern.withUnsafeBytes { add(pattern: $0, severity: PatternSeverity.of(pattern: $0, level: origin.severity), origin) }
+        return true
+    }
+
+    /// An error that is usual in one service may be new in another, so errors and warnings are facts of their service.
+    private mutating func add(pattern: UnsafeRawBufferPointer, severity: Severity, _ origin: Origin) -> Int {
+        let number = fact(.pattern, origin.level, pattern, service: severity == .normal ? LineServices.none : origin.service)
+        facts[number].severity = severity
+        facts[number].rows += 1
+        ofRows.append(Int32(number))
+        return number
+    }
+
+    private mutating func name(_ text: UnsafeRawBufferPointer) -> Int32 {
+        let number = names.number(text)
+        if number == lastRows.count { lastRows.append(-1) }
+        return Int32(number)
+    }
+
+    /// Of a name that a line has twice, the first value counts.
+    @discardableResult
+    private mutating func add(_ kind: LineChange.Kind, name text: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) -> Int? {
+        if value.isEmpty || value.count > Self.valueBytesMax || text.starts(with: "__".utf8) { return nil }
+        let name = name(text)
+        return exchange(&lastRows[Int(name)], with: rows.count) == rows.count ? nil : add(kind, name, value)
+    }
+
+    @discardableResult
+    private mutating func add(_ kind: LineChange.Kind, _ name: Int32, _ value: UnsafeRawBufferPointer) -> Int {
+        let number = fact(kind, name, value)
+        // A label filter finds it wherever it is.
+        if facts[number].kind != kind { facts[number].kind = kind == .field || facts[number].kind == .field ? .field : .metadata }
+        facts[number].rows += 1
+        ofRows.append(Int32(number))
+        return number
+    }
+
+    private mutating func fact(
+        _ kind: LineChange.Kind, _ name: Int32, _ value: UnsafeRawBufferPointer, service: Int32 = LineServices.none
+    ) -> Int {
+        key.removeAll(keepingCapacity: true)
+        withUnsafeBytes(of: name) { key.append(contentsOf: $0) }
+        key.append(kind == .pattern ? 1 : kind == .number ? 2 : 0)
+        withUnsafeBytes(of: service) { key.append(contentsOf: $0) }
+        key.append(contentsOf: value)
+        let number = key.withUnsafeBytes { keys.number($0) }
+        guard number == facts.count else { return number }
+        var fact = Fact(name: name, kind: kind)
+        if kind != .pattern, value.count <= 24, let first = value.first, first &- 0x30 < 10, let last = value.last {
+            if last &- 0x30 < 10 {
+                if case .success(let parsed) = ValueText.number(value), parsed.isFinite { fact.number = parsed }
+            } else if last == UInt8(ascii: "s"), case .success(let parsed) = ValueText.duration(value) {
+                (fact.number, fact.isDuration) = (Double(parsed) / 1e9, true)
+            }
+        }
+        facts.append(fact)
+        return number
+    }
+
+    /// Adds a fact of kind `number`, which no row has yet.
+    mutating func addComparison(_ text: String, of name: Int32, needsJSON: Bool, needsLogfmt: Bool) -> Int32 {
+        let number = Array(text.utf8).withUnsafeBytes { fact(.number, name, $0) }
+        (facts[number].needsJSON, facts[number].needsLogfmt, facts[number].number) = (needsJSON, needsLogfmt, .nan)
+        return Int32(number)
+    }
+
+    /// Gives rows more facts, for those that they have.
+    mutating func extendRows(_ implied: (Fact, _ add: (Int32) -> Void) -> Void) {
+        let old = exchange(&ofRows, with: [])
+        for index in rows.indices {
+            let start = ofRows.count
+            for fact in old[Int(rows[index].facts.lowerBound)..<Int(rows[index].facts.upperBound)] {
+                ofRows.append(fact)
+                implied(facts[Int(fact)]) { added in
+                    ofRows.append(added)
+                    facts[Int(added)].rows += 1
+                }
+            }
+            rows[index].facts = Int32(start)..<Int32(ofRows.count)
+        }
+    }
+}

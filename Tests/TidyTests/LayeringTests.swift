@@ -36,7 +36,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("logq", ["CSQLite", "AWS", "LogAnalysis", "ObjectStores", "LogStorage", "NIOCore"]),
+        ("logq", ["CSQLite", "AWS", "ObjectStores", "LogStorage", "NIOCore"]),
         ("logship", ["CSQLite", "LogEngine", "LogScan", "NIOCore"]),
         ("LogAnalysis", ["LogColumns", "LogCatalog", "ObjectStores", "LokiAPI"]),
         ("LogEngine", ["ChangeStatistics", "LogColumns", "LogCatalog", "ObjectStores", "LokiAPI"]),

@@ -4,19 +4,12 @@ import LogScan
 
 /// Runs a log query that ends in `distinct`, and finds the first row of each combination. A subquery is run as one, too.
 struct DistinctEvaluator {
-    enum Goal: Equatable {
-        /// Only the values of one field, without the empty one.
-        case values
-        /// The ``EntryID`` of each first row. With a limit, only so many have to be right, the first in time.
-        case entries(limit: Int?)
-    }
-
-    private let goal: Goal
+    private let goal: DistinctGoal
     private let fields: [String]
     private let plan: PipelinePlan
     private let context: QueryContext
 
-    init(_ query: LogQuery, _ inputs: StageInputs, goal: Goal, context: QueryContext) throws(QueryError) {
+    init(_ query: LogQuery, _ inputs: StageInputs, goal: DistinctGoal, context: QueryContext) throws(QueryError) {
         guard case .distinct(let fields)? = query.stages.last else { throw QueryError(.badRequest, "the query does not end in `distinct`") }
         (self.goal, self.fields, self.context) = (goal, fields, context)
         let demand = PipelinePlan.Demand(

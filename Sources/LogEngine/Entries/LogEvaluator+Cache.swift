@@ -2,14 +2,6 @@ import LogModel
 import LogQL
 import LogScan
 
-/// All entries that a log query passes in some time, which are mostly few: what is costly is to find that there are no more.
-struct KeptEntries: Sendable {
-    var time: TimeRange
-    /// ``SnapshotHistory/mark`` of the data that was searched.
-    var mark: UInt64
-    var findings: LogFindings
-}
-
 extension LogEvaluator {
     /// Returns the entries of the request, and searches only the time that an earlier request has not.
     func cachedEntries() async throws(QueryError) -> LogFindings {

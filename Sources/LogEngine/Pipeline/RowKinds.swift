@@ -37,7 +37,9 @@ public struct RunLabels {
     ///
     /// - Parameter row: one of them.
     /// - Returns: false: they fail.
-    public mutating func make(_ labels: inout RowLabels, of row: Int, in batch: LogBatch, _ names: inout RowNames) throws(QueryError) -> Bool {
+    public mutating func make(_ labels: inout RowLabels, of row: Int, in batch: LogBatch, _ names: inout RowNames) throws(QueryError)
+        -> Bool
+    {
         let set = batch.metadataCode(row)
         if set != base.set { base = (set, RowLabels.base(stream: stream, metadata: batch.metadataSets[set], names: &names)) }
         labels.reset(base.labels)

@@ -315,7 +315,7 @@ public struct QueryService: Sendable {
     /// `/detected_fields`: fields of the newest lines of a log query.
     public func fields(
         _ parameters: DetectedFieldsParameters, plain: Bool, over source: Source, in work: Work
-    ) async throws(APIError) -> [LogEngine.DetectedField] {
+    ) async throws(APIError) -> [LogAnalysis.DetectedField] {
         guard case .log(let log) = try parse(parameters.query, limit: parameters.lineLimit) else {
             throw APIError(400, "only log selector is supported")
         }

@@ -2,15 +2,6 @@ import LogModel
 import LogQL
 import LogScan
 
-/// The result of a metric query.
-struct KeptPoints: Sendable {
-    var grid: StepGrid
-    /// ``SnapshotHistory/mark`` and ``SnapshotHistory/keptSince`` of the data that it was made of.
-    var mark: UInt64
-    var keptSince: Timestamp
-    var series: [StepSeries]
-}
-
 /// Every point of a result depends only on the rows in its own windows, whatever the functions and operators. So a repeated query evaluates
 /// only the points that are new, or whose windows may have changed.
 extension MetricEvaluator {

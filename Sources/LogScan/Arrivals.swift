@@ -1,10 +1,10 @@
 import LogModel
 
-/// How old the entries are that come: tells which answers about the past still hold.
+/// The oldest timestamp that was ingested after each mark, which is a position in the sequence of commits. It invalidates cached results.
 ///
-/// Entries come in about the order of their times, so that all of an answer but its last seconds may be kept for the next question.
+/// Entries arrive roughly in timestamp order, so a cached result usually stays valid except for its last seconds.
 public struct Arrivals: Sendable {
-    /// What lies so close together stands as one.
+    /// Timestamps within the same interval of this length share one step.
     private static let grain: Int64 = 10_000_000_000
     private static let stepsMax = 128
 
@@ -13,11 +13,11 @@ public struct Arrivals: Sendable {
         var oldest: Timestamp
     }
 
-    /// Of what has come so far.
+    /// The mark of the latest commit.
     public private(set) var mark: UInt64
-    /// Nothing is known of what came before.
+    /// Commits before this mark are not recorded.
     private let start: UInt64
-    /// Marks and times ascend: the oldest of what came behind a mark is that of the first step behind it.
+    /// Marks and timestamps both ascend, so the first step after a mark has the oldest timestamp since then.
     private var steps: [Step] = []
 
     public init(since mark: UInt64) { (start, self.mark) = (mark, mark) }
@@ -36,23 +36,23 @@ public struct Arrivals: Sendable {
         }
     }
 
-    /// No entry that came behind the mark is older, and nothing that was there then is gone.
+    /// Returns the timestamp before which the data has not changed since the mark.
     public func oldest(since mark: UInt64) -> Timestamp {
         if mark < start { return .min }
         return steps.first { $0.mark > mark }?.oldest ?? .max
     }
 }
 
-/// What a snapshot knows of the time before it.
+/// What has changed before a snapshot was taken, for the result cache.
 public struct SnapshotHistory: Sendable {
     public let tenant: String
     public let arrivals: Arrivals
     /// Every entry that the snapshot lacks arrives after this mark. In a cluster it is taken before the peers are asked, since another query
     /// may fetch newer entries meanwhile.
     public let mark: UInt64
-    /// Since then nothing has expired.
+    /// Retention has removed no entry from this timestamp on.
     public let keptSince: Timestamp
-    /// Tells apart views of the same data that hide different entries.
+    /// Distinguishes views of the same data that hide different entries.
     public private(set) var view: [Int] = []
 
     public init(tenant: String, arrivals: Arrivals, mark: UInt64, keptSince: Timestamp, view: [Int] = []) {

@@ -2,7 +2,7 @@ import LogModel
 
 /// The pushes that were committed since a tail last read its feed.
 public struct TailBatch: Sendable {
-    /// Beyond so many dropped entries, only the first of each further stream is named.
+    /// After this many dropped entries, only the first one of each further stream is listed.
     public static let droppedNamedMax = 1000
     /// Streams whose unnamed entries are counted separately.
     public static let droppedStreamsMax = 10_000
@@ -31,10 +31,10 @@ public struct TailBatch: Sendable {
         }
     }
 
-    /// Rows of the streams that match, as a scan hands over a block: those of a stream ascend by time, exact copies within one push are
-    /// there once. All lines come, and metadata.
+    /// Fills the batch with the whole rows of the matching streams, as a scan does. Rows of a stream ascend by timestamp, and exact
+    /// duplicates within one push are removed.
     ///
-    /// - Returns: the streams that the runs count in; one that was pushed several times is there as often.
+    /// - Returns: the streams that the runs refer to, with a stream repeated for each push that has it.
     public func read(matching: LabelMatching, into batch: inout LogBatch) throws(StorageError) -> [Labels] {
         var streams: [Labels] = []
         var columns = EntryColumns()

@@ -1,18 +1,18 @@
 import LogModel
 
-/// What the catalog knows of a segment's place in time and of its cost.
+/// A segment's time range and size, from the catalog.
 public struct StoredExtent: Sendable {
-    /// Both included.
+    /// Inclusive bounds.
     public var first: Timestamp
     public var last: Timestamp
     public var rawBytes: Int
     /// An estimate of its directory and indexes while it is open.
     public var memoryBytes: Int
     /// Whether its directory is available without a request to a bucket.
-    public var isAtHand: Bool
+    public var isLocal: Bool
 
-    public init(first: Timestamp, last: Timestamp, rawBytes: Int, memoryBytes: Int = 0, isAtHand: Bool = true) {
-        (self.first, self.last, self.rawBytes, self.memoryBytes, self.isAtHand) = (first, last, rawBytes, memoryBytes, isAtHand)
+    public init(first: Timestamp, last: Timestamp, rawBytes: Int, memoryBytes: Int = 0, isLocal: Bool = true) {
+        (self.first, self.last, self.rawBytes, self.memoryBytes, self.isLocal) = (first, last, rawBytes, memoryBytes, isLocal)
     }
 }
 

@@ -33,7 +33,7 @@ extension UnindexedScan {
 
     public func knownVolumes(_ buckets: TimeBuckets) -> KnownVolumes {
         var known = KnownVolumes()
-        for unit in units.indices { known.rest[unit] = Set(streams.indices) }
+        for unit in units.indices { known.unitsToRead[unit] = Set(streams.indices) }
         return known
     }
 }

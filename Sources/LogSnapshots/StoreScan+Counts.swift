@@ -40,7 +40,7 @@ extension StoreScan {
                 return true
             }
             guard isCounted else { continue }
-            known.rest.remove(unit)
+            known.unitsToRead.remove(unit)
             for run in wholeRuns { known.rows[run.place] += run.rows }
         }
         return known
@@ -88,12 +88,12 @@ extension SegmentDirectory {
 /// What a query makes of the minutes from one time to another, both included.
 private struct MinuteSpans {
     private let uses: MinuteUses
-    /// For each minute how many are cut before it.
+    /// For each minute how many are split before it.
     private var before = [0]
 
     init(_ uses: MinuteUses) {
         self.uses = uses
-        for use in uses.uses { before.append(before[before.count - 1] + (use == .cut ? 1 : 0)) }
+        for use in uses.uses { before.append(before[before.count - 1] + (use == .split ? 1 : 0)) }
     }
 
     func isCut(from: Timestamp, to: Timestamp) -> Bool {

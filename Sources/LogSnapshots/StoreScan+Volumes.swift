@@ -8,7 +8,7 @@ extension StoreScan {
     func knownVolumes(_ buckets: TimeBuckets) -> KnownVolumes {
         var known = KnownVolumes()
         if request.isPlain {
-            for unit in units.indices { known.rest[unit] = Set(streams.indices) }
+            for unit in units.indices { known.unitsToRead[unit] = Set(streams.indices) }
             return known
         }
         // What cannot be read now cannot be read later either, and then somebody is told.
@@ -38,7 +38,7 @@ extension StoreScan {
         for unit in units.indices {
             let (source, locals) = place(of: unit)
             let wanted = Set(locals.lazy.filter { isCut[source][$0] }.map { Int(numbers[source][$0]) })
-            if !wanted.isEmpty { known.rest[unit] = wanted }
+            if !wanted.isEmpty { known.unitsToRead[unit] = wanted }
         }
         return known
     }

@@ -36,10 +36,10 @@ struct VolumeEvaluator {
             scan, make: { (_) throws(QueryError) in Worker() },
             body: { [context] (worker, unit, batch) throws(QueryError) in
                 let before = worker.bytes.count
-                Self.count(batch, wanted: known.rest[unit] ?? [], buckets, into: &worker)
+                Self.count(batch, wanted: known.unitsToRead[unit] ?? [], buckets, into: &worker)
                 try context.reserve((worker.bytes.count - before) * 64)
             },
-            isNeeded: { unit in known.rest[unit] != nil }, reason: .counted)
+            isNeeded: { unit in known.unitsToRead[unit] != nil }, reason: .counted)
         var last = (stream: -1, groups: [Labels]())
         func add(_ bytes: Int, at place: Place) throws(QueryError) {
             if place.stream != last.stream {

@@ -147,7 +147,7 @@ struct TombstonedScan: LogScan {
     func knownVolumes(_ buckets: TimeBuckets) -> KnownVolumes {
         var known = inner.knownVolumes(buckets)
         known.volumes.removeAll { concerned.contains($0.stream) }
-        for unit in units.indices { known.rest[unit, default: []].formUnion(concerned) }
+        for unit in units.indices { known.unitsToRead[unit, default: []].formUnion(concerned) }
         return known
     }
 

@@ -19,9 +19,9 @@ extension MinuteUses {
             let newest = number * Self.minute
             if !time.overlaps(first: oldest, last: newest) { return .none }
             let pane = panes.pane(at: oldest.saturatingAdd(aggregation.offset))
-            if pane.sameTo < newest.saturatingAdd(aggregation.offset) { return .cut }
+            if pane.sameTo < newest.saturatingAdd(aggregation.offset) { return .split }
             guard let number = pane.number else { return .none }
-            return time.contains(oldest) && time.contains(newest) ? .whole(pane: number) : .cut
+            return time.contains(oldest) && time.contains(newest) ? .whole(pane: number) : .split
         }
         self.init(first: first, uses, paneCount: panes.count, countsBytes: aggregation.countsBytes)
     }

@@ -93,7 +93,7 @@ public struct QueryPlan: Sendable {
                 slices = [slices[0]]
                 extents.removeAll { !slices[0].overlaps(first: $0.first, last: $0.last) }
             }
-            guard slices.count == 1, extents.allSatisfy(\.isAtHand) else {
+            guard slices.count == 1, extents.allSatisfy(\.isLocal) else {
                 let all: Double = extents.reduce(0) { $0 + Double($1.rawBytes) * time.share(ofFirst: $1.first, last: $1.last) }
                 let forLimit = Double(workers) * Double(limits.workerBytes) + 1024 * Double(limit)
                 return Int(min(all, forLimit, 1e18))

@@ -1,4 +1,4 @@
-/// Which kinds of bytes stand in the values of a column, a bit for each kind.
+/// The classes of bytes that occur in the values of a column, one bit each.
 public struct ByteClasses: OptionSet, Hashable, Sendable {
     public var rawValue: UInt16
 

@@ -16,9 +16,9 @@ public struct KeyPaths: Sendable {
     }
 }
 
-/// What a query makes of the value at a path, ordered by how much of the line it needs.
+/// How a query uses the value at a path, ordered by how much of the line it needs.
 public enum KeyUse: Comparable, Sendable {
     case unread, read
-    /// The keys alone do not tell what it makes of the line.
+    /// The keys alone do not determine the result, so the whole line is needed.
     case unknown
 }

@@ -20,10 +20,10 @@ public struct LineCondition: Sendable, Hashable {
         self.isNegative = isNegative
     }
 
-    /// What the condition says of a line.
+    /// The three-valued result of the condition for a line.
     public enum Verdict: Sendable {
         case passes, fails
-        /// The filter itself has to look.
+        /// Undecided: the filter itself must run.
         case open
     }
 

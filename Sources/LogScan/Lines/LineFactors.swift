@@ -1,4 +1,4 @@
-/// What a line must hold to pass a filter: a tree of needles.
+/// The required literals of a filter: an AND/OR tree of needles that every passing line contains.
 ///
 ///     |= "a" or "b"                 any(a, b)
 ///     |~ "user=(eve|bob) .*failed"  all(any("user=eve ", "user=bob "), "failed")
@@ -38,7 +38,7 @@ public indirect enum LineFactors: Sendable, Hashable {
         return known.isEmpty ? .anything : known.count == 1 ? known[0] : .any(known)
     }
 
-    /// Whether the tree holds for `line`, as it is written: what quicker ways are measured by.
+    /// Whether the tree holds for `line`. This is the reference implementation for ``LineSearch``.
     public func holds(_ line: UnsafeRawBufferPointer) -> Bool {
         switch self {
         case .anything: true
@@ -62,7 +62,7 @@ public indirect enum LineFactors: Sendable, Hashable {
 }
 
 extension LineFactors: CustomStringConvertible {
-    /// For people: `("user=eve " or "user=bob ") and "failed"`, a folded needle as `(?i)"failed"`.
+    /// For `explain`: `("user=eve " or "user=bob ") and "failed"`, a folded needle as `(?i)"failed"`.
     public var description: String {
         switch self {
         case .anything: "anything"

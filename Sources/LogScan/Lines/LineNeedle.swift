@@ -1,4 +1,4 @@
-/// Bytes that a line holds somewhere.
+/// A literal to search lines for.
 public struct LineNeedle: Sendable, Hashable {
     /// Never empty; with `isFolded` ASCII only, in lower case.
     public let bytes: [UInt8]
@@ -18,13 +18,13 @@ public struct LineNeedle: Sendable, Hashable {
         isFolded = self.bytes.contains { $0 >= 97 && $0 <= 122 }
     }
 
-    /// Whether a line without any of ``foldingSigns`` needs no second look: those in the needle fold to nothing longer than a byte.
+    /// Whether it can match one of the ``foldingSigns``, which a search that only folds ASCII would miss.
     public var meetsSigns: Bool { isFolded && bytes.contains { $0 == UInt8(ascii: "k") || $0 == UInt8(ascii: "s") } }
 
     /// The characters beyond ASCII that fold to ASCII letters: to `k`, and to `s`.
     public static let foldingSigns: [[UInt8]] = [[0xE2, 0x84, 0xAA], [0xC5, 0xBF]]
 
-    /// Whether the needle stands in `line`, one look after the other: what quicker ways are measured by.
+    /// Whether `line` contains the needle, by a naive search. This is the reference implementation for ``LineSearch``.
     public func isFound(in line: UnsafeRawBufferPointer) -> Bool {
         if !isFolded && line.count < bytes.count { return false }
         return (0...line.count).contains { stands(at: $0, of: line) }

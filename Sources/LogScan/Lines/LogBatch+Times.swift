@@ -1,7 +1,7 @@
 import LogModel
 
 extension LogBatch {
-    /// Returns those of the rows that count whose timestamp is one of these ascending ones.
+    /// Returns the selected rows whose timestamp is one of these ascending ones.
     public func rows(at times: [Timestamp]) -> [UInt32] {
         var found: [UInt32] = []
         for run in runs {

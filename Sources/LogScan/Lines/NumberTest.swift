@@ -1,6 +1,6 @@
-/// A comparison of `digits / 10^scale` with a limit. Most numbers lie so far to one side that it is of no matter how they are rounded.
+/// A comparison of `digits / 10^scale` with a limit. Most numbers are so far from the limit that rounding cannot matter.
 public struct NumberTest: Sendable {
-    /// Numbers that all have one verdict.
+    /// A range of numbers that all have the same verdict.
     public struct Side: Sendable {
         public var verdict: ValueVerdict
         /// By scale.
@@ -19,7 +19,7 @@ public struct NumberTest: Sendable {
     /// - Parameters:
     ///   - below: the verdict of all from zero up to `limit - margin`.
     ///   - above: of all from `limit + margin` up to `most`.
-    ///   - exact: of any.
+    ///   - exact: computes the verdict of any number.
     public init(
         limit: Double, margin: Double, most: Double, below: ValueVerdict, above: ValueVerdict,
         exact: @escaping @Sendable (_ digits: Int64, _ scale: Int) -> ValueVerdict

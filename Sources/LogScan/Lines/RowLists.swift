@@ -1,4 +1,4 @@
-/// Lists of row numbers, ascending and without repetition, under the operations of sets.
+/// Set operations on selection vectors: ascending lists of distinct row numbers.
 public enum RowLists {
     public static func all(_ rows: Range<Int>) -> [UInt32] {
         [UInt32](unsafeUninitializedCapacity: rows.count) { list, filled in

@@ -1,7 +1,7 @@
 import LogModel
 
-/// How lines of one kind are written: text in which a zero byte stands for each slot. Whoever keeps what it knows of templates is asked for
-/// every block of a segment, so the hash is made once.
+/// A line template: constant text with a zero byte for each slot. Its hash is stored, because caches are looked up by it for every block of
+/// a segment.
 public struct TemplateText: Hashable, Sendable {
     public let bytes: [UInt8]
     /// The ``KeyedHash`` of the bytes.

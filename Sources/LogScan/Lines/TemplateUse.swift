@@ -1,14 +1,14 @@
 public enum ValueVerdict: Sendable {
     case fails
-    /// The filter does nothing to the line.
+    /// The line passes, and gets no error.
     case passes
-    /// It may pass, or be marked: the filter has to look at it.
+    /// Undecided: the line may pass or get an error, so the filter itself must run.
     case open
 }
 
-/// What a slot must be like for what was said of its template to be true of every line.
+/// A condition on the values of a slot, under which the analysis of its template is valid for every line.
 public enum SlotRule: Sendable {
-    /// Whatever it holds.
+    /// No condition.
     case anything
     /// A number, `true` or `false`, or `null` where `orNull`.
     case scalar(orNull: Bool)
@@ -18,24 +18,24 @@ public enum SlotRule: Sendable {
     case word
     /// No backslash or control character.
     case unescaped(orEmpty: Bool)
-    /// No backslash at its end, which might take the quote behind it for its own.
+    /// No backslash at its end, which would escape the following quote.
     case closed
     indirect case both(SlotRule, SlotRule)
 }
 
-/// Where the deciding value of a line stands. It is a class, because each block takes a reference for each of its templates.
+/// The position of a label's value in a template. It is a class, because each block takes a reference for each of its templates.
 public final class TemplateUse: Sendable {
-    /// The value is this text, what the slot holds, and that text. Nil: the lines have no such value.
+    /// The value is `before`, the slot's value, and `behind`. Nil: the lines have no such value.
     public let slot: Int?
     public let before: [UInt8]
     public let behind: [UInt8]
     /// By slot.
     public let rules: [SlotRule]
-    /// For where the slot holds numbers; nil: the text has to be looked at.
+    /// Used where the slot is a numeric column; nil: its text must be tested.
     public let numberTest: NumberTest?
     /// The verdict of every value that is ``SlotRule/plain(orEmpty:)`` and not empty; nil: they differ.
     public let ofPlainValues: ValueVerdict?
-    /// Nothing can be said if one of the lines holds these.
+    /// The analysis is invalid if one of the lines contains these.
     public let unless: LineFactors?
 
     public init(

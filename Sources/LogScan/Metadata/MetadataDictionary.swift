@@ -1,6 +1,6 @@
 import LogModel
 
-/// Encoded metadata per row to distinct sets and codes, as a batch holds them.
+/// Dictionary-encodes the metadata of rows: a batch holds the distinct sets, and a code for each row.
 public struct MetadataDictionary {
     /// By code. The first is the empty set.
     public private(set) var sets: [[Label]] = [[]]
@@ -11,7 +11,7 @@ public struct MetadataDictionary {
     private let nameLengths: UInt64
     private var keptPairs: [UInt8] = []
 
-    /// - Parameter names: those that are looked at; nil: all.
+    /// - Parameter names: the names that the query reads; nil: all.
     public init(names: Set<String>?) {
         self.names = names?.reduce(into: ByteTexts()) { $0.append($1.utf8) }
         nameLengths = (names ?? []).reduce(0) { $0 | 1 &<< UInt64($1.utf8.count) }
@@ -32,7 +32,7 @@ public struct MetadataDictionary {
 
     /// Rows outside the selection get the empty set.
     ///
-    /// - Parameter names: those that are looked at; nil: all.
+    /// - Parameter names: the names that the query reads; nil: all.
     public static func fill(_ batch: inout LogBatch, ends: [UInt32], bytes: [UInt8], names: Set<String>?) throws(StorageError) {
         batch.metadataSets = [[]]
         batch.metadataCodes = []

@@ -43,7 +43,7 @@ public protocol LabelPredicate: Sendable {
     /// A value of only hexadecimal digits fails unless it begins with one of these; nil: any may pass.
     var hexPrefixes: HexPrefixes? { get }
 
-    /// Returns where the value is in lines of this template; nil: nothing can be said of all of them.
+    /// Returns where the value is in lines of this template; nil: that differs from line to line.
     func use(of template: TemplateText) -> TemplateUse?
 
     /// For JSON lines without a template: whether the value at each path matters.

@@ -1,18 +1,18 @@
 import LogModel
 
-/// What a query makes of the rows of a minute.
+/// How the rows of one minute contribute to a range aggregation.
 public enum MinuteUse: Sendable, Equatable {
-    /// Nothing.
+    /// They lie outside all windows.
     case none
-    /// All count for the same pane of its windows.
+    /// All of them fall into the same pane.
     case whole(pane: Int)
-    /// Not the same of all.
-    case cut
+    /// The edge of a pane lies within the minute, so its rows must be read.
+    case split
 }
 
-/// What a query makes of the rows of each minute. Minute n holds the times behind n - 1 minutes since 1970, up to and with n.
+/// The ``MinuteUse`` of each minute of a query. ``Minute`` defines their numbers.
 public struct MinuteUses: Sendable {
-    /// Number of the first that matters.
+    /// The number of the minute of `uses[0]`.
     public let first: Int64
     public let uses: [MinuteUse]
     public let paneCount: Int
@@ -31,24 +31,24 @@ public struct MinuteUses: Sendable {
     }
 }
 
-/// Rows and bytes of lines by group and pane, as far as segments know them without their blocks being read.
+/// Rows and bytes of lines by group and pane, as far as the per-minute totals of segments have them.
 public struct KnownCounts: Sendable {
-    /// Of whole minutes, group after group, pane after pane.
+    /// Indexed by `group * paneCount + pane`.
     public var rows: [Int] = []
     public var bytes: [Int] = []
-    /// Units with rows that are left to count.
-    public var rest: Set<Int>
-    /// What is made of the minutes of a stream in a unit, if its whole minutes are counted.
+    /// Units with rows that the totals do not cover.
+    public var unitsToRead: Set<Int>
+    /// Returns the uses by which a stream of a unit was counted; nil if it was not.
     public var uses: @Sendable (_ unit: Int, _ stream: Int) -> MinuteUses? = { _, _ in nil }
 
     /// Nothing is known: everything has to be read.
-    public init(units: Range<Int>) { rest = Set(units) }
+    public init(units: Range<Int>) { unitsToRead = Set(units) }
 
     /// The counts of several scans with the same groups and minutes.
     ///
-    /// - Parameter sources: for each unit of the joined scan its part, its number there, and where the streams of that part begin.
+    /// - Parameter sources: for each unit of the joined scan, its part, its number there, and the first stream number of that part.
     public init(joining parts: [KnownCounts], sources: [(scan: Int, unit: Int, firstStream: Int)]) {
-        rest = Set(sources.indices.filter { parts[sources[$0].scan].rest.contains(sources[$0].unit) })
+        unitsToRead = Set(sources.indices.filter { parts[sources[$0].scan].unitsToRead.contains(sources[$0].unit) })
         let count = parts.map(\.rows.count).max() ?? 0
         (rows, bytes) = (Array(repeating: 0, count: count), Array(repeating: 0, count: count))
         for part in parts {
@@ -61,8 +61,8 @@ public struct KnownCounts: Sendable {
         uses = { unit, stream in all[sources[unit].scan](sources[unit].unit, stream - sources[unit].firstStream) }
     }
 
-    /// Takes the rows of a unit out that are counted.
-    public func leaveRest(of unit: Int, in batch: inout LogBatch) {
+    /// Removes the rows that the totals have counted from the selection.
+    public func removeCountedRows(of unit: Int, in batch: inout LogBatch) {
         var selection: [UInt32] = []
         var next = 0
         for run in batch.runs {
@@ -71,7 +71,7 @@ public struct KnownCounts: Sendable {
             func take(_ row: Int) {
                 if let uses {
                     let number = Minute.number(of: batch.timestamps[row])
-                    if number != minute { (minute, isCounted) = (number, uses[number] != .cut) }
+                    if number != minute { (minute, isCounted) = (number, uses[number] != .split) }
                     if isCounted { return }
                 }
                 selection.append(UInt32(row))

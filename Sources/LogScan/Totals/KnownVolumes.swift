@@ -1,4 +1,4 @@
-/// Raw bytes of the streams of a scan, by bucket of time, as far as directories know them.
+/// Raw bytes of the streams of a scan, by bucket of time, as far as the segment indexes have them.
 public struct KnownVolumes: Sendable {
     public struct Volume: Sendable, Equatable {
         /// Index into the streams of the scan.
@@ -14,9 +14,9 @@ public struct KnownVolumes: Sendable {
     }
 
     public var volumes: [Volume] = []
-    /// Units that have to be read, with the streams whose rows count there: their times cross the bounds of a bucket, or copies of
-    /// their rows may be elsewhere.
-    public var rest: [Int: Set<Int>] = [:]
+    /// Units that have to be read, each with the streams to count in it: their timestamps cross the edge of a bucket, or their rows
+    /// may have duplicates in other units.
+    public var unitsToRead: [Int: Set<Int>] = [:]
 
     public init() {}
 }

@@ -1,6 +1,6 @@
 import LogModel
 
-/// Minutes as counts know them: number n holds the times behind n - 1 minutes since 1970, up to and with n. So end the windows of LogQL.
+/// The minutes of per-minute totals. Like a window of LogQL, minute n is open at its start and closed at its end, n minutes after 1970.
 public enum Minute {
     static let nanoseconds: Int64 = 60_000_000_000
 

@@ -27,7 +27,7 @@ public struct TimeBuckets: Sendable, Equatable {
         return Int(clamping: Self.number(time, step) &- Self.number(self.time.start, step))
     }
 
-    /// First instant behind bucket number `index`.
+    /// The exclusive end of a bucket.
     public func end(_ index: Int) -> Timestamp {
         guard let step else { return time.end }
         let (end, overflow) = (Self.number(time.start, step) &+ Int64(index) &+ 1).multipliedReportingOverflow(by: step)

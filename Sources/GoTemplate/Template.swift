@@ -1,10 +1,10 @@
 import LogModel
 
-/// A parsed template of Go's text/template.
+/// A compiled template of Go's text/template.
 ///
 ///     try Template(parsing: "{{.level | upper}}: {{__line__}}", name: "line", dialect: .logQL)
 ///
-/// Parse once, execute many times. Whatever the template says, an execution ends: work, text and nesting are bounded.
+/// Compile once, execute many times. Whatever the template says, an execution ends: work, text and nesting are bounded.
 public struct Template: Sendable {
     /// A piece of a template that needs no evaluation.
     @usableFromInline enum Piece: Sendable {
@@ -80,14 +80,17 @@ public struct Template: Sendable {
     ///   - timestamp: nanoseconds since 1970, for `__timestamp__`.
     ///   - field: appends the value of the label `fieldNames[slot]` to the buffer; false, appending nothing, when it is missing.
     ///   - allLabels: every label of the line; called only if ``readsAllLabels``.
+    ///   - buffers: keep them for the next line.
     /// - Returns: the steps that the execution used.
     /// - Throws: ``TemplateExecutionError``; `output` is then as it was.
     @discardableResult @inlinable
     public func execute(
         line: UnsafeRawBufferPointer, timestamp: Timestamp, field: (Int, inout [UInt8]) -> Bool, allLabels: () -> [Label],
-        into output: inout [UInt8]
+        buffers: inout TemplateBuffers, into output: inout [UInt8]
     ) throws(TemplateExecutionError) -> Int {
-        guard let pieces else { return try evaluate(line: line, timestamp: timestamp, field: field, allLabels: allLabels, into: &output) }
+        guard let pieces else {
+            return try evaluate(line: line, timestamp: timestamp, field: field, allLabels: allLabels, buffers: &buffers, into: &output)
+        }
         let start = output.count
         for piece in pieces {
             switch piece {
@@ -102,12 +105,22 @@ public struct Template: Sendable {
         return pieces.count + (output.count - start) / TemplateContext.bytesPerStep
     }
 
+    /// The same with buffers of its own.
+    @discardableResult
+    public func execute(
+        line: UnsafeRawBufferPointer, timestamp: Timestamp, field: (Int, inout [UInt8]) -> Bool, allLabels: () -> [Label],
+        into output: inout [UInt8]
+    ) throws(TemplateExecutionError) -> Int {
+        var buffers = TemplateBuffers()
+        return try execute(line: line, timestamp: timestamp, field: field, allLabels: allLabels, buffers: &buffers, into: &output)
+    }
+
     /// Returns the text that the template makes of `data`, which is its dot.
     ///
     /// - Parameter host: state for the dialect's own functions, which find it in ``TemplateContext/host``.
     public func execute(data: TemplateValue, host: AnyObject? = nil) throws(TemplateExecutionError) -> [UInt8] {
-        var run = TemplateRun(TemplateContext(program: program, host: host))
-        try run.run(data)
+        var run = TemplateMachine(TemplateContext(program: program, host: host))
+        try run.run(data, program)
         return run.output
     }
 
@@ -118,21 +131,22 @@ public struct Template: Sendable {
 
     @usableFromInline func evaluate(
         line: UnsafeRawBufferPointer, timestamp: Timestamp, field: (Int, inout [UInt8]) -> Bool, allLabels: () -> [Label],
-        into output: inout [UInt8]
+        buffers: inout TemplateBuffers, into output: inout [UInt8]
     ) throws(TemplateExecutionError) -> Int {
-        var context = TemplateContext(program: program)
-        context.timestamp = timestamp
-        if readsLine { context.line = [UInt8](line) }
-        context.slots.reserveCapacity(fieldNames.count)
-        for slot in fieldNames.indices {
-            var value: [UInt8] = []
-            _ = field(slot, &value)
-            context.slots.append(value)
+        if readsLine { buffers.line.append(contentsOf: line) }
+        while buffers.slots.count < fieldNames.count { buffers.slots.append([]) }
+        for slot in fieldNames.indices { _ = field(slot, &buffers.slots[slot]) }
+        var run = TemplateMachine(TemplateContext(program: program))
+        run.context.timestamp = timestamp
+        if readsAllLabels { run.context.labels = TemplateValue.members(of: Labels(allLabels())) }
+        swap(&run.context.buffers, &buffers)
+        swap(&run.output, &output)
+        defer {
+            swap(&run.output, &output)
+            swap(&run.context.buffers, &buffers)
+            buffers.clear(slots: fieldNames.count)
         }
-        if readsAllLabels { context.labels = TemplateValue.members(of: Labels(allLabels())) }
-        var run = TemplateRun(context)
-        try run.run(.labels)
-        output.append(contentsOf: run.output)
+        try run.run(.labels, program)
         return run.context.steps
     }
 }

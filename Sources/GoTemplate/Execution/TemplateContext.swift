@@ -17,10 +17,8 @@ public struct TemplateContext {
     let program: TemplateProgram
     /// The state that the caller has passed for its own functions.
     public let host: AnyObject?
-    var line: [UInt8] = []
+    var buffers = TemplateBuffers()
     var timestamp: Timestamp = 0
-    /// Values of the template's field names, empty where the label is missing.
-    var slots: [[UInt8]] = []
     /// All labels, sorted by name; only filled where the template reads them.
     var labels: [TemplateValue.Member] = []
     private(set) var steps = 0
@@ -40,7 +38,7 @@ public struct TemplateContext {
         switch map {
         case .map(let members): return TemplateValue.value(of: name, in: members) ?? .null
         case .labels:
-            return program.fieldSlots[name].map { .text(slots[$0]) } ?? TemplateValue.value(of: name, in: labels) ?? .text([])
+            return program.fieldSlots[name].map { .text(buffers.slots[$0]) } ?? TemplateValue.value(of: name, in: labels) ?? .text([])
         case .labelSet(let labels):
             try spend(reading: map)
             return .text(labels.labelValue(of: String(decoding: name, as: UTF8.self)))
@@ -82,10 +80,17 @@ public struct TemplateContext {
         for case .text(let bytes) in values { try spend(bytes.count / 8) }
     }
 
-    /// Pays for a copy of a part of another value, and returns it.
-    mutating func copy<Element>(_ part: ArraySlice<Element>) throws(TemplateFunction.Failure) -> [Element] {
-        try spend(part.count * MemoryLayout<Element>.stride / Self.bytesPerStep)
-        return Array(part)
+    /// Pays for a copy of a part of a text, and returns it.
+    mutating func copy(_ part: ArraySlice<UInt8>) throws(TemplateFunction.Failure) -> [UInt8] {
+        try spend(part.count / Self.bytesPerStep)
+        return text { $0.append(contentsOf: part) }
+    }
+
+    /// Returns what `write` appends to a reused buffer.
+    mutating func text(_ write: (inout [UInt8]) -> Void) -> [UInt8] {
+        var out = buffers.takeText()
+        write(&out)
+        return buffers.keep(out)
     }
 
     /// Checks and pays for a string of `count` bytes before it is made, or appended to one of `length` bytes.

@@ -8,7 +8,7 @@ extension TemplateFunction {
         "print": TemplateFunction([], rest: .any) { values, context throws(Failure) in .text(try GoFormat.sprint(values, &context)) },
         "println": TemplateFunction([], rest: .any) { values, context throws(Failure) in .text(try GoFormat.sprintln(values, &context)) },
         "printf": TemplateFunction([.string], rest: .any) { values, context throws(Failure) in
-            .text(try GoPrinter.sprintf(bytes(values[0]), Array(values.dropFirst()), &context))
+            .text(try GoPrinter.sprintf(values, &context))
         },
         "html": TemplateFunction([], rest: .any) { values, context throws(Failure) in
             let escaped = GoEscape.html(try joined(values, &context))

@@ -14,6 +14,10 @@ extension TemplateFunction {
         case .float(let value): return cut(value)
         case .bool(let value): return value ? 1 : 0
         case .text(let bytes):
+            // A leading zero would make it octal.
+            if let number = GoNumber.shortFloat(bytes), abs(number) < 1 || bytes[number < 0 ? 1 : 0] != UInt8(ascii: "0") {
+                return Int64(number)
+            }
             // "4.9" is 4: what stands behind the point is not looked at, as long as it is digits.
             let whole = bytes.prefix { $0 != UInt8(ascii: ".") }
             if whole.count < bytes.count, !bytes[(whole.count + 1)...].allSatisfy({ Bytes.isDigit($0) }) { return 0 }
@@ -32,7 +36,7 @@ extension TemplateFunction {
         case .integer(let value, _): Double(value)
         case .float(let value): value
         case .bool(let value): value ? 1 : 0
-        case .text(let bytes): finite(GoNumber.float(bytes))
+        case .text(let bytes): GoNumber.shortFloat(bytes) ?? finite(GoNumber.float(bytes))
         default: 0
         }
     }

@@ -25,10 +25,45 @@ extension TemplateFunction {
         }
     }
 
-    private static func map2(_ change: @escaping @Sendable ([UInt8], [UInt8]) -> [UInt8]) -> TemplateFunction {
+    /// The same for a function that writes into a reused buffer.
+    private static func rewrite(_ write: @escaping @Sendable ([UInt8], inout [UInt8]) -> Void) -> TemplateFunction {
+        TemplateFunction([.string]) { values, context throws(Failure) in
+            let text = bytes(values[0])
+            try context.spend(bytes: text.count)
+            return .text(context.text { write(text, &$0) })
+        }
+    }
+
+    /// Returns a function of two strings that gives a part of one of them.
+    private static func trimming(_ part: @escaping @Sendable ([UInt8], [UInt8]) -> ArraySlice<UInt8>) -> TemplateFunction {
         TemplateFunction([.string, .string]) { values, context throws(Failure) in
             try context.spend(bytes: bytes(values[0]).count + bytes(values[1]).count)
-            return .text(change(bytes(values[0]), bytes(values[1])))
+            return .text(context.text { $0.append(contentsOf: part(bytes(values[0]), bytes(values[1]))) })
+        }
+    }
+
+    /// Returns a function that pads or cuts a string to a number of characters.
+    private static func align(left isLeft: Bool) -> TemplateFunction {
+        TemplateFunction([.int, .string]) { values, context throws(Failure) in
+            let width = count(values[0])
+            let text = bytes(values[1])
+            try context.spend(text.count / TemplateContext.bytesPerStep)
+            let length = GoText.runeCount(text)
+            if width < 0 || width == length { return values[1] }
+            try context.spend(bytes: width)
+            var out = context.buffers.takeText()
+            if width > length {
+                out.append(contentsOf: text)
+                out.insert(contentsOf: repeatElement(0x20, count: width - length), at: isLeft ? text.count : 0)
+            } else {
+                var at = isLeft ? 0 : GoText.offset(ofRune: length - width, in: text)
+                for _ in 0..<width {
+                    let rune = GoRune.decode(text, at: at)
+                    GoRune.append(rune.value, to: &out)
+                    at += rune.count
+                }
+            }
+            return .text(context.buffers.keep(out))
         }
     }
 
@@ -36,23 +71,23 @@ extension TemplateFunction {
         TemplateFunction([.string, .string]) { values, _ throws(Failure) in .bool(holds(bytes(values[0]), bytes(values[1]))) }
     }
 
-    public static let lower = map { GoUnicode.map($0, GoUnicode.lower) }
-    public static let upper = map { GoUnicode.map($0, GoUnicode.upper) }
-    public static let title = map { GoUnicode.titled($0) }
+    public static let lower = rewrite { GoUnicode.map($0, into: &$1, GoUnicode.lower) }
+    public static let upper = rewrite { GoUnicode.map($0, into: &$1, GoUnicode.upper) }
+    public static let title = rewrite { GoUnicode.titled($0, into: &$1) }
 
     /// Functions on texts. The capitalised ones take the text first, the others last.
     static let text: [String: TemplateFunction] = [
         "ToLower": lower, "ToUpper": upper, "lower": lower, "upper": upper, "title": title,
-        "TrimSpace": map { GoText.trimmedSpace($0) },
-        "trim": map { GoText.trimmedSpace($0) },
-        "Trim": map2 { GoText.trimmed($0, cutset: $1) },
-        "TrimLeft": map2 { GoText.trimmed($0, cutset: $1, right: false) },
-        "TrimRight": map2 { GoText.trimmed($0, cutset: $1, left: false) },
-        "TrimPrefix": map2 { $0.starts(with: $1) ? Array($0.dropFirst($1.count)) : $0 },
-        "TrimSuffix": map2 { GoText.hasSuffix($0, $1) ? Array($0.dropLast($1.count)) : $0 },
-        "trimAll": map2 { GoText.trimmed($1, cutset: $0) },
-        "trimPrefix": map2 { $1.starts(with: $0) ? Array($1.dropFirst($0.count)) : $1 },
-        "trimSuffix": map2 { GoText.hasSuffix($1, $0) ? Array($1.dropLast($0.count)) : $1 },
+        "TrimSpace": rewrite { $1.append(contentsOf: GoText.trimmedSpace($0)) },
+        "trim": rewrite { $1.append(contentsOf: GoText.trimmedSpace($0)) },
+        "Trim": trimming { GoText.trimmed($0, cutset: $1) },
+        "TrimLeft": trimming { GoText.trimmed($0, cutset: $1, right: false) },
+        "TrimRight": trimming { GoText.trimmed($0, cutset: $1, left: false) },
+        "TrimPrefix": trimming { $0.starts(with: $1) ? $0.dropFirst($1.count) : $0[...] },
+        "TrimSuffix": trimming { GoText.hasSuffix($0, $1) ? $0.dropLast($1.count) : $0[...] },
+        "trimAll": trimming { GoText.trimmed($1, cutset: $0) },
+        "trimPrefix": trimming { $1.starts(with: $0) ? $1.dropFirst($0.count) : $1[...] },
+        "trimSuffix": trimming { GoText.hasSuffix($1, $0) ? $1.dropLast($0.count) : $1[...] },
         "contains": test { GoText.contains($1, $0) },
         "hasPrefix": test { $1.starts(with: $0) },
         "hasSuffix": test { GoText.hasSuffix($1, $0) },
@@ -83,22 +118,8 @@ extension TemplateFunction {
             guard start <= end else { throw Failure("runtime error: slice bounds out of range [\(start):\(end)]") }
             return .text(try context.copy(text[start..<end]))
         },
-        "alignLeft": TemplateFunction([.int, .string]) { values, context throws(Failure) in
-            try context.spend(bytes(values[1]).count / TemplateContext.bytesPerStep)
-            let (width, runes) = (count(values[0]), GoText.runes(bytes(values[1])))
-            if width < 0 || width == runes.count { return values[1] }
-            if width < runes.count { return .text(GoText.utf8(try context.copy(runes.prefix(width)))) }
-            try context.spend(bytes: width)
-            return .text(bytes(values[1]) + [UInt8](repeating: 0x20, count: width - runes.count))
-        },
-        "alignRight": TemplateFunction([.int, .string]) { values, context throws(Failure) in
-            try context.spend(bytes(values[1]).count / TemplateContext.bytesPerStep)
-            let (width, runes) = (count(values[0]), GoText.runes(bytes(values[1])))
-            if width < 0 || width == runes.count { return values[1] }
-            if width < runes.count { return .text(GoText.utf8(try context.copy(runes.suffix(width)))) }
-            try context.spend(bytes: width)
-            return .text([UInt8](repeating: 0x20, count: width - runes.count) + bytes(values[1]))
-        },
+        "alignLeft": align(left: true),
+        "alignRight": align(left: false),
         "indent": TemplateFunction([.int, .string]) { values, context throws(Failure) in .text(try indented(values, &context)) },
         "nindent": TemplateFunction([.int, .string]) { values, context throws(Failure) in .text([0x0A] + (try indented(values, &context)))
         },
@@ -124,7 +145,7 @@ extension TemplateFunction {
             try regex.forEachMatch(in: bytes(values[1]), &context) { _ in count += 1 }
             return .int(count)
         },
-        "__line__": TemplateFunction([]) { _, context throws(Failure) in .text(context.line) },
+        "__line__": TemplateFunction([]) { _, context throws(Failure) in .text(context.buffers.line) },
     ]
 
     private static func indented(_ values: [TemplateValue], _ context: inout TemplateContext) throws(Failure) -> [UInt8] {

@@ -2,9 +2,9 @@ import LogModel
 
 extension TemplateFunction {
     private static func onTime(_ compute: @escaping @Sendable (GoTime) -> Int64) -> TemplateFunction {
-        TemplateFunction([.time]) { values, _ throws(Failure) in
+        TemplateFunction([.time]) { values, context throws(Failure) in
             guard case .time(let time) = values[0] else { return .null }
-            return .string("\(compute(time))")
+            return .text(context.text { GoNumber.append(compute(time), to: &$0) })
         }
     }
 
@@ -27,7 +27,8 @@ extension TemplateFunction {
 
     static func formatted(_ time: GoTime, _ layout: [UInt8], _ context: inout TemplateContext) throws(Failure) -> TemplateValue {
         try spend(layout: layout, &context)
-        return .string(GoTimeFormat.format(time, String(decoding: layout, as: UTF8.self)))
+        let pieces = context.buffers.layouts.value(for: layout) { GoLayout.pieces(String(decoding: layout, as: UTF8.self)) }
+        return .text(context.text { GoTimeFormat.append(time, pieces, to: &$0) })
     }
 
     static let times: [String: TemplateFunction] = [
@@ -53,7 +54,7 @@ extension TemplateFunction {
         "unixToTime": TemplateFunction([.string]) { values, context throws(Failure) in
             try context.spend(parsing: values)
             let text = bytes(values[0])
-            let complaint = "unable to parse time '\(string(values[0]))': "
+            var complaint: String { "unable to parse time '\(string(values[0]))': " }
             guard let number = GoNumber.int(text, base: 10) else {
                 let isRange =
                     !text.isEmpty && text.drop { $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "+") }.allSatisfy { Bytes.isDigit($0) }

@@ -15,8 +15,7 @@ struct GoDecimal {
     static let powersOfTen = Array(sequence(first: UInt64(1)) { $0 <= .max / 10 ? $0 * 10 : nil })
 
     private var isNegative = false
-    /// Little-endian words.
-    private var words: [UInt64] = []
+    private var words = DecimalWords()
     private var exponent = 0
 
     /// The length of the coefficient. Scaling and conversion take time that grows with its square.
@@ -29,14 +28,16 @@ struct GoDecimal {
     init(_ value: Double) throws(TemplateFunction.Failure) {
         guard value.isFinite else { throw TemplateFunction.Failure("Cannot create a Decimal from \(GoNumber.general(value))") }
         isNegative = value < 0
-        if let integer = UInt64(exactly: abs(value)), (1..<Self.exactIntegerLimit).contains(integer) {
-            words = [integer]
+        if value == 0 { return }
+        if let (coefficient, scale) = GoNumber.shortDecimal(abs(value)) {
+            words = DecimalWords(UInt64(coefficient))
+            exponent = -scale
             dropTrailingZeros()
             return
         }
         let (digits, point) = GoNumber.shortest(value)
         for digit in digits { multiply(10, adding: UInt64(digit - 0x30)) }
-        exponent = digits.isEmpty ? 0 : point - digits.count
+        exponent = point - digits.count
     }
 
     static func + (a: GoDecimal, b: GoDecimal) throws(TemplateFunction.Failure) -> GoDecimal {
@@ -79,13 +80,13 @@ struct GoDecimal {
         if shift >= 0 {
             try a.shift(by: shift)
             rest = a.divide(by: divisor)
-            if rest >= divisor - rest { a.words = added(a.words, [1]) }
+            if rest >= divisor - rest { a.words = added(a.words, DecimalWords(1)) }
         } else {
             // So small that digits fall off: divide first, with one digit more for the rounding.
             _ = a.divide(by: divisor)
             for step in 0..<min(-shift, 20 * wordsMax) {
                 rest = a.divide(by: 10)
-                if step == -shift - 1, rest >= 5 { a.words = added(a.words, [1]) }
+                if step == -shift - 1, rest >= 5 { a.words = added(a.words, DecimalWords(1)) }
                 if a.words.isEmpty, step < -shift - 1 { break }
             }
         }
@@ -101,10 +102,15 @@ struct GoDecimal {
             let magnitude = Self.nearestDouble(UInt128(high) << 64 | UInt128(words[0]), over: Self.powersOfTen[-exponent])
             return isNegative ? -magnitude : magnitude
         }
+        if words.isEmpty { return 0 }
+        // An exact product is rounded only once.
+        if words.count == 1, Self.powersOfTen.indices.contains(exponent) {
+            let magnitude = Double(UInt128(words[0]) * UInt128(Self.powersOfTen[exponent]))
+            return isNegative ? -magnitude : magnitude
+        }
         var digits: [UInt8] = []
         var rest = self
         while !rest.words.isEmpty { digits.append(UInt8(rest.divide(by: 10)) + 0x30) }
-        if digits.isEmpty { return 0 }
         let text = (isNegative ? [UInt8(ascii: "-")] : []) + digits.reversed() + Array("e\(exponent)".utf8)
         return GoNumber.float(text) ?? 0
     }
@@ -164,7 +170,7 @@ struct GoDecimal {
             carry = high + (overflow ? 1 : 0)
         }
         if carry > 0 { words.append(carry) }
-        trim()
+        words.trim()
     }
 
     /// Divides the coefficient, answers the remainder.
@@ -174,22 +180,18 @@ struct GoDecimal {
             // rest < divisor, so the quotient fits a word.
             (words[index], rest) = divisor.dividingFullWidth((rest, words[index]))
         }
-        trim()
+        words.trim()
         return rest
     }
 
-    private mutating func trim() {
-        while words.last == 0 { words.removeLast() }
-    }
-
-    private static func less(_ a: [UInt64], _ b: [UInt64]) -> Bool {
+    private static func less(_ a: DecimalWords, _ b: DecimalWords) -> Bool {
         if a.count != b.count { return a.count < b.count }
         for index in a.indices.reversed() where a[index] != b[index] { return a[index] < b[index] }
         return false
     }
 
-    private static func added(_ a: [UInt64], _ b: [UInt64]) -> [UInt64] {
-        var out: [UInt64] = []
+    private static func added(_ a: DecimalWords, _ b: DecimalWords) -> DecimalWords {
+        var out = DecimalWords()
         var carry: UInt64 = 0
         for index in 0..<max(a.count, b.count) {
             let (sum, first) = (index < a.count ? a[index] : 0).addingReportingOverflow(index < b.count ? b[index] : 0)
@@ -202,8 +204,8 @@ struct GoDecimal {
     }
 
     /// - Precondition: `a` is at least `b`.
-    private static func subtracted(_ a: [UInt64], _ b: [UInt64]) -> [UInt64] {
-        var out: [UInt64] = []
+    private static func subtracted(_ a: DecimalWords, _ b: DecimalWords) -> DecimalWords {
+        var out = DecimalWords()
         var borrow: UInt64 = 0
         for index in a.indices {
             let (difference, first) = a[index].subtractingReportingOverflow(index < b.count ? b[index] : 0)
@@ -211,7 +213,7 @@ struct GoDecimal {
             out.append(total)
             borrow = first || second ? 1 : 0
         }
-        while out.last == 0 { out.removeLast() }
+        out.trim()
         return out
     }
 }

@@ -7,9 +7,9 @@ enum GoFormat {
 
     /// `%v`.
     static func plain(_ value: TemplateValue, _ context: inout TemplateContext) throws(TemplateFunction.Failure) -> [UInt8] {
-        var out: [UInt8] = []
+        var out = context.buffers.takeText()
         try append(value, &out, &context)
-        return out
+        return context.buffers.keep(out)
     }
 
     private static func append(
@@ -19,14 +19,15 @@ enum GoFormat {
         switch value {
         case .null: out += "<nil>".utf8
         case .bool(let value): out += (value ? "true" : "false").utf8
-        case .integer(let value, let type): out += (type.name(of: value) ?? "\(value)").utf8
-        case .float(let value): out += GoNumber.general(value).utf8
+        case .integer(let value, let type):
+            if let name = type.name(of: value) { out += name.utf8 } else { GoNumber.append(value, to: &out) }
+        case .float(let value): GoNumber.appendGeneral(value, to: &out)
         case .text(let bytes):
             try context.spend(bytes: bytes.count, after: out.count)
             out += bytes
         case .time(let time):
             try context.spend(timeSteps)
-            out += time.description.utf8
+            GoTimeFormat.append(time, GoLayout.ofDescription, to: &out)
         case .location(let location): out += location.name.utf8
         case .list(let values):
             out.append(UInt8(ascii: "["))
@@ -56,12 +57,12 @@ enum GoFormat {
 
     /// fmt.Sprint: a space between two operands of which neither is a text.
     static func sprint(_ values: [TemplateValue], _ context: inout TemplateContext) throws(TemplateFunction.Failure) -> [UInt8] {
-        var out: [UInt8] = []
+        var out = context.buffers.takeText()
         for (index, value) in values.enumerated() {
             if index > 0, !isText(value), !isText(values[index - 1]) { out.append(0x20) }
             try append(value, &out, &context)
         }
-        return out
+        return context.buffers.keep(out)
     }
 
     private static func isText(_ value: TemplateValue) -> Bool {

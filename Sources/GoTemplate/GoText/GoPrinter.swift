@@ -16,31 +16,35 @@ struct GoPrinter {
         var plus = false, minus = false, sharp = false, space = false, zero = false
         var width: Int?
         var precision: Int?
+
+        /// Whether a number gets no sign or zeros besides its own.
+        var isBare: Bool { !plus && !space && !zero }
     }
 
     private let format: [UInt8]
+    /// The format, and its arguments from index 1 on.
     private let arguments: [TemplateValue]
     private var at = 0
-    private var argument = 0
+    private var argument = 1
     private var isReordered = false
     private var isGoodIndex = true
     /// No `]` follows in the format, so a later `[` need not search for one.
     private var lacksClosingBracket = false
-    private var out: [UInt8] = []
+    private var out: [UInt8]
     private var chargedBytes = 0
 
-    static func sprintf(
-        _ format: [UInt8], _ arguments: [TemplateValue], _ context: inout TemplateContext
-    ) throws(TemplateFunction.Failure) -> [UInt8] {
-        var printer = GoPrinter(format: format, arguments: arguments)
+    /// - Parameter values: the format, and then its arguments.
+    static func sprintf(_ values: [TemplateValue], _ context: inout TemplateContext) throws(TemplateFunction.Failure) -> [UInt8] {
+        var printer = GoPrinter(values, into: context.buffers.takeText())
         try printer.run(&context)
         try printer.charge(&context)
-        return printer.out
+        return context.buffers.keep(printer.out)
     }
 
-    private init(format: [UInt8], arguments: [TemplateValue]) {
-        self.format = format
-        self.arguments = arguments
+    private init(_ values: [TemplateValue], into out: [UInt8]) {
+        format = TemplateFunction.bytes(values[0])
+        arguments = values
+        self.out = out
     }
 
     private mutating func run(_ context: inout TemplateContext) throws(TemplateFunction.Failure) {
@@ -127,19 +131,25 @@ struct GoPrinter {
             return
         }
         let rune = GoRune.decode(format, at: at)
-        let verb = Array(format[at..<at + rune.count])
+        let verb = format[at..<at + rune.count]
         at += rune.count
-        if verb == [UInt8(ascii: "%")] {
+        if verb.first == UInt8(ascii: "%") {
             out.append(UInt8(ascii: "%"))
         } else if !isGoodIndex {
-            out += "%!".utf8 + verb + "(BADINDEX)".utf8
+            complain(verb, "(BADINDEX)")
         } else if argument >= arguments.count {
-            out += "%!".utf8 + verb + "(MISSING)".utf8
+            complain(verb, "(MISSING)")
         } else {
             let value = arguments[argument]
             argument += 1
             try show(value, verb, flags, &context)
         }
+    }
+
+    private mutating func complain(_ verb: ArraySlice<UInt8>, _ complaint: String) {
+        out += "%!".utf8
+        out += verb
+        out += complaint.utf8
     }
 
     /// `[3]`: which argument comes next.
@@ -154,11 +164,11 @@ struct GoPrinter {
         }
         let value = GoNumber.int(Array(format[(at + 1)..<close]), base: 10)
         at = close + 1
-        guard let value, value >= 1, value <= arguments.count else {
+        guard let value, value >= 1, value < arguments.count else {
             isGoodIndex = false
             return true
         }
-        argument = Int(value) - 1
+        argument = Int(value)
         return true
     }
 
@@ -183,13 +193,13 @@ struct GoPrinter {
     // MARK: values
 
     private mutating func show(
-        _ value: TemplateValue, _ verb: [UInt8], _ flags: Flags, _ context: inout TemplateContext
+        _ value: TemplateValue, _ verb: ArraySlice<UInt8>, _ flags: Flags, _ context: inout TemplateContext
     ) throws(TemplateFunction.Failure) {
-        let letter = verb.count == 1 ? verb[0] : 0
+        let letter = verb.count == 1 ? verb[verb.startIndex] : 0
         if letter == UInt8(ascii: "T") { return pad(Array(value.typeName.utf8), flags) }
         switch value {
         case .null:
-            if letter == UInt8(ascii: "v") { pad(Array("<nil>".utf8), flags) } else { out += "%!".utf8 + verb + "(<nil>)".utf8 }
+            if letter == UInt8(ascii: "v") { pad(Array("<nil>".utf8), flags) } else { complain(verb, "(<nil>)") }
             return
         case .bool(let flag) where letter == UInt8(ascii: "t") || letter == UInt8(ascii: "v"):
             return pad(Array((flag ? "true" : "false").utf8), flags)
@@ -238,7 +248,7 @@ struct GoPrinter {
             return
         default: break
         }
-        out += "%!".utf8 + verb + Array("(\(value.typeName)=".utf8)
+        complain(verb, "(\(value.typeName)=")
         out += try GoFormat.plain(value, &context)
         out.append(UInt8(ascii: ")"))
     }
@@ -249,7 +259,9 @@ struct GoPrinter {
             if letter == UInt8(ascii: "v"), flags.sharp {
                 pad(GoQuote.quoted(bytes: bytes), flags)
             } else {
-                pad(Self.prefix(bytes, runes: flags.precision), flags)
+                let start = out.count
+                out += bytes.prefix(flags.precision.map { GoText.offset(ofRune: $0, in: bytes) } ?? bytes.count)
+                pad(from: start, flags)
             }
         case UInt8(ascii: "q"):
             let shown = Self.prefix(bytes, runes: flags.precision)
@@ -277,7 +289,14 @@ struct GoPrinter {
         let radix: Int
         var prefix = ""
         switch letter {
-        case UInt8(ascii: "d"), UInt8(ascii: "v"): radix = 10
+        case UInt8(ascii: "d"), UInt8(ascii: "v"):
+            if flags.isBare && flags.precision == nil {
+                let start = out.count
+                GoNumber.append(value, to: &out)
+                pad(from: start, flags)
+                return true
+            }
+            radix = 10
         case UInt8(ascii: "b"): (radix, prefix) = (2, flags.sharp ? "0b" : "")
         case UInt8(ascii: "o"): (radix, prefix) = (8, flags.sharp ? "0" : "")
         case UInt8(ascii: "O"): (radix, prefix) = (8, "0o")
@@ -317,6 +336,11 @@ struct GoPrinter {
     }
 
     private mutating func float(_ value: Double, _ letter: UInt8, _ flags: Flags) -> Bool {
+        let start = out.count
+        if letter == UInt8(ascii: "f"), flags.isBare, GoNumber.appendFixed(value, precision: flags.precision ?? 6, to: &out) {
+            pad(from: start, flags)
+            return true
+        }
         var text: String
         switch letter {
         case UInt8(ascii: "v"), UInt8(ascii: "g"), UInt8(ascii: "G"):
@@ -362,12 +386,18 @@ struct GoPrinter {
     }
 
     private mutating func pad(_ bytes: [UInt8], _ flags: Flags) {
-        let missing = max(0, (flags.width ?? 0) - GoText.runeCount(bytes))
-        if flags.minus {
-            out += bytes + [UInt8](repeating: 0x20, count: missing)
-        } else {
-            out += [UInt8](repeating: flags.zero ? 0x30 : 0x20, count: missing) + bytes
-        }
+        let start = out.count
+        out += bytes
+        pad(from: start, flags)
+    }
+
+    /// Pads what has been appended since `start`.
+    private mutating func pad(from start: Int, _ flags: Flags) {
+        guard let width = flags.width else { return }
+        let missing = max(0, width - GoText.runeCount(out, from: start))
+        let padding: UInt8 = flags.zero && !flags.minus ? 0x30 : 0x20
+        let position = flags.minus ? out.count : start
+        out.insert(contentsOf: repeatElement(padding, count: missing), at: position)
     }
 
     static func hex(_ value: UInt64, width: Int, upper: Bool = false) -> String {

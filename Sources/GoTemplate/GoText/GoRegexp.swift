@@ -2,9 +2,13 @@ import LogModel
 
 /// Go's regexp package over RE2. Every search is charged to the execution.
 public struct GoRegexp {
+    private let pattern: [UInt8]
     private let regex: Regex2
 
-    init(_ pattern: [UInt8], _ context: inout TemplateContext) throws(TemplateFunction.Failure) { regex = try context.regex(pattern) }
+    init(_ pattern: [UInt8], _ context: inout TemplateContext) throws(TemplateFunction.Failure) {
+        self.pattern = pattern
+        regex = try context.regex(pattern)
+    }
 
     /// regexp.MatchString.
     public func matches(_ text: [UInt8], _ context: inout TemplateContext) throws(TemplateFunction.Failure) -> Bool {
@@ -15,19 +19,28 @@ public struct GoRegexp {
     public func replacing(
         _ text: [UInt8], with replacement: [UInt8], expands: Bool, _ context: inout TemplateContext
     ) throws(TemplateFunction.Failure) -> [UInt8] {
+        let hasReferences = expands && replacement.contains(UInt8(ascii: "$"))
         var expansion: RegexReplacement?
-        var out: [UInt8] = []
+        var out = context.buffers.takeText()
         var copied = 0
         var at = 0
         while at <= text.count {
             try context.spend(replacement.count / 32)
-            let groups = try context.search(regex, textBytes: text.count - at) { text.withUnsafeBytes { regex.captures($0, from: at) } }
-            guard let groups, let match = groups[0] else { break }
+            var groups: [Range<Int>?] = []
+            let match = try context.search(regex, textBytes: text.count - at) { () -> Range<Int>? in
+                // RE2 finds a match much faster than its groups.
+                guard hasReferences else { return text.withUnsafeBytes { regex.firstMatch($0, from: at) } }
+                groups = text.withUnsafeBytes { regex.captures($0, from: at) } ?? []
+                return groups.isEmpty ? nil : groups[0]
+            }
+            guard let match else { break }
             out += text[copied..<match.lowerBound]
             // Parsed at the first match, since many lines have none.
-            if at == 0, expands, replacement.contains(UInt8(ascii: "$")) {
+            if at == 0 && hasReferences {
                 try context.spend(replacement.count / 8 + regex.groupCount / 4)
-                expansion = RegexReplacement(replacement, groupNumbers: regex.groupNumbers)
+                expansion = context.buffers.replacements.value(for: pattern, replacement) {
+                    RegexReplacement(replacement, groupNumbers: regex.groupNumbers)
+                }
             }
             // No empty match right behind another match.
             if match.upperBound > copied || match.lowerBound == 0 {
@@ -44,7 +57,7 @@ public struct GoRegexp {
         }
         out += text[copied...]
         try context.spend(bytes: out.count)
-        return out
+        return context.buffers.keep(out)
     }
 
     /// Calls `body` with each match that does not overlap another; with all of them if `limit` is negative.

@@ -2,9 +2,9 @@ import LogModel
 
 /// Go's strings package on bytes.
 enum GoText {
-    static func runeCount(_ bytes: [UInt8]) -> Int {
+    static func runeCount(_ bytes: [UInt8], from start: Int = 0) -> Int {
         var count = 0
-        var at = 0
+        var at = start
         while at < bytes.count {
             at += GoRune.decode(bytes, at: at).count
             count += 1
@@ -52,7 +52,7 @@ enum GoText {
     static func replaced(
         _ bytes: [UInt8], _ old: [UInt8], _ new: [UInt8], limit: Int, _ context: inout TemplateContext
     ) throws(TemplateFunction.Failure) -> [UInt8] {
-        var out: [UInt8] = []
+        var out = context.buffers.takeText()
         var at = 0
         var left = limit < 0 ? Int.max : limit
         if old.isEmpty {
@@ -78,38 +78,32 @@ enum GoText {
         }
         out += bytes[at...]
         try context.spend(bytes: out.count)
-        return out
+        return context.buffers.keep(out)
     }
 
     /// strings.Trim and its halves: characters of `cutset` go from the ends.
-    static func trimmed(_ bytes: [UInt8], cutset: [UInt8], left: Bool = true, right: Bool = true) -> [UInt8] {
-        let set = Set(runes(cutset))
-        var all = runes(bytes)[...]
-        // Byte lengths of the characters, to cut the bytes themselves and keep what is no UTF-8.
+    static func trimmed(_ bytes: [UInt8], cutset: [UInt8], left: Bool = true, right: Bool = true) -> ArraySlice<UInt8> {
+        let set = RuneSet(cutset)
         var low = 0
         var high = bytes.count
-        if left {
-            while low < high {
-                let rune = GoRune.decode(bytes, at: low)
-                guard set.contains(rune.value) else { break }
-                low += rune.count
-                all = all.dropFirst()
-            }
+        while left && low < high {
+            let rune = GoRune.decode(bytes, at: low)
+            guard set.contains(rune.value) else { break }
+            low += rune.count
         }
-        if right {
-            while let last = all.last, set.contains(last) {
-                all = all.dropLast()
-                var start = high - 1
-                while start > low, bytes[start] & 0xC0 == 0x80, high - start < 4 { start -= 1 }
-                let whole = GoRune.decode(bytes, at: start)
-                high = start + whole.count == high ? start : high - 1
-            }
+        while right && low < high {
+            var start = high - 1
+            while start > low, bytes[start] & 0xC0 == 0x80, high - start < 4 { start -= 1 }
+            let rune = GoRune.decode(bytes, at: start)
+            let isValid = start + rune.count == high
+            guard set.contains(isValid ? rune.value : GoRune.error) else { break }
+            high = isValid ? start : high - 1
         }
-        return Array(bytes[low..<max(low, high)])
+        return bytes[low..<high]
     }
 
     /// strings.TrimSpace.
-    static func trimmedSpace(_ bytes: [UInt8]) -> [UInt8] {
+    static func trimmedSpace(_ bytes: [UInt8]) -> ArraySlice<UInt8> {
         var low = 0
         while low < bytes.count {
             let rune = GoRune.decode(bytes, at: low)
@@ -123,6 +117,23 @@ enum GoText {
             at += rune.count
             if !GoUnicode.isSpace(rune.value) { end = at }
         }
-        return Array(bytes[low..<end])
+        return bytes[low..<end]
     }
+}
+
+/// The characters of a text. It allocates only for those outside ASCII.
+private struct RuneSet {
+    private var ascii: UInt128 = 0
+    private var others: Set<UInt32> = []
+
+    init(_ text: [UInt8]) {
+        var at = 0
+        while at < text.count {
+            let rune = GoRune.decode(text, at: at)
+            if rune.value < 0x80 { ascii |= 1 << rune.value } else { others.insert(rune.value) }
+            at += rune.count
+        }
+    }
+
+    func contains(_ value: UInt32) -> Bool { value < 0x80 ? ascii >> value & 1 == 1 : others.contains(value) }
 }

@@ -35,23 +35,21 @@ enum GoUnicode {
         return first.value
     }
 
-    /// Maps every character of `text`; invalid bytes become U+FFFD where the text is not plain ASCII, as in Go's strings.Map.
-    static func map(_ text: [UInt8], _ change: (UInt32) -> UInt32) -> [UInt8] {
-        var out: [UInt8] = []
-        out.reserveCapacity(text.count)
+    /// Appends every character of `text`, changed; invalid bytes become U+FFFD where the text is not plain ASCII, as in Go's strings.Map.
+    static func map(_ text: [UInt8], into out: inout [UInt8], _ change: (UInt32) -> UInt32) {
         var at = 0
         while at < text.count {
             let rune = GoRune.decode(text, at: at)
-            GoRune.append(change(rune.value), to: &out)
+            let changed = change(rune.value)
+            if changed < 0x80 { out.append(UInt8(changed)) } else { GoRune.append(changed, to: &out) }
             at += rune.count
         }
-        return out
     }
 
     /// Go's strings.Title.
-    static func titled(_ text: [UInt8]) -> [UInt8] {
+    static func titled(_ text: [UInt8], into out: inout [UInt8]) {
         var previous: UInt32 = 0x20
-        return map(text) { value in
+        map(text, into: &out) { value in
             defer { previous = value }
             return isSeparator(previous) ? title(value) : value
         }

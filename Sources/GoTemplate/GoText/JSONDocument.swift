@@ -24,7 +24,7 @@ enum JSONDocument {
             return .list(TemplateList(values))
         case UInt8(ascii: "\""):
             let bytes = try reader.stringBytes()
-            return .text(bytes.allSatisfy { $0 < 0x80 } ? bytes : GoUnicode.map(bytes) { $0 })
+            return .text(bytes.allSatisfy { $0 < 0x80 } ? bytes : GoText.utf8(GoText.runes(bytes)))
         case UInt8(ascii: "t"), UInt8(ascii: "f"): return .bool(try reader.bool())
         case UInt8(ascii: "n"):
             guard reader.null() else { throw reader.failure("expected null") }

@@ -2,7 +2,7 @@ import LogModel
 
 /// The pieces of a Go time layout: `2006-01-02T15:04:05Z07:00`.
 enum GoLayout {
-    enum Piece: Equatable {
+    enum Piece: Equatable, Sendable {
         case literal(String)
         case longMonth, month, numberMonth, zeroMonth
         case longWeekday, weekday
@@ -16,6 +16,9 @@ enum GoLayout {
         /// `.000` (all digits) or `.999` (without trailing zeros), with its separator.
         case fraction(separator: UInt8, digits: Int, trims: Bool)
     }
+
+    /// Of ``GoTime/description``.
+    static let ofDescription = pieces("2006-01-02 15:04:05.999999999 -0700 MST")
 
     private static let plain: [(String, Piece)] = [
         ("January", .longMonth), ("Jan", .month), ("Monday", .longWeekday), ("Mon", .weekday), ("MST", .zone),

@@ -7,17 +7,21 @@ struct TemplatePatterns: Sendable {
     private static let attemptsMax = 64
     private static let instructionsMax = 500_000
 
-    private var compiled: [[UInt8]: Regex2] = [:]
+    private var compiled: [(pattern: [UInt8], regex: Regex2)] = []
     private var attempts = 0
     private var instructions = 0
 
     mutating func prepare(_ pattern: [UInt8]) {
-        guard attempts < Self.attemptsMax, instructions < Self.instructionsMax, compiled[pattern] == nil else { return }
+        guard attempts < Self.attemptsMax, instructions < Self.instructionsMax, self[pattern] == nil else { return }
         attempts += 1
-        compiled[pattern] = try? Regex2(String(decoding: pattern, as: UTF8.self))
+        let regex = try? Regex2(String(decoding: pattern, as: UTF8.self))
+        if let regex { compiled.append((pattern, regex)) }
         // A rejected pattern may have been compiled up to RE2's size limit.
-        instructions += compiled[pattern]?.programSize ?? Self.instructionsMax / 4
+        instructions += regex?.programSize ?? Self.instructionsMax / 4
     }
 
-    subscript(pattern: [UInt8]) -> Regex2? { compiled[pattern] }
+    /// Comparing with so few is faster than hashing.
+    subscript(pattern: [UInt8]) -> Regex2? {
+        pattern.withUnsafeBytes { wanted in compiled.first { entry in entry.pattern.withUnsafeBytes { Bytes.equal($0, wanted) } }?.regex }
+    }
 }

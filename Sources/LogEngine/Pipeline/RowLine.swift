@@ -17,6 +17,12 @@ public struct RowLine {
         isMade ? try made.withUnsafeBytes(body) : try body(stored)
     }
 
+    /// Puts `bytes` in place of the line, and leaves a spare buffer in them.
+    mutating func replace(with bytes: inout [UInt8]) {
+        swap(&made, &bytes)
+        isMade = true
+    }
+
     /// Puts what `write` appends in place of the line; it gets the line as it was.
     mutating func replace(_ write: (UnsafeRawBufferPointer, inout [UInt8]) -> Void) {
         var out: [UInt8] = []

@@ -4,33 +4,27 @@ import LogQL
 
 /// `line_format`: the template's text becomes the line; where it fails the line stays, marked.
 struct LineFormatStage: PipelineStage {
-    private let template: Template
-    private let fields: TemplateFields
+    private let format: RowTemplate
 
     init(_ text: String, names: inout RowNames) throws(QueryError) {
-        do throws(TemplateSyntaxError) { template = try Template(parsing: text, name: "line", dialect: .logQL) } catch {
+        do throws(TemplateSyntaxError) { format = try RowTemplate(text, name: "line", &names) } catch {
             throw QueryError(.badRequest, "parse error : stage '\(Stage.lineFormat(text))' : invalid line template: \(error.message)")
         }
-        fields = TemplateFields(template, &names)
     }
 
     var effects: StageEffects {
-        var effects = template.effects
+        var effects = format.effects
         (effects.writesLine, effects.holdsLineFilters) = (true, true)
         return effects
     }
 
-    var lineage: Lineage { .line(template.output) }
+    var lineage: Lineage { .line(format.template.output) }
 
     func run(_ row: inout PipelineRow, _ names: inout RowNames) throws(QueryError) -> Bool {
-        // A template may take thousands of steps, and a query may have hundreds of them.
-        if !template.isPlain { try Budget.current?.checkQuery() }
-        var output: [UInt8] = []
-        let failure = row.line.withBytes { fields.execute(template, $0, row.labels, &names, time: row.time, into: &output) }
-        if let failure {
-            row.labels.fail("TemplateFormatErr", Array(failure.details.utf8))
+        if let failure = try format.execute(row.line, row.labels, time: row.time, names, &row.templates) {
+            row.labels.fail(RowTemplate.errorName, Array(failure.details.utf8))
         } else {
-            row.line.replace { _, out in out = output }
+            row.line.replace(with: &row.templates.output)
         }
         return true
     }
@@ -40,11 +34,13 @@ struct LineFormatStage: PipelineStage {
 struct LabelFormatStage: PipelineStage {
     private enum Assignment {
         case rename(to: Int32, from: Int32)
-        case template(Int32, Template, TemplateFields)
+        case template(Int32, RowTemplate)
     }
 
     private let formats: [LabelFormat]
     private var assignments: [Assignment] = []
+    /// Whether a template reads what an earlier one may have changed, so that it needs a copy of the labels without those changes.
+    private var needsView = false
     private(set) var effects: StageEffects
 
     /// The labels that the formats set, and those that a rename removes.
@@ -55,15 +51,20 @@ struct LabelFormatStage: PipelineStage {
     init(_ formats: [LabelFormat], names: inout RowNames) throws(QueryError) {
         self.formats = formats
         effects = StageEffects(changes: Self.assigned(by: formats), parserHints: Self.assigned(by: formats))
+        var written: Set<String> = []
+        var followsTemplate = false
         for format in formats {
             switch format.source {
             case .label(let source):
+                written.insert(source)
                 assignments.append(.rename(to: names.number(format.name), from: names.number(source)))
                 effects.reads = effects.reads.union([source])
             case .template(let text):
                 do throws(TemplateSyntaxError) {
-                    let template = try Template(parsing: text, name: "label", dialect: .logQL)
-                    assignments.append(.template(names.number(format.name), template, TemplateFields(template, &names)))
+                    let template = try RowTemplate(text, name: "label", &names)
+                    assignments.append(.template(names.number(format.name), template))
+                    if followsTemplate && template.reads(anyOf: written) { needsView = true }
+                    followsTemplate = true
                     effects.formUnion(template.effects)
                 } catch {
                     throw QueryError(
@@ -72,102 +73,56 @@ struct LabelFormatStage: PipelineStage {
                     )
                 }
             }
+            written.insert(format.name)
         }
-    }
-
-    func run(_ row: inout PipelineRow, _ names: inout RowNames) throws(QueryError) -> Bool {
-        try run(row.line, &row.labels, &names, time: row.time)
-        return true
     }
 
     var lineage: Lineage {
         .labels(
             zip(formats, assignments).map { format, assignment -> (name: String, output: TemplateOutput?) in
                 if case .label(let source) = format.source { return (format.name, .field(source)) }
-                guard case .template(_, let template, _) = assignment else { return (format.name, nil) }
-                return (format.name, template.output)
+                guard case .template(_, let compiled) = assignment else { return (format.name, nil) }
+                return (format.name, compiled.template.output)
             })
     }
 
     /// Nil unless its only assignment is a template that changes a unit.
     var scaling: TemplateScaling? {
-        guard assignments.count == 1, case .template(_, let template, _) = assignments[0] else { return nil }
-        return template.scaling
+        guard assignments.count == 1, case .template(_, let compiled) = assignments[0] else { return nil }
+        return compiled.template.scaling
     }
 
-    private func run(_ line: RowLine, _ labels: inout RowLabels, _ names: inout RowNames, time: Timestamp) throws(QueryError) {
-        // One template alone has no renames to see or not to see.
-        let isAlone = assignments.count == 1
-        var view: RowLabels?
+    func run(_ row: inout PipelineRow, _ names: inout RowNames) throws(QueryError) -> Bool {
+        var view = needsView ? row.labels : nil
         // The caller fails the query if the labels are overfull.
-        for assignment in assignments where !labels.isOverfull {
+        for assignment in assignments where !row.labels.isOverfull {
             switch assignment {
             case .rename(let to, let from):
-                if let value = labels.value(from) {
-                    labels.set(to, value)
-                    if to != from { labels.remove(from) }
+                row.labels.rename(from, to: to, buffer: &row.templates.output)
+                view?.rename(from, to: to, buffer: &row.templates.output)
+            case .template(let name, let template):
+                let failure: TemplateExecutionError?
+                if let view {
+                    failure = try template.execute(row.line, view, time: row.time, names, &row.templates)
+                } else {
+                    failure = try template.execute(row.line, row.labels, time: row.time, names, &row.templates)
                 }
-                if view != nil, let value = view!.value(from) {
-                    view!.set(to, value)
-                    if to != from { view!.remove(from) }
+                if let failure {
+                    row.labels.fail(RowTemplate.errorName, Array(failure.details.utf8))
+                } else {
+                    row.labels.set(name, row.templates.output)
                 }
-            case .template(let name, let template, let fields):
-                if !template.isPlain { try Budget.current?.checkQuery() }
-                if view == nil && !isAlone { view = labels }
-                var output: [UInt8] = []
-                let failure = line.withBytes { fields.execute(template, $0, view ?? labels, &names, time: time, into: &output) }
-                if let failure { labels.fail("TemplateFormatErr", Array(failure.details.utf8)) } else { labels.set(name, output) }
             }
         }
+        return true
     }
 }
 
-/// The labels a template reads, by number.
-struct TemplateFields {
-    private let numbers: [Int32]
-    private let special: [LabelTest.SpecialLabel?]
-
-    init(_ template: Template, _ names: inout RowNames) {
-        numbers = template.fieldNames.map { names.number($0) }
-        special = template.fieldNames.map { LabelTest.SpecialLabel($0) }
-    }
-
-    func execute(
-        _ template: Template, _ line: UnsafeRawBufferPointer, _ labels: RowLabels, _ names: inout RowNames, time: Timestamp,
-        into output: inout [UInt8]
-    ) -> TemplateExecutionError? {
-        do throws(TemplateExecutionError) {
-            try template.execute(
-                line: line, timestamp: time,
-                field: { slot, out in
-                    switch special[slot] {
-                    case .error?:
-                        guard let error = labels.error else { return false }
-                        out.append(contentsOf: error.utf8)
-                        return true
-                    case .details?:
-                        // Loki's templates see the details of parsers, not those of label filters.
-                        guard !labels.errorDetails.isEmpty, labels.error != LabelTest.errorName else {
-                            // Those whose error was dropped are a label.
-                            return labels.withValue(numbers[slot]) { out.append(contentsOf: $0) } != nil
-                        }
-                        out.append(contentsOf: labels.errorDetails)
-                        return true
-                    case nil: return labels.withValue(numbers[slot]) { out.append(contentsOf: $0) } != nil
-                    }
-                },
-                allLabels: { labels.labels(names, [.stream, .metadata, .parsed]).pairs }, into: &output)
-            return nil
-        } catch { return error }
-    }
-}
-
-extension Template {
-    fileprivate var effects: StageEffects {
-        let fields = readsAllLabels ? .all : NameSet(fieldNames)
-        return StageEffects(
-            reads: fields.withError, changes: canFail ? .error : [], readsLine: readsLine, readsTime: readsTime,
-            isDeterministic: !readsClock,
-            parserHints: fields)
+extension RowLabels {
+    fileprivate mutating func rename(_ old: Int32, to new: Int32, buffer: inout [UInt8]) {
+        buffer.removeAll(keepingCapacity: true)
+        guard withValue(old, { buffer.append(contentsOf: $0) }) != nil else { return }
+        set(new, buffer)
+        if new != old { remove(old) }
     }
 }

@@ -226,11 +226,12 @@ public final class QueryContext: Sendable {
     ///   - isNeeded: whether the unit may still matter.
     ///   - reason: why those are passed over that do not.
     ///   - within: rows outside it matter no more.
+    ///   - startsWithLast: the last unit is read before all others.
     package func forEachUnit<Worker: Sendable>(
         _ scan: any LogScan, make: @Sendable @escaping (_ isFirst: Bool) throws(QueryError) -> Worker,
         body: @Sendable @escaping (inout Worker, _ unit: Int, _ batch: LogBatch) throws(QueryError) -> Void,
         isNeeded: @Sendable @escaping (_ unit: Int) -> Bool = { _ in true }, reason: BlockSkips.Reason = .limit,
-        within: @Sendable @escaping () -> TimeRange = { .all }
+        within: @Sendable @escaping () -> TimeRange = { .all }, startsWithLast: Bool = false
     ) async throws(QueryError) -> [Worker] {
         let next = Atomic(0)
         let (context, readAhead) = (self, scan.readAhead(mayStopEarly: reason == .limit))
@@ -244,8 +245,9 @@ public final class QueryContext: Sendable {
                 let start = ContinuousClock.now
                 var sliceEnd = start + Self.slice
                 while true {
-                    let unit = next.wrappingAdd(1, ordering: .relaxed).oldValue
-                    if unit >= scan.units.count { break }
+                    let turn = next.wrappingAdd(1, ordering: .relaxed).oldValue
+                    if turn >= scan.units.count { break }
+                    let unit = startsWithLast ? (turn + scan.units.count - 1) % scan.units.count : turn
                     try context.check()
                     guard isNeeded(unit) else {
                         statistics.skips[reason] += 1
@@ -255,7 +257,8 @@ public final class QueryContext: Sendable {
                     let missing = max(context.limits.workerBytes, 2 * scan.units[unit].bytes + 48 * scan.units[unit].rows) - buffers.bytes
                     if missing > 0 { try QueryError.underBudget { () throws(BudgetError) in try buffers.reserve(missing) } }
                     do throws(StorageError) {
-                        let held = try readAhead?.prepare(unit, isNeeded: isNeeded)
+                        // Read-ahead only moves forward.
+                        let held = unit > turn ? nil : try readAhead?.prepare(unit, isNeeded: isNeeded)
                         try scan.read(unit, within: within(), into: &batch, statistics: &statistics)
                         withExtendedLifetime(held) {}
                     } catch { throw context.failure(error) }
@@ -264,7 +267,7 @@ public final class QueryContext: Sendable {
                     // Matches that were interrupted have arbitrary results, which must not reach a cache.
                     try context.check()
                     let now = ContinuousClock.now
-                    pace(unit + 1, now - start)
+                    pace(turn + 1, now - start)
                     // The thread goes to others that wait for one, if there are.
                     if now > sliceEnd {
                         await Task.yield()

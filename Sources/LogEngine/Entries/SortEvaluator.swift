@@ -25,6 +25,10 @@ struct SortEvaluator {
 
     private var isForward: Bool { request.direction == .forward }
 
+    /// Whether a field that grows with time has its first values at the end of the scan. Each block would then beat the cutoff of the one
+    /// before, unless the last block has set it.
+    private var opposesScan: Bool { request.query.sortKeys?.first?.isDescending == isForward }
+
     /// In the order of the answer.
     func entries() async throws(QueryError) -> LogFindings {
         context.trace { $0.plan = narrow ?? whole }
@@ -83,7 +87,7 @@ struct SortEvaluator {
                 if keepsLines && request.identifiesEntries { worker.state.best.identifyEntries(of: batch, streams: scan.streams) }
                 worker.state.endBlock()
             },
-            isNeeded: isNeeded, reason: .column)
+            isNeeded: isNeeded, reason: .column, startsWithLast: opposesScan)
         var found = LogFindings()
         for worker in workers {
             context.add(worker.pipeline, passed: worker.state.passed)

@@ -12,6 +12,8 @@ import LogScan
 enum TracedLiterals {
     /// Shorter texts are in most blocks, so that searching for them would only add work.
     private static let literalBytesMin = 12
+    /// For a filter on a formatted line. Without a search every row would be parsed and formatted, so dropping some rows already pays.
+    private static let formattedLiteralBytesMin = 3
 
     /// - Parameter labelFilters: those with literals already use the indexes.
     static func filters(_ steps: [PipelinePlan.Step], besides labelFilters: [PushedFilter]) -> [PushedFilter] {
@@ -21,7 +23,8 @@ enum TracedLiterals {
         for (index, step) in steps.enumerated() {
             if step.effects.changes.overlaps(.error) { mayHaveError = true }
             if let condition = (step.stage as? LineFilterStage)?.condition, !condition.isNegative {
-                filters.append(filter(condition.factors, of: [], after: steps[..<index]))
+                let bytesMin = LineRewrites(steps[...index]) == nil ? formattedLiteralBytesMin : literalBytesMin
+                filters.append(filter(condition.factors, of: [], after: steps[..<index], bytesMin: bytesMin))
             }
             for conjunct in step.conjuncts where !indexed.contains(where: { $0.step == index && $0.filter == conjunct }) {
                 filters.append(filter(conjunct.factors(mayHaveError: mayHaveError), of: conjunct.names, after: steps[..<index]))
@@ -33,8 +36,10 @@ enum TracedLiterals {
     /// Nil unless the factors need a long literal, which the steps can only copy from the stored line.
     ///
     /// - Parameter names: the labels that the filter reads; none: it reads the line.
-    private static func filter(_ factors: LineFactors, of names: [String], after steps: ArraySlice<PipelinePlan.Step>) -> PushedFilter? {
-        guard let needles = alternatives(factors), needles.count <= ValueSet.lookupsMax else { return nil }
+    private static func filter(
+        _ factors: LineFactors, of names: [String], after steps: ArraySlice<PipelinePlan.Step>, bytesMin: Int = literalBytesMin
+    ) -> PushedFilter? {
+        guard let needles = alternatives(factors, bytesMin: bytesMin), needles.count <= ValueSet.lookupsMax else { return nil }
         var origins = LiteralOrigins(of: needles.map(\.bytes), isLine: names.isEmpty, labels: Set(names))
         for step in steps.reversed() {
             guard origins.trace(through: step) else { return nil }
@@ -46,16 +51,16 @@ enum TracedLiterals {
     }
 
     /// Returns long literals of which a text with these factors holds at least one; nil if there are none.
-    private static func alternatives(_ factors: LineFactors) -> [LineNeedle]? {
+    private static func alternatives(_ factors: LineFactors, bytesMin: Int) -> [LineNeedle]? {
         switch factors {
         case .anything: return nil
         case .needle(let needle):
-            let longest = needle.bytes.split { !ValueLiteral.isAllowed($0) }.max { $0.count < $1.count }
-            guard let longest, longest.count >= literalBytesMin else { return nil }
+            let runs = needle.bytes.split { ValueLiteral([$0], isDelimited: false, ignoresCase: needle.isFolded) == nil }
+            guard let longest = runs.max(by: { $0.count < $1.count }), longest.count >= bytesMin else { return nil }
             return [needle.isFolded ? LineNeedle(folding: Array(longest)) : LineNeedle(Array(longest))]
-        case .all(let factors): return factors.compactMap(alternatives).min { $0.count < $1.count }
+        case .all(let factors): return factors.compactMap { alternatives($0, bytesMin: bytesMin) }.min { $0.count < $1.count }
         case .any(let factors):
-            let branches = factors.compactMap(alternatives)
+            let branches = factors.compactMap { alternatives($0, bytesMin: bytesMin) }
             return branches.count == factors.count ? branches.flatMap(\.self) : nil
         }
     }

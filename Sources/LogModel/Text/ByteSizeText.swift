@@ -14,35 +14,39 @@ public enum ByteSizeText {
     /// - Throws: ``Fault`` (`unhandled size name: ns`).
     public static func parse(_ text: String) throws(Fault) -> UInt64 {
         let digits = text.utf8.prefix { ($0 >= 48 && $0 <= 57) || $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: ",") }
-        let number = String(Substring(digits)).filter { $0 != "," }
+        var number = String(Substring(digits))
+        if digits.contains(UInt8(ascii: ",")) { number.removeAll { $0 == "," } }
         guard !number.isEmpty, let value = Double(number) else {
             throw Fault(description: "strconv.ParseFloat: parsing \(GoQuote.quoted(number)): invalid syntax")
         }
-        let unit = Substring(text.utf8.dropFirst(digits.count)).lowercased().trimmingSpaces()
-        guard let multiplier = multiplier(unit) else { throw Fault(description: "unhandled size name: \(unit)") }
+        let rest = text.utf8.dropFirst(digits.count)
+        // Unicode's rules for case and spaces are slow, and rarely needed.
+        var unit: String { Substring(rest).lowercased().trimmingSpaces() }
+        guard let multiplier = multiplier(rest.drop(while: { $0 == UInt8(ascii: " ") })) ?? multiplier(unit[...].utf8) else {
+            throw Fault(description: "unhandled size name: \(unit)")
+        }
         let total = value * multiplier
         // 2^64 as a Double: anything below it converts without a trap.
         guard total < 18_446_744_073_709_551_616 else { throw Fault(description: "too large: \(text)") }
         return UInt64(total)
     }
 
-    private static func multiplier(_ unit: String) -> Double? {
-        switch unit {
-        case "", "b": 1
-        case "k", "kb": 1e3
-        case "m", "mb": 1e6
-        case "g", "gb": 1e9
-        case "t", "tb": 1e12
-        case "p", "pb": 1e15
-        case "e", "eb": 1e18
-        case "ki", "kib": 1_024
-        case "mi", "mib": 1_048_576
-        case "gi", "gib": 1_073_741_824
-        case "ti", "tib": 1_099_511_627_776
-        case "pi", "pib": 1_125_899_906_842_624
-        case "ei", "eib": 1_152_921_504_606_846_976
-        default: nil
+    /// Reads a unit in ASCII of either case: an optional prefix, which an `i` makes binary, and an optional `b`.
+    private static func multiplier(_ unit: Substring.UTF8View) -> Double? {
+        var rest = unit
+        func skip(_ letter: UInt8) -> Bool {
+            guard let first = rest.first, first | 0x20 == letter else { return false }
+            rest = rest.dropFirst()
+            return true
         }
+        var multiplier = 1.0
+        for (power, prefix) in "kmgtpe".utf8.enumerated() where skip(prefix) {
+            let base: Double = skip(UInt8(ascii: "i")) ? 1024 : 1000
+            for _ in 0...power { multiplier *= base }
+            break
+        }
+        _ = skip(UInt8(ascii: "b"))
+        return rest.isEmpty ? multiplier : nil
     }
 
     /// A text that reads back as `bytes`: `1.5kB` when two digits say it all, as Loki prints it, else `1234567B`.

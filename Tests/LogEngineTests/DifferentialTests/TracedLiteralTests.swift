@@ -32,7 +32,9 @@ struct TracedLiteralTests {
     private static let filters = [
         "|= `\(id)`", "|= `id=\(id)`", "|~ `(\(id)|0000000000000000)`", "!= `\(id)`", "| t=`\(id)`", "| id=`\(id)` or parent=`\(id)`",
         "| t=~`.*\(id).*`", "| id=`\(id)` or msg=`done`", "| id=~`(?i)\(id)`", "| t!=`\(id)`", "| id_extracted=`\(id)`",
-        "| peer=ip(`\(address)`)", "| peer!=ip(`\(address)`)", "|~ `(?i)\(id)`",
+        "| peer=ip(`\(address)`)", "| peer!=ip(`\(address)`)", "|~ `(?i)\(id)`", "|= `4bf9`", "|= `577b`", "|= `done`",
+        "|~ `(?i)parent|DONE`",
+        "|~ `(?i)msg|id=4bf`",
     ]
 
     private static func line(_ shape: String, isWanted: Bool, _ random: inout SeededRandom) -> String {
@@ -85,6 +87,7 @@ struct TracedLiteralTests {
         (2, "| pattern `id=<t> <_>` | t=`\(id)`"), (2, "| logfmt | peer=ip(`\(address)`)"),
         (4, "| json | line_format `{{.log}}` |= `\(id)`"), (5, "| unpack |= `\(id)`"),
         (0, #"| json | line_format `{{ __timestamp__ | date "15:04" }} {{ printf "%-5s" (upper .msg) }} {{ or .id .x }}` |= `\#(id)`"#),
+        (0, "| json | line_format `{{.msg}} {{.id}}` |= `\(id.prefix(8))`"),
         (0, "| json | line_format `{{.msg}}{{if .id}} {{.id}}{{end}}` |~ `(?i)\(id)`"),
     ])
     func `only the block and the line with the ID are read`(shape: Int, stages: String) async throws {

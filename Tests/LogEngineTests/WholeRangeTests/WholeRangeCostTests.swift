@@ -25,7 +25,7 @@ struct WholeRangeCostTests {
             if row % 2 == 0 { trace = (0..<2).map { _ in String(random.next() | 1 << 63, radix: 16) }.joined() }
             let took = random.next() % (row < rowCount - 100 ? 900 : 90_000)
             let message = (2000..<2040).contains(row) && row % 10 == 0 ? "deadlock" : "completed"
-            let line = #"{"msg":"\#(message)","took":\#(took),"user":"u\#(random.next() % 900)","trace":"\#(trace)"}"#
+            let line = #"{"n":\#(row),"msg":"\#(message)","took":\#(took),"user":"u\#(random.next() % 900)","trace":"\#(trace)"}"#
             entries.append(time: Int64(row + 1) * EngineHarness.second, line: line)
         }
         try await store.append([StreamBatch(labels: Labels([Label("app", "a")]), entries: entries)], tenant: "t")
@@ -52,6 +52,9 @@ struct WholeRangeCostTests {
         #expect(sort.entriesReturned == 10 && sort.blocksRead <= 2 && sort.skips[.column] > 10, "\(sort.explanation)")
         #expect(sort.bytesRendered < 2 * Self.rowCount)
         #expect(sort.explanation.contains { $0.contains("whole lines of 10 rows") })
+
+        let ascending = try await run(#"{app="a"} | json | sort n"#)
+        #expect(ascending.entriesReturned == 10 && ascending.blocksRead <= 2, "\(ascending.explanation)")
 
         let subquery = try await run(#"{app="a"} | json | trace in ({app="a"} |= "deadlock" | json)"#)
         #expect(subquery.entriesReturned == 8 && subquery.blocksRead <= 6 && subquery.evaluations < 20, "\(subquery.explanation)")

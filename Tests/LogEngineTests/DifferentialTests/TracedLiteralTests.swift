@@ -87,7 +87,6 @@ struct TracedLiteralTests {
         (2, "| pattern `id=<t> <_>` | t=`\(id)`"), (2, "| logfmt | peer=ip(`\(address)`)"),
         (4, "| json | line_format `{{.log}}` |= `\(id)`"), (5, "| unpack |= `\(id)`"),
         (0, #"| json | line_format `{{ __timestamp__ | date "15:04" }} {{ printf "%-5s" (upper .msg) }} {{ or .id .x }}` |= `\#(id)`"#),
-        (0, "| json | line_format `{{.msg}} {{.id}}` |= `\(id.prefix(8))`"),
         (0, "| json | line_format `{{.msg}}{{if .id}} {{.id}}{{end}}` |~ `(?i)\(id)`"),
     ])
     func `only the block and the line with the ID are read`(shape: Int, stages: String) async throws {
@@ -107,6 +106,19 @@ struct TracedLiteralTests {
         let (outcome, statistics) = try await Self.run("{app=`a`} \(stages)", plain: false, store)
         #expect(outcome.texts.count == 1)
         #expect(statistics.blocksRead == 1 && statistics.evaluations == 1, "\(statistics.explanation)")
+        try store.close()
+    }
+
+    @Test(arguments: ["|= `timeout`", "|~ `(?i)TIMEOUT`"])
+    func `a short text after a format drops rows before they are parsed`(filter: String) async throws {
+        let folder = TemporaryFolder()
+        let store = try StoredColumnsTests.open(folder)
+        var entries = EntryColumns()
+        for row in 1...400 { entries.append(time: Int64(row), line: #"{"n":\#(row),"msg":"\#(row == 7 ? "timeout" : "done")"}"#) }
+        try await store.append([StreamBatch(labels: Labels([Label("app", "a")]), entries: entries)], tenant: "t")
+        try await store.flush()
+        let (outcome, statistics) = try await Self.run("{app=`a`} | json | line_format `{{.n}} {{.msg}}` \(filter)", plain: false, store)
+        #expect(outcome.texts.count == 1 && statistics.evaluations == 1, "\(statistics.explanation)")
         try store.close()
     }
 }

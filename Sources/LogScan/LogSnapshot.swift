@@ -5,7 +5,7 @@ public struct ScanColumns: OptionSet, Sendable {
     public var rawValue: Int
     public init(rawValue: Int) { self.rawValue = rawValue }
 
-    /// Times are always there.
+    /// Timestamps are always read.
     public static let lines = ScanColumns(rawValue: 1)
     public static let metadata = ScanColumns(rawValue: 2)
     public static let all: ScanColumns = [.lines, .metadata]
@@ -102,16 +102,16 @@ public struct ScanHints: Sendable {
         return hints
     }
 
-    /// Whether batches must bring metadata.
+    /// Whether batches must include metadata.
     public var readsMetadata: Bool { columns.contains(.metadata) && metadataNames?.isEmpty != true }
 
-    /// Whether batches must bring lines: those of all rows that count, or at least those of open ones.
+    /// Whether batches must include lines: those of all selected rows, or at least of those that the line filters have not decided.
     public func readsLines(for request: ScanRequest) -> Bool { columns.contains(.lines) || !request.conditions.isEmpty }
 }
 
 /// One block, or one part of the head, that may hold rows of the request.
 public struct ScanUnit: Sendable, Equatable {
-    /// Bounds of the times inside, both included: no row of this unit lies outside them.
+    /// Inclusive bounds of the timestamps of its rows.
     public var first: Timestamp
     public var last: Timestamp
     /// Rows in the unit, before any filter.
@@ -119,7 +119,7 @@ public struct ScanUnit: Sendable, Equatable {
     /// Raw bytes of the unit's lines, an estimate for progress and limits.
     public var bytes: Int
 
-    /// The order in which sources got their entries: lines of one stream and one time stand in this order, then in row order.
+    /// The ingestion order of its source. Entries with the same stream and timestamp are sorted by it, and then by row.
     public var arrival: Int
 
     public init(first: Timestamp, last: Timestamp, rows: Int, bytes: Int, arrival: Int = 0) {
@@ -131,37 +131,37 @@ public struct ScanUnit: Sendable, Equatable {
     }
 }
 
-/// A request made ready: the streams it matches and the units to read, in the order asked for. Units are independent, so that
-/// they can be read in any order and on several threads; each row of the answer comes in exactly one of them.
+/// A planned request: the matching streams, and the units to read in the requested order. Units are independent, so they can be read in
+/// any order and on several threads. Each row of the result is in exactly one of them.
 public protocol LogScan: Sendable {
     /// Label sets of the matching streams; `LogBatch.Run.stream` is an index into it.
     var streams: StreamList { get }
     var units: [ScanUnit] { get }
-    /// What making it ready has ruled out already.
+    /// The segments and blocks that planning has pruned.
     var planning: QueryStatistics { get }
 
-    /// The time up to which, in the order of the request, there are so many rows before any filter, found without reading lines: what lies
-    /// beyond it cannot be among them. Nil: not known, or there are fewer.
+    /// For limit pushdown: returns a timestamp that bounds the first `rows` rows, unfiltered and in the order of the request, without
+    /// reading lines. Nil if it is unknown, or there are fewer rows.
     func time(ofRow rows: Int) throws(StorageError) -> Timestamp?
 
-    /// Bytes of the streams by bucket; rows that only reading can place are left to the caller.
+    /// Returns the bytes by stream and bucket that the segment indexes have, and the units that the caller must still read.
     func knownVolumes(_ buckets: TimeBuckets) -> KnownVolumes
 
-    /// Rows of whole minutes, counted without their blocks being read.
+    /// Returns the rows that the per-minute totals count, and the units that the caller must still read.
     ///
     /// - Parameters:
-    ///   - names: labels that are looked at, of streams or metadata; nil: all.
-    ///   - groups: of each stream the number of its group; nil: its rows are to be read.
+    ///   - names: the stream labels and metadata that the query reads; nil: all.
+    ///   - groups: the group number of each stream; nil: its rows must be read.
     func knownCounts(_ uses: MinuteUses, names: Set<String>?, groups: [Int?]) throws(StorageError) -> KnownCounts
 
-    /// Returns what requests the bytes of units before they are read; nil: they are at hand.
+    /// Returns a prefetcher for the units; nil: they are all local.
     ///
     /// - Parameter mayStopEarly: only the first few units may be needed.
     func readAhead(mayStopEarly: Bool) -> (any UnitReadAhead)?
 
     /// Reads unit number `unit`, replacing what `batch` held (its buffers are reused). Blocks on I/O.
     ///
-    /// - Parameter time: rows outside it are of no use any more, and may be left out.
+    /// - Parameter time: rows outside it are no longer needed, and may be omitted.
     func read(_ unit: Int, within time: TimeRange, into batch: inout LogBatch, statistics: inout QueryStatistics) throws(StorageError)
 }
 
@@ -177,7 +177,7 @@ extension LogScan {
     }
 }
 
-/// Totals of the streams that match a selector: the answer of index/stats.
+/// Totals of the streams that match a selector: the response of index/stats.
 public struct IndexTotals: Sendable, Equatable {
     public var streams = 0
     public var chunks = 0
@@ -199,10 +199,10 @@ public protocol LogSnapshot: Sendable {
 
     func totals(matching: LabelMatching, in time: TimeRange) throws(StorageError) -> IndexTotals
 
-    /// What tells whether an earlier answer still holds; nil: nothing does.
+    /// Lets the result cache check whether an earlier result is still valid; nil: results are not cached.
     var history: SnapshotHistory? { get }
 
-    /// The stored data that overlaps `time`, without I/O: where a query is best cut into time slices.
+    /// The time ranges and sizes of the segments that overlap `time`, without I/O. Queries choose their time slices by them.
     func extents(in time: TimeRange) -> [StoredExtent]
 
     /// Returns rows that may lack what the hints allow storage to omit.

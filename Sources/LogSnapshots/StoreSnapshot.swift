@@ -78,7 +78,7 @@ public struct StoreSnapshot: LogSnapshot {
         let directory = 100 * record.streams + 10 * (record.storedBytes - record.tailOffset) + record.storedBytes / 32
         return StoredExtent(
             first: record.firstTime, last: record.lastTime, rawBytes: record.rawBytes, memoryBytes: 16 << 10 + directory,
-            isAtHand: view.stored.objects.scheduler == nil || view.cache.isOpen(record.id))
+            isLocal: view.stored.objects.scheduler == nil || view.cache.isOpen(record.id))
     }
 
     public func scan(_ request: ScanRequest, _ hints: ScanHints) throws(StorageError) -> any LogScan {

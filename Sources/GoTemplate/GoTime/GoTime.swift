@@ -46,7 +46,11 @@ public struct GoTime: Sendable, Comparable {
     var civil: GoCivil { GoCivil(localSeconds: seconds &+ Int64(local.offset)) }
 
     /// As Go prints a time: `2026-01-10 05:49:24.35927514 +0000 UTC`.
-    public var description: String { GoTimeFormat.format(self, "2006-01-02 15:04:05.999999999 -0700 MST") }
+    public var description: String {
+        var text: [UInt8] = []
+        GoTimeFormat.append(self, GoLayout.ofDescription, to: &text)
+        return String(decoding: text, as: UTF8.self)
+    }
 }
 
 /// A date of the proleptic Gregorian calendar and a time of day.

@@ -141,7 +141,7 @@ struct RangeEvaluator: Sendable {
                 worker.sink.arrival = scan.units[unit].arrival
                 if let counted {
                     var rest = batch
-                    counted.rows.leaveRest(of: unit, in: &rest)
+                    counted.rows.removeCountedRows(of: unit, in: &rest)
                     try worker.pipeline.run(rest, streams: scan.streams, into: &worker.sink)
                 } else {
                     try worker.pipeline.run(batch, streams: scan.streams, into: &worker.sink)
@@ -149,7 +149,7 @@ struct RangeEvaluator: Sendable {
                 let isLarge = worker.sink.groups.byteCount > workerBytesMax && worker.sink.groups.count >= RangePartial.dividedGroupsMin
                 if isLarge { try merge(&worker.sink) }
             },
-            isNeeded: { unit in counted?.rows.rest.contains(unit) ?? true }, reason: .counted)
+            isNeeded: { unit in counted?.rows.unitsToRead.contains(unit) ?? true }, reason: .counted)
         if var counted {
             try counted.worker.sink.take(counted.rows)
             context.release(counted.reserved)

@@ -53,6 +53,7 @@ struct PipelineRow {
     var line = RowLine()
     var labels = RowLabels()
     var time: Timestamp = 0
+    var templates = TemplateWork()
     /// Working memory of parsers.
     var found = ExtractedLabels()
 }

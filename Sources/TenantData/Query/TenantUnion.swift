@@ -179,8 +179,8 @@ private struct TenantUnionScan: LogScan {
             }
         }
         for (unit, source) in sources.enumerated() {
-            guard let wanted = known[source.scan].rest[source.unit] else { continue }
-            all.rest[unit] = Set(wanted.map { $0 + source.firstStream })
+            guard let wanted = known[source.scan].unitsToRead[source.unit] else { continue }
+            all.unitsToRead[unit] = Set(wanted.map { $0 + source.firstStream })
         }
         return all
     }

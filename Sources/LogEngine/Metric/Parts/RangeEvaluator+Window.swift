@@ -2,17 +2,6 @@ import LogModel
 import LogQL
 import LogScan
 
-/// The states of each group in a long window.
-struct WindowCounts: Sendable {
-    /// The settled part of the window, which is open at its start and closed at its end, before any offset.
-    var start: Timestamp
-    var end: Timestamp
-    /// ``SnapshotHistory/mark`` of the data that was counted.
-    var mark: UInt64
-    /// An encoded ``GroupTable``.
-    var groups: [UInt8] = []
-}
-
 /// An instant query that counts over a long window moves its earlier counts: it adds the rows that have entered the window and subtracts
 /// those that have left it. Unlike panes of a minute, this takes one state per group, wherever the window ends.
 ///

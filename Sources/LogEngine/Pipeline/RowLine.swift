@@ -1,5 +1,5 @@
 /// The line of the row under way: the stored bytes, or what a stage has made of them.
-struct RowLine {
+public struct RowLine {
     private var stored = UnsafeRawBufferPointer(start: nil, count: 0)
     private var made: [UInt8] = []
     private var spare: [UInt8] = []
@@ -13,8 +13,14 @@ struct RowLine {
 
     var count: Int { isMade ? made.count : stored.count }
 
-    func withBytes<T>(_ body: (UnsafeRawBufferPointer) throws -> T) rethrows -> T {
+    public func withBytes<T>(_ body: (UnsafeRawBufferPointer) throws -> T) rethrows -> T {
         isMade ? try made.withUnsafeBytes(body) : try body(stored)
+    }
+
+    /// Puts `bytes` in place of the line, and leaves a spare buffer in them.
+    mutating func replace(with bytes: inout [UInt8]) {
+        swap(&made, &bytes)
+        isMade = true
     }
 
     /// Puts what `write` appends in place of the line; it gets the line as it was.

@@ -32,7 +32,9 @@ struct TracedLiteralTests {
     private static let filters = [
         "|= `\(id)`", "|= `id=\(id)`", "|~ `(\(id)|0000000000000000)`", "!= `\(id)`", "| t=`\(id)`", "| id=`\(id)` or parent=`\(id)`",
         "| t=~`.*\(id).*`", "| id=`\(id)` or msg=`done`", "| id=~`(?i)\(id)`", "| t!=`\(id)`", "| id_extracted=`\(id)`",
-        "| peer=ip(`\(address)`)", "| peer!=ip(`\(address)`)", "|~ `(?i)\(id)`",
+        "| peer=ip(`\(address)`)", "| peer!=ip(`\(address)`)", "|~ `(?i)\(id)`", "|= `4bf9`", "|= `577b`", "|= `done`",
+        "|~ `(?i)parent|DONE`",
+        "|~ `(?i)msg|id=4bf`",
     ]
 
     private static func line(_ shape: String, isWanted: Bool, _ random: inout SeededRandom) -> String {
@@ -104,6 +106,19 @@ struct TracedLiteralTests {
         let (outcome, statistics) = try await Self.run("{app=`a`} \(stages)", plain: false, store)
         #expect(outcome.texts.count == 1)
         #expect(statistics.blocksRead == 1 && statistics.evaluations == 1, "\(statistics.explanation)")
+        try store.close()
+    }
+
+    @Test(arguments: ["|= `timeout`", "|~ `(?i)TIMEOUT`"])
+    func `a short text after a format drops rows before they are parsed`(filter: String) async throws {
+        let folder = TemporaryFolder()
+        let store = try StoredColumnsTests.open(folder)
+        var entries = EntryColumns()
+        for row in 1...400 { entries.append(time: Int64(row), line: #"{"n":\#(row),"msg":"\#(row == 7 ? "timeout" : "done")"}"#) }
+        try await store.append([StreamBatch(labels: Labels([Label("app", "a")]), entries: entries)], tenant: "t")
+        try await store.flush()
+        let (outcome, statistics) = try await Self.run("{app=`a`} | json | line_format `{{.n}} {{.msg}}` \(filter)", plain: false, store)
+        #expect(outcome.texts.count == 1 && statistics.evaluations == 1, "\(statistics.explanation)")
         try store.close()
     }
 }

@@ -168,7 +168,7 @@ let package = Package(
         module("LineStages", .hot, uses: ["CShims", "LogModel", "LogQL"]),
         module("PlainSearch", .cold, uses: ["LogModel", "LogQL"]),
         module("LogQL", .warm, uses: ["LogModel"]),
-        module("GoTemplate", .hot, uses: ["LogModel"], exclude: ["README.md"]),
+        module("GoTemplate", .warm, uses: ["LogModel"], exclude: ["README.md"]),
 
         // Storage.
         module(

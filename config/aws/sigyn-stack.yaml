@@ -65,6 +65,11 @@ Parameters:
     Type: String
     Default: ""
     Description: An address to subscribe to the alerts.
+  CloudWatchMetrics:
+    Type: String
+    Default: ""
+    AllowedPattern: "((alb|rds|elasticache|lambda|ec2)(,(alb|rds|elasticache|lambda|ec2))*)?"
+    Description: The services whose CloudWatch metrics are polled, such as alb,rds,elasticache,lambda,ec2. AWS charges for each series at each poll.
   NodeCount:
     Type: Number
     Default: 2
@@ -91,6 +96,7 @@ Conditions:
   HasKey: !Not [!Equals [!Ref KmsKeyArn, ""]]
   HasCertificate: !Not [!Equals [!Ref CertificateArn, ""]]
   HasEmail: !Not [!Equals [!Ref AlertEmail, ""]]
+  HasMetrics: !Not [!Equals [!Ref CloudWatchMetrics, ""]]
   IsArm: !Equals [!Ref Architecture, arm64]
 
 Resources:
@@ -478,6 +484,67 @@ Resources:
       BatchSize: 10
       FunctionResponseTypes: [ReportBatchItemFailures]
       ScalingConfig: {MaximumConcurrency: 4}
+
+  # CloudWatch metrics. A new task reads the last day again, and the server keeps one sample for each timestamp.
+  MetricsRole:
+    Type: AWS::IAM::Role
+    Condition: HasMetrics
+    Properties:
+      AssumeRolePolicyDocument:
+        Version: "2012-10-17"
+        Statement: [{Effect: Allow, Principal: {Service: ecs-tasks.amazonaws.com}, Action: "sts:AssumeRole"}]
+      Policies:
+        - PolicyName: logship
+          PolicyDocument:
+            Version: "2012-10-17"
+            # These actions have no resource.
+            Statement: [{Effect: Allow, Action: ["cloudwatch:ListMetrics", "cloudwatch:GetMetricData"], Resource: "*"}]
+  MetricsTask:
+    Type: AWS::ECS::TaskDefinition
+    Condition: HasMetrics
+    Properties:
+      RequiresCompatibilities: [FARGATE]
+      NetworkMode: awsvpc
+      RuntimePlatform: {OperatingSystemFamily: LINUX, CpuArchitecture: !If [IsArm, ARM64, X86_64]}
+      Cpu: "256"
+      Memory: "512"
+      TaskRoleArn: !GetAtt MetricsRole.Arn
+      ExecutionRoleArn: !GetAtt ExecutionRole.Arn
+      ContainerDefinitions:
+        - Name: logship
+          Image: !Sub "${AWS::AccountId}.dkr.ecr.${AWS::Region}.${AWS::URLSuffix}/${ImageRepository}:${ImageTag}"
+          Memory: 512
+          Command:
+            - sh
+            - -ec
+            - |
+              {
+                echo "state_dir: $STATE_DIR"
+                echo 'targets: [{url: "${SIGYN_URL}", bearer_token: "${PUSH_TOKEN}"}]'
+                echo "sources: [{type: cloudwatch_metrics, services: [$SERVICES]}]"
+              } > "$STATE_DIR/logship.yaml"
+              exec logship run --config "$STATE_DIR/logship.yaml"
+          Secrets: [{Name: PUSH_TOKEN, ValueFrom: !Ref PushToken}]
+          Environment:
+            - {Name: AWS_REGION, Value: !Ref AWS::Region}
+            - {Name: STATE_DIR, Value: /var/lib/sigyn}
+            - {Name: SERVICES, Value: !Ref CloudWatchMetrics}
+            - Name: SIGYN_URL
+              Value: !If [HasCertificate, !Sub "https://${DomainName}", !Sub "http://${Balancer.DNSName}"]
+          LogConfiguration:
+            LogDriver: awslogs
+            Options: {awslogs-group: !Ref NodeLogs, awslogs-region: !Ref AWS::Region, awslogs-stream-prefix: logship}
+  MetricsService:
+    Type: AWS::ECS::Service
+    Condition: HasMetrics
+    DependsOn: Service
+    Properties:
+      Cluster: !Ref Cluster
+      TaskDefinition: !Ref MetricsTask
+      LaunchType: FARGATE
+      DesiredCount: 1
+      NetworkConfiguration:
+        AwsvpcConfiguration: {Subnets: !Ref SubnetIds, SecurityGroups: [!Ref FunctionGroup], AssignPublicIp: DISABLED}
 
 Outputs:
   Url:

@@ -23,7 +23,7 @@ public struct SharedSettings: Sendable {
     /// - Parameter service: as in its host name, such as `logs`.
     public func customEndpoint(of service: String) -> String? {
         if isOn("ignore_configured_endpoint_urls") { return nil }
-        let identifier = ["logs": "cloudwatch_logs", "secretsmanager": "secrets_manager"][service] ?? service
+        let identifier = ["logs": "cloudwatch_logs", "monitoring": "cloudwatch", "secretsmanager": "secrets_manager"][service] ?? service
         return self["endpoint_url_" + identifier] ?? self["endpoint_url"]
     }
 
@@ -33,7 +33,7 @@ public struct SharedSettings: Sendable {
         let (domain, isDualStack) = (Region.domain(region), isOn("use_dualstack_endpoint"))
         // In GovCloud, the usual endpoints of these are the FIPS ones.
         let isFIPSAnyway =
-            region.hasPrefix("us-gov-") && !isDualStack && ["dynamodb", "logs", "sns", "sqs", "ssm", "sts"].contains(service)
+            region.hasPrefix("us-gov-") && !isDualStack && ["dynamodb", "logs", "monitoring", "sns", "sqs", "ssm", "sts"].contains(service)
         let name = service + (isOn("use_fips_endpoint") && !isFIPSAnyway ? "-fips" : "")
         guard isDualStack else { return "https://\(name).\(region).\(domain)" }
         if service == "s3" { return "https://\(name).dualstack.\(region).\(domain)" }

@@ -32,6 +32,15 @@ struct AWSClients: Sendable {
         return try SQSClient(options, queueURL: url, credentials: chain)
     }
 
+    var region: String { options.region }
+
+    func metrics() throws -> MetricsClient {
+        var options = options
+        options.endpoint = place.metricsEndpoint
+        options.retry = RetryPolicy(attemptsMax: 8, baseSeconds: 0.5)
+        return try MetricsClient(options, credentials: chain)
+    }
+
     func logs() throws -> LogsClient {
         var options = options
         options.endpoint = place.logsEndpoint

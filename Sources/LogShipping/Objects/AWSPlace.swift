@@ -4,6 +4,7 @@ public struct AWSPlace: Sendable {
     public var s3Endpoint: String?
     public var sqsEndpoint: String?
     public var logsEndpoint: String?
+    public var metricsEndpoint: String?
     public var profile: String?
     public var caFile: String?
 
@@ -16,6 +17,7 @@ public struct AWSPlace: Sendable {
         Setting("s3_endpoint", .text, \.s3Endpoint, "Endpoint URL for S3 or an S3-compatible server."),
         Setting("sqs_endpoint", .text, \.sqsEndpoint, "Endpoint URL for SQS."),
         Setting("logs_endpoint", .text, \.logsEndpoint, "Endpoint URL for CloudWatch Logs."),
+        Setting("metrics_endpoint", .text, \.metricsEndpoint, "Endpoint URL for CloudWatch metrics."),
         Setting("ca_file", .text, \.caFile, "PEM file with the CA certificates for AWS endpoints."),
     ]
 }

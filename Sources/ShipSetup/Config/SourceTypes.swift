@@ -5,7 +5,7 @@ import LogShipping
 enum SourceTypes {
     static let all: [any SourceType.Type] = [
         FileOptions.self, StdinOptions.self, SyslogOptions.self, QueueOptions.self, BucketOptions.self, LambdaOptions.self,
-        LogGroupOptions.self, FirehoseOptions.self, JournalOptions.self, DockerOptions.self, KubernetesOptions.self,
+        LogGroupOptions.self, MetricOptions.self, FirehoseOptions.self, JournalOptions.self, DockerOptions.self, KubernetesOptions.self,
     ]
 
     static func read<Options: SourceType>(_ type: Options.Type, _ section: Section) throws(ConfigError) -> any SourceType {

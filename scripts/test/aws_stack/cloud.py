@@ -64,6 +64,8 @@ def permissions(service, environ, body):
     if service == "sns":
         form = dict(urllib.parse.parse_qsl(body.decode()))
         return [(f"sns:{form['Action']}", form["TopicArn"])]
+    if service == "monitoring":
+        return [(f"cloudwatch:{environ['HTTP_X_AMZ_TARGET'].split('.')[1]}", "*")]
     action, fields = f"{service}:{environ['HTTP_X_AMZ_TARGET'].split('.')[1]}", json.loads(body)
     prefix = f"arn:aws:{service}:{REGION}:{ACCOUNT}:"
     if service == "dynamodb":

@@ -47,7 +47,7 @@ class StackTest(ProgramTest):
         self.key = self.cloud.client("kms").create_key()["KeyMetadata"]["Arn"]
         first, second, *_ = self.cloud.client("ec2").describe_subnets()["Subnets"]
         self.shell(f'docker() {{ [ $1 != login ] || cat; }}; make() {{ :; }}\n{self.publish}{self.deploy.rstrip()} '
-                   f"KmsKeyArn={self.key} StorageClass=INTELLIGENT_TIERING",
+                   f"KmsKeyArn={self.key} StorageClass=INTELLIGENT_TIERING CloudWatchMetrics=rds,ec2",
                    VPC=first["VpcId"], SUBNET_A=first["SubnetId"], SUBNET_B=second["SubnetId"])
         # moto's change sets leave out the outputs.
         [stack] = cloudformation_backends[ACCOUNT][REGION].stacks.values()
@@ -56,13 +56,32 @@ class StackTest(ProgramTest):
         described = self.cloud.client("cloudformation").describe_stack_resources(StackName="sigyn")["StackResources"]
         self.resources = {resource.get("LogicalResourceId"): resource.get("PhysicalResourceId") for resource in described}
 
-    def start_node(self, name):
-        """Only paths and ports differ from the task definition and the image."""
-        [container] = self.cloud.client("ecs").describe_task_definition(taskDefinition=self.resources["Task"])["taskDefinition"][
+    def container(self, task):
+        """Returns its definition and its secrets."""
+        [container] = self.cloud.client("ecs").describe_task_definition(taskDefinition=self.resources[task])["taskDefinition"][
             "containerDefinitions"]
         secrets = self.cloud.client("secretsmanager", self.resources["ExecutionRole"])
         variables = {secret["name"]: secrets.get_secret_value(SecretId=secret["valueFrom"])["SecretString"]
                      for secret in container["secrets"]}
+        return container, variables
+
+    def check_metrics_task(self, node):
+        self.cloud.client("cloudwatch").put_metric_data(Namespace="AWS/EC2", MetricData=[{
+            "MetricName": "CPUUtilization", "Dimensions": [{"Name": "InstanceId", "Value": "i-1"}], "Value": 42,
+            "Timestamp": time.time() - 120}])
+        container, variables = self.container("MetricsTask")
+        variables |= {variable["name"]: variable["value"] for variable in container["environment"]}
+        variables |= {"PATH": f"{BINARIES}:{os.environ['PATH']}", "STATE_DIR": str(self.directory), "SIGYN_URL": node.url}
+        variables |= self.cloud.environment(self.resources["MetricsRole"])
+        agent = ServerProcess(container["command"], "", self.directory / "metrics.log", variables)
+        self.addCleanup(agent.stop, kill=True)
+        path = "/prometheus/api/v1/query?query=aws_ec2_cpu_utilization_average"
+        is_stored = wait_for(lambda: '"42"' in request(node.url, "GET", path, None, node.tokens["read"]).text, 60, 0.2)
+        self.assertTrue(is_stored, agent.log.read_text())
+
+    def start_node(self, name):
+        """Only paths and ports differ from the task definition and the image."""
+        container, variables = self.container("Task")
         data, address = self.directory / name, f"{LOOPBACK}:{free_port()}"
         data.mkdir()
         for variable in container["environment"]:
@@ -146,6 +165,8 @@ class StackTest(ProgramTest):
         self.assertEqual(first.process.returncode, 0)
         found = self.shell(self.query.replace("$(output Url)", second.url))
         self.assertEqual(sorted(found.splitlines(keepends=True)), sorted(lines))
+
+        self.check_metrics_task(second)
 
         notifications = []
         wait_for(lambda: notifications.extend(sqs.receive_message(QueueUrl=inbox).get("Messages", [])) or notifications, 150, 0.5)

@@ -1,9 +1,16 @@
 // Chooses among the team's own dashboards and those that come with Sigyn.
-import {byId, notice} from "../common/dom.js";
+import {byId, el, notice} from "../common/dom.js";
 import {builtInTabs, showDashboard as showBuiltIn} from "./dashboard.js";
 import {ownTabs, showOwn} from "./own.js";
 import {view} from "../common/state.js";
 import {listBoards} from "./stored.js";
+
+/** @type {Record<string, string>} */
+const metricTitles = {metrics: "Metrics", aws: "AWS metrics"};
+
+/** @param {import("./own.js").Context["go"]} go */
+const metricTabs = (go) => Object.entries(metricTitles).map(([name, title]) =>
+    el("button", {type: "button", id: `board-${name}`, class: "quiet", "aria-pressed": name === view.dashboard, onclick: () => go({dashboard: name, variables: {}})}, title));
 
 /**
  * Returns its title.
@@ -18,8 +25,10 @@ export async function showDashboard(context, progress) {
     });
     const board = view.dashboard === "first" ? dashboards[0] : dashboards.find(({id}) => id === view.dashboard);
     notice([...warnings, ...isOwn && !board ? ["The dashboard of this link has been renamed or deleted."] : []].join("\n"));
-    if (!board) return showBuiltIn(context, progress, ownTabs(dashboards, context.go));
-    view.dashboard = board.id;
-    byId("boards").replaceChildren(...ownTabs(dashboards, context.go), ...builtInTabs(context.go));
+    if (board) view.dashboard = board.id;
+    const tabs = [...ownTabs(dashboards, context.go), ...metricTabs(context.go)];
+    if (Object.hasOwn(metricTitles, view.dashboard)) return (await import("./metrics.js")).showMetrics(context, progress, tabs);
+    if (!board) return showBuiltIn(context, progress, tabs);
+    byId("boards").replaceChildren(...tabs, ...builtInTabs(context.go));
     return showOwn(board, context, progress);
 }

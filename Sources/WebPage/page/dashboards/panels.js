@@ -29,6 +29,7 @@ const concurrency = 3;
 /** @type {Record<string, (value: number) => string>} */
 const units = {
     bytes, percentunit: percent, Bps: (value) => `${bytes(value)}/s`, cps: (value) => `${short(value)}/s`,
+    percent: (value) => percent(value / 100), ms: (value) => units.s(value / 1000),
     s: (value) => (value && Math.abs(value) < 1 ? `${number(Number((value * 1000).toPrecision(3)))} ms` : `${short(value)} s`),
 };
 /** @type {Record<string, string>} Grafana's colors as classes */

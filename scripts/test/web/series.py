@@ -1,0 +1,46 @@
+"""The charts of stored series."""
+import json
+import math
+import time
+
+from harness import test
+
+from server_process import request
+
+HOSTILE = '<img src=x onerror=alert(1)>"\\'
+DAY = 86_400
+
+
+def store(server, name, seconds, **labels):
+    values = [[f"{second}000000000", f"value={50 + 30 * math.sin(second / 900 + len(str(labels))):.2f}"] for second in seconds]
+    body = json.dumps({"streams": [{"stream": {"__metric__": name} | labels, "values": values}]}).encode()
+    request(server.url, "POST", "/loki/api/v1/push", body, {"Content-Type": "application/json"}).checked("the push")
+
+
+@test
+def series(web):
+    """series: listed, filtered and charted over a year, and AWS's metrics by service"""
+    server, now = web.server("series"), int(time.time())
+    view = web.view(server.url + "/#dashboard=aws")
+    page = view.page
+    page.get_by_text("No AWS metrics in this time range").wait_for()
+    for name in ("orders", "customers"):
+        store(server, "aws_rds_cpu_utilization_average", range(now - 3600, now, 60), db_instance_identifier=name, region="eu-central-1")
+    store(server, HOSTILE, range(now - 3600, now, 60), team=HOSTILE)
+    store(server, "orders:daily", range(now // DAY * DAY - 360 * DAY + 1800, now - DAY, 12 * DAY))
+    page.click("#run")
+    page.locator(".panel svg").wait_for()
+    assert view.texts(".panel h2") == ["RDS: CPU"]
+    assert sorted(view.texts(".panel .legend button span")) == ["customers", "orders"]
+    assert all(text.endswith("%") for text in view.texts(".panel .legend b"))
+
+    page.click("#board-metrics")
+    view.wait("document.querySelectorAll('.panel svg').length === 2")
+    assert view.texts(".panel h2") == [HOSTILE, "aws_rds_cpu_utilization_average"]
+    page.get_by_role("button", name="aws_rds_cpu_utilization_average").click()
+    page.locator("#chart svg").wait_for()
+    assert "__metric__" in page.input_value("#query")
+
+    view = web.view(server.url + "/#dashboard=metrics&t=365d&var-name=DAILY")
+    view.page.locator(".panel svg").wait_for()
+    assert view.texts(".panel h2") == ["orders:daily"]

@@ -47,8 +47,8 @@ enum Retention {
         removals.expired.sort(by: isOlder)
         removals.evicted.sort(by: isOlder)
         if bytesMax == 0 { return removals }
-        let audit = segments.tenants[RetentionPolicy.auditTenant]?.flatMap(\.records) ?? []
-        let outside = Set(audit + removals.all)
+        let exempt = segments.tenants.filter { !RetentionPolicy.isWithinSizeLimit($0.key) }.flatMap { $0.value.flatMap(\.records) }
+        let outside = Set(exempt + removals.all)
         var excess = outside.reduce(segments.totals.storedBytes - bytesMax) { $0 - $1.storedBytes }
         if excess <= 0 { return removals }
         var examined = Set(outside.map(\.id))

@@ -3,6 +3,8 @@
 public struct RetentionPolicy: Equatable, Sendable {
     /// The tenant of the audit log. No client can name a tenant with `@`, also in earlier releases.
     public static let auditTenant = "@audit"
+    /// The prefix of the tenants that store series and alert history. The rules under this name apply to all of them.
+    public static let internalPrefix = "@internal/"
 
     let tenants: [String: RetentionRules]
     let others: RetentionRules
@@ -21,11 +23,13 @@ public struct RetentionPolicy: Equatable, Sendable {
         self.others = others
         self.bytesMax = bytesMax
         self.tenantSizes = tenantSizes
-        shortestPeriod = ([others] + tenants.filter { $0.key != Self.auditTenant }.values).compactMap(\.periods.first).min()
+        shortestPeriod = ([others] + tenants.filter { Self.isWithinSizeLimit($0.key) }.values).compactMap(\.periods.first).min()
     }
 
-    /// Whether a tenant counts towards the size limit of all segments. The audit log does not, so that pushes cannot evict or block it.
-    public static func isWithinSizeLimit(_ tenant: String) -> Bool { tenant != auditTenant }
+    /// Whether a tenant counts towards the size limit of all segments. The audit log and series do not, so that logs cannot evict them.
+    public static func isWithinSizeLimit(_ tenant: String) -> Bool { tenant != auditTenant && !isInternal(tenant) }
 
-    func rules(of tenant: String) -> RetentionRules { tenants[tenant] ?? others }
+    public static func isInternal(_ tenant: String) -> Bool { tenant.utf8.starts(with: internalPrefix.utf8) }
+
+    func rules(of tenant: String) -> RetentionRules { tenants[Self.isInternal(tenant) ? Self.internalPrefix : tenant] ?? others }
 }

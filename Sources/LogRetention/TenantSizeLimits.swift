@@ -9,5 +9,5 @@ public struct TenantSizeLimits: Equatable, Sendable {
         self.others = others
     }
 
-    func bytesMax(of tenant: String) -> Int { tenants[tenant] ?? others }
+    func bytesMax(of tenant: String) -> Int { RetentionPolicy.isInternal(tenant) ? 0 : tenants[tenant] ?? others }
 }

@@ -1,6 +1,7 @@
 import LogCatalog
 import LogColumns
 import LogModel
+import LogRetention
 import LogScan
 import LogSegments
 import LogStorage
@@ -82,7 +83,8 @@ public struct StoreSnapshot: LogSnapshot {
     }
 
     public func scan(_ request: ScanRequest, _ hints: ScanHints) throws(StorageError) -> any LogScan {
-        try StoreScan(self, request, hints)
+        if RetentionPolicy.isInternal(view.tenant) { return try LatestRowsScan(self, request, hints) }
+        return try StoreScan(self, request, hints)
     }
 }
 

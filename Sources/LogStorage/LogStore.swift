@@ -177,6 +177,11 @@ public final class LogStore: Sendable {
         if let failure { throw failure }
     }
 
+    /// The same for entries that the server has made, which outrank pushes on a full disk.
+    public func appendRecords(_ entries: PushedEntries, tenant: String) async throws(StorageError) {
+        try await append(entries, tenant: tenant, use: .record)
+    }
+
     public func append(_ batches: [StreamBatch], tenant: String, use: DiskPlan.Use = .push) async throws(StorageError) {
         try await append(PushedEntries(batches), tenant: tenant, use: use)
     }

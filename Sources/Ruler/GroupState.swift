@@ -96,6 +96,7 @@ final class GroupState: Sendable {
             run.inherit(state.run, at: clock.now())
             if !endsSeries { run.forgetEndedSeries() }
             if state.isRemoved { run.forgetLastTime() }
+            if state.isOwned { writer.results.add(run.transitions(since: state.run, at: clock.now()), of: key) }
             (state.run, state.version, state.isRemoved, state.isEnded, state.source) = (run, state.version + 1, fresh == nil, false, nil)
         }
     }
@@ -111,11 +112,16 @@ final class GroupState: Sendable {
 
     func begin() -> Draft { state.withLock { Draft(run: $0.run, version: $0.version, tenure: $0.tenure) } }
 
+    /// Makes the recording rules unhealthy whose last samples could not be stored.
+    func addStorageFailures(to run: inout GroupRun) { run.failRecordingRules(writer.results.errors(of: key)) }
+
     /// Takes the result of an evaluation, unless the group has changed or moved meanwhile.
     func commit(_ draft: Draft, isBackfill: Bool) {
         let isNews = state.withLock { state -> Bool? in
             guard state.isOwned, state.version == draft.version, state.tenure == draft.tenure else { return nil }
             writer.add(draft.samples, of: key, isBackfill: isBackfill)
+            writer.results.add(draft.samples, of: key, group: draft.run.group)
+            writer.results.add(draft.run.transitions(since: state.run, at: draft.run.lastTime ?? clock.now()), of: key)
             let before = exchange(&state.run, with: draft.run)
             (state.run.outbox, state.isEnded) = (before.outbox, state.isRemoved)
             state.run.outbox.add(draft.notifications)

@@ -29,13 +29,14 @@ final class RuleStateWriter: Sendable {
     private let interval: Int64
     private let log: Logger
     private let state = Monitor(State())
+    let results = RuleResultQueue()
 
     /// - Parameter interval: the time for which what is not urgent gathers.
     init(_ writers: [RemoteWriter], interval: Int64, log: Logger, commit: @escaping @Sendable (RuleChange) throws(CatalogError) -> Void) {
         (self.writers, self.interval, self.log, self.commit) = (writers, interval, log, commit)
     }
 
-    var failures: Int { state.withLock { $0.failures } }
+    var failures: Int { state.withLock { $0.failures } + results.failures }
 
     /// ``save(_:atOnce:)`` has to follow.
     func add(_ samples: [RecordedSample], of key: RuleGroupRecord.Key, isBackfill: Bool) {
@@ -79,7 +80,9 @@ final class RuleStateWriter: Sendable {
         // Before the samples are taken, so that the state is not ahead of them.
         let snapshots = groups.compactMapValues { $0.snapshot() }
         // A notification must not wait for a failing disk.
-        var isSaved = writeSamples() || isUrgent
+        let areQueued = writeSamples()
+        let areStored = results.write(within: (isUrgent ? 1 : 10) * .nanosecondsPerSecond)
+        var isSaved = areQueued && areStored || isUrgent
         do throws(CatalogError) {
             var change = RuleChange()
             change.remembering = snapshots.mapValues(\.text)

@@ -56,7 +56,8 @@ final class Services: Sendable {
         context.tenantMetrics.admit(usage.storedBytes)
         let history = usage.history
         source = QueryDataSource(store: store, deletes: deletes, history: history, clock: clock, acceptsGaps: config.cluster.partialAnswers)
-        intake = PushIntake(context, store: store, deletes: deletes, ledger: usage.ledger, clock: clock)
+        let internalStreams = InternalStreamWriter(config.series, deletes: deletes)
+        intake = PushIntake(context, store: store, deletes: deletes, internalStreams: internalStreams, ledger: usage.ledger, clock: clock)
         let scheduler = context.scheduler
         tails = TailService(config, source: source, scheduler: scheduler, clock: clock, metrics: context.metrics)
         queryService = QueryService(config, scheduler: scheduler, clock: clock, metrics: context.metrics) { [cluster, store] in
@@ -72,6 +73,10 @@ final class Services: Sendable {
             work: { [store] in store.cluster.node == store.cluster.work.node ? store.cluster.work : nil },
             refreshWork: cluster == nil ? nil : Self.membershipRefresh(store, clock: clock), clock: clock, query: rules.answer,
             newestLine: rules.newestLine)
+        ruler.storeResults(log: log) { (entries, tenant) async throws(StorageError) in
+            let excess = try await internalStreams.append(entries, tenant: tenant, origin: .ruler)
+            return Dictionary(uniqueKeysWithValues: excess.map { ($0, internalStreams.limitMessage(for: $0)) })
+        }
         store.retention.checkSizeLimit()
         try ruler.load(
             conditions: ServerConditions.all(context, store: store, deletes: deletes, cluster: cluster),

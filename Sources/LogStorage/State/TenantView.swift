@@ -7,7 +7,7 @@ import LogSegments
 
 /// One tenant's segments and unflushed entries at one moment, pinned for a snapshot to read.
 public struct TenantView: Sendable {
-    let tenant: String
+    public let tenant: String
     public let stored: TenantSegments
     /// Unflushed entries that are encoded as segments in memory; they arrived after all stored ones.
     public var indexed: [LiveSegment] = []

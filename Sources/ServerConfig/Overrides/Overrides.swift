@@ -11,23 +11,30 @@ public struct Overrides: Sendable {
     /// Sentences about entries of the file that have no effect, and are likely mistakes.
     var mistakes: [String] = []
 
-    /// The file has no effect on the audit log.
+    /// The file has no effect on the audit log, nor on how series are stored.
     private let audit: TenantLimits
+    private let internalStreams: TenantLimits
 
     /// The limits without a file.
     init(_ config: Config) {
         // Without rules of its own there is no pattern that could be wrong.
         others = try! TenantLimits(config)
         audit = try! TenantLimits(config.ofAuditLog)
+        internalStreams = try! TenantLimits(config.ofInternalStreams)
     }
 
-    func limits(of tenant: String) -> TenantLimits { tenant == Config.Audit.tenant ? audit : tenants[tenant] ?? others }
+    func limits(of tenant: String) -> TenantLimits {
+        if InternalTenant.isInternal(tenant) { return internalStreams }
+        return tenant == Config.Audit.tenant ? audit : tenants[tenant] ?? others
+    }
 
     public var retention: RetentionPolicy {
         var all = tenants
         all[Config.Audit.tenant] = audit
+        var rules = all.mapValues(\.retention)
+        rules[RetentionPolicy.internalPrefix] = internalStreams.retention
         return RetentionPolicy(
-            tenants: all.mapValues(\.retention), others: others.retention, bytesMax: others.config.retention.sizeMax,
+            tenants: rules, others: others.retention, bytesMax: others.config.retention.sizeMax,
             tenantSizes: TenantSizeLimits(tenants: all.mapValues(\.limits.maxStoredBytes), others: others.limits.maxStoredBytes))
     }
 

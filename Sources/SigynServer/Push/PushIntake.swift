@@ -33,6 +33,14 @@ struct PushOutcome: Sendable {
         if verdict.lines == 0 { throw error }
         return PartialRefusal(entries: verdict.refusedLines, error: error)
     }
+
+    /// Adds the outcome of another part of the same push.
+    mutating func add(_ other: PushOutcome) {
+        verdict.lines += other.verdict.lines
+        verdict.refusedLines += other.verdict.refusedLines
+        verdict.error = verdict.error ?? other.verdict.error
+        streamRefusal = streamRefusal ?? other.streamRefusal
+    }
 }
 
 /// Takes the pushes of every protocol from bytes to durable entries: decoding, ingest rules, validation, limits, WAL.
@@ -43,12 +51,15 @@ final class PushIntake: Sendable {
         let tenant: String
         let identity: Identity
         let tenantLimits: TenantLimits
+        /// Whether this is the part of the push with internal streams.
+        var isInternal = false
 
         var limits: Config.Limits { tenantLimits.limits }
     }
 
     private let store: LogStore
     private let deletes: DeleteRequests
+    private let internalStreams: InternalStreamWriter
     private let clock: WallClock
     private let tenants: TenantTable
     private let options: PushDecodeOptions
@@ -60,10 +71,14 @@ final class PushIntake: Sendable {
     private let bounds: BoundMetrics
     private let ledger: IngestionLedger
 
-    init(_ context: ServerContext, store: LogStore, deletes: DeleteRequests, ledger: IngestionLedger, clock: WallClock) {
+    init(
+        _ context: ServerContext, store: LogStore, deletes: DeleteRequests, internalStreams: InternalStreamWriter, ledger: IngestionLedger,
+        clock: WallClock
+    ) {
         let config = context.loaded.config
         self.store = store
         self.deletes = deletes
+        self.internalStreams = internalStreams
         self.clock = clock
         self.ledger = ledger
         hook = IngestHook(context)
@@ -85,28 +100,45 @@ final class PushIntake: Sendable {
     func push(_ request: RouteRequest, body: ByteBuffer, tenant: String, by identity: Identity, format: PushFormat) async throws
         -> PushOutcome
     {
-        let attempt = Attempt(request: request, tenant: tenant, identity: identity, tenantLimits: tenants.limits(of: tenant))
+        var attempt = Attempt(request: request, tenant: tenant, identity: identity, tenantLimits: tenants.limits(of: tenant))
         var push = DecodedPush()
         defer { withExtendedLifetime(push) {} }
-        let verdict: PushVerdict
         let receipt: IngestHook.Receipt
         do throws(APIError) {
             push = try decode(body, format, attempt)
-            (verdict, receipt) = try prepare(&push, attempt)
+            // The ingest rules come first: validation quotes labels, truncates values and derives fields from them.
+            receipt = try hook.apply(to: &push.entries, tenant: tenant, limits: attempt.tenantLimits)
+            push.items?.removeRows(receipt.droppedRows)
         } catch {
+            record(RejectionReason(status: error.status), entries: push.entryCount, error.message, attempt)
+            throw error
+        }
+        let internalPart = push.takeInternalStreams()
+        guard var outcome = try await accept(&push, attempt, bodyBytes: body.readableBytes) else {
+            return PushOutcome(verdict: PushVerdict(), rejections: PushRejections(), items: push.items)
+        }
+        attempt.isInternal = true
+        if var internalPart, let other = try await accept(&internalPart, attempt, bodyBytes: 0) { outcome.add(other) }
+        if outcome.streamRefusal == nil { hook.count(receipt) }
+        return outcome
+    }
+
+    /// Validates and stores a push. Returns nil if it is dropped because its tenant is blocked.
+    private func accept(_ push: inout DecodedPush, _ attempt: Attempt, bodyBytes: Int) async throws -> PushOutcome? {
+        let verdict: PushVerdict
+        do throws(APIError) { verdict = try validate(&push, attempt) } catch {
             record(RejectionReason(status: error.status), entries: push.entryCount, error.message, attempt)
             throw error
         }
         // Also if the push fails: its client may never send it again.
         defer { for group in push.rejections.groups { record(group.reason, entries: group.count, group.example, attempt) } }
-        if let refusal = admission.blocked(attempt.limits, tenant: tenant, now: clock.now()) {
+        if let refusal = admission.blocked(attempt.limits, tenant: attempt.tenant, now: clock.now()) {
             metrics.refusedEntries(verdict.lines, reason: "blocked")
             record(.blocked, entries: verdict.lines, refusal.message, attempt)
             guard refusal.status == 200 else { throw refusal }
-            return PushOutcome(verdict: PushVerdict(), rejections: PushRejections(), items: push.items)
+            return nil
         }
-        let streamRefusal = try await store(&push, verdict, attempt, bodyBytes: body.readableBytes)
-        if streamRefusal == nil { hook.count(receipt) }
+        let streamRefusal = try await store(&push, verdict, attempt, bodyBytes: bodyBytes)
         return PushOutcome(verdict: verdict, rejections: push.rejections, items: push.items, streamRefusal: streamRefusal)
     }
 
@@ -132,19 +164,17 @@ final class PushIntake: Sendable {
         }
     }
 
-    /// The ingest rules come first: validation quotes labels, truncates values and derives fields from them.
-    private func prepare(_ push: inout DecodedPush, _ attempt: Attempt) throws(APIError) -> (PushVerdict, IngestHook.Receipt) {
-        let receipt = try hook.apply(to: &push.entries, tenant: attempt.tenant, limits: attempt.tenantLimits)
-        push.items?.removeRows(receipt.droppedRows)
-        var verdict = attempt.tenantLimits.validator.validate(&push, now: clock.now())
-        let filter = StreamFilter(identity: attempt.identity, tenant: attempt.tenant, enforcedLabels: attempt.limits.enforcedLabels)
+    private func validate(_ push: inout DecodedPush, _ attempt: Attempt) throws(APIError) -> PushVerdict {
+        let limits = attempt.isInternal ? tenants.limits(of: InternalTenant.series.name(of: attempt.tenant)) : attempt.tenantLimits
+        var verdict = limits.validator.validate(&push, now: clock.now())
+        let filter = StreamFilter(identity: attempt.identity, tenant: attempt.tenant, enforcedLabels: limits.limits.enforcedLabels)
         filter.apply(to: &push, &verdict)
         // A regular expression of the OTLP rules or the selectors may have been interrupted.
         do throws(BudgetError) { try Budget.check() } catch { throw APIError(push: error) }
         // Lines lie in memory once more until they are in the head.
         try Budget.current?.memory.reserve(push: push.decodedBytes)
         metrics.refusedEntries(verdict.refusedLines, reason: "invalid")
-        return (verdict, receipt)
+        return verdict
     }
 
     /// - Returns: why some streams were not stored, if so.
@@ -165,19 +195,36 @@ final class PushIntake: Sendable {
             record(.rateLimited, entries: verdict.lines, refusal.message, attempt)
             throw refusal
         }
-        let (refusal, refused) = admission.removeRefused(&push, limits, tenant: tenant, store: store, now: now)
-        metrics.refusedEntries(refused, reason: "stream_limited")
-        let (entries, bytes) = (push.entries.count, push.entries.byteCount)
-        do throws(StorageError) { try await deletes.append(push.entries, tenant: tenant) } catch {
+        let refusal: APIError?
+        do throws(StorageError) { refusal = try await append(&push, attempt, now: now) } catch {
             let failure = APIError(error)
+            let entries = push.entries.count
             metrics.refusedEntries(entries, reason: "unavailable")
             if error.kind == .overloaded { bounds.refused(.pushQueue) }
             record(error.kind == .overloaded ? .overloaded : .unavailable, entries: entries, failure.message, attempt)
             throw failure
         }
+        let (entries, bytes) = (push.entries.count, push.entries.byteCount)
         unstoredBytes -= bytes
         metrics.pushed(entries: entries, bytes: bytes, bodyBytes: bodyBytes)
         tenantMetrics.pushed(tenant, entries: entries, bytes: bytes)
+        return refusal
+    }
+
+    /// Stores the streams that are within the limits of streams or series, and returns why others are not.
+    private func append(_ push: inout DecodedPush, _ attempt: Attempt, now: Timestamp) async throws(StorageError) -> APIError? {
+        guard attempt.isInternal else {
+            let (refusal, refused) = admission.removeRefused(&push, attempt.limits, tenant: attempt.tenant, store: store, now: now)
+            metrics.refusedEntries(refused, reason: "stream_limited")
+            try await deletes.append(push.entries, tenant: attempt.tenant)
+            return refusal
+        }
+        let excess = try await internalStreams.append(push.entries, tenant: attempt.tenant, origin: .push)
+        // Not 429: an agent would retry for a day, and hold back its other streams.
+        let refusal = excess.min().map { APIError(400, internalStreams.limitMessage(for: $0)) }
+        let offered = push.entries.count
+        if let refusal { push.removeStreams { excess.contains($0.labels) ? (.streamLimit, refusal) : nil } }
+        metrics.refusedEntries(offered - push.entries.count, reason: "stream_limited")
         return refusal
     }
 

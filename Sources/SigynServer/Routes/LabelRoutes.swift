@@ -22,7 +22,10 @@ enum LabelRoutes {
     private static func labels(_ call: Call, _ scope: DistinctLabels.Scope) async throws -> Reply {
         let parameters = try LabelParameters(try call.form(), now: call.ready().clock.now())
         try call.scope.checkRequestedLength(of: parameters.range, now: call.ready().clock.now())
-        let matching = try parameters.query.map { try Selector.matching($0) }
+        var matching = try parameters.query.map { try Selector.matching($0) }
+        if case .values(let name) = scope, InternalStream(rawValue: name) != nil {
+            matching = try LabelMatching((matching?.matchers ?? []) + [Matcher(name, .notEqual, "")])
+        }
         var found = DistinctLabels(scope)
         let demand = RowDemand(matching?.matchers ?? [], in: parameters.range.wholeDays, .streams)
         try await call.data(for: demand, in: parameters.range).snapshot.collectLabels(
@@ -35,10 +38,15 @@ enum LabelRoutes {
         try call.scope.checkRequestedLength(of: parameters.range, now: call.ready().clock.now())
         // Compiled again one at a time below: a form may hold thousands.
         var demand = RowDemand([], in: parameters.range, .streams)
+        var internalKinds = Set<InternalStream>()
         for (number, selector) in parameters.selectors.enumerated() {
             try Budget.check()
             let selection = RowDemand.Selection(try Selector.matching(selector).matchers)
             if parameters.selectors.count <= 16 { demand.selections = demand.selections.prefix(number) + [selection] }
+            internalKinds.formUnion(InternalStream.selected(by: selection.matchers))
+        }
+        if parameters.selectors.count > 16 {
+            demand.selections += internalKinds.map { RowDemand.Selection([Matcher($0.label, .notEqual, "")]) }
         }
         let snapshot = try await call.data(for: demand, in: parameters.range).snapshot
         guard parameters.selectors.count > 1 else {

@@ -13,6 +13,7 @@ enum QueryRoutes {
         Route("/loki/api/v1/query_range", [.get, .post], .query) { try await range($0) },
         Route("/loki/api/v1/query", [.get, .post], .query) { try await instant($0) },
         Route("/loki/api/v1/format_query", [.get, .post], .query, .open) { try format($0) },
+        Route("/prometheus/api/v1/query", [.get, .post], .query) { try await currentValues($0) },
     ]
 
     private static func mode(_ call: Call) -> QueryService.Mode {
@@ -46,6 +47,17 @@ enum QueryRoutes {
         let mode = mode(call)
         let source = call.source(takesParts: mode.takesParts)
         return .pieces(try await call.queries().instant(parameters, mode: mode, over: source, in: call.work))
+    }
+
+    /// Returns the samples of the last five minutes of the series with one name, as Prometheus does for a query that is only a name.
+    private static func currentValues(_ call: Call) async throws -> Reply {
+        var parameters = try InstantQueryParameters(try call.form(), now: call.ready().clock.now())
+        let isName = parameters.query.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "_:".contains($0)) }
+        guard isName, parameters.query.first?.isNumber == false else {
+            throw APIError(400, "invalid query: expected the name of a series; for anything else, send LogQL to /loki/api/v1/query")
+        }
+        parameters.query = #"last_over_time({__metric__="\#(parameters.query)"} | logfmt | unwrap value [5m])"#
+        return .pieces(try await call.queries().instant(parameters, mode: mode(call), over: call.source(), in: call.work))
     }
 
     private static func format(_ call: Call) throws -> Reply {

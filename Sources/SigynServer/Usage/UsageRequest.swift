@@ -44,7 +44,7 @@ struct UsageRequest {
             names.formUnion(ofPeers.items)
             call.warnings.add(ofPeers.problems)
         }
-        return names.sorted()
+        return names.filter { !InternalTenant.isInternal($0) }.sorted()
     }
 
     private static func scopes(of names: [String], _ call: Call) -> [AccessScope] {

@@ -103,7 +103,18 @@ public struct AccessScope: Sendable {
         return ([identity.method, identity.subject, identity.name] + policies).map { GoQuote.quoted($0) }.joined()
     }
 
-    func restriction(of tenant: String, at now: Timestamp) -> Restriction {
-        Restriction(policy: streams(of: tenant), oldest: QueryChecks(limits: limits).oldest(now: now) ?? .min)
+    /// The limits for series and alert history, which outlive the logs. Those of the credential and the request still apply.
+    var internalLimits: Config.Limits {
+        var limits = limits
+        limits.maxQueryLength = 0
+        limits.maxQueryLookback = identity.lookback
+        limits.requiredLabels = []
+        limits.minimumLabelsNumber = 0
+        return requested?.narrowing(limits) ?? limits
+    }
+
+    func restriction(of tenant: String, at now: Timestamp, isInternal: Bool = false) -> Restriction {
+        let oldest = QueryChecks(limits: isInternal ? internalLimits : limits).oldest(now: now)
+        return Restriction(policy: streams(of: tenant), oldest: oldest ?? .min)
     }
 }

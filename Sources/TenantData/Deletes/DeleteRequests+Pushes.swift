@@ -6,7 +6,9 @@ import ServerSupport
 /// Keeps late entries out of the store while a request is being processed, so that they can neither outlive it nor delay it for ever.
 extension DeleteRequests {
     /// Stores a push without the entries that a due request covers.
-    public func append(_ entries: PushedEntries, tenant: String) async throws(StorageError) {
+    ///
+    /// - Parameter isRecord: the server has made the entries, so they may use the disk's reserve.
+    public func append(_ entries: PushedEntries, tenant: String, isRecord: Bool = false) async throws(StorageError) {
         let ticket = pushes.begin()
         defer { pushes.end(ticket) }
         var kept = try withoutErased(entries, tenant: tenant)
@@ -15,6 +17,7 @@ extension DeleteRequests {
             try await Blocking.waitForCatalog { [store] () throws(StorageError) in try store.cluster.readCatalog() }.get()
             kept = try withoutErased(entries, tenant: tenant)
         }
+        if isRecord { return try await store.appendRecords(kept ?? entries, tenant: tenant) }
         try await store.append(kept ?? entries, tenant: tenant)
     }
 

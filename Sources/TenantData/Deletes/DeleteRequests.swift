@@ -131,11 +131,31 @@ public final class DeleteRequests: Sendable {
 
     /// The id of the new request. Its entries are hidden when this returns, and its record is durable.
     public func create(_ parameters: DeleteParameters, tenant: String) async throws(APIError) -> String {
+        let kinds = InternalStream.selected(by: try Self.tombstone(parameters.query, parameters.start, parameters.end).query.matchers)
+        let created = store.retention.latestTime
+        // The request that is listed comes first, so that after a failure nothing is hidden without it.
+        let id = try await create(parameters, tenant: tenant, at: created)
+        for part in InternalTenant.allCases where kinds.contains(part.kind) {
+            _ = try await create(parameters, tenant: part.name(of: tenant), at: created)
+        }
+        return id
+    }
+
+    /// Returns the copies of a request that apply to the internal streams of its tenant.
+    private func copies(of record: DeleteRecord) -> [Known] {
+        let all = known.withLock { known in InternalTenant.allCases.flatMap { known[$0.name(of: record.tenant)] ?? [] } }
+        return all.filter { copy in
+            (copy.record.created, copy.record.query, copy.record.start, copy.record.end)
+                == (record.created, record.query, record.start, record.end)
+        }
+    }
+
+    private func create(_ parameters: DeleteParameters, tenant: String, at created: Timestamp) async throws(APIError) -> String {
         let (tombstone, memory) = try admit(parameters)
         let digits = String(newID(), radix: 16)
         let record = DeleteRecord(
             id: String(repeating: "0", count: 8 - digits.count) + digits, tenant: tenant, query: parameters.query, start: parameters.start,
-            end: parameters.end, created: store.retention.latestTime)
+            end: parameters.end, created: created)
         let waiting = known.withLock { known in (known[tenant] ?? []).count { $0.record.state == .received } }
         guard waiting < Self.waitingMax else {
             throw APIError(400, "too many delete requests: \(Self.waitingMax) are pending; wait until some are processed")
@@ -169,7 +189,9 @@ public final class DeleteRequests: Sendable {
     }
 
     private func status(_ known: Known) -> String {
-        if known.record.state == .processed { return "processed" }
+        if known.record.state == .processed {
+            return copies(of: known.record).first { $0.record.state != .processed }.map(status) ?? "processed"
+        }
         if case .purging = known.phase { return "99% Complete" }
         guard let tombstone = known.tombstone, !known.examined.isEmpty else { return "received" }
         let segments = store.erasure.segments(tenant: known.record.tenant, in: tombstone.time)
@@ -184,7 +206,8 @@ public final class DeleteRequests: Sendable {
         guard let found = visible(tenant, policy).first(where: { $0.record.id == parameters.id }) else {
             throw APIError(404, "could not find delete request with given id")
         }
-        if found.record.state == .processed {
+        let pending = (copies(of: found.record) + [found]).map(\.record).filter { $0.state != .processed }
+        if pending.isEmpty {
             throw APIError(400, "cannot cancel the delete request: it is already processed")
         }
         guard parameters.isForced || !isDue(found) else {
@@ -193,15 +216,17 @@ public final class DeleteRequests: Sendable {
                 "the delete request is being processed: it can be cancelled for \(DurationText.prometheus(cancelPeriod)) after its "
                     + "creation (deletes.cancel_period); force=true keeps its remaining entries")
         }
-        try await blocking { [store] () throws(StorageError) in try store.erasure.removeDelete(parameters.id) }
-        known.withLock { $0[tenant]?.removeAll { $0.record.id == parameters.id } }
+        for record in pending {
+            try await blocking { [store] () throws(StorageError) in try store.erasure.removeDelete(record.id) }
+            known.withLock { $0[record.tenant]?.removeAll { $0.record.id == record.id } }
+        }
     }
 
     /// A clock that jumps forward does not end the cancel period, and one that lags after downtime does not extend it.
     private func isDue(_ known: Known) -> Bool {
         let age = max(
             store.retention.trustedTime.saturatingSubtract(known.record.created), clock.monotonic().saturatingSubtract(known.seen))
-        return age >= cancelPeriod && mayErase(known.record.tenant)
+        return age >= cancelPeriod && mayErase(InternalTenant.owner(of: known.record.tenant))
     }
 
     private func blocking<T: Sendable>(_ body: @escaping @Sendable () throws(StorageError) -> T) async throws(APIError) -> T {

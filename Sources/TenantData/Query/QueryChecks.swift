@@ -6,6 +6,16 @@ import ServerConfig
 /// The limits that a query is held against before the engine gets it; the engine holds it against the others.
 struct QueryChecks: Sendable {
     let limits: Config.Limits
+    /// For queries that read only internal streams; nil: the same.
+    var internalLimits: Config.Limits?
+
+    /// Returns the checks of the range and the selectors of this query.
+    func applying(to query: Query) -> QueryChecks {
+        guard let internalLimits else { return self }
+        let selectors = query.logQueries.map(\.matchers)
+        let isInternal = !selectors.isEmpty && selectors.allSatisfy { !InternalStream.selected(by: $0).isEmpty }
+        return isInternal ? QueryChecks(limits: internalLimits) : self
+    }
 
     /// - Parameter limit: entries asked for, nil where there is no such thing.
     /// - Throws: ``APIError`` 400 for the first limit that the query does not keep.

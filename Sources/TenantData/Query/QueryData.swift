@@ -4,6 +4,7 @@ import LogScan
 import LogSnapshots
 import LogStorage
 import LokiAPI
+import ServerConfig
 import ServerSupport
 import WorkScheduling
 
@@ -17,16 +18,21 @@ public struct QueryData: Sendable {
         var tombstones: [Tombstone]
         /// Of the gaps that the store knows.
         public var warnings: [String] = []
+        /// The internal streams that the request names, unless `stored` has them.
+        var internalStreams: [InternalStream: any LogSnapshot] = [:]
 
         var snapshot: any LogSnapshot {
             let visible = restriction.apply(to: stored)
-            return tombstones.isEmpty ? visible : TombstonedSnapshot(visible, without: tombstones)
+            let own = tombstones.isEmpty ? visible : TombstonedSnapshot(visible, without: tombstones)
+            return internalStreams.isEmpty ? own : SnapshotWithInternalStreams(tenant: name, logs: own, internalStreams: internalStreams)
         }
     }
 
     public var tenants: [Tenant]
     /// Whether streams carry their tenant, where there are several.
     var isLabelled = true
+    /// Then it cannot be divided into shares.
+    var hasInternalStreams = false
 
     public var snapshot: any LogSnapshot {
         let parts = tenants.map { ($0.name, $0.snapshot) }
@@ -60,9 +66,33 @@ public struct QueryDataSource: Sendable {
         in scope: AccessScope, for demand: RowDemand, isLabelled: Bool = true, takesParts: Bool = false, countsAsQueried: Bool,
         warningsIn time: TimeRange? = nil
     ) async throws(APIError) -> QueryData {
-        let names = try Self.tenants(of: scope)
+        let selected = demand.selections.map { InternalStream.selected(by: $0.matchers) }
+        let kinds = Set(selected.joined())
+        let isOnlyInternal = !kinds.isEmpty && !selected.contains([])
+        var data = try await read(nil, scope, demand, takesParts, countsAsQueried: countsAsQueried && !isOnlyInternal, warningsIn: time)
+        data.isLabelled = isLabelled
+        data.hasInternalStreams = !kinds.isEmpty
+        for kind in kinds {
+            let part: InternalTenant = kind == .alertHistory ? .alertHistory : HourEnds.areEnough ? .hourEnds : .series
+            // A row that fails a filter, or lies beyond the limit, may still replace one that does not.
+            let whole = RowDemand(selections: demand.selections.map { RowDemand.Selection($0.matchers) }, in: demand.time, demand.detail)
+            let stored = try await read(part, scope, whole, takesParts, countsAsQueried: false, warningsIn: time)
+            for place in data.tenants.indices {
+                try data.tenants[place].add(stored.tenants[place], as: kind, isAlone: isOnlyInternal && kinds.count == 1, in: demand.time)
+            }
+        }
+        return data
+    }
+
+    /// - Parameter part: nil: the logs.
+    private func read(
+        _ part: InternalTenant?, _ scope: AccessScope, _ demand: RowDemand, _ takesParts: Bool, countsAsQueried: Bool,
+        warningsIn time: TimeRange?
+    ) async throws(APIError) -> QueryData {
+        let owners = try Self.tenants(of: scope)
+        let names = owners.map { part?.name(of: $0) ?? $0 }
         let now = clock.now()
-        let restrictions = names.map { scope.restriction(of: $0, at: now) }
+        let restrictions = owners.map { scope.restriction(of: $0, at: now, isInternal: part != nil) }
         var demand = demand
         for place in demand.selections.indices where names.count > 1 {
             demand.selections[place].matchers.removeAll { $0.name == TenantUnion.label }
@@ -78,7 +108,7 @@ public struct QueryDataSource: Sendable {
             let isRepeated = !hasTombstones && tombstones.contains { !$0.isEmpty } && (reduced.limit != nil || reduced.detail == .lengths)
             hasTombstones = hasTombstones || isRepeated
             if isRepeated { continue }
-            var data = QueryData(tenants: [], isLabelled: isLabelled)
+            var data = QueryData(tenants: [])
             for (place, name) in names.enumerated() {
                 let peers = fetched[place]
                 if let failure = peers.failure, Budget.isExhausted || !(takesParts || acceptsGaps) { throw APIError(failure) }
@@ -88,7 +118,8 @@ public struct QueryDataSource: Sendable {
                 if countsAsQueried && !stored.isEmpty { history.note(demands[place], of: name, at: now) }
                 data.tenants.append(
                     QueryData.Tenant(
-                        name: name, stored: stored, restriction: restrictions[place], tombstones: tombstones[place], warnings: warnings))
+                        name: owners[place], stored: stored, restriction: restrictions[place], tombstones: tombstones[place],
+                        warnings: warnings))
             }
             return data
         }

@@ -17,7 +17,7 @@ public struct QueryService: Sendable {
         /// What the snapshot is made of; nil: it cannot be distributed.
         let data: QueryData?
 
-        public init(_ data: QueryData) { (snapshot, self.data) = (data.snapshot, data) }
+        public init(_ data: QueryData) { (snapshot, self.data) = (data.snapshot, data.hasInternalStreams ? nil : data) }
 
         public init(_ snapshot: any LogSnapshot) { (self.snapshot, data) = (snapshot, nil) }
     }
@@ -61,6 +61,7 @@ public struct QueryService: Sendable {
     /// The same service within the limits of a request's scope; it reports to the request's trace.
     public func serving(_ trace: QueryTrace) -> QueryService {
         var service = within(trace.scope.limits)
+        service.checks.internalLimits = trace.scope.internalLimits
         service.trace = trace
         return service
     }
@@ -92,7 +93,7 @@ public struct QueryService: Sendable {
         _ parameters: RangeQueryParameters, flags: EncodingFlags, mode: Mode, over source: Source, in work: Work
     ) async throws(APIError) -> QueryResponse {
         let query = try parse(parameters.query, limit: parameters.limit)
-        let start = try checks.start(parameters.range, now: clock.now())
+        let start = try checks.applying(to: query).start(parameters.range, now: clock.now())
         switch query {
         case .log(let log):
             let request = LogQueryRequest(
@@ -109,7 +110,13 @@ public struct QueryService: Sendable {
             request.direction = parameters.direction == .forward ? .forward : .backward
             let plan: QueryPlan
             do throws(QueryError) { plan = try QueryPlan(request) } catch { throw APIError(error) }
-            return Self.response(try await run(plan, mode, source, work))
+            let readsHourEnds = HourEnds.suffice(for: request)
+            let outcome = await HourEnds.$areEnough.withValue(readsHourEnds) { () async -> Result<QueryResponse, APIError> in
+                do throws(APIError) { return .success(Self.response(try await run(plan, mode, source, work))) } catch {
+                    return .failure(error)
+                }
+            }
+            return try outcome.get()
         }
     }
 
@@ -135,9 +142,9 @@ public struct QueryService: Sendable {
     /// The query of a rule at evenly spaced times, for a backtest.
     public func evaluate(_ request: MetricQueryRequest, over source: Source, in work: Work) async throws(APIError) -> QueryResult {
         try checks.check(.metric(request.query), limit: nil)
-        try checks.checkSelectors(.metric(request.query))
+        try checks.applying(to: .metric(request.query)).checkSelectors(.metric(request.query))
         try checks.checkBlocked(.metric(request.query), text: Query.metric(request.query).description, trace: trace)
-        _ = try checks.start(TimeRange(start: request.start, end: request.end), now: clock.now())
+        _ = try checks.applying(to: .metric(request.query)).start(TimeRange(start: request.start, end: request.end), now: clock.now())
         if request.start == request.end { return try await evaluate(request.query, at: request.start, over: source, in: work).0 }
         let plan: QueryPlan
         do throws(QueryError) { plan = try QueryPlan(request) } catch { throw APIError(error) }
@@ -218,7 +225,8 @@ public struct QueryService: Sendable {
     /// `/export`: checks the query, and returns what pages through it.
     public func export(_ parameters: ExportParameters, plain: Bool) throws(APIError) -> EntryExport {
         let log = try logQuery(parameters.query)
-        let time = TimeRange(start: try checks.start(parameters.range, now: clock.now()), end: parameters.range.end)
+        let start = try checks.applying(to: .log(log)).start(parameters.range, now: clock.now())
+        let time = TimeRange(start: start, end: parameters.range.end)
         let request = LogQueryRequest(
             query: log, time: time, limit: parameters.limit ?? .max, direction: parameters.direction == .forward ? .forward : .backward,
             categorizeLabels: true, plain: plain)
@@ -269,7 +277,7 @@ public struct QueryService: Sendable {
         let query: Query
         do throws(SyntaxError) { query = try Query(parsing: text) } catch { throw APIError(400, error.description) }
         try checks.check(query, limit: limit)
-        try checks.checkSelectors(query)
+        try checks.applying(to: query).checkSelectors(query)
         try checks.checkBlocked(query, text: text, trace: trace)
         return query
     }
@@ -300,7 +308,7 @@ public struct QueryService: Sendable {
         _ clause: StatsClause, of logQL: String, in range: TimeRange, step: Int64?, plain: Bool, over source: Source, in work: Work
     ) async throws(APIError) -> (StatsResult, QueryStatistics) {
         let log = try logQuery(logQL)
-        let time = TimeRange(start: try checks.start(range, now: clock.now()), end: range.end)
+        let time = TimeRange(start: try checks.applying(to: .log(log)).start(range, now: clock.now()), end: range.end)
         let request: StatsRequest
         do throws(QueryError) { request = try StatsRequest(log, clause: clause, time: time, step: step, plain: plain) } catch {
             throw APIError(error)

@@ -108,7 +108,9 @@ public final class UsageKeeper: Sendable {
     }
 
     /// The size of each tenant's segments.
-    public var storedBytes: [String: Int] { store.cluster.segments.tenants.mapValues(Self.size) }
+    public var storedBytes: [String: Int] {
+        store.cluster.segments.tenants.filter { !InternalTenant.isInternal($0.key) }.mapValues(Self.size)
+    }
 
     /// The tenants that have used some of a quota today, on any node.
     public var tenantsUsingQuota: [String] { ledger.usage.keys.filter { quota(of: $0) > 0 } }
@@ -143,7 +145,8 @@ public final class UsageKeeper: Sendable {
     private static func size(of days: [SegmentIndex.Day]) -> Int { days.reduce(0) { $1.records.reduce($0) { $0 + $1.storedBytes } } }
 
     private func flushedBytes(on day: Int64) -> [String: Int] {
-        store.cluster.segments.tenants.compactMapValues { $0.day(day)?.records.reduce(0) { $0 + $1.rawBytes } }
+        let logs = store.cluster.segments.tenants.filter { !InternalTenant.isInternal($0.key) }
+        return logs.compactMapValues { $0.day(day)?.records.reduce(0) { $0 + $1.rawBytes } }
     }
 
     private func observeSegments() {

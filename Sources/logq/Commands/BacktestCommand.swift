@@ -63,11 +63,19 @@ struct BacktestCommand: ParsableCommand {
     }
 
     /// The stored logs.
-    private final class Source: Sendable {
+    final class Source: Sendable {
         let warnings = Mutex(Set<String>())
         private let client: Mutex<LokiClient>
 
         init(_ server: ServerOptions) throws { client = Mutex(try ServerSettings.client(server.settings())) }
+
+        /// Stores samples, unless a query has warned that its result may be incomplete.
+        @Sendable func push(_ streams: [StreamBatch]) throws {
+            if let warning = warnings.withLock({ $0.min() }) { throw CommandFailure(sentence: "cannot backfill: \(warning)") }
+            do throws(LokiClientError) { try client.withLock { client throws(LokiClientError) in try client.push(streams) } } catch {
+                throw CommandFailure(sentence: "cannot store samples: \(error.message)")
+            }
+        }
 
         @Sendable func query(_ metric: MetricQuery, start: Timestamp, step: Int64, count: Int) throws -> Backtest.RangeResult {
             let (text, end) = (Query.metric(metric).description, start + step * Int64(count - 1))

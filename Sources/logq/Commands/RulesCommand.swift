@@ -14,9 +14,8 @@ struct RulesCommand: ParsableCommand {
             Exit status: 0 success, 1 a test failed or there are differences, 2 error.
             """,
         subcommands: [
-            RulesCheckCommand.self, RulesTestCommand.self, BacktestCommand.self, RulesListCommand.self, RulesDiffCommand.self,
-            RulesLoadCommand.self,
-            RulesSyncCommand.self, RulesDeleteCommand.self,
+            RulesCheckCommand.self, RulesTestCommand.self, BacktestCommand.self, BackfillCommand.self, RulesListCommand.self,
+            RulesDiffCommand.self, RulesLoadCommand.self, RulesSyncCommand.self, RulesDeleteCommand.self,
         ])
 }
 

@@ -1,0 +1,65 @@
+import LogModel
+import LokiAPI
+
+/// An alert has begun to fire, or has ended: one line of its history.
+public struct AlertTransition: Sendable {
+    let alert: Alert
+    let isFiring: Bool
+    public let time: Timestamp
+
+    public var streamLabels: Labels {
+        var labels = alert.labels
+        labels[InternalStream.alertHistory.label] = labels["alertname"]
+        return labels
+    }
+
+    public func line(namespace: String, group: String) -> String {
+        JSONValue.members([
+            ("state", .text(isFiring ? "firing" : "resolved")),
+            ("namespace", .text(namespace)),
+            ("group", .text(group)),
+            ("value", alert.value.isFinite ? .number(GoNumber.general(alert.value, limit: 21)) : .null),
+            ("active_at", .text(RFC3339.text(alert.activeAt, fractionDigits: 3))),
+            ("summary", .text(alert.annotations.first { $0.name == "summary" }?.value.cut(to: 4096) ?? "")),
+        ]).text
+    }
+}
+
+extension RecordedSample {
+    /// The labels of the stream that stores its series.
+    public var streamLabels: Labels {
+        var labels = labels
+        labels[InternalStream.series.label] = labels["__name__"]
+        labels["__name__"] = nil
+        // A rule over the history of alerts inherits this label, which would make the series a history.
+        labels["alertname"] = labels["alertname"] ?? labels[InternalStream.alertHistory.label]
+        labels[InternalStream.alertHistory.label] = nil
+        return labels
+    }
+}
+
+/// What a group stores in Sigyn itself.
+extension GroupRun {
+    private var firingAlerts: [Labels: Alert] {
+        let firing = rules.flatMap { $0.book.alerts.values.filter { $0.state == .firing } }
+        return Dictionary(firing.map { ($0.labels, $0) }) { first, _ in first }
+    }
+
+    /// - Parameter time: of the evaluation, or of the change of the rules.
+    public func transitions(since old: GroupRun, at time: Timestamp) -> [AlertTransition] {
+        let (before, after) = (old.firingAlerts, firingAlerts)
+        let begun = after.values.filter { alert in before[alert.labels].map { $0.firedAt != alert.firedAt } ?? true }
+        let ended = before.values.filter { after[$0.labels] == nil }
+        return begun.map { AlertTransition(alert: $0, isFiring: true, time: $0.firedAt ?? time) }
+            + ended.map { AlertTransition(alert: $0, isFiring: false, time: max(time, ($0.firedAt ?? .min).saturatingAdd(1))) }
+    }
+
+    /// - Parameter errors: by the name of the series.
+    public mutating func failRecordingRules(_ errors: [String: String]) {
+        for index in rules.indices where rules[index].rule.kind == .record && rules[index].health != .err {
+            guard let error = errors[rules[index].rule.name] else { continue }
+            rules[index].health = .err
+            rules[index].lastError = error
+        }
+    }
+}

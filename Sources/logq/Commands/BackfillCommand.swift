@@ -1,0 +1,51 @@
+import ArgumentParser
+import LogModel
+import LogqLines
+import LokiAPI
+import Rules
+
+/// `logq rules backfill orders.yaml --since 30d`
+struct BackfillCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "backfill", abstract: "Compute the recording rules of rule files over the stored logs, and store their series.",
+        discussion: """
+            Rules are evaluated as the server would evaluate them, and at the same times. Samples that exist are kept, so the command can \
+            be repeated. It needs the permissions to read and to push, and sends nothing to remote write.
+            """)
+
+    @Argument(help: ArgumentHelp("Rule files.", valueName: "file"))
+    var files: [String]
+
+    @Option(
+        help: ArgumentHelp("Evaluation interval for groups without one, as the server's ruler.evaluation_interval.", valueName: "duration"))
+    var interval = "1m"
+
+    @OptionGroup var time: TimeOptions
+    @OptionGroup var table: TableOptions
+    @OptionGroup var server: ServerOptions
+
+    func run() throws {
+        var range = try time.range()
+        range.end = min(range.end, WallClock.system.now())
+        let source = try BacktestCommand.Source(server)
+        let interval = try TimeArguments.duration(interval, flag: "--interval")
+        let tenant = try server.settings()["org-id"]?.text ?? "fake"
+        var rows: [[String]] = []
+        for (namespace, groups) in try RuleFiles.wanted(files) {
+            for group in groups {
+                // One after the other, since a rule may read the series of an earlier one.
+                for rule in group.rules where rule.kind == .record {
+                    let backfill = Backfill(rule, of: group, tenant: tenant, namespace: namespace, interval: interval, query: source.query)
+                    let counts = try Waiting.result { [range] () -> Result<Backfill.Counts, CommandFailure> in
+                        do { return .success(try await backfill.run(over: range, store: source.push)) } catch {
+                            return .failure(error as? CommandFailure ?? CommandFailure(sentence: "\(error)"))
+                        }
+                    }.get()
+                    rows.append([rule.name, "\(counts.stored)", "\(counts.existing)"])
+                }
+            }
+        }
+        if rows.isEmpty { throw CommandFailure(sentence: "cannot backfill: the files have no recording rule") }
+        Table(names: ["series", "stored", "existing"], rows: rows).print(as: table.output)
+    }
+}

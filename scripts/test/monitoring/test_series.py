@@ -1,0 +1,248 @@
+"""Recorded and pushed series, and the history of alerts."""
+
+import json
+import random
+import time
+from itertools import pairwise
+
+from accidents import shim
+from manual.pages import block
+from manual.test_tasks import ManualTest
+from migration.harness import push
+from sharing.harness import DAY, HOUR, LOKI, MINUTE, SECOND, SIGYN, TOKEN_PREFIX, Client, SharingTest
+
+LINES = 'sum by (app) (count_over_time({app=~".+"}[1h]))'
+
+
+def values(name, operation="last", window="5m", stages=""):
+    return f'{operation}_over_time({{__metric__="{name}"}} | logfmt {stages} | unwrap value [{window}])'
+
+
+def sample(timestamp, value, name="load", **labels):
+    return (timestamp, {"__metric__": name} | labels, f"value={value}")
+
+
+def entries(client, selector, since="400d"):
+    """Timestamps, labels and lines, the oldest first."""
+    result = client.get(LOKI + "query_range", query=selector, since=since, limit=5000)["data"]["result"]
+    return sorted(((int(at), stream["stream"], line) for stream in result for at, line in stream["values"]), key=lambda entry: entry[0])
+
+
+def record(client, expression):
+    group = {"name": "group", "interval": "250ms", "rules": [{"record": "app:lines", "expr": expression}]}
+    client.send("POST", LOKI + "rules/shop", group).checked("the rule")
+
+
+def rule(client):
+    return client.get("/prometheus/api/v1/rules")["data"]["groups"][0]["rules"][0]
+
+
+class SeriesTest(SharingTest):
+    def node(self, name="node", **settings):
+        defaults = {"limits__reject_old_samples": "true", "ruler__batch_send_deadline": "100ms", "ruler__catch_up_delay": "0s"}
+        return super().node(name, **defaults | settings)
+
+    def await_samples_after(self, client, moment):
+        self.eventually(lambda: any(at > moment for at, *_ in entries(client, '{__metric__="app:lines"}')))
+
+    def assert_evenly_recorded(self, client):
+        found = entries(client, '{__metric__="app:lines"}')
+        self.assertEqual({later[0] - earlier[0] for earlier, later in pairwise(found)}, {SECOND})
+        self.assertEqual(found[0][1:], ({"__metric__": "app:lines", "app": "shop"}, "value=1"))
+
+    def record_each_second(self, client):
+        client.push_line("paid", app="shop").checked("the push")
+        client.send("POST", LOKI + "rules/shop", {"name": "group", "interval": "1s", "rules": [{"record": "app:lines", "expr": LINES}]})
+        self.await_samples_after(client, time.time_ns())
+
+    def test_a_crash_loses_and_doubles_nothing(self):
+        server = self.node()
+        self.record_each_second(Client(server, tenant="a"))
+        self.await_samples_after(Client(server, tenant="a"), time.time_ns())
+        server.stop(kill=True)
+        client = Client(self.node(), tenant="a")
+        self.await_samples_after(client, time.time_ns())
+        self.assert_evenly_recorded(client)
+        current = client.get("/prometheus/api/v1/query", query="app:lines")["data"]["result"]
+        self.assertEqual([found["value"][1] for found in current], ["1"])
+        self.assert_response(client.send("GET", "/prometheus/api/v1/query", query='x"} or {a="'), 400, "expected the name of a series")
+
+    def test_a_failover_loses_and_doubles_nothing(self):
+        nodes = self.cluster(2, cluster__dead_after="3s")
+        self.record_each_second(Client(nodes[0], tenant="a"))
+        self.await_samples_after(Client(nodes[1], tenant="a"), time.time_ns())
+        owner, other = sorted(nodes, key=lambda node: -Client(node).metric("sigyn_rule_evaluations_total"))
+        owner.stop(kill=True)
+        client = Client(other, tenant="a")
+        self.eventually(lambda: Client(other).metric("sigyn_rule_evaluations_total") > 0)
+        self.await_samples_after(client, time.time_ns())
+        self.assert_evenly_recorded(client)
+
+    def test_only_a_selector_with_the_label_sees_them(self):
+        client, now = Client(self.node(query__multi_tenant_queries_enabled="true"), tenant="a"), time.time_ns()
+        log = (now, {"__metric__": "load", "app": "shop"}, "a log line")
+        client.push([(now, {"app": "shop"}, "paid"), log, sample(now, 2, app="shop", zone="north")]).checked("the push")
+        for _ in range(2):
+            self.assertEqual(sorted(client.lines('{app="shop"}')), ["a log line", "paid"])
+            self.assertEqual(client.lines('{app="shop", __metric__!="load"}'), ["paid"])
+            self.assertEqual(sorted(client.lines('{__metric__="load"}')), ["a log line", "value=2"])
+            self.assertNotIn("zone", client.get(LOKI + "labels")["data"])
+            self.assertEqual(len(client.get(LOKI + "series")["data"]), 2)
+            both = 'sum(count_over_time({app="shop"}[1h])) * 10 + sum(count_over_time({__metric__=~".+"}[1h]))'
+            self.assertEqual(client.number(both), 22)
+            self.assertNotIn("@internal", Client(client.server).send("GET", SIGYN + "usage").text + client.send("GET", "/metrics").text)
+            client.flush()
+        self.assertEqual(Client(client.server, tenant="b").lines('{__metric__="load"}'), [])
+        self.assertEqual(entries(Client(client.server, tenant="a|b"), '{__metric__="load", zone="north"}')[0][1]["__tenant_id__"], "a")
+
+    def test_they_outlive_logs_and_their_limits(self):
+        limits = {"retention__period": "24h", "retention__size_max": "8KiB", "limits__max_query_lookback": "24h"}
+        server = self.node(storage__maintenance_interval="100ms", limits__required_labels="app", **limits)
+        client, now = Client(server, tenant="a"), time.time_ns()
+        client.push([sample(now - days * DAY, days) for days in (398, 390, 2)]).checked("the samples")
+        client.flush()
+        rng = random.Random(1)
+        client.push([(now - index, {"app": "shop"}, rng.randbytes(500).hex()) for index in range(40)]).checked("the logs")
+        client.flush()
+        self.eventually(lambda: client.lines('{app="shop"}'), [])
+        self.assertEqual([line for *_, line in entries(client, '{__metric__="load"}')], ["value=390", "value=2"])
+        self.assertEqual(client.get(LOKI + "label/__metric__/values", since="30d")["data"], ["load"])
+        self.assert_response(client.send("GET", LOKI + "query_range", query='{job="shop"}'), 400, "required matchers")
+
+        server.stop()
+        for command, data in ("backup", "node"), ("restore", "restored"):
+            done = self.run_program("sigyn", command, self.directory / "backup", "--data", data, SIGYN_STORAGE_DISK_RESERVE="1MiB")
+            self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(len(entries(Client(self.node("restored"), tenant="a"), '{__metric__="load"}')), 2)
+
+    def test_access_by_label_and_lookback(self):
+        self.set_credentials(team={"selectors": ['{team="web"}'], "max_query_lookback": "10d", "rights": ["read", "push"]})
+        server, now = self.node(), time.time_ns()
+        Client(server, tenant="a").push(
+            [sample(now, 1, team="web"), sample(now - 20 * DAY, 2, team="web"), sample(now, 3, "secret", team="data")]).checked("the push")
+        team = Client(server, "team")
+        self.assertEqual([line for *_, line in entries(team, '{__metric__=~".+"}')], ["value=1"])
+        self.assertEqual(team.get(LOKI + "label/__metric__/values")["data"], ["load"])
+        self.assert_response(team.push([sample(now, 4, "secret", team="data")]), 403)
+
+    def test_the_latest_value_counts_and_long_charts_are_exact(self):
+        client, rng = Client(self.node(), tenant="a"), random.Random(2)
+        end = time.time_ns() // HOUR * HOUR
+        expected, unused = {}, iter(rng.sample(range(1000), 1000))
+        for _ in range(6):
+            times = [end - rng.randrange(26, 30) * HOUR - rng.choice([0, 1, 5 * MINUTE - 1, 5 * MINUTE, 7 * MINUTE]) for _ in range(12)]
+            batch = [sample(at, next(unused), host=rng.choice("ab")) for at in times]
+            client.push(batch).checked("the push")
+            expected |= {(at, labels["host"]): line for at, labels, line in batch}
+            if rng.random() < 0.6:
+                client.flush()
+            found = entries(client, '{__metric__="load"}')
+            self.assertCountEqual([((at, labels["host"]), line) for at, labels, line in found], expected.items())
+            numbers = [int(line[6:]) for line in expected.values()]
+            self.assertEqual(client.number(values("load", "sum", "2d")), sum(numbers))
+            self.assertEqual(client.number(values("load", "sum", "2d", "| value > 500")), sum(number for number in numbers if number > 500))
+        for query, reads_less in (values("load", "sum"), True), (values("load", "sum", "6m"), False):
+            fast, plain = (client.get(LOKI + "query_range", query=query, start=end - 365 * DAY, end=end, step="1h", headers=headers)["data"]
+                           for headers in ({}, {"X-Sigyn-Plain": "1"}))
+            self.assertTrue(plain["result"])
+            self.assertEqual(fast["result"], plain["result"])
+            read = [data["stats"]["summary"]["totalLinesProcessed"] for data in (fast, plain)]
+            self.assertEqual(read[0] < read[1], reads_less, read)
+
+    def test_the_limit_shows_in_the_response_and_the_health(self):
+        client, now = Client(self.node(series__count_max=2), tenant="a"), time.time_ns()
+        self.assert_response(client.push([sample(now, 1, host=host) for host in "abc"]), 400, "series.count_max")
+        self.assertEqual(len(entries(client, '{__metric__="load"}')), 2)
+        client.server.stop()
+        client = Client(self.node(series__count_max=2), tenant="a")
+        client.push([sample(now + 1, 1, host="a")]).checked("a known series")
+        record(client, "vector(1)")
+        self.eventually(lambda: "series.count_max" in rule(client)["lastError"] and rule(client)["health"], "err")
+
+    def test_a_full_disk_shows_in_the_health_and_leaves_no_gap(self):
+        disk = shim.Shim(shim.build(self.directory), self.directory / "control", self.directory / "node")
+        serve = self.serve
+        self.serve = lambda **variables: serve(**variables, **disk.environment)
+        client = Client(self.node(), tenant="a")
+        self.record_each_second(client)
+        disk.fill_disk()
+        self.eventually(lambda: "cannot store the series" in rule(client)["lastError"])
+        disk.enlarge_disk()
+        self.eventually(lambda: rule(client)["health"], "ok")
+        self.await_samples_after(client, time.time_ns())
+        self.assert_evenly_recorded(client)
+
+    def test_a_delete_request_erases_them(self):
+        server, hour = self.node(deletes__cancel_period="1h"), time.time_ns() // HOUR * HOUR
+        client = Client(server, tenant="a")
+        client.push([sample(hour, 1, customer=name) for name in ("x", "y")]).checked("the push")
+        request = {"query": '{__metric__=~".+", customer="x"}', "start": 0, "end": hour + 1}
+
+        def customers():
+            chart = client.get(LOKI + "query_range", query=values("load"), start=hour - HOUR, end=hour, step="1h")["data"]["result"]
+            streams = [labels for _, labels, _ in entries(client, '{__metric__="load"}')] + [one["metric"] for one in chart]
+            return [labels["customer"] for labels in streams]
+
+        client.send("POST", SIGYN + "delete", **request).checked("the request")
+        self.assertEqual(customers(), ["y", "y"])
+        [listed] = client.get(LOKI + "delete")
+        client.send("DELETE", LOKI + "delete", request_id=listed["request_id"]).checked("the cancellation")
+        self.assertEqual(sorted(customers()), ["x", "x", "y", "y"])
+        client.send("POST", SIGYN + "delete", **request).checked("the request")
+        server.stop()
+        client = Client(self.node(deletes__cancel_period="0s", storage__maintenance_interval="100ms"), tenant="a")
+        self.eventually(lambda: [one["status"] for one in client.get(LOKI + "delete")], ["processed"])
+        self.assertEqual(customers(), ["y", "y"])
+
+    def test_backfill_equals_the_rule_and_can_be_repeated(self):
+        server, now = self.node(), time.time_ns()
+        client = Client(server, tenant="a")
+        client.push([(now - index * 7 * SECOND, {"app": "shop"}, "paid") for index in range(1200)]).checked("the logs")
+        expression = 'sum by (app) (count_over_time({app="shop"}[1m]))'
+        rules = [{"record": "app:lines", "expr": expression, "labels": {"team": "web"}},
+                 {"record": "twice", "expr": values("app:lines") + " * 2"}]
+        path = self.write("shop.yaml", {"groups": [{"name": "group", "interval": "1m", "rules": rules}]})
+
+        def backfill(hours):
+            times = [time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now // SECOND - ago * 3600)) for ago in (hours, 0)]
+            done = self.run_program("logq", "rules", "backfill", path, "--from", times[0], "--to", times[1], LOKI_ADDR=server.url,
+                                    LOKI_ORG_ID="a", LOKI_BEARER_TOKEN=TOKEN_PREFIX + "admin")
+            self.assertEqual(done.returncode, 0, done.stderr)
+            return [line.split() for line in done.stdout.splitlines()[1:]]
+
+        self.assertEqual(backfill(1), [["app:lines", "60", "0"], ["twice", "60", "0"]])
+        self.assertEqual(backfill(2), [["app:lines", "60", "60"], ["twice", "60", "60"]])
+        found, doubled = entries(client, '{__metric__="app:lines"}'), entries(client, '{__metric__="twice"}')
+        self.assertEqual((len(found), found[0][1]), (120, {"__metric__": "app:lines", "app": "shop", "team": "web"}))
+        for (at, _, line), (_, _, twice) in list(zip(found, doubled))[::17]:
+            count = int(client.get(LOKI + "query", query=expression, time=at)["data"]["result"][0]["value"][1])
+            self.assertEqual((line, twice), (f"value={count}", f"value={2 * count}"))
+
+    def test_a_rule_alerts_on_a_series_and_its_history_is_stored(self):
+        client = Client(self.node(), tenant="a")
+        client.set_group("shop", values("load") + " > 5", annotations={"summary": 'load is "{{ $value }}"'}).checked("the rule")
+
+        def history():
+            return [json.loads(line) for *_, line in entries(client, '{__alert__="Seen", host="a"}')]
+
+        for count, value in enumerate([9, 1, 7], start=1):
+            client.push([sample(time.time_ns(), value, host="a")]).checked("the push")
+            self.eventually(lambda: len(history()), count)
+        client.send("DELETE", LOKI + "rules/shop").checked("the removal")
+        self.eventually(lambda: [line["state"] for line in history()], ["firing", "resolved"] * 2)
+        first = history()[0]
+        self.assertEqual(first, {"state": "firing", "namespace": "shop", "group": "group", "value": 9, "active_at": first["active_at"],
+                                 "summary": 'load is "9"'})
+        self.assertEqual(len(entries(client, '{__metric__=~".+"}')), 3)
+
+
+class GuideTest(ManualTest):
+    def test_the_examples_of_the_guide(self):
+        page = "how-to/metrics.md"
+        self.start()
+        push(self.url, [(time.time_ns() - 10 * MINUTE, {"service": "checkout"}, "paid", {})]).checked("the push")
+        self.write("orders.yaml", block(page, "yaml", "record:"))
+        self.assertIn('1  {__metric__="service:lines:1m", service="checkout"}', self.shell(block(page, "sh")))
+        self.write("rds.yaml", block(page, "yaml", "alert:"))
+        self.write("logship.yaml", block(page, "yaml", "sources:"))
+        self.assertIn("18 CloudWatch metrics", self.shell("logq rules check --strict rds.yaml; logship check"))

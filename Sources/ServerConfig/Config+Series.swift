@@ -5,8 +5,9 @@ import LokiAPI
 /// The tenants in which storage keeps the internal streams of a tenant. No client can name them.
 public enum InternalTenant: String, CaseIterable, Sendable {
     case series
-    /// A copy of the samples in the last five minutes of each hour, for charts over a long range.
+    /// Copies of the samples in the last five minutes of these periods, for charts over a long range.
     case hourEnds = "hour-ends"
+    case sixHourEnds = "six-hour-ends"
     case alertHistory = "alerts"
 
     public var kind: InternalStream { self == .alertHistory ? .alertHistory : .series }

@@ -56,15 +56,16 @@ public final class InternalStreamWriter: Sendable {
                 continue
             }
             parts[part, default: PushedEntries()].append(stream.labels, entries.columns, rows: stream.rows)
-            guard part == .series else { continue }
-            var copies = EntryColumns()
-            for row in stream.rows where HourEnds.contain(entries.columns.timestamps[row]) {
-                copies.append(entries.columns, rows: row..<row + 1)
+            for copy in SeriesReading.copies where part == .series {
+                var rows = EntryColumns()
+                for row in stream.rows where SeriesReading.isCopied(entries.columns.timestamps[row], period: copy.period) {
+                    rows.append(entries.columns, rows: row..<row + 1)
+                }
+                if !rows.isEmpty { parts[copy.part, default: PushedEntries()].append(stream.labels, rows, rows: 0..<rows.count) }
             }
-            parts[.hourEnds, default: PushedEntries()].append(stream.labels, copies, rows: 0..<copies.count)
         }
         // The copies come first. A backfill skips the samples that exist, so none may exist without its copy.
-        for part in [InternalTenant.hourEnds, .series, .alertHistory] {
+        for part in [InternalTenant.sixHourEnds, .hourEnds, .series, .alertHistory] {
             if let entries = parts[part] { try await deletes.append(entries, tenant: part.name(of: tenant), isRecord: origin == .ruler) }
         }
         return excess

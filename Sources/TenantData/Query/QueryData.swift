@@ -73,7 +73,7 @@ public struct QueryDataSource: Sendable {
         data.isLabelled = isLabelled
         data.hasInternalStreams = !kinds.isEmpty
         for kind in kinds {
-            let part: InternalTenant = kind == .alertHistory ? .alertHistory : HourEnds.areEnough ? .hourEnds : .series
+            let part: InternalTenant = kind == .alertHistory ? .alertHistory : SeriesReading.part
             // A row that fails a filter, or lies beyond the limit, may still replace one that does not.
             let whole = RowDemand(selections: demand.selections.map { RowDemand.Selection($0.matchers) }, in: demand.time, demand.detail)
             let stored = try await read(part, scope, whole, takesParts, countsAsQueried: false, warningsIn: time)

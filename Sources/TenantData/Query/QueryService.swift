@@ -16,8 +16,13 @@ public struct QueryService: Sendable {
         let snapshot: any LogSnapshot
         /// What the snapshot is made of; nil: it cannot be distributed.
         let data: QueryData?
+        var hasLogs = true
 
-        public init(_ data: QueryData) { (snapshot, self.data) = (data.snapshot, data.hasInternalStreams ? nil : data) }
+        public init(_ data: QueryData) {
+            snapshot = data.snapshot
+            self.data = data.hasInternalStreams ? nil : data
+            hasLogs = !data.hasInternalStreams || data.tenants.contains { !$0.internalStreams.isEmpty }
+        }
 
         public init(_ snapshot: any LogSnapshot) { (self.snapshot, data) = (snapshot, nil) }
     }
@@ -108,15 +113,26 @@ public struct QueryService: Sendable {
         case .metric(let metric):
             var request = MetricQueryRequest(query: metric, start: start, end: parameters.end, step: parameters.step, plain: mode.isPlain)
             request.direction = parameters.direction == .forward ? .forward : .backward
-            let plan: QueryPlan
-            do throws(QueryError) { plan = try QueryPlan(request) } catch { throw APIError(error) }
-            let readsHourEnds = HourEnds.suffice(for: request)
-            let outcome = await HourEnds.$areEnough.withValue(readsHourEnds) { () async -> Result<QueryResponse, APIError> in
-                do throws(APIError) { return .success(Self.response(try await run(plan, mode, source, work))) } catch {
-                    return .failure(error)
-                }
-            }
-            return try outcome.get()
+            return Self.response(
+                try await SeriesReading.$part.withValue(SeriesReading.part(for: request)) {
+                    await run(request, mode, source, work)
+                }.get())
+        }
+    }
+
+    private func run(_ request: MetricQueryRequest, _ mode: Mode, _ source: Source, _ work: Work) async
+        -> Result<(QueryResult, QueryStatistics), APIError>
+    {
+        var ofSeries = request
+        if !request.plain { ofSeries.query = SeriesReading.namingValue(in: request.query) }
+        let plan: QueryPlan
+        let seriesPlan: QueryPlan?
+        do throws(QueryError) {
+            plan = try QueryPlan(request)
+            seriesPlan = ofSeries.query == request.query ? nil : try QueryPlan(ofSeries)
+        } catch { return .failure(APIError(error)) }
+        do throws(APIError) { return .success(try await run(plan, mode, source, work, seriesPlan: seriesPlan)) } catch {
+            return .failure(error)
         }
     }
 
@@ -378,12 +394,14 @@ public struct QueryService: Sendable {
         }.0
     }
 
-    private func run(_ plan: QueryPlan, _ mode: Mode, _ source: Source, _ work: Work) async throws(APIError) -> (
-        QueryResult, QueryStatistics
-    ) {
+    /// - Parameter seriesPlan: runs instead if the snapshot has no logs.
+    private func run(
+        _ plan: QueryPlan, _ mode: Mode, _ source: Source, _ work: Work, seriesPlan: QueryPlan? = nil
+    ) async throws(APIError) -> (QueryResult, QueryStatistics) {
         try await measured([plan], plan.rowDemand, source, work) { (engine, input) async throws(QueryError) in
             try await (mode.takesParts ? engine.answeringPartly : engine).run(
-                plan, over: input.snapshot, explains: mode.explains, distributor: input.data.flatMap(distributor))
+                input.hasLogs ? plan : seriesPlan ?? plan, over: input.snapshot, explains: mode.explains,
+                distributor: input.data.flatMap(distributor))
         }
     }
 

@@ -6,9 +6,11 @@ import time
 from itertools import pairwise
 
 from accidents import shim
+from fake_aws import FakeAWS
 from manual.pages import block
 from manual.test_tasks import ManualTest
 from migration.harness import push
+from server_process import LOOPBACK
 from sharing.harness import DAY, HOUR, LOKI, MINUTE, SECOND, SIGYN, TOKEN_PREFIX, Client, SharingTest
 
 LINES = 'sum by (app) (count_over_time({app=~".+"}[1h]))'
@@ -115,6 +117,17 @@ class SeriesTest(SharingTest):
             self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(len(entries(Client(self.node("restored"), tenant="a"), '{__metric__="load"}')), 2)
 
+    def test_a_move_to_a_bucket_keeps_them(self):
+        server, cloud = self.node(), FakeAWS(LOOPBACK)
+        self.addCleanup(cloud.close)
+        Client(server, tenant="a").push([sample(time.time_ns() - 100 * DAY, 1)]).checked("the push")
+        server.stop()
+        moved = {"SIGYN_STORAGE_STORE": "s3://logs/store", "SIGYN_S3_ENDPOINT": cloud.endpoint, "SIGYN_S3_REGION": "us-east-1",
+                 "SIGYN_AUTH_ENABLED": "true", "SIGYN_STORAGE_DISK_RESERVE": "1MiB", "AWS_ACCESS_KEY_ID": "a", "AWS_SECRET_ACCESS_KEY": "b"}
+        done = self.run_program("sigyn", "move", "--data", "node", **moved)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(len(entries(Client(self.serve(name="node", **moved), tenant="a"), '{__metric__="load"}')), 1)
+
     def test_access_by_label_and_lookback(self):
         self.set_credentials(team={"selectors": ['{team="web"}'], "max_query_lookback": "10d", "rights": ["read", "push"]})
         server, now = self.node(), time.time_ns()
@@ -141,13 +154,15 @@ class SeriesTest(SharingTest):
             numbers = [int(line[6:]) for line in expected.values()]
             self.assertEqual(client.number(values("load", "sum", "2d")), sum(numbers))
             self.assertEqual(client.number(values("load", "sum", "2d", "| value > 500")), sum(number for number in numbers if number > 500))
-        for query, reads_less in (values("load", "sum"), True), (values("load", "sum", "6m"), False):
-            fast, plain = (client.get(LOKI + "query_range", query=query, start=end - 365 * DAY, end=end, step="1h", headers=headers)["data"]
-                           for headers in ({}, {"X-Sigyn-Plain": "1"}))
+        client.push([(end - hours * HOUR, {"__metric__": "load", "value": "3"}, "value=8") for hours in range(7)]).checked("the push")
+        read = []
+        for window, step in ("5m", "6h"), ("5m", "1h"), ("6m", "1h"):
+            form = {"query": values("load", "sum", window), "start": end - 365 * DAY, "end": end, "step": step}
+            fast, plain = (client.get(LOKI + "query_range", headers={"X-Sigyn-Plain": is_plain}, **form)["data"] for is_plain in "01")
             self.assertTrue(plain["result"])
             self.assertEqual(fast["result"], plain["result"])
-            read = [data["stats"]["summary"]["totalLinesProcessed"] for data in (fast, plain)]
-            self.assertEqual(read[0] < read[1], reads_less, read)
+            read.append(fast["stats"]["summary"]["totalLinesProcessed"])
+        self.assertTrue(read[0] < read[1] < read[2], read)
 
     def test_the_limit_shows_in_the_response_and_the_health(self):
         client, now = Client(self.node(series__count_max=2), tenant="a"), time.time_ns()

@@ -14,7 +14,7 @@ import {moved, view} from "../common/state.js";
  */
 
 const chartsMax = 12, pointsMax = 400;
-/** The first reads a twelfth of the samples when steps are whole hours. */
+/** The first reads only a small part of the samples when steps are whole hours. */
 const functions = {last: "Latest value", avg: "Average", max: "Maximum", min: "Minimum"};
 
 /** @type {(service: string, prefix: string, by: string, charts: [string, string, Record<string, string>][]) => Chart[]} */

@@ -142,6 +142,7 @@ final class GroupLoop: Sendable {
     /// - Parameter watches: false for a time before the last one, which says nothing about the rules' health now.
     private func finish(_ draft: GroupState.Draft, at time: Timestamp, isLate: Bool, watches: Bool = true) async {
         var draft = draft
+        state.addStorageFailures(to: &draft.run)
         logChanges(from: state.run, to: draft.run)
         if watches { draft.run.watchRules(namespace: state.key.namespace, at: time, interval: interval) }
         draft.run.forgetAbandoned(firing: around.firing)

@@ -26,6 +26,7 @@ public struct Config: Sendable, Equatable {
     public var ruler = Ruler()
     public var audit = Audit()
     public var usage = Usage()
+    public var series = Series()
     public var limits = Limits()
 
     public init() {}

@@ -6,7 +6,7 @@ import ServerSupport
 public enum SettingsTable {
     public static let all: [Setting<Config>] =
         server + tls + auth + oidc + storage + s3 + catalog + cluster + wal + retention + deletes + query + memory + ruler
-        + audit + usage + limits + entryLimits
+        + series + audit + usage + limits + entryLimits
 
     static let byKey = Dictionary(uniqueKeysWithValues: all.map { ($0.key, $0) })
 

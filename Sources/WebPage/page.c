@@ -88,6 +88,9 @@ static const struct {
     {"dashboards/grafana.js", (const unsigned char[]){
 #embed "page/dashboards/grafana.js" suffix(, 0)
     }},
+    {"dashboards/metrics.js", (const unsigned char[]){
+#embed "page/dashboards/metrics.js" suffix(, 0)
+    }},
     {"dashboards/own.js", (const unsigned char[]){
 #embed "page/dashboards/own.js" suffix(, 0)
     }},

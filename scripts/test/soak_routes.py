@@ -120,6 +120,7 @@ def requests() -> list[Request]:
         Request("/sigyn/api/v1/ingest_rules/preview", {"action": "drop", "selector": ONE_APP}),
         Request(api + "tail", {"query": ALL}, headers=WEBSOCKET, statuses=(101,)),
         Request("/api/prom/tail", {"query": ONE_APP}, headers=WEBSOCKET, statuses=(101,)),
+        Request("/prometheus/api/v1/query", {"query": "absent"}),
         Request(api + "delete"),
         Request("/sigyn/api/v1/delete/count", {"query": ALL + ' |= "absent"', "start": "0", "end": "4000000000"}),
         Request("/sigyn/api/v1/delete", method="POST", statuses=(400,)),

@@ -99,7 +99,7 @@ public struct Backtest: Sendable {
 }
 
 /// Answers the instant queries of consecutive evaluations from range queries.
-private actor StepResults {
+actor StepResults {
     private struct Fetched {
         var start: Timestamp = 0
         var results: [RuleAnswer] = []

@@ -27,6 +27,7 @@ import Testing
         Row(
             route: "/loki/api/v1/query",
             target: "/loki/api/v1/query?query=sum%20by%20(app)%20(count_over_time(%7Bapp%3D~%22.%2B%22%7D%5B1h%5D))", shows: "secret-app"),
+        Row(route: "/prometheus/api/v1/query", target: "/prometheus/api/v1/query?query=load", shows: "secret-host"),
         Row(route: "/api/prom/query", target: "/api/prom/query?query=%7Bapp%3D~%22.%2B%22%7D", shows: "secret line"),
         Row(route: "/loki/api/v1/delete", target: "/loki/api/v1/delete", shows: "secret-deletion", isForSeveral: false),
         Row(
@@ -136,7 +137,7 @@ import Testing
     }
 
     /// `b` has a secret stream and another, `a` has one.
-    private func fill(_ harness: RouteHarness) async throws {
+    private func fill(_ harness: RouteHarness, hasSeries: Bool = true) async throws {
         #expect(await harness.push([["app": "plain"]], line: "nothing=here", tenant: "a").status == 204)
         for _ in 0..<3 {
             #expect(
@@ -144,6 +145,9 @@ import Testing
                     [["app": "secret-app", "secret_label": "x"], ["app": "plain"]], line: "secret line secret_field=secret-value",
                     tenant: "b"
                 ).status == 204)
+        }
+        if hasSeries {
+            #expect(await harness.push([["__metric__": "load", "host": "secret-host"]], line: "value=1", tenant: "b").status == 204)
         }
         let deletion = "/loki/api/v1/delete?query=%7Bapp%3D%22secret-deletion%22%7D&start=1000000000"
         #expect(await harness.send(.post, deletion, headers: ["X-Scope-OrgID": "b"]).status == 204)
@@ -242,7 +246,7 @@ import Testing
 
     @Test func `each segment on disk holds one tenant`() async throws {
         let harness = try harness()
-        try await fill(harness)
+        try await fill(harness, hasSeries: false)
         #expect(await harness.send(.post, "/flush").status == 204)
         // Two tenants of one day: two segments, where a shared one would do.
         #expect(await harness.get("/metrics").text.contains("sigyn_segments 2\n"))

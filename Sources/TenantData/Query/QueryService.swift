@@ -17,8 +17,13 @@ public struct QueryService: Sendable {
         let snapshot: any LogSnapshot
         /// What the snapshot is made of; nil: it cannot be distributed.
         let data: QueryData?
+        var hasLogs = true
 
-        public init(_ data: QueryData) { (snapshot, self.data) = (data.snapshot, data) }
+        public init(_ data: QueryData) {
+            snapshot = data.snapshot
+            self.data = data.hasInternalStreams ? nil : data
+            hasLogs = !data.hasInternalStreams || data.tenants.contains { !$0.internalStreams.isEmpty }
+        }
 
         public init(_ snapshot: any LogSnapshot) { (self.snapshot, data) = (snapshot, nil) }
     }
@@ -62,6 +67,7 @@ public struct QueryService: Sendable {
     /// The same service within the limits of a request's scope; it reports to the request's trace.
     public func serving(_ trace: QueryTrace) -> QueryService {
         var service = within(trace.scope.limits)
+        service.checks.internalLimits = trace.scope.internalLimits
         service.trace = trace
         return service
     }
@@ -93,7 +99,7 @@ public struct QueryService: Sendable {
         _ parameters: RangeQueryParameters, flags: EncodingFlags, mode: Mode, over source: Source, in work: Work
     ) async throws(APIError) -> QueryResponse {
         let query = try parse(parameters.query, limit: parameters.limit)
-        let start = try checks.start(parameters.range, now: clock.now())
+        let start = try checks.applying(to: query).start(parameters.range, now: clock.now())
         switch query {
         case .log(let log):
             let request = LogQueryRequest(
@@ -108,9 +114,26 @@ public struct QueryService: Sendable {
         case .metric(let metric):
             var request = MetricQueryRequest(query: metric, start: start, end: parameters.end, step: parameters.step, plain: mode.isPlain)
             request.direction = parameters.direction == .forward ? .forward : .backward
-            let plan: QueryPlan
-            do throws(QueryError) { plan = try QueryPlan(request) } catch { throw APIError(error) }
-            return Self.response(try await run(plan, mode, source, work))
+            return Self.response(
+                try await SeriesReading.$part.withValue(SeriesReading.part(for: request)) {
+                    await run(request, mode, source, work)
+                }.get())
+        }
+    }
+
+    private func run(_ request: MetricQueryRequest, _ mode: Mode, _ source: Source, _ work: Work) async
+        -> Result<(QueryResult, QueryStatistics), APIError>
+    {
+        var ofSeries = request
+        if !request.plain { ofSeries.query = SeriesReading.namingValue(in: request.query) }
+        let plan: QueryPlan
+        let seriesPlan: QueryPlan?
+        do throws(QueryError) {
+            plan = try QueryPlan(request)
+            seriesPlan = ofSeries.query == request.query ? nil : try QueryPlan(ofSeries)
+        } catch { return .failure(APIError(error)) }
+        do throws(APIError) { return .success(try await run(plan, mode, source, work, seriesPlan: seriesPlan)) } catch {
+            return .failure(error)
         }
     }
 
@@ -136,9 +159,9 @@ public struct QueryService: Sendable {
     /// The query of a rule at evenly spaced times, for a backtest.
     public func evaluate(_ request: MetricQueryRequest, over source: Source, in work: Work) async throws(APIError) -> QueryResult {
         try checks.check(.metric(request.query), limit: nil)
-        try checks.checkSelectors(.metric(request.query))
+        try checks.applying(to: .metric(request.query)).checkSelectors(.metric(request.query))
         try checks.checkBlocked(.metric(request.query), text: Query.metric(request.query).description, trace: trace)
-        _ = try checks.start(TimeRange(start: request.start, end: request.end), now: clock.now())
+        _ = try checks.applying(to: .metric(request.query)).start(TimeRange(start: request.start, end: request.end), now: clock.now())
         if request.start == request.end { return try await evaluate(request.query, at: request.start, over: source, in: work).0 }
         let plan: QueryPlan
         do throws(QueryError) { plan = try QueryPlan(request) } catch { throw APIError(error) }
@@ -219,7 +242,8 @@ public struct QueryService: Sendable {
     /// `/export`: checks the query, and returns what pages through it.
     public func export(_ parameters: ExportParameters, plain: Bool) throws(APIError) -> EntryExport {
         let log = try logQuery(parameters.query)
-        let time = TimeRange(start: try checks.start(parameters.range, now: clock.now()), end: parameters.range.end)
+        let start = try checks.applying(to: .log(log)).start(parameters.range, now: clock.now())
+        let time = TimeRange(start: start, end: parameters.range.end)
         let request = LogQueryRequest(
             query: log, time: time, limit: parameters.limit ?? .max, direction: parameters.direction == .forward ? .forward : .backward,
             categorizeLabels: true, plain: plain)
@@ -270,7 +294,7 @@ public struct QueryService: Sendable {
         let query: Query
         do throws(SyntaxError) { query = try Query(parsing: text) } catch { throw APIError(400, error.description) }
         try checks.check(query, limit: limit)
-        try checks.checkSelectors(query)
+        try checks.applying(to: query).checkSelectors(query)
         try checks.checkBlocked(query, text: text, trace: trace)
         return query
     }
@@ -301,7 +325,7 @@ public struct QueryService: Sendable {
         _ clause: StatsClause, of logQL: String, in range: TimeRange, step: Int64?, plain: Bool, over source: Source, in work: Work
     ) async throws(APIError) -> (StatsResult, QueryStatistics) {
         let log = try logQuery(logQL)
-        let time = TimeRange(start: try checks.start(range, now: clock.now()), end: range.end)
+        let time = TimeRange(start: try checks.applying(to: .log(log)).start(range, now: clock.now()), end: range.end)
         let request: StatsRequest
         do throws(QueryError) { request = try StatsRequest(log, clause: clause, time: time, step: step, plain: plain) } catch {
             throw APIError(error)
@@ -371,12 +395,14 @@ public struct QueryService: Sendable {
         }.0
     }
 
-    private func run(_ plan: QueryPlan, _ mode: Mode, _ source: Source, _ work: Work) async throws(APIError) -> (
-        QueryResult, QueryStatistics
-    ) {
+    /// - Parameter seriesPlan: runs instead if the snapshot has no logs.
+    private func run(
+        _ plan: QueryPlan, _ mode: Mode, _ source: Source, _ work: Work, seriesPlan: QueryPlan? = nil
+    ) async throws(APIError) -> (QueryResult, QueryStatistics) {
         try await measured([plan], plan.rowDemand, source, work) { (engine, input) async throws(QueryError) in
             try await (mode.takesParts ? engine.answeringPartly : engine).run(
-                plan, over: input.snapshot, explains: mode.explains, distributor: input.data.flatMap(distributor))
+                input.hasLogs ? plan : seriesPlan ?? plan, over: input.snapshot, explains: mode.explains,
+                distributor: input.data.flatMap(distributor))
         }
     }
 

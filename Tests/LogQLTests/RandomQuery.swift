@@ -71,7 +71,7 @@ struct RandomQuery {
         guard case .lineFilter(let filter) = next, filter.operation == .notContains || filter.operation == .notMatches else { return false }
         switch stage {
         case .drop(let selections)?, .keep(let selections)?: return selections.last?.matcher == nil
-        case .autoparse?: return true
+        case .autoparse?, .fingerprint?: return true
         default: return false
         }
     }
@@ -85,7 +85,7 @@ struct RandomQuery {
             return .logfmt(LogfmtStage(strict: random.oneIn(2), keepEmpty: random.oneIn(2), extractions: extractions))
         case 6: return .regexp(pick(["(?P<a>x)", "(?<b>\\d+) (y)", "(?P<c>`\")"]))
         case 7: return .pattern(pick(["<a>", "<_> <b> \"<c>\"", "x<d>\n"]))
-        case 8: return pick([.unpack, .decolorize, .autoparse])
+        case 8: return pick([.unpack, .decolorize, .autoparse, .fingerprint])
         case 9: return .lineFormat(text())
         case 10: return .labelFormat([LabelFormat(name: "a", source: .label(label())), LabelFormat(name: "b", source: .template(text()))])
         case 11: return .drop(list(1...3) { $0.selection() })

@@ -1,3 +1,4 @@
+import LineStages
 import LogModel
 import LogQL
 
@@ -55,6 +56,7 @@ struct PipelineRow {
     var time: Timestamp = 0
     /// Working memory of parsers.
     var found = ExtractedLabels()
+    var fingerprint = ErrorFingerprint()
 }
 
 extension Stage {
@@ -65,6 +67,7 @@ extension Stage {
         case .labelFilter(let filter): try LabelFilterStage(filter, names: &names)
         case .search(let search): try TextSearchStage(search, names: &names)
         case .decolorize: DecolorizeStage()
+        case .fingerprint: FingerprintStage(names: &names)
         case .lineFormat(let text): try LineFormatStage(text, names: &names)
         case .labelFormat(let formats): try LabelFormatStage(formats, names: &names)
         case .drop(let selections): try SelectionStage(selections, keeps: false, names: &names)

@@ -3,9 +3,9 @@ extension Parser {
         .equal, .notEqual, .matches, .notMatches, .equals, .greater, .greaterOrEqual, .less, .lessOrEqual,
     ]
 
-    /// Passes the stage `autoparse` if it is the current token. The word is not reserved: before a comparison, it is a label name.
-    mutating func takeAutoparse() -> Bool {
+    /// Passes a stage without arguments that Loki lacks. Its name is not reserved: before a comparison, it is a label name.
+    mutating func takeStage(named name: String) -> Bool {
         if case .word(let word) = following, Self.comparisons.contains(word) { return false }
-        return take(name: "autoparse")
+        return take(name: name)
     }
 }

@@ -60,7 +60,8 @@ extension Parser {
     private mutating func stage() throws(SyntaxError) -> Stage {
         if let stage = try wholeRangeStage() { return stage }
         if let search = try textSearch() { return .search(search) }
-        if takeAutoparse() { return .autoparse }
+        if takeStage(named: "autoparse") { return .autoparse }
+        if takeStage(named: "fingerprint") { return .fingerprint }
         switch current {
         case .identifier, .word(.openParen): return .labelFilter(try labelFilter().filter)
         case .word(let word): return try stage(word)

@@ -10,6 +10,7 @@ public enum Stage: Equatable, Sendable {
     case unpack
     case autoparse
     case decolorize
+    case fingerprint
     case labelFilter(LabelFilter)
     case lineFormat(String)
     case labelFormat([LabelFormat])
@@ -78,6 +79,7 @@ extension Stage: CustomStringConvertible {
         case .unpack: "| unpack"
         case .autoparse: "| autoparse"
         case .decolorize: "| decolorize"
+        case .fingerprint: "| fingerprint"
         case .labelFilter(let filter): "| \(filter)"
         case .lineFormat(let template): "| line_format " + GoQuote.quoted(template)
         case .labelFormat(let formats): "| label_format " + formats.map(text).joined(separator: ",")

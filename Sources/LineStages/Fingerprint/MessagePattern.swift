@@ -1,0 +1,258 @@
+import LogModel
+
+/// The words of a message, with `<_>` for its variable parts. Unlike the patterns that the engine mines, it depends on no other line.
+///
+///     12:00:01 ERROR [exec-3] order 17 of 'ann' failed: timeout user=ann   →   order <_> of <_> failed: timeout
+struct MessagePattern {
+    private(set) var bytes: [UInt8] = []
+    private var endsWithVariable = false
+    /// Words after the header.
+    private var wordCount = 0
+
+    private static let bytesMax = 400
+    private static let lineBytesMax = 4096
+    private static let linesMax = 3
+    /// Shorter text in quotes is a value, and in a header's brackets a thread or an ID.
+    private static let phraseWordsMin = 3
+    private static let headerBytesMax = 160
+
+    private static let levels = Vocabulary("warn warning error err erro eror fail severe fatal critical crit alert emerg info debug e f w")
+    private static let calendar = Vocabulary(
+        "mon tue wed thu fri sat sun jan feb mar apr may jun jul aug sep oct nov dec monday tuesday wednesday thursday friday saturday "
+            + "sunday january february march april june july august september october november december")
+    private static let units = Vocabulary(
+        "b kb mb gb tb kib mib gib byte bytes ns us ms s sec second seconds min minute minutes hour hours day days time times "
+            + "am pm utc gmt cet cest est edt pst pdt")
+    /// The word after `for user` is a name.
+    private static let userPrefixes = Vocabulary("for by invalid unknown illegal")
+    private static let userWords = Vocabulary("user username")
+
+    mutating func reset() {
+        bytes.removeAll(keepingCapacity: true)
+        endsWithVariable = false
+        wordCount = 0
+    }
+
+    /// Appends the first line, and the next ones if it only introduces them.
+    mutating func append(message: ErrorText, hasHeader: Bool) {
+        var rest = message.trimmed
+        if let status = AccessLogStatus.find(in: rest.prefix(Self.lineBytesMax)) {
+            bytes.append(contentsOf: "HTTP ".utf8)
+            bytes.append(contentsOf: status)
+            return
+        }
+        for _ in 0..<Self.linesMax {
+            guard let line = rest.popLine()?.trimmed.prefix(Self.lineBytesMax) else { break }
+            appendWords(hasHeader && wordCount == 0 ? appendHeader(line) : line)
+            if wordCount > 1 && !line.ends(":") { break }
+        }
+        // What looked like a header was the message.
+        if hasHeader && bytes.isEmpty { append(message: message, hasHeader: false) }
+    }
+
+    /// Appends each line as a further clause.
+    mutating func append(details: ErrorText) {
+        var rest = details
+        while let line = rest.popLine() {
+            appendColon()
+            appendWords(line.prefix(Self.lineBytesMax))
+        }
+    }
+
+    /// Skips the time, host, level, thread and IDs, appends the logger's name, and returns the rest.
+    private mutating func appendHeader(_ line: ErrorText) -> ErrorText {
+        var rest = Self.afterLevel(line) ?? Self.afterSyslogHost(line) ?? line
+        while let first = rest.first {
+            if first.isOne(of: "[(") {
+                guard let group = Self.bracketed(rest) else { break }
+                let precedesLogger = Self.isLogger(Self.word(at: rest[group.endIndex...].trimmed))
+                if Self.isPhrase(group.dropFirst().dropLast().trimmed) && !precedesLogger { break }
+                rest = rest[group.endIndex...]
+                continue
+            }
+            if first.isOne(of: "\"'`") || !bytes.isEmpty && (rest.begins(": ") || rest.begins("- ")) { break }
+            let word = Self.word(at: rest)
+            if rest[word.endIndex...].begins("=") { break }
+            let isLevel = Self.levels.contains(word) && (word.allSatisfy(\.isUppercase) || !rest[word.endIndex...].begins(" "))
+            if Self.isLogger(word) {
+                append(word: word)
+            } else if Self.hasLetters(word) && !isLevel && !Self.isVariable(word) {
+                break
+            }
+            rest = rest.dropFirst(max(1, word.count))
+        }
+        return rest
+    }
+
+    /// Returns nil unless a level in capitals precedes all prose.
+    private static func afterLevel(_ line: ErrorText) -> ErrorText? {
+        var rest = line
+        var plainWords = 0
+        while !rest.isEmpty && rest.startIndex - line.startIndex < headerBytesMax && plainWords < 2 {
+            let word = rest.begins("[") ? bracketed(rest) ?? rest.prefix(1) : Self.word(at: rest)
+            let name = word.begins("[") ? word.dropFirst().dropLast().trimmed : word
+            let isStamped = line.first.map { Bytes.isDigit($0) || $0 == UInt8(ascii: "[") } ?? false
+            rest = rest.dropFirst(max(1, word.count))
+            if isStamped && name.count > 2 && name.allSatisfy(\.isUppercase) && levels.contains(name) { return rest }
+            if !word.isEmpty { plainWords = word.allSatisfy { $0.isLowercase || $0.isUppercase } ? plainWords + 1 : 0 }
+        }
+        return nil
+    }
+
+    /// `Dec 30 08:00:00 host sshd[7]: …`
+    private static func afterSyslogHost(_ line: ErrorText) -> ErrorText? {
+        guard calendar.contains(line.prefix(3)), line.dropFirst(9).begins(":"), line.dropFirst(15).begins(" ") else { return nil }
+        return line.dropFirst(16).cut(at: " ")?.after
+    }
+
+    private mutating func appendWords(_ line: ErrorText) {
+        var rest = line
+        var previous = line.prefix(0)
+        var expectsName = false
+        while let first = rest.first, bytes.count < Self.bytesMax {
+            let isDoubleQuoted = rest.begins("\"") || rest.begins("\\\"")
+            if let content = Self.popValue(&rest) {
+                appendQuoted(content, isDoubleQuoted: isDoubleQuoted, &rest)
+                expectsName = false
+                continue
+            }
+            let word = Self.word(at: rest)
+            rest = rest.dropFirst(max(1, word.count))
+            if word.isEmpty {
+                if first == UInt8(ascii: ":") && !endsWithVariable { appendColon() }
+                continue
+            }
+            if rest.begins("=") && !rest.begins("==") {
+                rest.removeFirst()
+                appendField(word, &rest)
+                continue
+            }
+            if expectsName || Self.isAddress(word, in: line) || Self.isVariable(word) || endsWithVariable && Self.units.contains(word) {
+                appendVariable()
+            } else if Self.hasLetters(word) {
+                append(word: word)
+                wordCount += 1
+            }
+            expectsName = Self.userWords.contains(word) && (rest.begins(":") || rest.begins(" ") && Self.userPrefixes.contains(previous))
+            previous = word
+        }
+    }
+
+    private mutating func appendQuoted(_ content: ErrorText, isDoubleQuoted: Bool, _ rest: inout ErrorText) {
+        let isMessage = isDoubleQuoted && wordCount == 0 && content.contains(0x20)
+        if isDoubleQuoted && rest.begins(":") && Self.isJSONKey(content) {
+            rest = rest.dropFirst().drop(while: Bytes.isSpace)
+            appendField(content, &rest)
+        } else if (isMessage || Self.isPhrase(content) || content.ends("()")) && content.cut(at: " HTTP/") == nil {
+            // The recursion is shallow, since the content lacks this kind of quote.
+            appendWords(content)
+        } else {
+            appendVariable()
+        }
+    }
+
+    /// Removes the value of `key=value` or `"key": value`. Only messages and errors are appended.
+    private mutating func appendField(_ key: ErrorText, _ rest: inout ErrorText) {
+        if let value = Self.popValue(&rest) {
+            if ErrorFields.describesError(key) { appendWords(value.before("\\n")) }
+        } else if !ErrorFields.describesError(key) && !rest.begins("{") {
+            let list = rest.begins("[") ? Self.bracketed(rest) : nil
+            rest = rest[(list?.endIndex ?? rest.startIndex)...].drop { !$0.isOne(of: " \t,;)]}") }
+        }
+    }
+
+    private mutating func append(word: ErrorText) {
+        guard UTF8Text.isValid(word.buffer) else { return appendVariable() }
+        if !bytes.isEmpty { bytes.append(0x20) }
+        bytes.append(contentsOf: word)
+        endsWithVariable = false
+    }
+
+    private mutating func appendVariable() {
+        // At the start it may be an optional part of the header.
+        if !endsWithVariable && !bytes.isEmpty { bytes.append(contentsOf: " <_>".utf8) }
+        endsWithVariable = true
+    }
+
+    private mutating func appendColon() {
+        if !bytes.isEmpty && bytes.last != UInt8(ascii: ":") { bytes.append(UInt8(ascii: ":")) }
+    }
+}
+
+extension MessagePattern {
+    /// The word at the start of the text; empty at a separator. A URL is one word, and so is a run of Chinese or Japanese.
+    private static func word(at text: ErrorText) -> ErrorText {
+        func isIdeograph(_ byte: UInt8) -> Bool { (0xE3...0xEF).contains(byte) }
+        guard let first = text.first, first != UInt8(ascii: "'") else { return text.prefix(0) }
+        if isIdeograph(first) { return text.prefix { $0 >= 0x80 } }
+        let word = text.prefix { $0 > 0x20 && !isIdeograph($0) && !$0.isOne(of: "\"`=,;:()[]{}<>|") }
+        if first == UInt8(ascii: "/") || text[word.endIndex...].begins("://") { return text.prefix { $0 > 0x20 && !$0.isOne(of: "\"'`") } }
+        // A backslash that escapes a quote, and full stops, are not part of it.
+        if word.ends("\\") { return word.dropLast() }
+        return word.lastIndex { $0 != UInt8(ascii: ".") }.map { word[...$0] } ?? word
+    }
+
+    /// Removes the quoted text at the start and returns its content; nil if there is none. The quotes may be escaped.
+    private static func popValue(_ text: inout ErrorText) -> ErrorText? {
+        if text.begins("\\\"") {
+            guard let (content, rest) = text.dropFirst(2).cut(at: "\\\"") else { return nil }
+            text = rest
+            return content
+        }
+        guard text.first?.isOne(of: "\"'`") == true else { return nil }
+        var rest = text
+        let content = rest.popQuoted()
+        if content.endIndex == text.endIndex { return nil }
+        text = rest
+        return content
+    }
+
+    /// Tells `{"user": …` from `cannot load "ann": …` by what precedes the quote.
+    private static func isJSONKey(_ content: ErrorText) -> Bool {
+        let before = content.base[..<content.startIndex].last { !$0.isOne(of: "\"\\ ") }
+        return before?.isOne(of: "{,") == true
+    }
+
+    /// `com.shop.Cart`
+    private static func isLogger(_ word: ErrorText) -> Bool {
+        let name = word.afterLast { $0 == UInt8(ascii: ".") }
+        return name.count < word.count && name.first?.isUppercase == true && word.first.map(Bytes.isDigit) == false
+    }
+
+    /// A host before its port, or a group of an IPv6 address.
+    private static func isAddress(_ word: ErrorText, in line: ErrorText) -> Bool {
+        let after = line[word.endIndex...]
+        if after.begins(":") && after.dropFirst().first.map(Bytes.isDigit) == true { return true }
+        return word.count <= 4 && word.allSatisfy { Hex.value($0) != nil } && (after.begins("::") || line[..<word.startIndex].ends(":"))
+    }
+
+    private static func hasLetters(_ word: ErrorText) -> Bool { word.contains { $0.isLowercase || $0.isUppercase || $0 >= 0x80 } }
+
+    /// Numbers, IDs, dates, paths, URLs, and names of hosts, files and mailboxes.
+    private static func isVariable(_ word: ErrorText) -> Bool {
+        if word.hasExceptionSuffix { return false }
+        if word.contains(where: { Bytes.isDigit($0) || $0.isOne(of: "@\\") }) { return true }
+        if word.first?.isUppercase == true && calendar.contains(word) { return true }
+        if word.contains(UInt8(ascii: "/")) { return word.count > 3 || word.begins("/") }
+        if word.dropFirst().dropLast(2).contains(UInt8(ascii: ".")) && !word.contains(where: \.isUppercase) { return true }
+        guard word.count >= 8 else { return false }
+        if word.allSatisfy({ Hex.value($0) != nil || $0 == UInt8(ascii: "-") }) { return true }
+        // Random letters change their case more often than camel case does.
+        return 4 * zip(word, word.dropFirst()).count { $0.isLowercase && $1.isUppercase } >= word.count
+    }
+
+    private static func isPhrase(_ text: ErrorText) -> Bool {
+        zip(text, text.dropFirst()).count { $0 != 0x20 && $1 == 0x20 } >= phraseWordsMin - 1
+    }
+
+    /// The text up to the bracket that closes its first one.
+    private static func bracketed(_ text: ErrorText) -> ErrorText? {
+        var depth = 0
+        for at in text.prefix(headerBytesMax).indices {
+            if text[at].isOne(of: "[(") { depth += 1 }
+            if text[at].isOne(of: "])") { depth -= 1 }
+            if depth == 0 { return text[...at] }
+        }
+        return nil
+    }
+}

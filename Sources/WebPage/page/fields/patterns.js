@@ -9,7 +9,7 @@ import {appendPattern, levelClass, number, percent, plural} from "../common/text
 const barCount = 40, pageRows = 100;
 
 /** @param {number[]} bars */
-function sparkline(bars) {
+export function sparkline(bars) {
     const top = Math.max(...bars, 1);
     const d = bars.map((count, index) => (count ? `M${index * 3} 18h2v${-Math.max(1, (count / top) * 18).toFixed(1)}h-2z` : "")).join("");
     return svg("svg", {viewBox: `0 0 ${bars.length * 3} 18`, preserveAspectRatio: "none", "aria-hidden": "true"}, svg("path", {d}));

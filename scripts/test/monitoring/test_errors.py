@@ -1,0 +1,159 @@
+"""`| fingerprint`, and the shipped rule for new errors.
+
+errors/tracebacks.jsonl has the output of small programs with real runtimes and libraries. Each failed in two releases, between which the
+directory, all line numbers and the data changed. errors/messages.txt is composed. errors/fingerprints.txt pins what both result in.
+"""
+
+import http.server
+import json
+import random
+import string
+import time
+from pathlib import Path
+
+from listener import Listener
+from server_process import LOOPBACK, ROOT
+from sharing.harness import DAY, LOKI, MINUTE, SECOND, SIGYN, TOKEN_PREFIX, Client, SharingTest
+
+SAMPLES = Path(__file__).parent / "errors"
+RULES = (Path(ROOT) / "config/rules/errors.yaml").read_text()
+EXPRESSION = RULES.split("expr: |\n")[1].split("        keep_firing_for")[0]
+ERROR_LINES = next(line.strip() for line in RULES.splitlines() if "| search " in line)
+TRACEBACKS = [json.loads(line) for line in (SAMPLES / "tracebacks.jsonl").read_text().splitlines()]
+# One paragraph for each error.
+PARAGRAPHS = (SAMPLES / "messages.txt").read_text().split("\n\n")
+MESSAGES = [[line.replace("␊", "\n") for line in paragraph.splitlines()] for paragraph in PARAGRAPHS]
+SHOP = {"service_name": "shop"}
+
+
+def release(number):
+    return [sample["line"] for sample in TRACEBACKS if sample["release"] == number]
+
+
+def entries(lines, age, labels=SHOP):
+    start = time.time_ns() - age
+    return [(start + index, labels, line) for index, line in enumerate(lines)]
+
+
+class ErrorsTest(SharingTest):
+    def start(self, **settings):
+        self.has_tenants = False
+        self.set_credentials()
+        self.client = Client(self.node(**settings))
+
+    def push(self, *batches):
+        self.client.push([entry for batch in batches for entry in batch]).checked("the push")
+
+    def identify(self, lines, stages=""):
+        """Returns `fingerprint title` of each line that passes the stages."""
+        name = str(time.time_ns())
+        self.push(entries(lines, MINUTE, {"service_name": name}))
+        query = f'{{service_name="{name}"}} {stages} | fingerprint'
+        streams = self.client.get(LOKI + "query_range", query=query, limit=5000)["data"]["result"]
+        found = [(value[0], stream["stream"]) for stream in streams for value in stream["values"]]
+        return [f"{labels['error_fingerprint']} {labels['error_title']}" for _, labels in sorted(found, key=lambda pair: pair[0])]
+
+    def new_errors(self, at):
+        result = self.client.get(LOKI + "query", query=EXPRESSION, time=at)["data"]["result"]
+        return {(sample["metric"]["service_name"], sample["metric"]["error_title"]) for sample in result}
+
+    def test_groups_and_their_pinned_fingerprints(self):
+        """Silences and links contain fingerprints: add lines to fingerprints.txt, but never change one."""
+        self.start()
+        errors = {}
+        for sample in TRACEBACKS:
+            errors.setdefault(sample["error"], []).append(sample["line"])
+        groups = [*errors.values(), *MESSAGES]
+        identities = iter(self.identify([line for lines in groups for line in lines]))
+        found = [sorted({next(identities) for _ in lines}) for lines in groups]
+        self.assertEqual([group for group in found if len(group) > 1], [], "split")
+        self.assertEqual([group for group in found if found.count(group) > 1], [], "merged")
+        self.assertEqual([group[0] for group in found], (SAMPLES / "fingerprints.txt").read_text().splitlines())
+
+    def test_a_trace_has_one_fingerprint_in_any_envelope(self):
+        self.start()
+        # Without a type, the message counts too, and that is another in each envelope.
+        lines = [sample["line"] for sample in TRACEBACKS if sample["error"].split()[0] in ("python", "java", "dotnet", "ruby", "php")]
+        expected = self.identify(lines)
+        envelopes = {
+            "JSON": lambda line: json.dumps({"user": "ann", "message": "failed", "error": {"stack_trace": line}}),
+            "JSON array": lambda line: json.dumps({"message": "failed", "stackTrace": line.splitlines()}),
+            "Docker": lambda line: json.dumps({"log": json.dumps({"msg": "failed", "exc_info": line}) + "\n", "stream": "stderr"}),
+            "logfmt": lambda line: f"level=error msg=failed trace={json.dumps(line)} user=ann",
+            "colors": lambda line: "".join(f"\x1b[31m{part}\x1b[0m\r\n" for part in line.splitlines()),
+        }
+        for name, wrap in envelopes.items():
+            with self.subTest(name):
+                self.assertEqual(self.identify([wrap(line) for line in lines]), expected)
+
+    def test_a_trace_in_metadata(self):
+        self.start()
+        line = release(1)[0]
+        self.push([(time.time_ns(), SHOP, "failed", {"exception_stacktrace": line})])
+        stages = r'| line_format `{{ __line__ }}{{ "\n" }}{{ .exception_stacktrace }}` | fingerprint'
+        query = f'count_over_time({{service_name="shop"}} {stages} | error_fingerprint="{self.identify([line])[0].split()[0]}" [1h])'
+        self.assertEqual(self.client.number(query), 1)
+
+    def test_which_lines_are_errors(self):
+        self.start()
+        self.assertEqual(len(self.identify(release(1), ERROR_LINES)), len(release(1)))
+        others = ["WARN slow request", "INFO retrying after TimeoutException: x", "ann has signed in", 'method=Get err=null took="1ms"']
+        self.assertEqual(self.identify(others, ERROR_LINES), [])
+        self.assertEqual({line.strip() for line in RULES.splitlines() if "| search " in line}, {ERROR_LINES})
+        self.assertIn(ERROR_LINES.replace("\\", "\\\\"), (Path(ROOT) / "Sources/WebPage/page/errors/groups.js").read_text())
+
+    def test_a_deployment_notifies_only_of_its_new_error(self):
+        alerts = []
+
+        class Receiver(http.server.BaseHTTPRequestHandler):
+            def do_POST(self):
+                alerts.extend(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["alerts"])
+                self.send_response_only(204)
+                self.end_headers()
+
+        listener = Listener(LOOPBACK, Receiver)
+        self.addCleanup(listener.close)
+        receivers = {"chats": [{"url": f"http://{listener.address}/", "form": "json"}]}
+        self.start(ruler__receivers_file=self.write("receivers.yaml", receivers))
+        muted = "ERROR the cache is cold"
+        matchers = f'{{service_name="shop", error_fingerprint="{self.identify([muted])[0].split()[0]}"}}'
+        self.client.send("POST", SIGYN + "silences", {"matchers": matchers, "duration": "365d", "comment": "muted"}).checked("the silence")
+        new = next(sample for sample in TRACEBACKS if sample["error"] == "python query" and sample["release"] == 2)["line"]
+        known = [sample["line"] for sample in TRACEBACKS if sample["release"] == 1 and sample["error"] != "python query"]
+        self.push(entries(known, 6 * DAY), entries([*release(2), muted], SECOND))
+        self.push(entries([new] * 9, SECOND, {"service_name": "fresh"}))
+        rules = self.write("errors.yaml", RULES.replace("interval: 1m", "interval: 1s"))
+        loaded = self.run_program("logq", "rules", "load", rules, "--addr", self.client.url, "--bearer-token", TOKEN_PREFIX + "admin")
+        self.assertEqual(loaded.returncode, 0, loaded.stderr)
+        self.eventually(lambda: len(alerts) > 0)
+        self.assertEqual([(alert["annotations"]["summary"], alert["line"]) for alert in alerts],
+                         [("shop logs a new error: sqlite3.OperationalError in query (shop.py)", new)])
+
+        self.push(entries([new, "ERROR the disk is full"], 0))
+        self.eventually(lambda: len(alerts) > 1)
+        self.assertEqual([alert["labels"]["error_title"] for alert in alerts if "line" in alert][1:], ["the disk is full"])
+
+    def test_unbounded_variety_stops_notifying_and_hides_no_outage(self):
+        self.start()
+        rng, now = random.Random(1), time.time_ns()
+        names = ("".join(rng.choices(string.ascii_lowercase, k=7)) for _ in range(1200))
+        self.push(entries(["started"], 2 * DAY))
+        self.push([(now - 20 * MINUTE + index * SECOND, SHOP, f"ERROR cannot greet {name}") for index, name in enumerate(names)])
+        counts = [len(self.new_errors(now - minutes * MINUTE)) for minutes in (19, 17, 10, 1)]
+        self.assertEqual(counts, [10, 0, 0, 0])
+        self.push(entries(["ERROR the database is down"] * 150, MINUTE))
+        self.assertEqual(self.new_errors(now), {("shop", "the database is down")})
+
+    def test_a_repeated_evaluation_does_not_read_the_week(self):
+        self.start()
+        now, count = time.time_ns(), 5200
+        self.push([(now - 6 * DAY * index // count, SHOP, "ERROR x") for index in range(1, count)])
+        self.client.flush()
+
+        def lines_read(at):
+            return self.client.get(LOKI + "query", query=EXPRESSION, time=at)["data"]["stats"]["summary"]["totalPostFilterLines"]
+
+        self.assertGreater(lines_read(now), count)
+        lines_read(now + MINUTE)
+        self.push([(now + MINUTE, SHOP, "ERROR x")])
+        self.assertLess(lines_read(now + 2 * MINUTE), count / 20)

@@ -115,6 +115,15 @@ static const struct {
     {"editor/timebox.js", (const unsigned char[]){
 #embed "page/editor/timebox.js" suffix(, 0)
     }},
+    {"errors/errors.css", (const unsigned char[]){
+#embed "page/errors/errors.css" suffix(, 0)
+    }},
+    {"errors/groups.js", (const unsigned char[]){
+#embed "page/errors/groups.js" suffix(, 0)
+    }},
+    {"errors/page.js", (const unsigned char[]){
+#embed "page/errors/page.js" suffix(, 0)
+    }},
     {"fields/changes.js", (const unsigned char[]){
 #embed "page/fields/changes.js" suffix(, 0)
     }},

@@ -22,6 +22,7 @@ import strangers  # noqa: F401
 import access  # noqa: F401
 import alerting  # noqa: F401
 import usage  # noqa: F401
+import errors  # noqa: F401
 import costs  # noqa: F401
 import pictures
 

@@ -1,3 +1,4 @@
+import LineStages
 import LogModel
 import LogQL
 
@@ -56,6 +57,7 @@ struct PipelineRow {
     var templates = TemplateWork()
     /// Working memory of parsers.
     var found = ExtractedLabels()
+    var fingerprint = ErrorFingerprint()
 }
 
 extension Stage {
@@ -66,6 +68,7 @@ extension Stage {
         case .labelFilter(let filter): try LabelFilterStage(filter, names: &names)
         case .search(let search): try TextSearchStage(search, names: &names)
         case .decolorize: DecolorizeStage()
+        case .fingerprint: FingerprintStage(names: &names)
         case .lineFormat(let text): try LineFormatStage(text, names: &names)
         case .labelFormat(let formats): try LabelFormatStage(formats, names: &names)
         case .drop(let selections): try SelectionStage(selections, keeps: false, names: &names)

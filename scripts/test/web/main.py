@@ -23,6 +23,7 @@ import access  # noqa: F401
 import alerting  # noqa: F401
 import usage  # noqa: F401
 import series  # noqa: F401
+import errors  # noqa: F401
 import costs  # noqa: F401
 import pictures
 

@@ -20,6 +20,15 @@ struct Column: Sendable {
         func inner(_ count: Int) -> Head { Head(version: version, count: count, depth: depth + 1) }
     }
 
+    /// Whether some values are stored relative to the timestamps of their rows.
+    var dependsOnTimes: Bool {
+        switch form {
+        case let form as ShapeForm: form.parts.contains(where: \.dependsOnTimes)
+        case let form as FieldsForm: form.fields.contains(where: \.column.dependsOnTimes)
+        default: form is TimesForm || form is ClockForm
+        }
+    }
+
     /// Its description (docs/format/segment.md, "A column").
     func encode(_ out: inout [UInt8]) {
         out.append(type(of: form).number)

@@ -111,12 +111,6 @@ public final class ColumnBlockEncoder {
 
     /// Nil if a column cannot be read back.
     private func packed(_ block: ColumnBlock, _ encoder: inout ColumnEncoder, _ cut: Cut, isMoved: Bool) -> Encoded? {
-        var survey: BlockSurvey?
-        if version >= SegmentFormat.summaryVersion {
-            do { survey = try BlockSurvey(block, grams: encoder.grams, keys: &encoder.keys, isMetadata: cut == .metadata) } catch {
-                return nil
-            }
-        }
         var index = block.index
         var stored: [UInt8] = []
         for frame in encoder.frames.frames {
@@ -128,9 +122,18 @@ public final class ColumnBlockEncoder {
             index.frames.append(ColumnFrames.Range(storedBytes: bytes.count, rawBytes: frame.bytes.count))
             stored.append(contentsOf: bytes)
         }
+        let grams = encoder.grams.finish()
+        var survey: BlockSurvey?
+        if version >= SegmentFormat.summaryVersion {
+            do {
+                survey = try BlockSurvey(block, grams: encoder.grams, keys: &encoder.keys, isMetadata: cut == .metadata)
+                let tokens = try TokenSurvey(block, keys: &encoder.keys)
+                survey?.texts.flags.formUnion(tokens.finish(blockBytes: stored.count + grams.count, &encoder.keys))
+            } catch { return nil }
+        }
         return Encoded(
-            stored: stored, index: index, grams: encoder.grams.finish(), keys: encoder.keys.finish(), ids: encoder.keys.ids,
-            isMoved: isMoved, survey: survey)
+            stored: stored, index: index, grams: grams, keys: encoder.keys.finish(), ids: encoder.keys.ids, isMoved: isMoved, survey: survey
+        )
     }
 
     /// Returns the block if a reader of the columns gets the very lines.

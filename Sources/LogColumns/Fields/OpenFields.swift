@@ -65,7 +65,8 @@ struct OpenFields {
                 if owners == nil { owners = self.owners(of: number) }
                 return time(owners![value])
             }
-            held.append(mayHold(field.column) ? try OpenColumn(field.column, frames).holding(needle, times: fieldTime) : nil)
+            let isSearched = mayHold(field.column) ? try !field.column.isDictionary(without: needle, frames) : false
+            held.append(isSearched ? try OpenColumn(field.column, frames).holding(needle, times: fieldTime) : nil)
         }
         let inText = (0..<form.texts.count).map { piece in form.texts.withBytes(piece) { LineSearch.holds(.needle(needle), $0) } }
         let marks = zip(form.fieldOfPiece, inText).map { $1 || $0 >= 0 && held[Int($0)] != nil }

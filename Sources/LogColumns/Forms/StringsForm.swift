@@ -32,7 +32,7 @@ struct StringsForm: DictionaryTexts {
                 stamp.shortest = min(stamp.shortest, count)
                 stamp.longest = max(stamp.longest, count)
                 let value = lines + SlotValues.start(range)
-                let kinds = Self.kinds(value, count, table)
+                let kinds = ColumnStamp.kinds(UnsafeBufferPointer(start: value, count: count), table)
                 (classes, longestWord) = (classes | kinds.classes, max(longestWord, kinds.longestWord))
                 guard isIndexed else { continue }
                 encoder.grams.add(value, count)
@@ -51,21 +51,6 @@ struct StringsForm: DictionaryTexts {
             }
         }
         return (stamp, StringsForm(lengths: packed, bytes: place, byteCount: byteCount))
-    }
-
-    /// Without a branch on what a byte is: nobody can guess where words end.
-    @inline(never)
-    private static func kinds(_ value: UnsafePointer<UInt8>, _ count: Int, _ table: UnsafeBufferPointer<UInt16>) -> (
-        classes: UInt16, longestWord: Int
-    ) {
-        var (classes, run, longest): (UInt16, Int, Int) = (0, 0, 0)
-        for at in 0..<count {
-            let kind = table[Int(value[at])]
-            classes |= kind
-            run = (run &+ 1) & ((0 &- Int(kind & ByteClasses.word)) >> 63)
-            longest = max(longest, run)
-        }
-        return (classes, longest)
     }
 
     func encode(_ out: inout [UInt8]) {

@@ -13,7 +13,23 @@ struct ColumnStamp: Equatable, Sendable {
     var slotBytes: SlotBytes { SlotBytes(classes, mayBeEmpty: shortest == 0) }
 
     static func ofValue(_ bytes: [UInt8]) -> ColumnStamp {
-        ColumnStamp(classes: ByteClasses(bytes), shortest: bytes.count, longest: bytes.count, longestWord: longestWord(bytes[...]))
+        let (classes, longestWord) = bytes.withUnsafeBufferPointer { bytes in
+            ByteClasses.table.withUnsafeBufferPointer { kinds(bytes, $0) }
+        }
+        return ColumnStamp(classes: ByteClasses(rawValue: classes), shortest: bytes.count, longest: bytes.count, longestWord: longestWord)
+    }
+
+    /// It has no branch on the class of a byte, because the ends of words are unpredictable.
+    @inline(never)
+    static func kinds(_ value: UnsafeBufferPointer<UInt8>, _ table: UnsafeBufferPointer<UInt16>) -> (classes: UInt16, longestWord: Int) {
+        var (classes, run, longest): (UInt16, Int, Int) = (0, 0, 0)
+        for byte in value {
+            let kind = table[Int(byte)]
+            classes |= kind
+            run = (run &+ 1) & ((0 &- Int(kind & ByteClasses.word)) >> 63)
+            longest = max(longest, run)
+        }
+        return (classes, longest)
     }
 
     func union(_ other: ColumnStamp) -> ColumnStamp {
@@ -51,11 +67,6 @@ struct ColumnStamp: Equatable, Sendable {
     }
 
     static func longestWord(_ bytes: ArraySlice<UInt8>) -> Int {
-        var (longest, run) = (0, 0)
-        for byte in bytes {
-            run = ByteClasses.table[Int(byte)] & ByteClasses.word != 0 ? run + 1 : 0
-            longest = max(longest, run)
-        }
-        return longest
+        bytes.withUnsafeBufferPointer { bytes in ByteClasses.table.withUnsafeBufferPointer { kinds(bytes, $0).longestWord } }
     }
 }

@@ -74,6 +74,8 @@ struct KeyBuilder {
     /// For the ``IDIndex``, if the segment has one.
     private(set) var ids: [UInt64] = []
     var indexesIDs = false
+    private var recentIDs: [UInt64] = []
+    private static let recentIDsMax = 1 << 14
 
     @inline(__always)
     mutating func add(_ packed: UnsafePointer<UInt8>, _ bytes: Int, width: Int) {
@@ -88,7 +90,14 @@ struct KeyBuilder {
 
     mutating func add(_ hash: UInt64) { hashes.append(hash) }
 
-    mutating func addID(_ hash: UInt64) { ids.append(hash) }
+    /// Skips a key that was added recently, which keeps most repetitions out of the ID index's input.
+    mutating func addID(_ hash: UInt64) {
+        if recentIDs.isEmpty { recentIDs = Array(repeating: 0, count: Self.recentIDsMax) }
+        let place = Int(truncatingIfNeeded: hash) & (Self.recentIDsMax - 1)
+        if recentIDs[place] == hash && hash != 0 { return }
+        recentIDs[place] = hash
+        ids.append(hash)
+    }
 
     mutating func addWords(_ text: UnsafePointer<UInt8>, _ count: Int) {
         WordGrams.visit(text, count) { hash in

@@ -63,6 +63,7 @@ final class PieceProof {
 
     /// The piece as a needle of its own.
     func part(_ piece: ArraySlice<UInt8>) -> LineNeedle {
-        needle.isFolded ? LineNeedle(folding: Array(piece)) : LineNeedle(Array(piece))
+        if isAll(piece) { return needle }
+        return needle.isFolded ? LineNeedle(folding: Array(piece)) : LineNeedle(Array(piece))
     }
 }

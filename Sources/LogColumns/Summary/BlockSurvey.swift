@@ -6,7 +6,7 @@ import LogScan
 /// A line consists of constant texts and the values of innermost columns. Whatever lies within one value is in some filter, or bounded by its
 /// column's statistics. The survey accounts for the rest: constant text, and what lies across a border.
 struct BlockSurvey: Sendable {
-    private(set) var texts = SegmentSummary.Texts()
+    var texts = SegmentSummary.Texts()
     /// Those of the block's filter, and of its constant texts.
     private(set) var grams: GramBuilder
     private(set) var borders = SegmentSummary.Borders()

@@ -21,15 +21,24 @@ struct NeedleKeys: Equatable, Sendable {
         var meetsSigns: Bool
     }
 
+    struct ID: Equatable, Sendable {
+        var id: ShortID
+        /// In a line, it has no further digit.
+        var isBounded: Bool
+    }
+
     /// More add little, and each costs a read.
     private static let lookupsMax = 2
+    private static let wordsMax = 32
     private static let bytesOfNumbers = ByteSet("0123456789abcdef-.,: tz".utf8)
 
     private(set) var grams: [Gram] = []
     private(set) var hexRuns: [HexRun] = []
     private(set) var addresses: [UInt64] = []
+    private(set) var shortIDs: [ID] = []
+    private(set) var words: [UInt64] = []
 
-    var isEmpty: Bool { grams.isEmpty && hexRuns.isEmpty && addresses.isEmpty }
+    var isEmpty: Bool { grams.isEmpty && hexRuns.isEmpty && addresses.isEmpty && shortIDs.isEmpty && words.isEmpty }
 
     /// - Parameter isDelimited: in a line, no letter or digit is directly before or after it.
     init(_ needle: LineNeedle, isDelimited: Bool = false) {
@@ -48,6 +57,11 @@ struct NeedleKeys: Equatable, Sendable {
         }
         bytes.withUnsafeBufferPointer { bytes in
             AddressKeys.forEach(in: bytes) { if addresses.count < Self.lookupsMax { addresses.append($0) } }
+            Tokens.scan(bytes) { code in
+                if words.count < Self.wordsMax { words.append(Tokens.key(ofWord: code)) }
+            } id: { id, end in
+                if shortIDs.count < Self.lookupsMax { shortIDs.append(ID(id: id, isBounded: isDelimited || end < bytes.count)) }
+            }
         }
     }
 

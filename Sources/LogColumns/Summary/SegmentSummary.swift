@@ -13,6 +13,10 @@ public struct SegmentSummary: Equatable, Sendable {
             static let unindexedAddresses = Flags(rawValue: 2)
             /// A byte that a ``ValueLiteral`` allows may be written as an escape.
             static let escapes = Flags(rawValue: 4)
+            /// All ``ShortID``s are in the ID index. Earlier releases ignore this flag and the next, and never set them.
+            static let indexedIDs = Flags(rawValue: 8)
+            /// All words of ``Tokens`` are in the Bloom filter.
+            static let indexedWords = Flags(rawValue: 16)
         }
 
         var flags: Flags = []
@@ -49,6 +53,9 @@ public struct SegmentSummary: Equatable, Sendable {
     var hasNonASCII = false
 
     public var memoryBytes: Int { blocks.count * MemoryLayout<Block>.stride + grams.count }
+
+    /// The size of all Bloom filters.
+    var keyBytes: Int { blocks.reversed().lazy.compactMap { $0.metadata ?? $0.lines }.first?.keys.upperBound ?? 0 }
 
     /// False: no row of the block has metadata of this name.
     public func mayHaveMetadata(_ name: String, in block: Int) -> Bool {

@@ -7,6 +7,8 @@ public struct SummarySearch {
 
     /// So many lookups in the ID index cost about as much as reading one column of a block.
     private static let lookupsPerBlock = 32
+    /// Loading so many bytes of Bloom filters costs less than decoding the index of a block.
+    private static let filterBytesPerBlock = 32 << 10
 
     private let summary: SegmentSummary
     private let blocksWithID: (UInt64) throws(StorageError) -> [Int]?
@@ -104,11 +106,44 @@ public struct SummarySearch {
         return !mayCrossBorder && !GramFilter.mayHold(summary.grams[...], [gram.bit])
     }
 
-    /// Returns the blocks that may hold all hexadecimal runs of a needle.
-    private func holding(_ keys: NeedleKeys, among blocks: RowBits, _ texts: (SegmentSummary.Block) -> Texts?) throws(StorageError)
+    /// Returns the blocks that may hold the short IDs and the words of a needle.
+    private func holding(tokensOf keys: NeedleKeys, among blocks: RowBits, _ texts: (SegmentSummary.Block) -> Texts?) throws(StorageError)
         -> RowBits
     {
         var left = blocks
+        for id in keys.shortIDs {
+            let indexed = left.filter { texts(summary.blocks[$0])?.flags.contains(.indexedIDs) == true }
+            if !indexed.isEmpty { left.subtract(indexed.without(try holding(id, among: indexed))) }
+        }
+        if keys.words.isEmpty { return left }
+        let indexed = left.filter { texts(summary.blocks[$0])?.flags.contains(.indexedWords) == true }
+        guard summary.keyBytes < indexed.population * Self.filterBytesPerBlock, let filters = try bloomFilters() else { return left }
+        let lacking = indexed.filter { texts(summary.blocks[$0]).map { KeyFilter.mayHold(filters[$0.keys], keys.words) } == false }
+        return left.without(lacking)
+    }
+
+    /// Returns the blocks that may hold the ID, or a longer one that begins with it. For one more digit, all ten are looked up.
+    private func holding(_ wanted: NeedleKeys.ID, among blocks: RowBits) throws(StorageError) -> RowBits {
+        func named(_ key: UInt64) throws(StorageError) -> RowBits {
+            try blocksWithID(key).map { blocks.filter(Set($0).contains) } ?? blocks
+        }
+        let id = wanted.id
+        var found = try named(id.key)
+        if wanted.isBounded { return found }
+        let longer = try named(id.key(ofLongerThan: id.digits))
+        if longer.isEmpty { return found }
+        var continued = try named(id.key(ofLongerThan: id.digits + 1))
+        for digit: UInt64 in 0...9 { continued.formUnion(try named(id.appending(digit).key)) }
+        continued.formIntersection(longer)
+        found.formUnion(continued)
+        return found
+    }
+
+    /// Returns the blocks that may hold the tokens and all hexadecimal runs of a needle.
+    private func holding(_ keys: NeedleKeys, among blocks: RowBits, _ texts: (SegmentSummary.Block) -> Texts?) throws(StorageError)
+        -> RowBits
+    {
+        var left = try holding(tokensOf: keys, among: blocks, texts)
         for run in keys.hexRuns {
             var (mayBeID, mayBeWord) = (false, false)
             for block in left.rows {

@@ -4,12 +4,9 @@ import LogScan
 /// Reads the values of a new block that may hold addresses or escapes.
 struct ValueSurvey {
     private static let addressDots = 3
-    private static let recentKeysMax = 1 << 13
 
     private(set) var flags: SegmentSummary.Texts.Flags = []
     private let frames: ColumnFrames
-    /// Keeps most repeated addresses out of the ID index's input.
-    private var recentKeys: [UInt64] = []
 
     init(_ frames: ColumnFrames) { self.frames = frames }
 
@@ -27,9 +24,11 @@ struct ValueSurvey {
             for part in form.parts { try examine(part, &keys) }
             return
         }
-        guard !Self.dependsOnTimes(column) else { return flags.formUnion([.unindexedAddresses, .escapes]) }
+        guard !column.dependsOnTimes else { return flags.formUnion([.unindexedAddresses, .escapes]) }
         let values = try distinctValues(column)
-        if mayHaveAddresses { addAddresses(values, to: &keys) }
+        if mayHaveAddresses {
+            for value in 0..<values.count { AddressKeys.forEach(in: values[value].buffer) { keys.addID($0) } }
+        }
         if mayHaveEscapes && (0..<values.count).contains(where: { Self.hasEscape(values[$0].buffer) }) { flags.insert(.escapes) }
     }
 
@@ -57,19 +56,6 @@ struct ValueSurvey {
         return try open.written { _ in 0 }
     }
 
-    private mutating func addAddresses(_ values: StoredTexts, to keys: inout KeyBuilder) {
-        if recentKeys.isEmpty { recentKeys = Array(repeating: 0, count: Self.recentKeysMax) }
-        recentKeys.withUnsafeMutableBufferPointer { recent in
-            for value in 0..<values.count {
-                AddressKeys.forEach(in: values[value].buffer) { key in
-                    let place = Int(truncatingIfNeeded: key) & (Self.recentKeysMax - 1)
-                    if recent[place] != key || key == 0 { keys.addID(key) }
-                    recent[place] = key
-                }
-            }
-        }
-    }
-
     /// The maximum number of dots in a value, as far as it matters.
     private static func dotsMax(_ column: Column) -> Int {
         guard column.stamp.classes.contains(.dot) else { return 0 }
@@ -79,10 +65,6 @@ struct ValueSurvey {
             return form.parts.reduce(form.separators.joined().count { $0 == UInt8(ascii: ".") }) { $0 + dotsMax($1) }
         default: return addressDots
         }
-    }
-
-    private static func dependsOnTimes(_ column: Column) -> Bool {
-        column.form is TimesForm || column.form is ClockForm || (column.form as? ShapeForm)?.parts.contains(where: dependsOnTimes) == true
     }
 
     /// Whether a text has `\u00XX` for a backslash or a byte of a ``ValueLiteral``, or ends in the beginning of one.

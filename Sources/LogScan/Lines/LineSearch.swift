@@ -71,15 +71,19 @@ public enum LineSearch {
         switch factors {
         case .anything: true
         case .needle(let needle):
-            needle.meetsSigns
-                ? needle.isFound(in: line)
-                : needle.bytes.withUnsafeBytes { bytes in
-                    (needle.isFolded ? shim_find_folded : shim_find)(line.baseAddress, line.count, 0, bytes.baseAddress, bytes.count)
-                        != Int(bitPattern: UInt.max)
-                }
+            contains(needle.bytes, folded: needle.isFolded, line) || needle.meetsSigns && hasFoldingSign(line) && needle.isFound(in: line)
         case .all(let factors): factors.allSatisfy { holds($0, line) }
         case .any(let factors): factors.contains { holds($0, line) }
         }
+    }
+
+    /// Whether a text has a character beyond ASCII that folds to an ASCII letter.
+    public static func hasFoldingSign(_ text: UnsafeRawBufferPointer) -> Bool {
+        LineNeedle.foldingSigns.contains { contains($0, folded: false, text) }
+    }
+
+    private static func contains(_ needle: [UInt8], folded: Bool, _ text: UnsafeRawBufferPointer) -> Bool {
+        needle.withUnsafeBytes { (folded ? shim_find_folded : shim_find)(text.baseAddress, text.count, 0, $0.baseAddress, $0.count) >= 0 }
     }
 
     /// Takes the rows of the batch's selection out for which a condition fails, and notes which rows are open.

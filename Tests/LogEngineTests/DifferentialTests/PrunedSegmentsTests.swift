@@ -18,12 +18,14 @@ struct PrunedSegmentsTests {
         "| unpack | id=`@`", "| id=`@`", "| json | id_extracted=`@`", "| json | id!=`@` | n=`3`", "| json | id=`@` or n=`3`",
         "| pattern `<_>=<id> <_>` | id=`@`", "| json | line_format `{{.log}}` | json | id=`@`", "| decolorize | logfmt | id=`@`",
         "| json | label_format id=other | id=`@`", "|= `@`", "|~ `(?i)@`", "|= `@` or `nowhere`",
+        "| search `@`",
     ]
 
     private static func value(_ kind: Int, _ random: inout SeededRandom) -> String {
         let hex = (0..<2).map { _ in String(random.next() | 1 << 63, radix: 16) }
         let octets = (0..<4).map { _ in "\(Int.random(in: 0...255, using: &random))" }
-        return [hex.joined(), hex[0], octets.joined(separator: "."), "\(random.next() >> 8)", "u-\(hex[1].prefix(12))"][kind]
+        let short = ["u\(1_000_000 + random.next() % 9_000_000)", "order-\(random.next() % 99_999)", "worker\(octets[0])"]
+        return ([hex.joined(), hex[0], octets.joined(separator: "."), "\(random.next() >> 8)", "u-\(hex[1].prefix(12))"] + short)[kind]
     }
 
     /// The ways in which a line can have a value under the name `id`, or only seem to.
@@ -92,9 +94,9 @@ struct PrunedSegmentsTests {
         _ = try store.flusher.flushOldest()
     }
 
-    @Test(arguments: SeededRandom.rounds(15)) func `a search for a value finds what plain mode does`(seed: UInt64) async throws {
+    @Test(arguments: SeededRandom.rounds(16)) func `a search for a value finds what plain mode does`(seed: UInt64) async throws {
         var random = SeededRandom(seed: seed)
-        let (folder, kind) = (TemporaryFolder(), Int(seed % 5))
+        let (folder, kind) = (TemporaryFolder(), Int(seed % 8))
         let (store, wanted) = (try Self.open(folder), Self.value(kind, &random))
         for segment in 0..<6 {
             let batches = (0..<2).map { Self.stream(2 * segment + $0, planting: random.oneIn(4) ? nil : wanted, kind: kind, &random) }
@@ -113,7 +115,7 @@ struct PrunedSegmentsTests {
         withExtendedLifetime(folder) {}
     }
 
-    @Test(arguments: [0, 1, 2]) func `a filter on a parsed ID or address reads only its block`(kind: Int) async throws {
+    @Test(arguments: [0, 1, 2, 5]) func `a filter on a parsed ID or address reads only its block`(kind: Int) async throws {
         var random = SeededRandom(seed: 1)
         let folder = TemporaryFolder()
         let store = try Self.open(folder)
@@ -134,6 +136,10 @@ struct PrunedSegmentsTests {
         let (streams, statistics) = try await Self.search("{app=`a`} | json | id=`\(values[300])`", in: store, plain: false)
         // The block that has it, and the two of version 5 unless their indexes know the value as an ID.
         #expect(streams.count == 1 && statistics.blocksRead == (kind == 0 ? 1 : 3) && statistics.linesProcessed == 400)
+        for filter in ["|=", "| search"] where kind == 5 {
+            let (streams, statistics) = try await Self.search("{app=`a`} \(filter) `\(values[300])`", in: store, plain: false)
+            #expect(streams.count == 1 && statistics.blocksRead <= 3, "\(filter)")
+        }
         try store.close()
         withExtendedLifetime(folder) {}
     }

@@ -53,7 +53,7 @@ import Testing
         String((0..<count).compactMap { _ in alphabet.randomElement(using: &random) })
     }
 
-    private static let kinds = 12
+    private static let kinds = 17
 
     private static func value(_ kind: Int, _ random: inout SeededRandom) -> String {
         func hex(_ count: Int) -> String { text(count, of: "0123456789abcdef", &random) }
@@ -70,14 +70,20 @@ import Testing
         case 8: return text(130, of: "ABCDEFGHJKLMNPQRSTabcdefghijkmnpqrst0123456789+/", &random)
         case 9: return ["cafe0123456789abcdef01", "10.0.0.1", "up"][Int.random(in: 0...2, using: &random)]
         case 10: return "\(octet())ms"
+        case 11: return "u\(Int.random(in: 0...9_999_999, using: &random))"
+        case 12:
+            return ["ORD-", "task_", "tas\u{212A}", "-"][Int.random(in: 0...3, using: &random)] + text(octet() % 22, of: "01", &random)
+        case 13: return "\(Int.random(in: -99_999...99_999, using: &random))"
+        case 14: return ["Deadlock", "deadbeef", "restarted", "re\u{17F}tarted", ""][Int.random(in: 0...4, using: &random)]
+        case 15: return "unhandled\(octet() * 100)exception"
         default: return text(Int.random(in: 0...14, using: &random), of: "0123..", &random)
         }
     }
 
     /// Lines of one form, whose constant texts often touch the values.
     private static func block(_ random: inout SeededRandom) -> [String] {
-        let glue = ["", "", "", "", "abc", "seg", "9", ".", "1.", ".7.7", "0123456789abcdef0123", "-", ":80", "\u{17F}"]
-        let keys = ["id", "peer", "k1.2.3.4", "deadbeefdeadbeef", "fault", "x"]
+        let glue = ["", "", "", "", "abc", "seg", "9", ".", "1.", ".7.7", "0123456789abcdef0123", "-", ":80", "\u{17F}", "user_", "x12"]
+        let keys = ["id", "peer", "k1.2.3.4", "deadbeefdeadbeef", "faulty", "x", "v20431"]
         let fields = keys.shuffled(using: &random).prefix(3).map { key in
             let around = (0..<2).map { _ in glue[Int.random(in: glue.indices, using: &random)] }
             return (key: key, around: around, kind: Int.random(in: 0..<kinds, using: &random), isConstant: random.oneIn(6))
@@ -118,6 +124,31 @@ import Testing
                 #expect(found.contains(number), "seed \(seed): \(text) in \(String(decoding: line, as: UTF8.self))")
             }
         }
+    }
+
+    @Test func `a short ID leaves the blocks with it or with a longer one`() throws {
+        var segment = Segment()
+        let planted = ["u1178815", "u11788150", "xu117881599", "u117881", "u1178816", "v1178815"]
+        for (number, id) in planted.enumerated() {
+            let ids = (0..<100).map { $0 == 50 ? id : "u\(2_000_000 + 977 * $0)" }
+            try segment.add(ids.map { number.isMultiple(of: 2) ? #"{"user":"\#($0)"}"# : "User \($0) took 3ms" }, isMoved: number >= 4)
+        }
+        let search = try segment.search()
+        func blocks(_ text: String) throws -> [Int] { try Self.candidates(LineNeedle(folding: Array(text.utf8)), search, blocks: 6) }
+        #expect(try blocks("U1178815") == [0, 1, 2])
+        #expect(try blocks("u1178815\"") == [0])
+        #expect(try blocks("u117881") == [0, 1, 2, 3, 4])
+        #expect(try blocks("u7654321") == [2])
+        #expect(try blocks("v7654321") == [])
+    }
+
+    @Test func `a word is ruled out although the block has all of its trigrams`() throws {
+        var random = SeededRandom(seed: 1)
+        var segment = Segment()
+        for message in ["start carving a vat, observation → done", "starvation"] {
+            try segment.add((0..<200).map { _ in #"{"trace":"\#(Self.value(0, &random))","msg":"\#(message)"}"# })
+        }
+        #expect(try Self.candidates(LineNeedle(folding: Array("starvation".utf8)), segment.search(), blocks: 2) == [1])
     }
 
     @Test func `an address has its key wherever it stands in a text`() {

@@ -21,6 +21,8 @@ public struct BlockIndex: Sendable {
     /// By frame; empty before version 6.
     public var checksums: [UInt32] = []
 
+    public var dependsOnTimes: Bool { columns.contains(where: \.dependsOnTimes) }
+
     /// Computes ``checksums``.
     ///
     /// - Parameter stored: all frames.

@@ -6,7 +6,9 @@ public final class ColumnBlock {
     let index: BlockIndex
     let templates: [LineTemplate]
     let frames: ColumnFrames
-    public let times: [Timestamp]
+    private let givenTimes: [Timestamp]
+    /// Read them only after opening the column that needs them: see ``deferTimes(_:)``.
+    public var times: [Timestamp] { frames.loadedTimes ?? givenTimes }
     /// For each row its place in `index.templates`.
     let codes: [UInt16]
     /// Of each template how many rows it has.
@@ -31,7 +33,7 @@ public final class ColumnBlock {
         _ index: BlockIndex, templates: [LineTemplate], frames: ColumnFrames, times: [Timestamp], codes: [UInt16], firstNarrow: Int,
         counts known: [Int]? = nil
     ) throws(FormatError) {
-        (self.index, self.templates, self.frames, self.times, self.firstNarrow) = (index, templates, frames, times, firstNarrow)
+        (self.index, self.templates, self.frames, givenTimes, self.firstNarrow) = (index, templates, frames, times, firstNarrow)
         var counts = known ?? [Int](repeating: 0, count: index.templates.count)
         let kept = firstNarrow == .max ? TemplateRows(codes, templates: counts.count, frames) : nil
         if let kept {
@@ -85,6 +87,7 @@ public final class ColumnBlock {
     /// - Parameter picks: the numbers of the wanted values, ascending; nil: all.
     func column(_ number: Int, only picks: [Int]?) throws(FormatError) -> OpenColumn {
         let needsTimes = index.columns[number].form is FieldsForm
+        if needsTimes { try frames.loadTimes() }
         return try OpenColumn(index.columns[number], frames, only: picks, times: needsTimes ? rows(of: number).map { times[Int($0)] } : nil)
     }
 

@@ -62,6 +62,9 @@ public final class ColumnFrames {
     /// The stored size of the frames that were used, cached or not.
     fileprivate var usedBytes = 0
     let memory = ColumnMemory()
+    /// See ``ColumnBlock/deferTimes(_:)``.
+    fileprivate var readTimes: (() throws -> [Timestamp])?
+    private(set) var loadedTimes: [Timestamp]?
     private let ranges: [Range]
     private var stored: SharedBytes?
     private let source: Source
@@ -112,6 +115,11 @@ public final class ColumnFrames {
         unpacked[place.frame] = frame
         usedBytes += ranges[place.frame].storedBytes
         return Stored(frame + place.offset, count: count)
+    }
+
+    /// A form calls it when it opens values that are stored relative to the timestamps of their rows.
+    func loadTimes() throws(FormatError) {
+        if loadedTimes == nil, let readTimes { loadedTimes = try Self.fetching(readTimes) }
     }
 
     /// One piece that is worked out from the frames, kept as they are; nil: they are not.
@@ -171,4 +179,7 @@ public final class ColumnFrames {
 extension ColumnBlock {
     /// The stored size of the frames that were used so far, cached or not.
     public var usedBytes: Int { frames.usedBytes }
+
+    /// For a block that was made without its exact timestamps: they are read when the first column that needs them is opened.
+    public func deferTimes(_ read: @escaping () throws -> [Timestamp]) { frames.readTimes = read }
 }

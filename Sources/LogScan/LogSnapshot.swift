@@ -79,6 +79,9 @@ public struct ScanHints: Sendable {
     public var rowsMax: Int?
     /// Only the rows with these ascending timestamps are needed; nil: all are.
     public var times: [Timestamp]?
+    /// Returns the last time that the caller cannot tell from a given one; nil: it needs exact timestamps. Rows of a stream that lie
+    /// within one such step may all get the same timestamp in it.
+    public var stepEnd: (@Sendable (Timestamp) -> Timestamp)?
 
     public init(columns: ScanColumns = .all, rowsMax: Int? = nil) {
         self.columns = columns
@@ -88,10 +91,11 @@ public struct ScanHints: Sendable {
     /// Every row, as it is stored.
     public static let none = ScanHints()
 
-    /// The same without the limit, for a wrapper that removes rows by their stream and time.
+    /// The same without the limit and with exact timestamps, for a wrapper that removes rows by their stream and time.
     public var ofColumnsOnly: ScanHints {
         var hints = self
         hints.rowsMax = nil
+        hints.stepEnd = nil
         return hints
     }
 

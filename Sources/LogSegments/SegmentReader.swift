@@ -170,9 +170,19 @@ public final class SegmentReader: Sendable {
         try BlockDecoder.times(unpack(range, scratch), range.codec, runs: block.runs, rows: block.rows, into: &batch.timestamps)
     }
 
+    /// Whether the metadata of a block can be read only with its exact timestamps. Lines load them on demand.
+    public func metadataDependsOnTimes(_ number: Int, scratch: Scratch) throws(StorageError) -> Bool {
+        guard directory.blocks[number][.metadata].codec == .columns else { return false }
+        var depends = true
+        try decoding(number) { depends = try index(scratch).block(number, .metadata, for: scratch)?.dependsOnTimes != false }
+        return depends
+    }
+
     /// Removes the selected rows that fail the request's predicate, and reads the lines and metadata that the hints ask for.
+    ///
+    /// - Parameter hasTimes: the timestamps of the batch are exact; see ``metadataDependsOnTimes(_:scratch:)``.
     public func readRows(
-        _ number: Int, _ request: ScanRequest, _ hints: ScanHints, into batch: inout LogBatch, scratch: Scratch,
+        _ number: Int, _ request: ScanRequest, _ hints: ScanHints, into batch: inout LogBatch, hasTimes: Bool = true, scratch: Scratch,
         statistics: inout QueryStatistics
     ) throws(StorageError) {
         let metadata = try openMetadata(number, request, hints, &batch, scratch, &statistics)
@@ -185,7 +195,7 @@ public final class SegmentReader: Sendable {
         if !hints.readsLines(for: request) {
             batch.lineEnds.removeAll(keepingCapacity: true)
         } else if directory.blocks[number][.lines].codec == .columns && !request.isPlain {
-            try searchColumns(number, request, hints, metadata, into: &batch, scratch: scratch, statistics: &statistics)
+            try searchColumns(number, request, hints, metadata, into: &batch, hasTimes: hasTimes, scratch: scratch, statistics: &statistics)
         } else {
             statistics.compressedBytesRead += try readLines(number, into: &batch, scratch: scratch)
             statistics.pruned.byLines += LineSearch.apply(request.conditions, to: &batch)
@@ -223,8 +233,8 @@ public final class SegmentReader: Sendable {
     }
 
     private func searchColumns(
-        _ number: Int, _ request: ScanRequest, _ hints: ScanHints, _ metadata: BlockMetadata, into batch: inout LogBatch, scratch: Scratch,
-        statistics: inout QueryStatistics
+        _ number: Int, _ request: ScanRequest, _ hints: ScanHints, _ metadata: BlockMetadata, into batch: inout LogBatch, hasTimes: Bool,
+        scratch: Scratch, statistics: inout QueryStatistics
     ) throws(StorageError) {
         let index = try index(scratch)
         let rows = batch.selection?.count ?? batch.count
@@ -232,10 +242,20 @@ public final class SegmentReader: Sendable {
         let filters = !searchesText ? nil : SegmentFilters(self, block: number, scratch: scratch)
         try decoding(number) {
             let block = try columnBlock(number, times: batch.timestamps, readsAll: false, scratch)
+            var timeBytes = 0
+            if !hasTimes {
+                block.deferTimes { [stored = directory.blocks[number]] in
+                    var exact = LogBatch()
+                    try self.decodeTimes(stored, into: &exact, scratch)
+                    timeBytes = stored[.times].storedBytes
+                    return exact.timestamps
+                }
+            }
             var search = ColumnSearch(block: block, filters: filters, lineBytes: directory.blocks[number][.lines].rawBytes, map: index.map)
             search.number = number
             try search.apply(request, hints, metadata: metadata, to: &batch)
             statistics.compressedBytesRead += readsFrames ? block.usedBytes : directory.blocks[number][.lines].storedBytes
+            statistics.compressedBytesRead += timeBytes
             statistics.rowsDecided += request.conditions.isEmpty ? search.rowsFailed : rows - search.rowsRendered
             statistics.pruned.byFields += search.rowsFailed
             statistics.pruned.byLines += rows - (batch.selection?.count ?? batch.count) - search.rowsFailed

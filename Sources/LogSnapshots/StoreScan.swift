@@ -209,14 +209,15 @@ struct StoreScan: LogScan {
                 return
             }
             statistics.blocksRead += 1
-            statistics.compressedBytesRead += try reader.readTimes(number, into: &batch, scratch: scratch)
+            let hasTimes = try !fillStepTimes(source, number, time, into: &batch, scratch)
+            if hasTimes { statistics.compressedBytesRead += try reader.readTimes(number, into: &batch, scratch: scratch) }
             try select(source, number, streamClass, time, in: &batch, &statistics)
             if batch.runs.isEmpty {
                 batch.lineEnds.removeAll(keepingCapacity: true)
                 batch.metadataCodes.removeAll(keepingCapacity: true)
                 return
             }
-            try reader.readRows(number, request, hints, into: &batch, scratch: scratch, statistics: &statistics)
+            try reader.readRows(number, request, hints, into: &batch, hasTimes: hasTimes, scratch: scratch, statistics: &statistics)
         }
     }
 

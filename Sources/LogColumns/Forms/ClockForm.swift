@@ -47,6 +47,7 @@ struct ClockForm: ColumnForm {
     }
 
     func open(_ values: ValueChoice, into column: OpenColumn) throws(FormatError) {
+        try values.frames.loadTimes()
         var cursor = ColumnCursor(.clock)
         cursor.numbers = try numbers.values(values.frames, only: values.picks)
         cursor.shape.fraction = fraction

@@ -50,6 +50,7 @@ struct TimesForm: ColumnForm {
     }
 
     func open(_ values: ValueChoice, into column: OpenColumn) throws(FormatError) {
+        try values.frames.loadTimes()
         var cursor = ColumnCursor(.times)
         cursor.numbers = try numbers.values(values.frames, only: values.picks)
         cursor.shape = shape

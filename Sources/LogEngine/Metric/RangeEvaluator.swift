@@ -113,10 +113,26 @@ struct RangeEvaluator: Sendable {
         async throws(QueryError)
     {
         var scans = SliceScans(time, of: snapshot, context)
-        while let (slice, scan) = try scans.next(plan.pipeline, plan.pipeline.scanHints) {
+        while let (slice, scan) = try scans.next(plan.pipeline, scanHints) {
             try await gather(scan, slice, exact, into: &all)
             try compactIfTooMany(&all, exact)
         }
+    }
+
+    /// Those of the pipeline, and the panes if the time of a row matters only for its pane.
+    private var scanHints: ScanHints {
+        let pipeline = plan.pipeline
+        var hints = pipeline.scanHints
+        let ordersSamples = [.firstOverTime, .lastOverTime, .rateCounter].contains(aggregation.operation)
+        // Counts from the index are completed minute by minute.
+        let readsTime =
+            ordersSamples || plan.countsFromIndex || pipeline.dependsOnRange || pipeline.steps.contains(where: \.effects.readsTime)
+        if readsTime || !pipeline.passes.contains(.pushProjection) { return hints }
+        hints.stepEnd = { [panes, offset = aggregation.offset] time in
+            let (shifted, overflows) = time.addingReportingOverflow(offset)
+            return overflows ? time : panes.pane(at: shifted).sameTo.saturatingSubtract(offset)
+        }
+        return hints
     }
 
     /// All or none, whichever the workers have compacted on their way.

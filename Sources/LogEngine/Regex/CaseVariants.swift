@@ -1,12 +1,12 @@
 /// The spellings of a character that a case-insensitive regular expression may match.
 enum CaseVariants {
-    /// No later character has a case.
-    private static let casedMax: UInt32 = 0x1E9FF
+    /// No other character has a case. The first query that needs the table pays for each of these.
+    private static let casedRanges: [Range<UInt32>] = [0..<0x2E00, 0xA600..<0xAC00, 0xFB00..<0x11900, 0x16E00..<0x16F00, 0x1D400..<0x1EA00]
 
     /// The UTF-8 of the cased characters, by ``key(_:)``.
     private static let table: [String: [[UInt8]]] = {
         var table: [String: [[UInt8]]] = [:]
-        for value in 0...casedMax {
+        for value in casedRanges.joined() {
             guard let scalar = Unicode.Scalar(value), scalar.properties.isCased || scalar.properties.changesWhenCaseMapped else { continue }
             table[key(scalar), default: []].append(Array(String(scalar).utf8))
         }

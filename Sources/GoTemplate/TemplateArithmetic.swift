@@ -49,7 +49,9 @@ public struct TemplateArithmetic: Sendable {
             if !fields.contains(name) { fields.append(name) }
             return fields.firstIndex(of: name).map(Expression.field)
         case .number(_, let number):
-            guard let value = number.int.map(Double.init) ?? number.float, abs(value) < Double(GoDecimal.exactIntegerLimit) else { return nil }
+            guard let value = number.int.map(Double.init) ?? number.float, abs(value) < Double(GoDecimal.exactIntegerLimit) else {
+                return nil
+            }
             return .constant(value)
         case .pipe(var pipe) where pipe.declarations.isEmpty:
             guard var operands = pipe.commands.popLast()?.arguments else { return nil }

@@ -80,7 +80,8 @@ public final class ColumnBlock {
     /// The same rows with other templates, in the same places, which write the same lines. Nil if some rows have templates of their own.
     func restructured(_ index: BlockIndex, templates: [LineTemplate]) throws(FormatError) -> ColumnBlock? {
         guard firstNarrow == .max else { return nil }
-        return try ColumnBlock(index, templates: templates, frames: frames, times: times, codes: codes, firstNarrow: .max, counts: rowsOfTemplate)
+        return try ColumnBlock(
+            index, templates: templates, frames: frames, times: times, codes: codes, firstNarrow: .max, counts: rowsOfTemplate)
     }
 
     /// Whether so few rows are rendered from their own values, rather than from whole columns.

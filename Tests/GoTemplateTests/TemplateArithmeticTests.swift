@@ -20,19 +20,23 @@ import Testing
     }
 
     private static func text(_ number: ScaledInteger) -> String {
-        var text = String(repeating: "0", count: max(0, number.scale + 1 - "\(number.digits.magnitude)".count)) + "\(number.digits.magnitude)"
+        var text =
+            String(repeating: "0", count: max(0, number.scale + 1 - "\(number.digits.magnitude)".count)) + "\(number.digits.magnitude)"
         if number.scale > 0 { text.insert(".", at: text.index(text.endIndex, offsetBy: -number.scale)) }
         return number.digits < 0 ? "-" + text : text
     }
 
-    @Test(arguments: SeededRandom.seeds(16)) func `arithmetic on columns computes the number that its template writes`(seed: UInt64) throws {
+    @Test(arguments: SeededRandom.seeds(16)) func `arithmetic on columns computes the number that its template writes`(seed: UInt64) throws
+    {
         var random = SeededRandom(seed: seed)
         var computed = 0
         for _ in 0..<150 {
             let template = "{{ \(Self.expression(depth: 2, &random)) }}"
             guard let arithmetic = try Template(parsing: template, name: "", dialect: .logQL).arithmetic else { continue }
             let columns = arithmetic.fields.map { _ in
-                (0..<8).map { _ in ScaledInteger(digits: Self.digits(&random), scale: random.oneIn(2) ? 0 : .random(in: 0...9, using: &random)) }
+                (0..<8).map { _ in
+                    ScaledInteger(digits: Self.digits(&random), scale: random.oneIn(2) ? 0 : .random(in: 0...9, using: &random))
+                }
             }
             for (row, value) in arithmetic.values(of: columns).enumerated() where !value.isNaN {
                 let text = zip(arithmetic.fields, columns).reduce(template) { $0.replacing(".\($1.0)", with: "`\(Self.text($1.1[row]))`") }

@@ -113,7 +113,9 @@ struct MeasuredValues {
             else { return template }
             let slot = template.slots[index]
             let stamp = rows.block.index.columns[rows.column(of: slot, in: place)].stamp
-            guard slot.conjuncts.isEmpty, !slot.isDistinguishing, stamp.classes.contains(.digit), stamp.shortest > 0 else { return template }
+            guard slot.conjuncts.isEmpty, !slot.isDistinguishing, stamp.classes.contains(.digit), stamp.shortest > 0 else {
+                return template
+            }
             return template.replacing(slotAt: index, with: UInt8(ascii: "0"))
         }
     }

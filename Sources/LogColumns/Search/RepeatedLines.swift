@@ -94,7 +94,9 @@ struct RepeatedLines {
             codes.withUnsafeMutableBufferPointer { [templates = block.codes] buffer in
                 let codes = buffer
                 // Without a branch, because templates alternate unpredictably.
-                for (row, code) in zip(block.rows(of: column), values.codes) { codes[Int(row)] |= (code &+ 1) & masks[Int(templates[Int(row)])] }
+                for (row, code) in zip(block.rows(of: column), values.codes) {
+                    codes[Int(row)] |= (code &+ 1) & masks[Int(templates[Int(row)])]
+                }
             }
             count = max(count, values.count + 1)
         }

@@ -50,7 +50,8 @@ struct GroupTable: Sendable {
         }
         for start in stride(from: 0, to: other.count, by: Self.mergedGroupsMax) {
             let batch = start..<min(other.count, start + Self.mergedGroupsMax)
-            let sources = hashes == .min ... .max ? Array(batch) : batch.filter { other.labels.texts.withBytes($0) { Self.has($0, in: hashes) } }
+            let sources =
+                hashes == .min ... .max ? Array(batch) : batch.filter { other.labels.texts.withBytes($0) { Self.has($0, in: hashes) } }
             states.merge(other.states, from: sources, into: labels.numbers(of: other.labels.texts, at: sources))
         }
     }

@@ -132,7 +132,8 @@ extension PipelinePlan {
             formatStep = formatted.step
         }
         // A label distinguishes rows unless storage has checked all that is asked of it.
-        let passed = demand.keys.filter { name in name.isStoredName && !isChanged(name) && steps.contains { $0.effects.adds.contains(name) } }
+        let passed = demand.keys.filter { name in name.isStoredName && !isChanged(name) && steps.contains { $0.effects.adds.contains(name) }
+        }
         var distinguishing = demand.labels.subtracting(NameSet(passed)).union(NameSet(measured.filter { !operands.contains($0) }))
         for (index, step) in steps.enumerated() where index != formatStep {
             let unchecked = undecidedConjuncts(of: index)
@@ -140,7 +141,8 @@ extension PipelinePlan {
         }
         distinguishing = distinguishing.withSources
         let keys = passed.filter { !distinguishing.contains($0) }
-        let use = ParsedUse(needed: used, distinguishing: distinguishing, filters: filters, keys: keys, operands: operands, demanded: demanded)
+        let use = ParsedUse(
+            needed: used, distinguishing: distinguishing, filters: filters, keys: keys, operands: operands, demanded: demanded)
         let (projection, sources) = use.projection(of: steps)
         guard let projection else { return }
         columns.keys = keys.map { LabelOrigin($0, .traced(lineSources: sources)) }

@@ -21,7 +21,9 @@ public struct LabelColumns: Sendable {
     public static func isVerbatim(_ value: UnsafeRawBufferPointer, reservesEquals: Bool) -> Bool {
         let reserved = UInt8(ascii: reservesEquals ? "=" : "\\")
         var isSpecial = false
-        for byte in value where Int8(bitPattern: byte) < UInt8(ascii: " ") || byte == UInt8(ascii: "\\") || byte == reserved { isSpecial = true }
+        for byte in value where Int8(bitPattern: byte) < UInt8(ascii: " ") || byte == UInt8(ascii: "\\") || byte == reserved {
+            isSpecial = true
+        }
         return !isSpecial && isPresent(value)
     }
 

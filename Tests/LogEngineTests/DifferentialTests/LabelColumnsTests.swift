@@ -35,7 +35,9 @@ struct LabelColumnsTests {
 
     private static func line(_ shape: String, isOdd: Bool, _ random: inout SeededRandom) -> String {
         func number(_ limit: Int) -> String { "\(Int.random(in: 1...limit, using: &random))" }
-        func usually(_ value: String, or odd: [String]) -> String { isOdd && random.oneIn(12) ? odd.randomElement(using: &random) ?? "" : value }
+        func usually(_ value: String, or odd: [String]) -> String {
+            isOdd && random.oneIn(12) ? odd.randomElement(using: &random) ?? "" : value
+        }
         return shape.map { character in
             switch character {
             case "U": usually("u" + number(90), or: oddUsers)
@@ -88,7 +90,9 @@ struct LabelColumnsTests {
         return queries.randomElement(using: &random) ?? ""
     }
 
-    private static func run(_ text: String, plain: Bool, _ store: LogStore) async throws -> (outcome: MetricOutcome, statistics: QueryStatistics) {
+    private static func run(_ text: String, plain: Bool, _ store: LogStore) async throws -> (
+        outcome: MetricOutcome, statistics: QueryStatistics
+    ) {
         guard case .metric(let query) = try Query(parsing: text) else { throw QueryError(.badRequest, text) }
         let plan = try QueryPlan(MetricQueryRequest(query: query, start: 0, end: 2_000_000_000, step: 50_000_000, plain: plain))
         var limits = QueryLimits()

@@ -36,6 +36,9 @@ public struct RuleChange: Sendable, Equatable {
     public var removing: [RuleGroupRecord.Key] = []
     /// What groups must know again after a restart, also of groups that come from files. An empty text removes it.
     public var remembering: [RuleGroupRecord.Key: String] = [:]
+    /// The bodies that groups must still have, empty for an absent one; otherwise the change is refused as `changedConcurrently`. Only a
+    /// shared catalog checks this, because any other has one writer. It is not stored.
+    public var expecting: [RuleGroupRecord.Key: String] = [:]
 
     public init() {}
 

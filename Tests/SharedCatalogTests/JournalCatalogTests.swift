@@ -39,6 +39,25 @@ import Testing
     }
 
     @Test(arguments: Places.allCases)
+    func `a conditional change of a rule group is refused after another node's change, and can be repeated`(place: Places) throws {
+        let place = try place.make()
+        let first = try Server().start(place)
+        let second = try Server().start(place)
+        let key = RuleGroupRecord.Key(tenant: "t", namespace: "n", name: "g")
+        func change(from old: String, to new: String) -> RuleChange {
+            var change = RuleChange()
+            change.putting = [RuleGroupRecord(key, body: new, changed: 1)]
+            change.expecting[key] = old
+            return change
+        }
+        #expect(first.commit(change(from: "", to: "a")) == .done)
+        #expect(first.commit(change(from: "", to: "a")) == .done)
+        #expect(second.commit(change(from: "", to: "b")) == .refused(.changedConcurrently))
+        #expect(second.commit(change(from: "a", to: "b")) == .done)
+        #expect(try first.rules().groups.map(\.body) == ["b"])
+    }
+
+    @Test(arguments: Places.allCases)
     func `what is committed is there for the next server, whole or not at all`(place: Places) throws {
         let place = try place.make()
         let server = Server()

@@ -269,9 +269,16 @@ public final class JournalCatalog: Catalog, RuleCatalog {
     public func commit(_ change: RuleChange) -> CommitOutcome {
         if change.isEmpty { return .done }
         let node = node
-        return commit { state in
+        return commit { (state) throws(CatalogError) in
+            for (key, expected) in change.expecting {
+                let stored = state.groups[key]?.body ?? ""
+                // After an unknown outcome, the change itself may be stored already.
+                let wanted = change.putting.first { $0.key == key }?.body ?? ""
+                guard stored == expected || stored == wanted else { throw .changedConcurrently }
+            }
             var entry = self.entry(change.putting.isEmpty && change.removing.isEmpty ? "state of rules" : "rules", of: node, in: state)
             entry.rules = change
+            entry.rules.expecting = [:]
             for (key, text) in change.remembering where state.format >= .lifecycle && !change.removing.contains(key) {
                 guard let edit = state.memories[key].flatMap({ PrefixEdit(from: $0, to: text) }) else { continue }
                 (entry.stateEdits[key], entry.rules.remembering[key]) = (edit, nil)

@@ -232,6 +232,7 @@ public final class Ruler: Sendable {
         _ run: GroupRun?, _ key: Key, file: String? = nil, body: String? = nil, memory: String? = nil, endsSeries: Bool = true
     ) {
         if isStopped.load(ordering: .relaxed) { return }
+        let run = run?.withoutPausedRules
         let old = groups.withLock { $0[key]?.loop }
         let state =
             old?.state
@@ -326,7 +327,7 @@ public final class Ruler: Sendable {
     /// Prometheus' form of each group, sorted by namespace and name.
     public func states(_ view: RuleView, _ filter: RuleFilter) -> [[UInt8]] {
         live(view.tenant).compactMap { loop in
-            let run = loop.state.run
+            let run = loop.state.run.withPausedRules
             return view.shows(run.group) ? run.json(namespace: loop.state.key.namespace, interval: loop.interval, filter: filter) : nil
         }
     }
@@ -335,11 +336,16 @@ public final class Ruler: Sendable {
         live(view.tenant).map(\.state.run).filter { view.shows($0.group) }.flatMap(\.alertsJSON)
     }
 
-    private func live(in view: RuleView) -> [GroupLoop] { live(view.tenant).filter { view.shows($0.state.run.group) } }
+    func live(in view: RuleView) -> [GroupLoop] { live(view.tenant).filter { view.shows($0.state.run.group) } }
 
     /// Durable, and evaluated from its next time on, when it returns.
     public func set(_ group: RuleGroup, in view: RuleView, namespace: String) async throws(APIError) {
         let key = Key(tenant: view.tenant, namespace: namespace, name: group.name)
+        let run = try Self.compile(group, in: view)
+        try await change { [self] () throws(APIError) in try put(run, key, in: view) }
+    }
+
+    static func compile(_ group: RuleGroup, in view: RuleView) throws(APIError) -> GroupRun {
         let run: GroupRun
         do throws(RuleMistake) {
             // What is evaluated now is what a restart will read.
@@ -349,19 +355,33 @@ public final class Ruler: Sendable {
             run = try GroupRun(group)
         } catch { throw APIError(400, "\(error)\n") }
         guard view.shows(group) else { throw RuleView.groupOutside }
-        try await change { [self] () throws(APIError) in
-            let replaced = states(of: key.tenant).first { $0.key == key }
-            guard replaced.map({ view.shows($0.run.group) }) ?? (view.showsAll || invalid.withLock { $0[key] == nil }) else {
-                throw RuleView.nameTaken
-            }
-            try checkLimits(group, key)
-            try refuseFiles(key.tenant, namespace)
-            var change = RuleChange()
-            let record = RuleGroupRecord(key, body: group.yaml, changed: clock.now())
-            change.putting = [record]
-            try commit(change)
-            install(run, key, body: record.body)
+        return run
+    }
+
+    /// Must run in ``change(_:)``.
+    func put(_ run: GroupRun, _ key: Key, in view: RuleView, expecting: [Key: String] = [:]) throws(APIError) {
+        let replaced = states(of: key.tenant).first { $0.key == key }
+        guard replaced.map({ view.shows($0.run.group) }) ?? (view.showsAll || invalid.withLock { $0[key] == nil }) else {
+            throw RuleView.nameTaken
         }
+        try checkLimits(run.group, key)
+        try refuseFiles(key.tenant, key.namespace)
+        var change = RuleChange()
+        let record = RuleGroupRecord(key, body: run.group.yaml, changed: clock.now())
+        change.putting = [record]
+        change.expecting = expecting
+        try commit(change)
+        install(run, key, body: record.body)
+    }
+
+    /// Empty if the catalog has no such group.
+    func storedBody(of key: Key) throws(APIError) -> String {
+        if let body = groups.withLock({ $0[key]?.body }) { return body }
+        guard invalid.withLock({ $0[key] == nil }) else {
+            throw APIError(
+                409, "cannot change the group \(GoQuote.quoted(key.name)): its stored text is invalid; replace or delete the group\n")
+        }
+        return ""
     }
 
     /// Unlike in Loki, a tenant at or above the limit of groups can still edit those it has.
@@ -388,24 +408,30 @@ public final class Ruler: Sendable {
         // One that cannot be parsed can still be deleted.
         let keys = removed.map(\.key) + (view.showsAll ? invalid.withLock { $0.keys.filter(isNamed) } : [])
         if keys.isEmpty { return false }
-        try await change { [self] () throws(APIError) in
-            try refuseFiles(tenant, namespace)
-            var change = RuleChange()
-            change.removing = keys
-            // The state stays until the group's last notifications are sent.
-            for state in removed { change.remembering[state.key] = state.run.memory }
-            try commit(change)
-            invalid.withLock { for key in keys { $0[key] = nil } }
-            for key in keys { uninstall(key) }
-        }
+        try await change { [self] () throws(APIError) in try delete(keys, of: tenant, namespace) }
         return true
     }
 
+    /// Must run in ``change(_:)``.
+    func delete(_ keys: [Key], of tenant: String, _ namespace: String, expecting: [Key: String] = [:]) throws(APIError) {
+        try refuseFiles(tenant, namespace)
+        var change = RuleChange()
+        change.removing = keys
+        change.expecting = expecting
+        // The state stays until the group's last notifications are sent.
+        for state in states(of: tenant) where keys.contains(state.key) { change.remembering[state.key] = state.run.memory }
+        try commit(change)
+        invalid.withLock { for key in keys { $0[key] = nil } }
+        for key in keys { uninstall(key) }
+    }
+
+    /// The path of the rule file that defines the namespace.
+    func file(of tenant: String, _ namespace: String) -> String? {
+        groups.withLock { $0.first { $0.key.tenant == tenant && $0.key.namespace == namespace && $0.value.file != nil }?.value.file }
+    }
+
     private func refuseFiles(_ tenant: String, _ namespace: String) throws(APIError) {
-        let file = groups.withLock {
-            $0.first { $0.key.tenant == tenant && $0.key.namespace == namespace && $0.value.file != nil }?.value.file
-        }
-        if file != nil {
+        if file(of: tenant, namespace) != nil {
             throw APIError(400, "the namespace `\(namespace)` is a file of ruler.directory: change it there, or choose another name\n")
         }
     }

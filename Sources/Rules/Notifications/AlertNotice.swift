@@ -14,6 +14,8 @@ public struct AlertNotice: Equatable, Sendable {
     public var isRepeat = false
     /// Where its query or its lines can be seen.
     public var link = ""
+    /// The web UI with a silence for it filled in; empty if it is resolved, and for Alertmanagers.
+    public var silenceURL = ""
     /// The newest line behind it.
     public var line: String?
     /// How that line is found; it is not stored.
@@ -50,7 +52,7 @@ public struct AlertNotice: Equatable, Sendable {
         Self.hash(labels.pairs.flatMap { [$0.name, $0.value] })
     }
 
-    fileprivate static func hash(_ texts: [String]) -> String {
+    static func hash(_ texts: [String]) -> String {
         let bytes = texts.flatMap { text -> [UInt8] in Array(text.utf8) + [0xFF] }
         let digits = String(bytes.reduce(0xCBF2_9CE4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }, radix: 16)
         return String(repeating: "0", count: 16 - digits.count) + digits
@@ -82,7 +84,8 @@ public struct Notification: Equatable, Sendable {
 
     public var byteCount: Int {
         (notices + context).reduce(0) { sum, notice in
-            notice.annotations.reduce(sum + 256 + notice.labels.memoryBytes + notice.link.utf8.count) { $0 + $1.value.utf8.count }
+            let links = notice.link.utf8.count + notice.silenceURL.utf8.count
+            return notice.annotations.reduce(sum + 256 + notice.labels.memoryBytes + links) { $0 + $1.value.utf8.count }
         }
     }
 }

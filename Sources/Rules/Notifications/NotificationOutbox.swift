@@ -77,6 +77,7 @@ extension AlertNotice {
         object.bool("resolved", isResolved)
         object.bool("repeat", isRepeat)
         object.string("link", link)
+        if !silenceURL.isEmpty { object.string("silence", silenceURL) }
         if let line { object.string("line", line) }
     }
 
@@ -86,5 +87,6 @@ extension AlertNotice {
             value: Double(try json.required("value", \.string)) ?? .nan, startsAt: try json.required("starts", \.integer),
             endsAt: try json.required("ends", \.integer), isResolved: json["resolved"] == .boolean(true))
         (isRepeat, link, line) = (json["repeat"] == .boolean(true), try json.required("link", \.string), json["line"]?.string)
+        silenceURL = json["silence"]?.string ?? ""
     }
 }

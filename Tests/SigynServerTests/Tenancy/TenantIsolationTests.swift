@@ -120,6 +120,7 @@ import Testing
 
     /// Of these RuleRoutesTests and SavedSearchTests show that each tenant has its own.
     private static let ofRules: Set<String> = [
+        "/sigyn/api/v1/alerts", "/sigyn/api/v1/alerts/count", "/sigyn/api/v1/alerts/rule",
         "/sigyn/api/v1/dashboards", "/sigyn/api/v1/dashboards/*",
         "/loki/api/v1/rules", "/loki/api/v1/rules/*", "/loki/api/v1/rules/*/*", "/api/prom/rules", "/api/prom/rules/*",
         "/api/prom/rules/*/*",

@@ -1,0 +1,80 @@
+import LogCatalog
+import LogModel
+import LokiAPI
+import Rules
+
+/// What the Alerts page reads and changes.
+extension Ruler {
+    private static let editAttempts = 5
+
+    private func overview(of states: [GroupState], _ view: RuleView, at now: Timestamp) -> AlertOverview {
+        var overview = AlertOverview(
+            silences: silences.all(of: view.tenant), externalLabels: notifier.audience(of: view.tenant).externalLabels, now: now)
+        for state in states { overview.addAlerts(of: state.run, namespace: state.key.namespace) }
+        if view.showsAll { overview.addSelfAlerts(of: selfAlerts.reports(of: view.tenant).map(\.run)) }
+        return overview
+    }
+
+    /// The body of `GET /sigyn/api/v1/alerts`.
+    public func overviewJSON(_ view: RuleView, mayChange: Bool, at now: Timestamp) -> [UInt8] {
+        let loops = live(in: view)
+        var overview = overview(of: loops.map(\.state), view, at: now)
+        for loop in loops {
+            let key = loop.state.key
+            var reason = mayChange ? nil : "your credential lacks the `rules` permission"
+            if let name = file(of: key.tenant, key.namespace)?.split(separator: "/").last {
+                reason = "it comes from the file \(name) in ruler.directory, which the server only reads: change it there"
+            }
+            overview.addRules(of: loop.state.run, namespace: key.namespace, interval: loop.interval, readOnlyReason: reason)
+        }
+        return overview.json
+    }
+
+    /// The body of `GET /sigyn/api/v1/alerts/count`. Every open page polls it, so access is checked only for groups that add to a count.
+    public func countsJSON(_ view: RuleView, at now: Timestamp) -> [UInt8] {
+        func failures(_ state: GroupState) -> Int { state.run.rules.count { $0.health == .err } }
+        let all = states(of: view.tenant)
+        let active = all.filter { (failures($0) > 0 || !$0.run.activeLabels.isEmpty) && view.shows($0.run.group) }
+        var object = JSONObject()
+        overview(of: active, view, at: now).writeCounts(to: &object)
+        object.int("failing", active.reduce(0) { $0 + failures($1) })
+        object.bool("hasRules", all.contains { view.shows($0.run.group) })
+        return object.closed
+    }
+
+    /// Applies the edit to the group as it is stored at that moment, whichever node has stored it. A group without rules is removed.
+    ///
+    /// - Throws: ``APIError`` 409 if the rule has changed since it was read, or if its new name is taken.
+    public func edit(_ edit: RuleEdit, in view: RuleView, namespace: String, group name: String) async throws(APIError) {
+        let key = Key(tenant: view.tenant, namespace: namespace, name: name)
+        for attempt in 1...Self.editAttempts {
+            guard await follow() else { throw APIError(503, "cannot change a rule: the catalog is unavailable\n") }
+            do throws(APIError) {
+                return try await change { [self] () throws(APIError) in try apply(edit, to: key, in: view) }
+            } catch {
+                guard attempt < Self.editAttempts, error.message.hasPrefix(CatalogError.changedConcurrently.message) else { throw error }
+            }
+        }
+    }
+
+    private func apply(_ edit: RuleEdit, to key: Key, in view: RuleView) throws(APIError) {
+        let old = group(view, namespace: key.namespace, name: key.name) ?? RuleGroup(name: key.name)
+        guard let new = edit.applied(to: old) else {
+            throw APIError(409, "cannot change the rule: it has been edited or deleted meanwhile. Open it again to see its current state\n")
+        }
+        if let name = edit.newRule?.name {
+            // Groups from other sources may repeat a name, such as for two severities, and must stay editable.
+            let isNew = new.rules.count { $0.name == name } > old.rules.count { $0.name == name }
+            let others = list(view, namespace: key.namespace).flatMap(\.groups).flatMap(\.rules)
+            if isNew && others.contains(where: { $0.name == name }) {
+                throw APIError(409, "cannot save the rule: the name \(GoQuote.quoted(name)) already exists. Edit it on the Alerts page\n")
+            }
+        }
+        let expected = [key: try storedBody(of: key)]
+        if new.rules.isEmpty {
+            try delete([key], of: key.tenant, key.namespace, expecting: expected)
+        } else {
+            try put(Self.compile(new, in: view), key, in: view, expecting: expected)
+        }
+    }
+}

@@ -1,0 +1,95 @@
+import LogModel
+
+/// A change of one rule that leaves the rest of its group as it is.
+///
+/// The rule is identified by its ``RuleGroup/revision(of:)``, so the change fails if it has been edited since it was read.
+public enum RuleEdit: Sendable {
+    /// Both have a group with exactly one rule. Its settings apply to a new group, and its `max_lateness` to a group without other rules.
+    case add(RuleGroup)
+    case replace(revision: String, RuleGroup)
+    case setPaused(revision: String, Bool)
+    case delete(revision: String)
+
+    /// Returns nil if the group does not have the revision.
+    public func applied(to old: RuleGroup) -> RuleGroup? {
+        var group = old
+        func position(_ revision: String) -> Int? { old.rules.firstIndex { old.revision(of: $0) == revision } }
+        switch self {
+        case .add(let definition):
+            if old.rules.isEmpty {
+                group = definition
+                group.name = old.name
+            } else {
+                group.rules += definition.rules
+            }
+        case .replace(let revision, let definition):
+            guard let index = position(revision) else { return nil }
+            group.rules.replaceSubrange(index...index, with: definition.rules)
+            if old.rules.count == 1 { group.maxLateness = definition.maxLateness }
+        case .setPaused(let revision, let isPaused):
+            guard let index = position(revision) else { return nil }
+            group.rules[index].isPaused = isPaused
+        case .delete(let revision):
+            guard let index = position(revision) else { return nil }
+            group.rules.remove(at: index)
+        }
+        return group
+    }
+
+    /// The rule that is added, or that replaces another.
+    public var newRule: Rule? {
+        switch self {
+        case .add(let definition), .replace(_, let definition): definition.rules.first
+        case .setPaused, .delete: nil
+        }
+    }
+}
+
+extension RuleGroup {
+    /// A hash of the rule and of the group's settings, but not of its other rules.
+    public func revision(of rule: Rule) -> String {
+        var alone = self
+        alone.rules = [rule]
+        return AlertNotice.hash([alone.yaml])
+    }
+}
+
+/// What the web UI stores in a rule. It uses only what Loki's rule format has, so other clients read and preserve it.
+extension Rule {
+    private static let pausedLabel = Label("sigyn_paused", "true")
+    private static let sourcePrefix = "# sigyn-source "
+
+    /// As a label, this also changes the rule's identity: its alerts and series end as those of a removed rule do.
+    public var isPaused: Bool {
+        get { labels.contains(Self.pausedLabel) }
+        set {
+            labels.removeAll { $0.name == Self.pausedLabel.name }
+            if newValue { labels = (labels + [Self.pausedLabel]).sorted() }
+        }
+    }
+
+    /// The expression without the comment that holds the ``source``.
+    public var bareExpression: String { splitExpression.query }
+
+    /// The search as it was typed, with the choices of the alert dialog. Nil if the expression has been edited by other means since.
+    public var source: JSONValue? {
+        let (comment, query) = splitExpression
+        let checksum = AlertNotice.hash([query]) + " "
+        guard comment.utf8.starts(with: checksum.utf8) else { return nil }
+        do { return try JSONValue(parsing: Array(comment.utf8.dropFirst(checksum.utf8.count))) } catch { return nil }
+    }
+
+    public mutating func setSource(_ source: JSONValue) {
+        let query = bareExpression
+        expression = "\(Self.sourcePrefix)\(AlertNotice.hash([query])) \(source.text)\n\(query)"
+    }
+
+    private var splitExpression: (comment: String, query: String) {
+        let bytes = expression.utf8
+        guard bytes.starts(with: Self.sourcePrefix.utf8), let end = bytes.firstIndex(of: UInt8(ascii: "\n")) else {
+            return ("", expression)
+        }
+        let comment = bytes[..<end].dropFirst(Self.sourcePrefix.utf8.count)
+        return (String(decoding: comment, as: UTF8.self), String(decoding: bytes[end...].dropFirst(), as: UTF8.self))
+    }
+}

@@ -1,0 +1,119 @@
+import LogModel
+import LogQL
+import LokiAPI
+
+/// The alerts and rules of a tenant, as the Alerts page and `logq alerts` show them.
+public struct AlertOverview {
+    /// In the order of urgency.
+    private enum State: String, CaseIterable {
+        case firing, silenced, pending
+    }
+
+    private struct Item {
+        var alert: Alert
+        var state: State
+        /// Of the silence that lasts longest.
+        var silencedUntil: Timestamp?
+        /// Nil for a self-alert.
+        var origin: (namespace: String, group: String, rule: CompiledRule)?
+    }
+
+    private let silences: [Silence]
+    private let externalLabels: Labels
+    private var items: [Item] = []
+    private var rules: [[UInt8]] = []
+
+    public init(silences: [Silence], externalLabels: Labels, now: Timestamp) {
+        self.silences = silences.filter { $0.state(at: now) == .active }
+        self.externalLabels = externalLabels
+    }
+
+    private func item(_ alert: Alert) -> Item {
+        if alert.state == .pending { return Item(alert: alert, state: .pending) }
+        let labels = AlertNotice(alert, externalLabels: externalLabels, validUntil: 0).labels
+        let end = silences.filter { $0.matching.matches(labels) }.map(\.endsAt).max()
+        return Item(alert: alert, state: end == nil ? .firing : .silenced, silencedUntil: end)
+    }
+
+    public mutating func addAlerts(of run: GroupRun, namespace: String) {
+        for rule in run.rules {
+            for alert in rule.alerts {
+                var item = item(alert)
+                item.origin = (namespace, run.group.name, rule.compiled)
+                items.append(item)
+            }
+        }
+    }
+
+    /// Several nodes may report the same alert.
+    public mutating func addSelfAlerts(of reports: [GroupRun]) {
+        var seen: Set<Labels> = []
+        for alert in reports.flatMap(\.announced.active) where seen.insert(alert.labels).inserted { items.append(item(alert)) }
+    }
+
+    /// - Parameter readOnlyReason: nil if the caller can change these rules.
+    public mutating func addRules(of run: GroupRun, namespace: String, interval: Int64, readOnlyReason: String?) {
+        for (rule, evaluated) in zip(run.group.rules, run.withPausedRules.rules) {
+            var object = JSONObject()
+            object.string("namespace", namespace)
+            object.string("group", run.group.name)
+            object.int("groupSize", run.group.rules.count)
+            object.string("interval", DurationText.prometheus(interval))
+            object.string("maxLateness", DurationText.prometheus(run.group.maxLateness))
+            object.string("revision", run.group.revision(of: rule))
+            object.string("type", rule.kind.rawValue)
+            object.string("name", rule.name)
+            object.string("expr", rule.bareExpression)
+            if let source = rule.source { object.raw("source", Array(source.text.utf8)) }
+            object.string("for", DurationText.prometheus(rule.pendingTime))
+            object.string("keepFiringFor", DurationText.prometheus(rule.keepFiringTime))
+            object.pairs("groupLabels", run.group.labels)
+            object.pairs("labels", rule.labels)
+            object.pairs("annotations", rule.annotations)
+            object.string("state", rule.isPaused ? "paused" : state(of: evaluated))
+            object.string("lastError", evaluated.lastError)
+            if let readOnlyReason { object.string("readOnly", readOnlyReason) }
+            rules.append(object.closed)
+        }
+    }
+
+    private func state(of rule: RuleRun) -> String {
+        switch rule.health {
+        case .unknown: return "unknown"
+        case .err: return "failing"
+        case .ok:
+            let states = Set(rule.alerts.map { item($0).state })
+            return State.allCases.first(where: states.contains)?.rawValue ?? (rule.rule.kind == .alert ? "inactive" : "recording")
+        }
+    }
+
+    /// Adds the number of alerts in each state.
+    package func writeCounts(to object: inout JSONObject) {
+        for state in State.allCases { object.int(state.rawValue, items.count { $0.state == state }) }
+    }
+
+    /// Alerts are sorted by state, and then the newest first.
+    public var json: [UInt8] {
+        let sorted = State.allCases.flatMap { state in items.filter { $0.state == state }.sorted { $0.alert.activeAt > $1.alert.activeAt } }
+        var object = JSONObject()
+        object.objects("alerts", sorted, Self.write)
+        object.raw("rules", Array("[".utf8) + rules.joined(separator: Array(",".utf8)) + Array("]".utf8))
+        return object.closed
+    }
+
+    private static func write(_ item: Item, to object: inout JSONObject) {
+        let alert = item.alert
+        object.string("state", item.state.rawValue)
+        object.pairs("labels", alert.labels.pairs)
+        object.pairs("annotations", alert.annotations)
+        object.string("value", GoNumber.scientific(alert.value))
+        object.string("activeAt", TimeText.rfc3339(alert.activeAt))
+        if let end = item.silencedUntil { object.string("silencedUntil", TimeText.rfc3339(end)) }
+        guard let (namespace, group, rule) = item.origin else { return }
+        object.string("namespace", namespace)
+        object.string("group", group)
+        guard let lines = AlertLines(rule, series: alert.series) else { return }
+        object.string("lines", lines.query.description)
+        object.string("linesFrom", TimeText.rfc3339(lines.times(at: alert.activeAt).start))
+    }
+}

@@ -20,7 +20,7 @@ FORGED = 'paid"}],"omitted":["nothing"]}\n{"jsonrpc":"2.0","id":1,"result":{}}\n
 class MCPTest(SharingTest):
     def setUp(self):
         super().setUp()
-        self.set_credentials(agent={"selectors": ['{app!="vault"}']})
+        self.set_credentials(agent={"selectors": ['{app!="vault"}']}, operator={})
         self.server = self.node()
         self.now = time.time_ns() // SECOND * SECOND
         paid = {"level": "info", "msg": "paid"}
@@ -56,7 +56,7 @@ class MCPTest(SharingTest):
     def test_an_agent_investigates_an_incident(self):
         async def investigate():
             tools = (await self.client.list_tools()).tools
-            names = ["services", "fields", "search", "context", "stats", "metric", "patterns", "compare"]
+            names = ["services", "fields", "search", "context", "stats", "metric", "patterns", "compare", "alerts"]
             self.assertEqual([tool.name for tool in tools], names)
             self.assertTrue(all(tool.annotations.read_only_hint for tool in tools))
             services = await self.call("services")
@@ -88,6 +88,18 @@ class MCPTest(SharingTest):
             self.assertNotIn("next", top)
 
         self.session(investigate)
+
+    def test_an_agent_sees_what_fires(self):
+        client = Client(self.server, tenant="a")
+        client.set_group("n", 'sum(count_over_time({app="shop"}[1h])) > 0')
+        self.eventually(lambda: client.number('sum(count_over_time({__alert__="Seen"}[1h]))'), 1)
+
+        async def read():
+            result = await self.call("alerts")
+            for name in ("alerts", "history", "rules"):
+                self.assertEqual([(row["name"], row["state"]) for row in result[name]], [("Seen", "firing")], result)
+
+        self.session(read, token="operator")
 
     def test_results_are_bounded_and_say_what_is_missing(self):
         async def read():

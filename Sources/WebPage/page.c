@@ -22,8 +22,29 @@ static const struct {
     {"app.js", (const unsigned char[]){
 #embed "page/app.js" suffix(, 0)
     }},
-    {"alerts/alerting.js", (const unsigned char[]){
-#embed "page/alerts/alerting.js" suffix(, 0)
+    {"alerts/alerts.css", (const unsigned char[]){
+#embed "page/alerts/alerts.css" suffix(, 0)
+    }},
+    {"alerts/api.js", (const unsigned char[]){
+#embed "page/alerts/api.js" suffix(, 0)
+    }},
+    {"alerts/checks.js", (const unsigned char[]){
+#embed "page/alerts/checks.js" suffix(, 0)
+    }},
+    {"alerts/curve.js", (const unsigned char[]){
+#embed "page/alerts/curve.js" suffix(, 0)
+    }},
+    {"alerts/history.js", (const unsigned char[]){
+#embed "page/alerts/history.js" suffix(, 0)
+    }},
+    {"alerts/page.js", (const unsigned char[]){
+#embed "page/alerts/page.js" suffix(, 0)
+    }},
+    {"alerts/rules.js", (const unsigned char[]){
+#embed "page/alerts/rules.js" suffix(, 0)
+    }},
+    {"alerts/silences.js", (const unsigned char[]){
+#embed "page/alerts/silences.js" suffix(, 0)
     }},
     {"alerts/backtest.js", (const unsigned char[]){
 #embed "page/alerts/backtest.js" suffix(, 0)
@@ -216,6 +237,9 @@ static const struct {
     }},
     {"usage/tables.js", (const unsigned char[]){
 #embed "page/usage/tables.js" suffix(, 0)
+    }},
+    {"usage/usage.css", (const unsigned char[]){
+#embed "page/usage/usage.css" suffix(, 0)
     }},
     {"usage/usage.js", (const unsigned char[]){
 #embed "page/usage/usage.js" suffix(, 0)

@@ -96,8 +96,27 @@ async function openChanges() {
 }
 
 async function openNewAlert() {
-    (await later("alerts/newalert"))?.openNewAlert({query: app.search.query, zone: view.zone, fields: fields.all});
+    const condition = {search: app.search.text, query: app.search.query};
+    await (await later("alerts/newalert"))?.openAlertDialog({condition, zone: view.zone, fields: fields.all, done: countAlerts});
 }
+
+/// Updates the badge in the header, and the Alerts page if the counts have changed.
+async function countAlerts() {
+    const {multiTenant, tenants, permissions = []} = await app.connecting;
+    if (!permissions.includes("read") || multiTenant && !view.tenant && tenants?.length !== 1) return;
+    const counts = await send("sigyn/api/v1/alerts/count").then((response) => response.json()).catch(() => null);
+    const title = counts ? ["firing", "failing", "silenced"].filter((name) => counts[name]).map((name) => `${counts[name]} ${name}`).join(", ") : "state unknown";
+    const badge = byId("alerts").lastChild;
+    badge.textContent = counts ? counts.firing || (counts.failing ? "!" : "") : "?";
+    badge.className = counts ? "" : "calm";
+    byId("alerts").title = byId("alerts").ariaLabel = `Alerts${title && `: ${title}`}`;
+    const isStale = counts && JSON.stringify(counts) !== JSON.stringify(app.counts) && view.page === "alerts" && !app.running;
+    if (isStale && document.querySelector("dialog")) return;
+    app.counts = counts;
+    if (isStale) refresh();
+}
+
+const refresh = () => run({isBack: true, isRefresh: true});
 
 /// Shows all lines, in all services, that share their value of a field with a line of the current query.
 async function showRequests(field) {
@@ -147,7 +166,7 @@ async function run({isBack = false, isRefresh = false} = {}) {
     progress(0);
     byId("result").classList.toggle("stale", !isRefresh);
     try {
-        if (view.page) return await usage(signal, record);
+        if (view.page) return await (view.page === "usage" ? usage : page)(signal, record);
         if (view.dashboard) return await dashboard(signal, record);
         const text = editor.text.trim();
         if (text !== view.trace.split(" ")[0]) view.trace = "";
@@ -182,7 +201,7 @@ function scheduleRefresh() {
     app.refresh = setTimeout(() => {
         const isReading = !view.dashboard && (byId("scroller").scrollTop > 0 || byId("patterns").scrollTop > 0 || editor.text.trim() !== view.text);
         const isBusy = document.querySelector("dialog, [popover], #scroller:not([hidden]) .row.open, #dashboard input:focus") || !getSelection().isCollapsed;
-        if (!document.hidden && !isReading && !isBusy) return run({isBack: true, isRefresh: true});
+        if (!document.hidden && !isReading && !isBusy) return refresh();
         byId("zone").textContent = `${zoneName(view.zone)} · ↻ paused`;
         scheduleRefresh();
     }, Number(parseDuration(view.refresh) / 1_000_000n));
@@ -194,17 +213,18 @@ function orderName() {
     return wholeRangeStages(view.query).sort ? "Sorted by the query" : view.order === "oldest" ? "Oldest first" : "Newest first";
 }
 
-/// Shows "lines", "patterns", "chart", "dashboard" or "usage", with what belongs to it.
+/// Shows "lines", "patterns", "chart", "dashboard", "usage" or another "page", with what belongs to it.
 function show(what) {
     document.body.dataset.view = what;
     document.body.classList.toggle("live", view.live);
     byId("live").setAttribute("aria-pressed", view.live);
-    byId("mode").textContent = what === "dashboard" || what === "usage" ? "Search" : "Dashboards";
-    for (const name of ["chart", "patterns", "dashboard", "usage"]) byId(name).hidden = what !== name;
+    byId("mode").textContent = view.dashboard || view.page ? "Search" : "Dashboards";
+    for (const name of Object.keys(pages)) byId(name).ariaCurrent = view.page === name;
+    for (const name of ["chart", "patterns", "dashboard", "usage", "page"]) byId(name).hidden = what !== name;
     for (const name of ["lines", "patterns"]) byId(`tab-${name}`).setAttribute("aria-pressed", what === name);
     byId("order").textContent = orderName();
     if (view.live || what === "chart") byId("requests").hidden = true;
-    if (["chart", "dashboard", "usage"].includes(what) || view.live) { card(null); pager.reset(); byId("over-time").hidden = true; }
+    if (["chart", "dashboard", "usage", "page"].includes(what) || view.live) { card(null); pager.reset(); byId("over-time").hidden = true; }
 }
 
 /// A result has arrived.
@@ -234,6 +254,22 @@ async function usage(signal, record) {
     record();
     document.title = "Usage · Sigyn";
     await module.showUsage({hasTenants: Boolean(session.multiTenant), signal, go});
+}
+
+/// The pages that share the element `#page`, with their titles. Each module exports `showPage`.
+const pages = {alerts: ["Alerts", () => later("alerts/page")], errors: ["Errors", () => later("errors/page")]};
+
+async function page(signal, record) {
+    const [title, load] = pages[view.page], box = byId("page");
+    const [module, session] = await Promise.all([load(), app.connecting]);
+    if (!module || signal.aborted) return;
+    view.live = false;
+    if (box.dataset.page !== view.page) box.replaceChildren();
+    box.dataset.page = view.page;
+    show("page");
+    record();
+    document.title = `${title} · Sigyn`;
+    await Promise.all([countAlerts(), module.showPage({box, signal, session, go, refresh, show: (text, changes) => query(text, {tab: "lines", ...changes})})]);
 }
 
 async function numbers(signal) {
@@ -285,8 +321,12 @@ async function lines(signal) {
 
 async function count(asked, summary) {
     const {signal} = app.counting = new AbortController();
+    byId("firings").replaceChildren();
     try {
         await histogram.load({...asked, zone: view.zone}, view.split, summary, signal, (total) => pager.setTotal(total));
+        await app.counted;
+        if (!app.counts?.hasRules || signal.aborted) return;
+        await (await later("alerts/history"))?.markHistogram(histogram.asked, {zone: view.zone, signal, open: () => go({page: "alerts"})});
     } catch (error) { if (!signal.aborted) histogram.fail(error); }
 }
 
@@ -345,6 +385,7 @@ async function begin() {
     showRange();
     // The first query need not wait for this; whatever fails here fails there too, and is reported there.
     app.connecting = send("sigyn/api/v1/session").then(async (response) => { app.session = await response.json(); showRange(); return app.session; }, () => ({}));
+    app.counted = countAlerts();
     await run({isBack: true});
     if (!hash.includes("&changes=")) return;
     history.replaceState(null, "", hash);
@@ -373,6 +414,7 @@ on("order", () => go({order: view.order === "newest" ? "oldest" : "newest"}));
 on("wrap", () => results.setWrapped(!results.list.isWrapped));
 on("live", () => go({live: !view.live}));
 on("mode", () => go({dashboard: view.dashboard || view.page ? "" : "first", page: "", variables: {}}));
+for (const name of Object.keys(pages)) on(name, () => go({page: name, dashboard: ""}));
 on("fresh", () => app.live?.resume());
 on("tenant-open", async () => (await later("shell/tenants"))?.openTenants(byId("tenant-open"), app.session, selectTenant));
 on("export", async () => (await later("lines/export"))?.openExport(byId("export"), {results, total: pager.total, notice}));
@@ -380,6 +422,9 @@ on("pin", async () => (await later("dashboards/add"))?.openAdd(byId("pin"), go))
 on("columns", () => results.openColumns(byId("columns")));
 on("more", async () => (await later("shell/menu"))?.openMore(byId("more"), {openKeys, later, go, show: query, session: app.session, selectTenant}));
 applyTheme();
+const watchAlerts = () => document.hidden || !app.connecting || countAlerts();
+setInterval(watchAlerts, 15_000);
+document.addEventListener("visibilitychange", watchAlerts);
 addEventListener("popstate", () => begin());
 listenToKeys({results, find, go, stop: () => app.running && (stop(), true), hold: () => (app.live?.isPaused ? app.live.resume() : app.live?.pause(true))});
 if (location.search || sessionStorage.getItem(signOnKey)) later("shell/signon").then((signOn) => signOn?.resume()).finally(begin); else begin();

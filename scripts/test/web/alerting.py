@@ -1,40 +1,229 @@
-"""The dialog of rules, receivers and silences."""
+"""The Alerts page, its badge, the alert dialog and the marks on the histogram."""
 
 import json
 import os
+import time
+import urllib.parse
 import urllib.request
 
-from harness import WORK, test
+from harness import WORK, push, test
+from oncall import opened
 
 from server_process import free_port
 
+MINUTE = 60 * 10**9
 
-@test
-def failures_and_silences(web):
-    """a failing rule and receiver are shown; an alert is silenced, and the silence expired"""
-    server = web.server("alerting", f'server: {{log_level: error}}\nruler: {{chat_url: "http://127.0.0.1:{free_port()}/hook"}}\n')
-    rules = [{"alert": "Down", "expr": "vector(1)", "labels": {"note": '<b>"x"</b>'}}, {"alert": "Blind", "expr": '{a="b"}'}]
+
+def load(server, *rules):
     group = json.dumps({"name": "g", "interval": "1s", "rules": rules}).encode()
     urllib.request.urlopen(urllib.request.Request(server.url + "/loki/api/v1/rules/n", group, {"Content-Type": "application/yaml"})).close()
-    view = web.view(server.url, allow=(400, 502))
-    view.wait("fetch('sigyn/api/v1/receivers').then((response) => response.text()).then((text) => text.includes('\"err\"'))")
-    page = view.page
-    page.click("#more")
-    page.get_by_role("button", name="Rules 2 failing").click()
-    dialog = page.get_by_role("dialog")
-    dialog.get_by_text("rule result is not a vector or scalar").wait_for()
-    dialog.get_by_role("button", name="Send a test").click()
-    dialog.get_by_role("alert").get_by_text("cannot send to chat").wait_for()
 
-    dialog.get_by_role("button", name="Silence", exact=True).click()
+
+def stored(server):
+    with urllib.request.urlopen(server.url + "/sigyn/api/v1/alerts") as response:
+        return {rule["name"]: rule for rule in json.load(response)["rules"]}
+
+
+def until(view, path, text):
+    view.wait("([path, text]) => fetch(path).then((response) => response.text()).then((body) => body.includes(text))", [path, text])
+
+
+def row(page, section, text):
+    return page.get_by_role("region", name=section).get_by_role("listitem").filter(has_text=text)
+
+
+def click(place, name):
+    place.get_by_role("button", name=name, exact=True).click()
+
+
+@test
+def alerts_are_silenced(web):
+    """alerts: a badge counts what fires; a link opens a silence, after which the row says silenced; failures are shown"""
+    server = web.server("alerting", f'server: {{log_level: error}}\nruler: {{chat_url: "http://127.0.0.1:{free_port()}/hook"}}\n')
+    push(server, ["a line"])
+    load(server, {"alert": "Down", "expr": "vector(1)", "labels": {"note": '<b>"x"</b>'}}, {"alert": "Blind", "expr": '{a="b"}'})
+    view = web.view(server.url, allow=(400, 502))
+    until(view, "sigyn/api/v1/receivers", '"err"')
+    page = view.page
+    page.reload()
+    view.wait("/^Alerts: \\d firing, 1 failing$/.test(document.getElementById('alerts').ariaLabel)")
+    page.click("#alerts")
+    row(page, "Rules", "Blind").get_by_text("rule result is not a vector or scalar").wait_for()
+    click(page, "Send a test")
+    page.get_by_role("alert").get_by_text("cannot send to chat").wait_for()
+    click(row(page, "Now", "Down"), "Silence")
+    selector = page.get_by_label("Matchers").input_value()
+
+    view.visit(server.url + "/#" + urllib.parse.urlencode({"page": "alerts", "silence": selector}), allow=(400,))
+    dialog = page.get_by_role("dialog")
     dialog.get_by_label("Comment").fill("<i>known</i>")
     dialog.get_by_label("Duration").fill("soon")
-    dialog.get_by_role("button", name="Add silence").click()
+    click(dialog, "Add silence")
     dialog.get_by_role("alert").get_by_text("needs an expiry").wait_for()
     dialog.get_by_label("Duration").fill("3h")
-    dialog.get_by_role("button", name="Add silence").click()
-    dialog.get_by_text("matches 1 alert").wait_for()
-    assert "<i>known</i>" in dialog.inner_text()
-    page.screenshot(path=os.path.join(WORK, "alerting.png"))
-    dialog.get_by_role("button", name="Expire").click()
-    dialog.get_by_role("button", name="Expire").wait_for(state="detached")
+    click(dialog, "Add silence")
+    silence = row(page, "Silences", "<i>known</i>")
+    silence.get_by_text("matches 1 alert").wait_for()
+    for section in ("Now", "Rules"):
+        assert row(page, section, "Down").locator(".pill").inner_text() == "silenced"
+    assert not row(page, "Now", "Down").get_by_role("button", name="Silence").count() and "silence=" not in page.url
+    view.wait("document.getElementById('alerts').ariaLabel.endsWith('1 silenced')")
+    click(silence, "Edit")
+    dialog.get_by_label("Comment").fill("fixed soon")
+    click(dialog, "Save silence")
+    click(row(page, "Silences", "fixed soon"), "Expire")
+    row(page, "Now", "Down").get_by_text("firing", exact=True).wait_for()
+
+
+@test
+def alerts_are_edited(web):
+    """alerts: a rule shows the search as it was typed, and is edited, paused, resumed and deleted"""
+    server = web.server("edited-alert")
+    push(server, ["status=502 failed"] * 5 + ["status=200"])
+    page = opened(web, "status>=500 failed", server).page
+    page.click("#alert")
+    dialog = page.get_by_role("dialog")
+    dialog.get_by_text("nobody will be notified").wait_for()
+    dialog.get_by_label("Name").fill("Errors")
+    dialog.get_by_label("Labels").fill('team=pay, note="a, b"')
+    dialog.get_by_label("Threshold").fill("3")
+    click(dialog, "Create alert")
+    page.get_by_text("Alert created").wait_for()
+    page.click("#alerts")
+    rule = row(page, "Rules", "Errors")
+    assert rule.locator("code").inner_text() == "status>=500 failed" and "> 3 lines in 5m" in rule.inner_text()
+    rule.get_by_text("Maximum 5").wait_for()
+
+    click(rule, "Pause")
+    click(dialog, "Pause rule")
+    rule.get_by_text("paused", exact=True).wait_for()
+    click(rule, "Edit")
+    dialog.get_by_label("Search").fill("status=200")
+    dialog.get_by_label("Threshold").fill("7")
+    click(dialog, "Save rule")
+    rule.get_by_text("> 7 lines in 5m").wait_for()
+    assert rule.locator("code").inner_text() == "status=200" and rule.locator(".pill").inner_text() == "paused"
+    click(rule, "Resume")
+    rule.get_by_role("button", name="Pause").wait_for()
+    assert stored(server)["Errors"]["labels"] == {"severity": "warning", "team": "pay", "note": "a, b"}
+    click(rule, "Delete")
+    click(dialog, "Delete rule")
+    rule.wait_for(state="detached")
+    assert stored(server) == {}
+
+
+@test
+def alerts_from_elsewhere(web):
+    """alerts: an edit keeps what the dialog does not show, and never overwrites another edit; a rule from a file is read-only"""
+    folder = os.path.join(WORK, "alert-files")
+    os.makedirs(os.path.join(folder, "fake"), exist_ok=True)
+    with open(os.path.join(folder, "fake", "fixed.yaml"), "w") as file:
+        json.dump({"groups": [{"name": "g", "rules": [{"alert": "Fixed", "expr": "vector(0) > 1"}]}]}, file)
+    server = web.server("foreign-alert", f"server: {{log_level: error}}\nruler: {{directory: {folder}}}\n")
+    push(server, ["a line"])
+    many = {
+        "alert": "Many",
+        "expr": 'sum(rate({service="test"}[90s]))>0',
+        "for": "2s",
+        "keep_firing_for": "7m",
+        "annotations": {"summary": "two\nlines", "runbook": "see the wiki"},
+    }
+    load(server, many, {"record": "lines", "expr": "vector(1)"})
+    view = web.view(server.url + "/#page=alerts", allow=(409,))
+    page, before = view.page, stored(server)["Many"]
+    dialog = page.get_by_role("dialog")
+    row(page, "Rules", "Fixed").get_by_text("Read-only: it comes from the file fixed.yaml").wait_for()
+    assert row(page, "Rules", "Fixed").get_by_role("button", name="Edit").is_disabled()
+
+    click(row(page, "Rules", "Many"), "Edit")
+    dialog.get_by_label("Severity").select_option("page")
+    load(server, many, {"record": "lines", "expr": "vector(2)"})
+    click(dialog, "Save rule")
+    row(page, "Rules", "Many").get_by_text("severity=page").wait_for()
+    after = stored(server)
+    assert [key for key in before if before[key] != after["Many"][key] and key != "state"] == ["revision", "labels"]
+    assert after["lines"]["expr"] == "vector(2)"
+
+    until(view, "sigyn/api/v1/alerts/count", '"firing":1')
+    page.click("#run")
+    click(row(page, "Now", "Many").filter(has_text="firing"), "Lines")
+    view.rows()
+    page.go_back()
+    click(row(page, "Rules", "Many"), "Pause")
+    dialog.get_by_text("1 firing alert will end").wait_for()
+    click(dialog, "Cancel")
+    click(row(page, "Rules", "Many"), "Edit")
+    dialog.get_by_label("Threshold").fill("9")
+    load(server, many | {"for": "1h"})
+    click(dialog, "Save rule")
+    dialog.get_by_role("alert").get_by_text("edited or deleted meanwhile").wait_for()
+    assert stored(server)["Many"]["for"] == "1h"
+
+
+@test
+def alerts_are_marked(web):
+    """alerts: past firings are marked on the histogram, also one that began before the range, and lead to the history"""
+    server, now = web.server("marked-alert"), time.time_ns()
+    push(server, ["a line"])
+    load(server, {"alert": "Past", "expr": "vector(0) > 1"})
+
+    def change(minutes, state):
+        return now - minutes * MINUTE, json.dumps({"state": state, "namespace": "n", "group": "g"})
+
+    changes = [
+        change(200, "firing"),
+        change(190, "resolved"),
+        change(90, "firing"),
+        change(45, "resolved"),
+        change(30, "firing"),
+        change(20, "resolved"),
+    ]
+    push(server, [*changes, (now - MINUTE, "no JSON")], {"__alert__": "Past", "shop": "<b>north</b>"})
+    view = web.view(server.url)
+    page = view.page
+    page.locator("#firings button").first.wait_for()
+    spans = page.eval_on_selector_all("#firings i", "all => all.map(({style}) => [parseFloat(style.left), 100 - parseFloat(style.right)])")
+    assert all(abs(got - wanted) < 4 for got, wanted in zip(sum(spans, []), [0, 25, 50, 67], strict=True)), spans
+    page.get_by_role("button", name="Past fired at").last.click()
+    row(page, "Rules", "Past").get_by_text("Fired 2 times in this range.").wait_for()
+    history = page.get_by_role("region", name="History").inner_text()
+    assert "shop=<b>north</b>" in history and "for 45 min" in history, history
+
+
+@test
+def alerts_are_checked(web):
+    """alerts: the dialog says who will be notified, warns of a field that the lines lack, and offers late evaluation"""
+    receivers, url = os.path.join(WORK, "alert-receivers.yaml"), f"http://127.0.0.1:{free_port()}/hook"
+    with open(receivers, "w") as file:
+        json.dump(
+            {
+                "chats": [
+                    {"name": "pager", "url": url, "matchers": '{severity="page"}'},
+                    {"name": "north", "url": url, "matchers": '{zone="north"}'},
+                ]
+            },
+            file,
+        )
+    server = web.server("checked-alert", f"server: {{log_level: error}}\nruler: {{receivers_file: {receivers}}}\n")
+    push(server, [f"zone={zone} status=200 n={index}" for index in range(100) for zone in ("north", "south")])
+    page = opened(web, '{service="test"} | logfmt', server).page
+    page.click("#alert")
+    dialog = page.get_by_role("dialog")
+    dialog.get_by_text("nobody will be notified").wait_for()
+    dialog.get_by_label("Group by").fill("zone")
+    dialog.get_by_text("Notifies north (slack) for some groups. No receiver takes the other groups.").wait_for()
+    dialog.get_by_label("Severity").select_option("page")
+    dialog.get_by_text("Notifies pager (slack), north (slack) for some groups.").wait_for()
+    dialog.get_by_label("Search").fill('{service="test"} | logfmt | code >= 500')
+    dialog.get_by_text("would be blind: no line of the last 24 hours has the field code").wait_for()
+    dialog.get_by_label("Late lines").select_option("6h")
+    dialog.get_by_label("Name").fill("Late")
+    click(dialog, "Create alert")
+    page.get_by_text("Alert created").wait_for()
+    page.click("#alerts")
+    row(page, "Rules", "Late").get_by_text("lines up to 6h late").wait_for()
+    click(row(page, "Rules", "Late"), "Edit")
+    dialog.get_by_label("Late lines").select_option("ignore")
+    click(dialog, "Save rule")
+    page.get_by_text("Rule saved").wait_for()
+    assert stored(server)["Late"]["maxLateness"] == "0s"

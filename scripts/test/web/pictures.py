@@ -95,6 +95,10 @@ def new_alert(view):
     view.page.locator(".backtest .summary").wait_for()
 
 
+def alerts(view):
+    view.page.locator(".curve .chart-plot").first.wait_for()
+
+
 def stack_trace(view):
     view.rows()
     view.settled()
@@ -211,7 +215,8 @@ def states(web):
         ("server", demo.url, menu_item("Server status"), ()),
         ("usage", demo.url + "/#page=usage", usage.loaded, ()),
         ("usage-tenants", usage.company(web).url + "/#page=usage", usage.loaded, ()),
-        ("rules", demo.url, menu_item("Rules"), ()),
+        ("alerts", demo.url + "/#page=alerts", alerts, ()),
+        ("silence", demo.url + "/#page=alerts&silence=%7Balertname%3D%22PaymentsFail%22%7D", alerts, ()),
         ("changes", address(demo, checkout), changes, ()),
         ("delete", demo.url, menu_item("Delete matching logs"), ()),
         ("completion", demo.url, completing, (400,)),

@@ -1,18 +1,27 @@
-// The alerting rule that a query and the choices of the dialog describe.
+// Translates between the choices of the alert dialog and a rule.
 import {counting, parse, tokens, withIntervals, withParsers} from "../logql/query.js";
 
 /**
- * @typedef {{query: string, window: string, groups: import("../logql/counts.js").Field[], op: string, threshold: number}} Condition
+ * @typedef {import("./api.js").Labels} Labels
+ * @typedef {{search: string, query: string, window: string, groups: import("../logql/counts.js").Field[], op: string, threshold: number,
+ *     isComplete?: boolean}} Condition `search` is what was typed, and `query` its LogQL; `isComplete`: the query is the whole rule
+ * @typedef {{type?: string, name: string, for: string, keepFiringFor?: string, labels?: Labels, annotations?: Labels, maxLateness?: string}} Details
  */
 
-/** @param {string} query whether it has a comparison of its own, and so needs no threshold */
-export function hasComparison(query) {
+const comparison = /^([<>]=?|[=!]=)$/;
+export const defaults = {window: "5m", groups: [], op: ">", threshold: 0};
+
+/** @param {string} query its tokens outside of all parentheses */
+function outerTokens(query) {
     let depth = 0;
-    return parse(query).isMetric && tokens(query).some(({text}) => {
+    return tokens(query).filter(({text}) => {
         depth += Number(text === "(") - Number(text === ")");
-        return !depth && /^([<>]=?|[=!]=)$/.test(text);
+        return !depth;
     });
 }
+
+/** @param {Condition} condition whether it needs no threshold */
+export const isFixed = ({query, isComplete}) => parse(query).isMetric && (isComplete || outerTokens(query).some(({text}) => comparison.test(text)));
 
 /** @param {Condition} condition the value that is compared with the threshold */
 export function valueExpression({query, window, groups, op}) {
@@ -28,15 +37,31 @@ export function valueExpression({query, window, groups, op}) {
 /** @param {Condition} condition */
 export function expression(condition) {
     const {query, window, op, threshold} = condition;
-    return hasComparison(query) ? withIntervals(query, window, window) : `${valueExpression(condition)} ${op} ${threshold}`;
+    return isFixed(condition) ? withIntervals(query, window, window) : `${valueExpression(condition)} ${op} ${threshold}`;
 }
 
 /**
- * A rule group with one alert, as JSON, which is also YAML.
- * @param {Condition} condition
- * @param {{name: string, pending: string, severity?: string, summary?: string}} details
+ * The choices that the rule was saved with. Of a rule that was written by hand, a final comparison with a number becomes the threshold.
+ * @param {import("./api.js").Rule} rule
+ * @returns {Condition}
  */
-export function ruleGroup(condition, {name, pending, severity, summary}) {
-    const rule = {alert: name, expr: expression(condition), for: pending, labels: severity ? {severity} : {}, annotations: summary ? {summary} : {}};
-    return JSON.stringify({name, rules: [rule]});
+export function conditionOf({type, expr, source}) {
+    try {
+        if (typeof source.search === "string" && expression(source) === expr) return source;
+    } catch { /* no source, or one of another client */ }
+    const operators = outerTokens(expr).filter(({text}) => comparison.test(text) || /^(and|or|unless)$/i.test(text));
+    const [last] = operators, rest = last ? expr.slice(last.end).trim() : "";
+    const query = expr.slice(0, last?.start).trim();
+    const hasThreshold = type === "alert" && operators.length === 1 && comparison.test(last.text) && /^-?\d+(\.\d+)?$/.test(rest) && parse(query).isMetric;
+    return hasThreshold ? {...defaults, search: query, query, op: last.text, threshold: Number(rest)} : {...defaults, search: expr, query: expr, isComplete: true};
+}
+
+/**
+ * A rule group with one rule, as JSON, which is also YAML.
+ * @param {string} expr
+ * @param {Details} details
+ */
+export function ruleGroup(expr, {type = "alert", name, for: pending, keepFiringFor, labels, annotations, maxLateness}) {
+    const rule = type === "record" ? {record: name, expr, labels} : {alert: name, expr, for: pending, keep_firing_for: keepFiringFor, labels, annotations};
+    return JSON.stringify({name, max_lateness: maxLateness, rules: [rule]});
 }

@@ -28,6 +28,7 @@ export async function openMore(opener, {openKeys, later, go, show, session, sele
     const rejected = item("Rejected pushes", async () => (await later("shell/rejections"))?.openRejections(view.zone));
     menu.append(
         item("Query help", () => openHelp(show)), item("Keyboard shortcuts", openKeys, "?"), item(kept.get("bars", true) ? "Hide histogram" : "Show histogram", () => { kept.set("bars", !kept.get("bars", true)); run(); }), item("Server status", async () => (await later("shell/server"))?.openServer()),
+        item("Errors", () => go({page: "errors", dashboard: ""})), item("Metrics", () => go({page: "", dashboard: "metrics", variables: {}})),
         item("Usage", () => go({page: "usage", dashboard: ""})), item("Running queries", async () => (await later("shell/queries"))?.openQueries(isAdmin)),
         rejected, ...(session.audit ? [item("Audit log", () => selectTenant(auditTenant))] : []), more,
         el("hr", {}),
@@ -44,12 +45,7 @@ export async function openMore(opener, {openKeys, later, go, show, session, sele
     panel.place();
     menu.firstChild.focus();
     later("shell/rejections").then((module) => module?.countRejected()).then((count) => count && rejected.append(el("small", {class: "wrong"}, number(count))));
-    const [manage, alerting] = await Promise.all([later("shell/manage"), later("alerts/alerting")]);
-    const [deletes, rules] = await Promise.all([manage?.offersDeletes(), alerting?.status().catch(() => null)]);
-    if (rules && (rules.groups.length || rules.receivers.length)) {
-        const failing = alerting.failing(rules);
-        more.append(item("Rules", () => alerting.openRules(rules, show), failing ? `${failing} failing` : String(rules.groups.length)));
-    }
+    const manage = await later("shell/manage"), deletes = await manage?.offersDeletes();
     if (deletes && manage.canDelete(view.query)) more.append(item("Delete matching logs…", () => manage.openDelete({query: view.query, ...shownRange(), zone: view.zone, done: run})));
     panel.place();
 }

@@ -2,6 +2,7 @@
 import {getJSON, send} from "../common/api.js";
 import {byId, el} from "../common/dom.js";
 import {view} from "../common/state.js";
+import {loadStyles} from "../common/styles.js";
 import {bytes, number} from "../common/text.js";
 import {nowNanoseconds, second} from "../common/time.js";
 import {Tables, trackedSince} from "./tables.js";
@@ -15,6 +16,7 @@ import {Tables, trackedSince} from "./tables.js";
 const service = "service_name", unqueriedDays = 30, day = 86_400n * second;
 /// The value of `by` in the address for one row per tenant.
 const byTenant = "-";
+const styles = loadStyles("usage/usage.css");
 
 /** @type {(route: string, parameters: Record<string, string>, signal: AbortSignal) => Promise<any>} */
 const get = async (route, parameters, signal) =>
@@ -96,6 +98,7 @@ export async function showUsage({hasTenants, signal, go}) {
     const by = view.by || (hasTenants ? byTenant : service), label = by === byTenant ? service : by;
     const page = byId("usage"), tables = new Tables(hasTenants), now = nowNanoseconds();
     const bar = controls(by, hasTenants, go);
+    await styles;
     // After an error the choices can still be changed.
     if (!page.firstChild) page.append(bar);
     const start = now - (now % day) - (BigInt(view.days) - 1n) * day;

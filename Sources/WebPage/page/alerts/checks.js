@@ -1,0 +1,51 @@
+// What the alert dialog says before a rule is saved: who will be notified, and whether the rule can see anything.
+import {get, prefix, selector} from "./api.js";
+import {send} from "../common/api.js";
+import {el} from "../common/dom.js";
+
+/** @typedef {import("./api.js").Labels} Labels */
+
+/** A paragraph that shows the result of the latest check only. */
+export class Check {
+    box = el("p", {role: "status"});
+    #request = new AbortController();
+
+    stop() { this.#request.abort(); }
+
+    /**
+     * @param {string} subject
+     * @param {(signal: AbortSignal) => Promise<{text: string, isWarning: boolean}>} check
+     */
+    async run(subject, check) {
+        this.stop();
+        this.#request = new AbortController();
+        const {signal} = this.#request;
+        const {text, isWarning} = await check(signal).catch((error) => ({text: `Cannot check ${subject}: ${error.message}`, isWarning: true}));
+        if (signal.aborted) return;
+        this.box.textContent = text;
+        this.box.classList.toggle("caution", isWarning);
+    }
+}
+
+/**
+ * @param {Labels} labels the rule's
+ * @param {Labels[]} groups those of its series, on which the route may depend too
+ * @param {AbortSignal} signal
+ */
+export async function recipients(labels, groups, signal) {
+    const selectors = new Set((groups.length ? groups : [{}]).map((group) => selector({...group, ...labels})));
+    /** @type {{receivers: {name: string, type: string}[]}[]} */
+    const responses = await Promise.all([...selectors].map((text) => get(`receivers/route?${new URLSearchParams({labels: text})}`, signal)));
+    const routes = responses.map(({receivers}) => receivers.map(({name, type}) => `${name} (${type})`));
+    const names = [...new Set(routes.flat())].map((name) => (routes.every((route) => route.includes(name)) ? name : `${name} for some groups`));
+    if (!names.length) return {text: "No receiver takes this alert, so nobody will be notified.", isWarning: true};
+    const hasGap = routes.some((route) => !route.length);
+    return {text: `Notifies ${names.join(", ")}.${hasGap ? " No receiver takes the other groups." : ""}`, isWarning: hasGap};
+}
+
+/** @type {(expr: string, signal: AbortSignal) => Promise<{text: string, isWarning: boolean}>} */
+export async function blindness(expr, signal) {
+    /** @type {{findings: {message: string}[]}} */
+    const {findings} = await (await send(`${prefix}rules/blindness`, {form: {query: expr}, signal})).json();
+    return {text: findings.map(({message}) => `This rule would be blind: ${message}.`).join("\n"), isWarning: true};
+}

@@ -1,0 +1,108 @@
+// When alerts have fired, as the ruler has stored it in the streams with the label __alert__.
+import {instant, labelText, styles} from "./api.js";
+import {incidental, postJSON} from "../common/api.js";
+import {byId, el} from "../common/dom.js";
+import {number} from "../common/text.js";
+import {lasting, second, spoken} from "../common/time.js";
+
+/**
+ * @typedef {{labels: import("./api.js").Labels, start: bigint | string, end: bigint | string | null, name?: string, namespace?: string,
+ *     group?: string, max?: number | null}} Episode without an end, it was still firing
+ */
+
+const changesMax = 2000, marksNamed = 5;
+/** An alert that fires throughout a range has no change of state in it, so the days before are read too. */
+const lookback = 7n * 86_400n * second;
+
+/** @type {(a: Episode, b: Episode) => number} */
+const byStart = (a, b) => Number(BigInt(a.start) - BigInt(b.start));
+
+/** @param {string} line any client can push to these streams */
+function parseChange(line) {
+    try { return JSON.parse(line) ?? {}; } catch { return {}; }
+}
+
+/**
+ * The episodes that overlap the range, the oldest first.
+ * @type {(from: bigint, to: bigint, signal: AbortSignal) => Promise<{episodes: Episode[], isTruncated: boolean}>}
+ */
+export async function loadHistory(from, to, signal) {
+    const form = {query: '{__alert__=~".+"}', start: from - lookback, end: to, limit: changesMax};
+    /** @type {{data: {result: {stream: import("./api.js").Labels, values: [string, string][]}[]}}} */
+    const {data} = await postJSON("query_range", form, signal, {...incidental, "X-Loki-Response-Encoding-Flags": "categorize-labels"});
+    const changes = data.result.flatMap(({stream, values}) => values.map(([time, line]) => ({...parseChange(line), labels: stream, time: BigInt(time)})));
+    changes.sort((a, b) => Number(a.time - b.time));
+    /** @type {Episode[]} */
+    const episodes = [];
+    /** @type {Map<string, Episode>} */
+    const open = new Map();
+    for (const {state, labels, time, namespace, group, active_at: activeAt} of changes) {
+        const key = JSON.stringify([labels, namespace, group]), known = open.get(key);
+        const episode = {labels, name: labels.__alert__, namespace, group, start: time, end: null};
+        if (state === "firing" && !known) {
+            episodes.push(episode);
+            open.set(key, episode);
+        } else if (state === "resolved" && known) {
+            known.end = time;
+            open.delete(key);
+        } else if (state === "resolved" && Date.parse(activeAt)) {
+            episodes.push({...episode, start: instant(activeAt), end: time});
+        }
+    }
+    const overlapping = episodes.filter(({end}) => end === null || BigInt(end) >= from).sort(byStart);
+    return {episodes: overlapping, isTruncated: changes.length === changesMax && changes[0].time > from};
+}
+
+/**
+ * Adds the alerts that fire without a stored beginning, which may be older than the lookback, or not written yet.
+ * @type {(episodes: Episode[], alerts: import("./api.js").Alert[], to: bigint) => Episode[]}
+ */
+export function withCurrent(episodes, alerts, to) {
+    const key = (/** @type {Episode} */ {name, namespace, group, labels}) => JSON.stringify([name, namespace, group, labelText(labels)]);
+    const open = new Set(episodes.filter(({end}) => end === null).map(key));
+    const current = alerts.filter(({state, namespace}) => state !== "pending" && namespace).map(({labels, namespace, group, activeAt}) =>
+        ({labels, name: labels.alertname, namespace, group, start: instant(activeAt), end: null}));
+    return [...episodes, ...current.filter((episode) => episode.start < to && !open.has(key(episode)))].sort(byStart);
+}
+
+/**
+ * The newest first.
+ * @type {(episodes: Episode[], zone: string, openEnd?: string) => HTMLElement}
+ */
+export const episodeTable = (episodes, zone, openEnd = "still firing") => el("table", {class: "episodes"}, el("tbody", {}, [...episodes].reverse().map(({name, labels, start, end, max}) =>
+    el("tr", {},
+        el("th", {scope: "row"}, spoken(BigInt(start), zone), name && el("b", {}, name), el("small", {}, labelText(labels))),
+        el("td", {}, end ? `for ${lasting(BigInt(end) - BigInt(start))}` : openEnd), max != null && el("td", {}, `max ${number(max)}`)))));
+
+/**
+ * Draws a line above the histogram while alerts were firing, and a flag where they began.
+ * @param {{first: bigint, size: bigint, count: number}} bars
+ * @param {{zone: string, signal: AbortSignal, open: () => void}} options `open` shows the Alerts page
+ */
+export async function markHistogram({first, size, count}, {zone, signal, open}) {
+    const last = first + size * BigInt(count);
+    const [{episodes}] = await Promise.all([loadHistory(first, last, signal), styles]);
+    const percent = (/** @type {bigint | string} */ time) => Math.max(0, Math.min(100, (100 * Number(BigInt(time) - first)) / Number(last - first)));
+    const lines = episodes.map(({start, end}) => {
+        const line = el("i", {});
+        line.style.left = `${percent(start)}%`;
+        line.style.right = `${100 - percent(end ?? BigInt(Date.now()) * 1_000_000n)}%`;
+        return line;
+    });
+    // Episodes that begin within a flag's width share it.
+    const flagPercent = 2400 / byId("frame").clientWidth;
+    /** @type {Episode[][]} */
+    const clusters = [];
+    for (const episode of episodes) {
+        const cluster = clusters.at(-1);
+        if (cluster && percent(episode.start) - percent(cluster[0].start) < flagPercent) cluster.push(episode); else clusters.push([episode]);
+    }
+    const flags = clusters.map((cluster) => {
+        const texts = [...new Set(cluster.map(({name, start}) => `${name} fired at ${spoken(BigInt(start), zone)}`))];
+        const title = texts.slice(0, marksNamed).join("\n") + (texts.length > marksNamed ? `\nand ${texts.length - marksNamed} more` : "");
+        const flag = el("button", {type: "button", title, "aria-label": title, onclick: open}, "▼");
+        flag.style.left = `${percent(cluster[0].start)}%`;
+        return flag;
+    });
+    if (!signal.aborted) byId("firings").replaceChildren(...lines, ...flags);
+}

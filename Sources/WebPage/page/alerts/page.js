@@ -1,0 +1,114 @@
+// The Alerts page: what fires now, the rules, their history, silences and receivers.
+import {button, get, instant, labelText, prefix, row, selector, styles} from "./api.js";
+import {send} from "../common/api.js";
+import {byId, el, notice, toast} from "../common/dom.js";
+import {episodeTable, loadHistory, withCurrent} from "./history.js";
+import {ruleRow} from "./rules.js";
+import {openSilence, silenceRow} from "./silences.js";
+import {address, range, view} from "../common/state.js";
+import {number, plural} from "../common/text.js";
+import {lasting, nowNanoseconds, rangeLabel, second, spoken} from "../common/time.js";
+
+/**
+ * @typedef {import("./api.js").Alert} Alert
+ * @typedef {import("./api.js").Rule} Rule
+ * @typedef {{name: string, kind: string, health: string, lastError: string, waiting?: number}} Receiver
+ * @typedef {(query: string, changes?: object) => void} Show
+ * @typedef {{from: bigint, to: bigint, zone: string, signal: AbortSignal, alerts: Alert[], episodes: import("./history.js").Episode[],
+ *     openEnd: string, author: string, mayChange: boolean, show: Show, refresh: () => Promise<void>,
+ *     change: (request: () => Promise<unknown>, done: string) => Promise<void>}} Page `openEnd` describes an episode without an end
+ */
+
+const rowsShown = 30, rulesExpanded = 3;
+const urgency = ["failing", "firing", "silenced", "pending"];
+
+/**
+ * A list whose further rows are drawn on request.
+ * @template T
+ * @param {T[]} items
+ * @param {(item: T, index: number) => HTMLElement} draw
+ */
+function list(items, draw) {
+    const rows = el("ul", {}, items.slice(0, rowsShown).map(draw));
+    const more = button(`Show all ${number(items.length)}`, () => {
+        rows.append(...items.slice(rowsShown).map((item, index) => draw(item, index + rowsShown)));
+        more.remove();
+    });
+    return items.length ? [rows, items.length > rowsShown && more] : [];
+}
+
+/** @type {(title: string, note: string, ...content: unknown[]) => HTMLElement} */
+const section = (title, note, ...content) => el("section", {"aria-label": title}, el("h3", {}, title), note && el("p", {}, note), content);
+
+/** @type {(alert: Alert, page: Page) => HTMLElement} */
+function alertRow({state, labels, annotations, value, activeAt, silencedUntil, lines, linesFrom = activeAt}, page) {
+    // Late evaluation names the period of the lines.
+    const [start, end] = [annotations.sigyn_period_start, annotations.sigyn_period_end].map((time) => Date.parse(time) && instant(time));
+    const period = start && end ? {from: start, to: end + second} : null;
+    const facts = [
+        period ? `lines of ${rangeLabel(period.from, period.to, page.zone)}` : `for ${lasting(nowNanoseconds() - instant(activeAt))}`,
+        `value ${number(Number(value))}`, labelText(labels),
+        silencedUntil && `silenced until ${spoken(instant(silencedUntil), page.zone)}`,
+    ];
+    return row(state, [el("b", {}, labels.alertname), el("p", {}, annotations.summary ?? annotations.description), el("small", {}, facts.filter(Boolean).join(" · "))], [
+        lines && button("Lines", () => page.show(lines, period ?? {from: instant(linesFrom), to: nowNanoseconds()})),
+        state !== "silenced" && button("Silence", () => openSilence({selector: selector(labels)}, page), !page.mayChange),
+    ]);
+}
+
+/** @type {(receiver: Receiver, page: Page) => HTMLElement} */
+function receiverRow({name, kind, health, lastError, waiting}, page) {
+    const test = () => page.change(() => send(`${prefix}receivers/${encodeURIComponent(name)}/test`, {method: "POST"}), `${name} has accepted the test`);
+    return row(health === "err" ? "failing" : "ok",
+        [el("b", {}, name), el("small", {}, kind + (waiting ? `, ${plural(waiting, "notification")} waiting` : "")), lastError && el("p", {class: "wrong"}, lastError)],
+        [button("Send a test", test, !page.mayChange)]);
+}
+
+/** @type {(rules: Rule[], page: Page) => unknown[]} */
+function ruleList(rules, page) {
+    const rank = (/** @type {Rule} */ {state}) => (urgency.includes(state) ? urgency.indexOf(state) : urgency.length);
+    const sorted = [...rules].sort((a, b) => rank(a) - rank(b));
+    // A curve whose windows span days is loaded only on request.
+    const isCheap = (/** @type {Rule} */ {expr, state}) => state !== "failing" && !/\[\d+[dwy]/.test(expr);
+    return list(sorted, (rule, index) => ruleRow(rule, index < rulesExpanded && isCheap(rule), page));
+}
+
+/** @param {{box: HTMLElement, signal: AbortSignal, session: {name?: string, permissions?: string[]}, show: Show, refresh: () => Promise<void>}} options */
+export async function showPage({box, signal, session, show, refresh}) {
+    const {from, to, label, isRelative} = range(), {zone} = view;
+    const [{alerts, rules}, {silences}, {receivers}, past] = await Promise.all([
+        get("alerts", signal), get("silences", signal), get("receivers", signal),
+        // What fires now matters most when queries fail.
+        loadHistory(from, to, signal).catch((/** @type {Error} */ error) => ({episodes: [], isTruncated: false, error})), styles,
+    ]);
+    if (signal.aborted) return;
+    const episodes = withCurrent(past.episodes, alerts, to);
+    /** @type {Page} */
+    const page = {
+        from, to, zone, signal, alerts, show, refresh, episodes, openEnd: isRelative ? "still firing" : "past this range",
+        author: session.name ?? "", mayChange: !session.name || Boolean(session.permissions?.some((word) => word === "rules" || word === "admin")),
+        async change(request, done) {
+            const failure = await request().then(() => toast(done), (/** @type {Error} */ error) => error);
+            await refresh();
+            if (failure) notice(failure.message);
+        },
+    };
+    const current = silences.filter((/** @type {import("./silences.js").Silence} */ {status}) => status.state !== "expired");
+    const isPartial = past.isTruncated || episodes.length > rowsShown;
+    const period = `${label ?? rangeLabel(from, to, zone)}${isPartial ? "; only the latest are listed" : ""}.${episodes.length ? "" : " No alert has fired."}`;
+    const focused = [...box.querySelectorAll("button")].indexOf(/** @type {HTMLButtonElement} */ (document.activeElement));
+    box.replaceChildren(el("div", {class: "alerts"},
+        el("div", {class: "heading"}, el("h2", {}, "Alerts"), button("New silence", () => openSilence({}, page), !page.mayChange)),
+        section("Now", alerts.length ? "" : "No alert is firing.", list(alerts, (/** @type {Alert} */ alert) => alertRow(alert, page))),
+        section("Rules", "To add one, run a search and choose Create alert.", ruleList(rules, page)),
+        section("History", "error" in past ? `Cannot read the history: ${past.error.message}` : period, episodeTable(episodes.slice(-rowsShown), zone, page.openEnd)),
+        section("Silences", current.length ? "" : "None.", list(current, (/** @type {any} */ silence) => silenceRow(silence, page))),
+        section("Receivers", receivers.length ? "" : "No receiver is configured, so alerts are not sent.", list(receivers, (/** @type {Receiver} */ receiver) => receiverRow(receiver, page)))));
+    box.querySelectorAll("button")[focused]?.focus({preventScroll: true});
+    byId("result").classList.remove("stale");
+    if (!view.silence) return;
+    // A notification's link opens the dialog once.
+    openSilence({selector: view.silence}, page);
+    view.silence = "";
+    history.replaceState(null, "", address());
+}

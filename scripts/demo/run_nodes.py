@@ -22,8 +22,9 @@ def main():
     a = p.parse_args()
     host, port = a.listen.rsplit(":", 1)
     binary, config = os.path.join(a.binaries, "sigyn"), os.path.join(ROOT, "config", "sigyn.cluster.yaml")
+    rules = {} if a.demo == "0" else {"SIGYN_RULER_DIRECTORY": os.path.join(ROOT, "scripts", "demo", "rules")}
     nodes = [Node(binary, config, os.path.join(ROOT, ".work", "nodes"), "node-%d" % (i + 1), "nodes", SIGYN_CLUSTER_DEAD_AFTER="10s",
-                  SIGYN_S3_CACHE_SIZE="0", SIGYN_S3_REGION="us-east-1") for i in range(a.nodes)]
+                  SIGYN_S3_CACHE_SIZE="0", SIGYN_S3_REGION="us-east-1", **rules) for i in range(a.nodes)]
     demo = None
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     try:
@@ -39,7 +40,8 @@ def main():
         print("\nKill one to see a failover: queries read its WAL from the bucket, and a peer recovers it ten seconds later.")
         sys.stdout.flush()
         if a.demo != "0":
-            demo = subprocess.Popen([binary, "demo", "--addr", "http://" + a.listen], stdin=subprocess.DEVNULL, preexec_fn=die_with_parent)
+            demo = subprocess.Popen([binary, "demo", "--monitoring", "--addr", "http://" + a.listen],
+                                    stdin=subprocess.DEVNULL, preexec_fn=die_with_parent)
         while any(node.process.poll() is None for node in nodes):
             time.sleep(0.5)
     except KeyboardInterrupt:

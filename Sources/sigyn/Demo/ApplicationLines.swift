@@ -27,6 +27,20 @@ enum ApplicationLines {
             labels: labels("payments", "error"), time: request.time, line: line, metadata: [Label("trace_id", request.traceID)])
     }
 
+    /// The error that a deployment has introduced.
+    static func couponFailed(_ request: DemoRequest, _ random: inout DemoRandom) -> DemoEvent {
+        let line = """
+            \(DemoTime(request.time).milliseconds) ERROR cannot apply the coupon of order \(Int.random(in: 10_000...99_999, using: &random))
+            Traceback (most recent call last):
+              File "/app/checkout/orders.py", line 88, in total
+                return apply_coupon(order.coupon, subtotal)
+              File "/app/checkout/coupons.py", line 31, in apply_coupon
+                rate = RATES[coupon["currency"]]
+            KeyError: 'currency'
+            """
+        return event(request, request.time, line, level: "error")
+    }
+
     /// A line of the background worker, which no request has caused.
     static func worker(at time: Timestamp, _ random: inout DemoRandom) -> DemoEvent {
         let job = random.pick(["mail", "thumbnail", "invoice", "cleanup"])

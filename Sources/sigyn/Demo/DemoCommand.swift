@@ -22,6 +22,10 @@ struct DemoCommand: ParsableCommand {
     @Flag(help: "Exit after pushing the last hour.")
     var once = false
 
+    @Flag(
+        help: "Also add alerting and recording rules to the namespace `demo`, and log a new error. The server's receivers get the alerts.")
+    var monitoring = false
+
     func validate() throws {
         guard rate > 0, rate <= 10_000 else { throw ValidationError("--rate expects lines per second, above 0 and up to 10000") }
     }
@@ -31,7 +35,8 @@ struct DemoCommand: ParsableCommand {
         do throws(LokiClientError) { client = try LokiClient(addr) } catch {
             throw CommandFailure(sentence: error.description, isUsage: true)
         }
-        let traffic = DemoTraffic(seed: seed ?? UInt64.random(in: 0 ... .max), linesPerSecond: rate)
+        var traffic = DemoTraffic(seed: seed ?? UInt64.random(in: 0 ... .max), linesPerSecond: rate)
+        if monitoring { traffic.faultyDeployment = WallClock.system.now() - 120 * .nanosecondsPerSecond }
         var feed = DemoFeed(traffic: traffic, clock: .system) { batches in
             do throws(LokiClientError) {
                 try client.push(batches)
@@ -41,7 +46,11 @@ struct DemoCommand: ParsableCommand {
             }
         }
         do throws(DemoFeed.Failure) {
+            if monitoring { try feed.pushEarlierErrors() }
             let end = try feed.pushLastHour()
+            do throws(LokiClientError) { if monitoring { try DemoRules(client: client, end: end).install() } } catch {
+                throw DemoFeed.Failure(sentence: "cannot add the demo's rules: \(error)")
+            }
             if once {
                 print("pushed \(feed.lines) lines of the last hour")
             } else {

@@ -31,6 +31,12 @@ struct DemoFeed {
         self.push = push
     }
 
+    /// Pushes the warnings and errors of an hour two days ago, so that the usual errors do not count as new.
+    mutating func pushEarlierErrors() throws(Failure) {
+        let start = clock.now() - 2 * 86_400 * Timestamp.nanosecondsPerSecond
+        try send(traffic.batches(TimeRange(start: start, end: start + 3600 * Timestamp.nanosecondsPerSecond), where: \.isWarningOrError))
+    }
+
     /// Pushes the hour before now; returns where it ended.
     mutating func pushLastHour() throws(Failure) -> Timestamp {
         let end = clock.now()

@@ -7,6 +7,8 @@ struct DemoEvent {
     var time: Timestamp
     var line: String
     var metadata: [Label]
+
+    var isWarningOrError: Bool { (labels + metadata).contains { $0.name.hasSuffix("level") && ["warn", "error"].contains($0.value) } }
 }
 
 /// Composes the logs of a small web shop: its services, its load balancer and its content network.
@@ -16,6 +18,8 @@ struct DemoEvent {
 struct DemoTraffic {
     private var random: DemoRandom
     private let linesPerSecond: Double
+    /// From this time on, checkout logs an error that it has not logged before.
+    var faultyDeployment = Timestamp.max
     /// Lines that one request, or one job of the worker, leaves on average.
     private static let linesPerRequest = 2.6
 
@@ -26,9 +30,9 @@ struct DemoTraffic {
     }
 
     /// The lines of a stretch of time, grouped by stream, each stream in order of time.
-    mutating func batches(_ range: TimeRange) -> [StreamBatch] {
+    mutating func batches(_ range: TimeRange, where isIncluded: (DemoEvent) -> Bool = { _ in true }) -> [StreamBatch] {
         var streams: [Labels: [DemoEvent]] = [:]
-        for event in events(range) { streams[Labels(event.labels), default: []].append(event) }
+        for event in events(range) where isIncluded(event) { streams[Labels(event.labels), default: []].append(event) }
         return streams.map { labels, events in
             var batch = StreamBatch(labels: labels)
             for event in events.sorted(by: { $0.time < $1.time }) {
@@ -56,6 +60,9 @@ struct DemoTraffic {
             if request.isCached { continue }
             events.append(AccessLines.loadBalancer(request, &random))
             if request.isPartOfIncident { events.append(ApplicationLines.poolExhausted(request, &random)) }
+            if time >= faultyDeployment && request.path == "/api/checkout" && random.happens(0.4) {
+                events.append(ApplicationLines.couponFailed(request, &random))
+            }
             events += ApplicationLines.answered(request, &random)
         }
     }

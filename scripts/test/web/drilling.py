@@ -41,6 +41,7 @@ def new_alert(web):
     push(source, [(time.time_ns() - 1800 * 10**9 + index, "failed") for index in range(20)])
     view = opened(web, '{service="test"} |= "failed"', source)
     page = view.page
+    view.allowed.add(409)
     for message in ("Alert created", "already exists"):
         page.click("#alert")
         page.get_by_text("Would have fired 1 time.").wait_for()

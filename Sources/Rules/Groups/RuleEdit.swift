@@ -8,7 +8,7 @@ public enum RuleEdit: Sendable {
     case add(RuleGroup)
     case replace(revision: String, RuleGroup)
     case setPaused(revision: String, Bool)
-    case delete(revision: String)
+    case remove(revision: String)
 
     /// Returns nil if the group does not have the revision.
     public func applied(to old: RuleGroup) -> RuleGroup? {
@@ -29,7 +29,7 @@ public enum RuleEdit: Sendable {
         case .setPaused(let revision, let isPaused):
             guard let index = position(revision) else { return nil }
             group.rules[index].isPaused = isPaused
-        case .delete(let revision):
+        case .remove(let revision):
             guard let index = position(revision) else { return nil }
             group.rules.remove(at: index)
         }
@@ -40,7 +40,7 @@ public enum RuleEdit: Sendable {
     public var newRule: Rule? {
         switch self {
         case .add(let definition), .replace(_, let definition): definition.rules.first
-        case .setPaused, .delete: nil
+        case .setPaused, .remove: nil
         }
     }
 }

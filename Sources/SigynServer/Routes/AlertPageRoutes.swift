@@ -54,7 +54,7 @@ enum AlertPageRoutes {
         case "add": edit = .add(try definition(form))
         case "replace": edit = .replace(revision: try required("revision", in: form), try definition(form))
         case "pause", "resume": edit = .setPaused(revision: try required("revision", in: form), action == "pause")
-        case "delete": edit = .delete(revision: try required("revision", in: form))
+        case "delete": edit = .remove(revision: try required("revision", in: form))
         default: throw APIError(400, "invalid action \(GoQuote.quoted(action)): expected add, replace, pause, resume or delete\n")
         }
         let ruler = try call.ready().ruler

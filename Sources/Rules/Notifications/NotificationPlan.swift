@@ -120,6 +120,7 @@ extension GroupRun {
             }
         }
         abandoned = []
+        for index in planned.indices { planned[index].addSilenceURLs(audience.links) }
         return planned
     }
 

@@ -30,13 +30,28 @@ final class GroupLoop: Sendable {
     var interval: Int64 { slots.interval }
     private let slots: EvaluationSlots
     private let around: Surroundings
+    private let evaluation: RuleEvaluation
+    private let blindness: BlindnessWatch?
     private let task = Mutex<Task<Void, Never>?>(nil)
 
     /// - Parameter interval: of groups that have none.
-    init(_ state: GroupState, interval: Int64, _ around: Surroundings) {
+    init(_ state: GroupState, interval: Int64, _ around: Surroundings, data: RuleData?, imports: ImportTable) {
         let (key, own) = (state.key, state.run.group.interval)
         slots = EvaluationSlots(interval: own > 0 ? own : interval, tenant: key.tenant, namespace: key.namespace, group: key.name)
         (self.state, self.around) = (state, around)
+        var evaluation = around.evaluation
+        if let data, state.run.group.maxLateness > 0 {
+            evaluation.late = LateSource(data, interval: slots.interval) {
+                _ = await around.follow()
+                return imports.all(of: key.tenant)
+            }
+        }
+        self.evaluation = evaluation
+        var log = around.log
+        for (name, value) in [("tenant", key.tenant), ("namespace", key.namespace), ("group", key.name)] {
+            log[metadataKey: name] = "\(value)"
+        }
+        blindness = data.map { [slots] in BlindnessWatch($0.probe, interval: slots.interval, clock: around.clock, log: log) }
     }
 
     /// - Parameter old: the loop whose place this one takes; it is stopped.
@@ -53,6 +68,7 @@ final class GroupLoop: Sendable {
         let running = task.withLock { $0 }
         running?.cancel()
         await running?.value
+        await blindness?.stop()
     }
 
     private func work() async {
@@ -132,7 +148,7 @@ final class GroupLoop: Sendable {
         let before = state.begin()
         let evaluated = try? await around.work().run { [self] in
             var draft = before
-            draft.samples = await draft.run.evaluate(at: time, around.evaluation)
+            draft.samples = await draft.run.evaluate(at: time, evaluation)
             return draft
         }
         // Queries that were cancelled have said nothing.
@@ -145,6 +161,7 @@ final class GroupLoop: Sendable {
         logChanges(from: state.run, to: draft.run)
         if watches { draft.run.watchRules(namespace: state.key.namespace, at: time, interval: interval) }
         draft.run.forgetAbandoned(firing: around.firing)
+        if !isLate { blindness?.update(&draft.run) }
         // Another node may have accepted a silence a moment ago.
         if draft.run.hasNews(for: around.audience, at: around.clock.now(), silences: around.silences()) { _ = await around.follow() }
         draft.notifications = draft.run.notifications(

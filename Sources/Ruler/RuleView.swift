@@ -46,12 +46,17 @@ public struct RuleView: Sendable {
         for rule in group.rules {
             let query: Query
             do throws(SyntaxError) { query = try Query(parsing: rule.expression) } catch { return false }
-            guard case .metric(let metric) = query, restriction.coversQuery(metric, group.queryOffset) else { return false }
+            guard case .metric(let metric) = query, restriction.coversQuery(metric, delay(of: rule, in: group)) else { return false }
             if (group.labels + rule.labels + rule.annotations).contains(where: { Self.mayRunQuery($0.value) }) { return false }
             readsLines = readsLines || !metric.rangeAggregations.isEmpty
         }
         // A group such as a watchdog belongs to no stream, and so to those who have all.
         return readsLines
+    }
+
+    /// How far before the present a rule is evaluated. After downtime, late evaluation goes back twice as far as otherwise.
+    private func delay(of rule: Rule, in group: RuleGroup) -> Int64 {
+        group.maxLateness > 0 ? group.queryOffset.saturatingAdd(2 * group.maxLateness).saturatingAdd(rule.pendingTime) : group.queryOffset
     }
 
     /// Whether a template may call the function `query`, whose text is known only when it runs. It errs towards true.

@@ -168,7 +168,7 @@ public struct StoreBackups {
             }
         }
         var rebuild = try JournalRebuild(store.journal, store.prefix)
-        rebuild.replaceSalvaged(with: snapshot.state, rules: snapshot.rules)
+        rebuild.replaceSalvaged(with: snapshot.state, rules: snapshot.rules.restored(at: clock.now()))
         var change = CatalogChange()
         change.lifecycle.storeID = id
         change.restartGracePeriods(of: snapshot.state, now: clock.now())

@@ -24,6 +24,7 @@ struct OnceSetup {
             config.targets = [TargetOptions(name: "main", url: TargetOptions.pushURL(url))]
         }
         if config.targets.isEmpty && !isDry { throw CommandFailure("no target: pass --target http://host:3100 or --config FILE") }
+        for index in config.targets.indices { config.targets[index].markAsImport() }
         if let name {
             guard let named = config.sources.first(where: { $0.name == name }) else {
                 throw CommandFailure("unknown source \(name); configured sources: \(config.sources.map(\.name).joined(separator: ", "))")

@@ -63,7 +63,9 @@ struct ImportCommand: ParsableCommand {
         let range = TimeRange(
             start: try Self.time(since, "--since", now), end: try until.map { try Self.time($0, "--until", now) } ?? now + 1)
         if range.isEmpty { throw CommandFailure(sentence: "--since \(since) is not before the end of the range", isUsage: true) }
-        let (source, target) = (try client(from, fromHeaders, retries: RetryPolicy(attemptsMax: 1)), try client(to, toHeaders))
+        let (source, target) = (
+            try client(from, fromHeaders, retries: RetryPolicy(attemptsMax: 1)), try client(to, toHeaders, pushes: true)
+        )
         // af7b7e8 put the URL's password into the default name. An import that it started continues with that file.
         let legacyPath = Self.statePath(from, tenant)
         let path = state ?? (access(legacyPath, F_OK) == 0 ? legacyPath : Self.statePath(Secret(url: from).description, tenant))
@@ -138,7 +140,8 @@ struct ImportCommand: ParsableCommand {
     }
 
     private func client(
-        _ address: String, _ headers: String?, retries: RetryPolicy = ImportSource.retries, timeout: Double = 120
+        _ address: String, _ headers: String?, retries: RetryPolicy = ImportSource.retries, timeout: Double = 120,
+        pushes: Bool = false
     ) throws(CommandFailure) -> LokiClient {
         var lines: [String] = []
         if let headers {
@@ -146,6 +149,7 @@ struct ImportCommand: ParsableCommand {
                 lines = try TextFile.read(headers).split(whereSeparator: \.isNewline).map(String.init)
             } catch { throw CommandFailure(sentence: error.description) }
         }
+        if pushes { lines.append(ImportHeader.name + ": 1") }
         var transport = Transport()
         transport.caFile = getenv("SSL_CERT_FILE").map { String(cString: $0) }
         do throws(LokiClientError) {

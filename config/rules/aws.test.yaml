@@ -9,12 +9,12 @@ tests:
         metadata: {status: "502", target_status: "502"}
         values: {5m..15m/30s: GET /pay}
     alerts:
-      - {at: 14m, alert: LoadBalancerErrors, firing: [], pending: []}
-      - at: 25m
+      - {at: 4m, alert: LoadBalancerErrors, firing: [], pending: []}
+      - at: 15m
         alert: LoadBalancerErrors
         firing: [{labels: {lb: app/shop, severity: page}, annotations: {summary: '25% of the requests to app/shop failed with 5xx'}}]
-      - {at: 25m, alert: LoadBalancerWithoutTargets, firing: []}
-      - {at: 35m, alert: LoadBalancerErrors, firing: []}
+      - {at: 15m, alert: LoadBalancerWithoutTargets, firing: []}
+      - {at: 25m, alert: LoadBalancerErrors, firing: []}
     series:
       - {at: 12m, record: 'aws_alb:requests:rate5m', values: [{labels: {lb: app/shop, status: "200"}}]}
 
@@ -24,7 +24,7 @@ tests:
         metadata: {status: "503"}
         values: {0s..2m/5s: GET /}
     alerts:
-      - {at: 12m, alert: LoadBalancerWithoutTargets, firing: [{labels: {lb: app/shop, severity: page}}]}
+      - {at: 2m, alert: LoadBalancerWithoutTargets, firing: [{labels: {lb: app/shop, severity: page}}]}
 
   - name: an origin that is down
     lines:
@@ -32,8 +32,8 @@ tests:
         metadata: {status: "504"}
         values: {0s..1h/30s: GET /}
     alerts:
-      - {at: 1h5m, alert: CloudFrontErrors, firing: [], pending: [{labels: {distribution: E1, severity: warning}}]}
-      - {at: 1h15m, alert: CloudFrontErrors, firing: [{labels: {distribution: E1, severity: warning}}]}
+      - {at: 5m, alert: CloudFrontErrors, firing: [], pending: [{labels: {distribution: E1, severity: warning}}]}
+      - {at: 15m, alert: CloudFrontErrors, firing: [{labels: {distribution: E1, severity: warning}}]}
 
   - name: logs that are an hour late have not stopped, and those that stay away have
     lines:

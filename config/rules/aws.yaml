@@ -1,8 +1,8 @@
-# Alerts on the AWS logs that logship ships. AWS delivers them late, so the rules look at the past.
+# Alerts on the AWS logs that logship ships. AWS delivers them late, so past windows are evaluated again when lines arrive.
 groups:
   - name: load balancers
     interval: 1m
-    query_offset: 10m
+    max_lateness: 24h
     rules:
       - alert: LoadBalancerErrors
         expr: >-
@@ -17,12 +17,17 @@ groups:
         labels: {severity: page}
         annotations:
           summary: '{{ $labels.lb }} has no healthy target: it returned 503 for {{ $value }} requests in 5 minutes'
+
+  - name: load balancer series
+    interval: 1m
+    query_offset: 10m
+    rules:
       - record: aws_alb:requests:rate5m
         expr: sum by (lb, status) (rate({job="aws_alb"} [5m]))
 
   - name: cloudfront
-    interval: 5m
-    query_offset: 1h
+    interval: 1m
+    max_lateness: 24h
     rules:
       - alert: CloudFrontErrors
         expr: >-

@@ -1,6 +1,7 @@
 import Delivery
 import HTTPTransport
 import LogModel
+import LokiAPI
 
 /// One server to push to.
 public struct TargetOptions: Sendable, Equatable {
@@ -29,6 +30,9 @@ public struct TargetOptions: Sendable, Equatable {
         self.name = name
         self.url = Secret(url: url)
     }
+
+    /// Makes Sigyn treat the pushes as an import of old logs.
+    public mutating func markAsImport() { headers.append(HTTPHeader(ImportHeader.name, "1")) }
 
     /// Completes `http://host:3100` to the address of pushes; one with a path stays.
     public static func pushURL(_ text: String) -> String {

@@ -1,6 +1,11 @@
 import LogModel
 import LogScan
 
+extension LogStore {
+    /// Returns the current position in the tenant's ``Arrivals``, which are recorded from now on.
+    public func arrivalMark(of tenant: String) -> UInt64 { state.withLock { $0.subscribers.watchArrivals(of: tenant).mark } }
+}
+
 /// The live tails and cached query results that have to learn of new entries.
 struct Subscribers {
     /// By tenant.

@@ -52,11 +52,12 @@ struct SelfAlertSources: Sendable {
     var server: [ServerCondition] = []
     var tenants: [TenantCondition] = []
 
-    /// By tenant, the failing rules. Only the node that evaluates a group announces them.
+    /// By tenant, the failing and blind rules. Only the node that evaluates a group announces them.
     func ruleFailures() -> [String: [SelfAlertCondition]] {
         var found: [String: [SelfAlertCondition]] = [:]
         for group in groups where !group.isRemoved {
-            for var condition in group.run.ruleFailures {
+            let run = group.run
+            for var condition in run.ruleFailures + run.blindRules(namespace: group.key.namespace) {
                 if !group.checkOwned() { condition.state = .observed }
                 found[group.key.tenant, default: []].append(condition)
             }

@@ -9,9 +9,13 @@ public struct RuleGroup: Equatable, Sendable {
     public var limit = 0
     /// Queries look at so long before the evaluation, for lines that come late; nanoseconds.
     public var queryOffset: Int64 = 0
+    /// Alerting rules are evaluated again for lines that arrive up to this long after their timestamps; nanoseconds, 0 disables.
+    public var maxLateness: Int64 = 0
     /// Of all rules, below their own.
     public var labels: [Label] = []
     public var rules: [Rule] = []
+
+    public static let latenessMax: Int64 = 7 * 86_400 * .nanosecondsPerSecond
 
     public init(name: String) { self.name = name }
 
@@ -19,7 +23,7 @@ public struct RuleGroup: Equatable, Sendable {
     public func isKept(as other: RuleGroup) -> Bool {
         if self == other { return true }
         var reduced = self
-        (reduced.queryOffset, reduced.labels) = (0, [])
+        (reduced.queryOffset, reduced.maxLateness, reduced.labels) = (0, 0, [])
         for index in reduced.rules.indices { reduced.rules[index].keepFiringTime = 0 }
         return reduced == other
     }

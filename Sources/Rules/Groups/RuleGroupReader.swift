@@ -148,9 +148,13 @@ public struct RuleGroupReader: Sendable {
         group.interval = try fields.duration("interval")
         group.limit = try fields.number("limit")
         group.queryOffset = try fields.duration("query_offset")
+        group.maxLateness = try fields.duration("max_lateness")
         group.labels = try fields.pairs("labels")
         let rules = fields.take("rules")
         if group.name.isEmpty { throw Self.nameless(number, line: fields.line) }
+        if group.maxLateness > RuleGroup.latenessMax {
+            throw RuleMistake("invalid max_lateness: expected at most 7d", group: group.name, line: fields.line)
+        }
         for name in group.labels.map(\.name) where !RuleNames.isLabel(name) {
             throw RuleMistake("invalid label name: \(name)", group: group.name, line: fields.line)
         }

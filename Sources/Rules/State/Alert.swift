@@ -44,6 +44,8 @@ public struct Alert: Equatable, Sendable {
     public var resolvedAt: Timestamp?
     /// It fires although its reason is gone since then.
     public var missingSince: Timestamp?
+    /// Of a late alert, the evaluation time that has its value and its lines.
+    public var valueAt: Timestamp?
     /// When each kind of receiver was last told.
     public var toldAt: [AlertReceiver: Timestamp] = [:]
 
@@ -58,7 +60,7 @@ public struct Alert: Equatable, Sendable {
     static let resolvedAge: Int64 = 15 * 60 * .nanosecondsPerSecond
 
     /// Whether the receiver has been told of its current state.
-    func isKnown(to receiver: AlertReceiver) -> Bool { toldAt[receiver].map { $0 >= resolvedAt ?? .min } ?? false }
+    func isKnown(to receiver: AlertReceiver) -> Bool { toldAt[receiver].map { $0 >= resolvedAt ?? firedAt ?? .min } ?? false }
 
     /// Returns it as resolved, if a chat believes that it fires. An Alertmanager lets it expire instead, as with Loki.
     func abandoned(at time: Timestamp, reason: String) -> Alert? {
@@ -73,7 +75,7 @@ public struct Alert: Equatable, Sendable {
     func isDue(for receiver: AlertReceiver, at time: Timestamp, resendDelay: Int64) -> Bool {
         if state == .pending { return false }
         guard let last = toldAt[receiver] else { return receiver == .alertmanager || state == .firing }
-        if let resolvedAt, resolvedAt > last { return true }
+        if let changedAt = resolvedAt ?? firedAt, changedAt > last { return true }
         if receiver.chat != nil, state == .resolved { return false }
         return time.saturatingSubtract(last) > resendDelay
     }

@@ -17,7 +17,7 @@ struct AlertBook: Equatable, Sendable {
     mutating func take(_ found: [Alert], at time: Timestamp, pendingTime: Int64, keepFiringTime: Int64) -> Int {
         for alert in found {
             if var known = alerts[alert.labels], known.state != .resolved {
-                (known.value, known.series) = (alert.value, alert.series)
+                (known.value, known.valueAt, known.series) = (alert.value, alert.valueAt, alert.series)
                 known.annotations = alert.annotations
                 known.missingSince = nil
                 alerts[alert.labels] = known
@@ -79,6 +79,12 @@ struct AlertBook: Equatable, Sendable {
             alerts[labels]?.firedAt = nil
             alerts[labels]?.toldAt = [:]
         }
+    }
+
+    /// Makes receivers hear of a firing alert as if it had just begun.
+    mutating func renew(_ alert: Alert, at time: Timestamp) {
+        alerts[alert.labels]?.activeAt = alert.activeAt
+        alerts[alert.labels]?.firedAt = time
     }
 
     mutating func told(_ receiver: AlertReceiver, of labels: Labels, at time: Timestamp?) { alerts[labels]?.toldAt[receiver] = time }

@@ -74,6 +74,8 @@ extension GroupRun {
             let memory = known.remove(at: found)
             rules[index].book = AlertBook(memory.alerts)
             rules[index].series = memory.series
+            rules[index].late.state = memory.late
+            rules[index].blindness = memory.blindness
             let (start, seconds) = timing(memory.number + 1)
             (rules[index].evaluatedAt, rules[index].seconds, rules[index].lastError) = (start, seconds, memory.error ?? "")
             rules[index].health = start == nil ? .unknown : memory.error == nil ? .ok : .err
@@ -91,6 +93,8 @@ extension RuleRun {
         object.pairs("labels", rule.labels)
         if health == .err { object.string("error", lastError) }
         if !book.all.isEmpty { object.raw("alerts", GroupRun.list(book.all.map(\.memory))) }
+        if let late = late.state.json { object.raw("late", late) }
+        if !blindness.isEmpty { object.raw("blind", GroupRun.list(blindness.map(\.json))) }
         if !series.isEmpty { object.raw("series", GroupRun.list(series.sorted().map(GroupRun.object))) }
         return object.closed
     }
@@ -106,7 +110,7 @@ extension Alert {
         object.string("value", "\(value)")
         object.string("state", state.rawValue)
         object.int("active", Int(activeAt))
-        for (name, time) in [("fired", firedAt), ("resolved", resolvedAt), ("missing", missingSince)] {
+        for (name, time) in [("fired", firedAt), ("resolved", resolvedAt), ("missing", missingSince), ("value_at", valueAt)] {
             if let time { object.int(name, Int(time)) }
         }
         for (receiver, time) in toldAt.sorted(by: { $0.key.rawValue < $1.key.rawValue }) { object.int(receiver.rawValue, Int(time)) }
@@ -126,6 +130,7 @@ extension Alert {
             case "active": activeAt = Int64(try reader.int())
             case "fired": firedAt = Int64(try reader.int())
             case "resolved": resolvedAt = Int64(try reader.int())
+            case "value_at": valueAt = Int64(try reader.int())
             case "missing": missingSince = Int64(try reader.int())
             default:
                 if let receiver = AlertReceiver(rawValue: key) { toldAt[receiver] = Int64(try reader.int()) } else { try reader.skip() }
@@ -143,6 +148,8 @@ private struct RuleMemory {
     var labels = Labels()
     var alerts: [Alert] = []
     var series: Set<Labels> = []
+    var late = LateRule.State()
+    var blindness: [Blindness] = []
 
     init(_ reader: inout JSONReader, number: Int) throws(FormatError) {
         self.number = number
@@ -154,6 +161,8 @@ private struct RuleMemory {
             case "labels": labels = Labels(try Self.pairs(&reader))
             case "error": error = try reader.string()
             case "alerts": alerts = try Self.alerts(&reader)
+            case "late": late = try LateRule.State(JSONValue(next: &reader))
+            case "blind": blindness = try (JSONValue(next: &reader).array ?? []).map(Blindness.init)
             case "series": series = Set(try Self.sets(&reader))
             default: try reader.skip()
             }

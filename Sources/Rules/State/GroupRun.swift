@@ -45,12 +45,13 @@ public struct GroupRun: Sendable {
         let start = evaluation.clock.now()
         let queries = rules.compactMap { rule -> MetricQuery? in if case .metric(let query) = rule.compiled.query { query } else { nil } }
         let evaluation = SharedQueries.sharing(evaluation, queries)
+        let tick = await LateTick(self, at: time, evaluation)
         var written: Set<Labels> = []
         var samples: [RecordedSample] = []
         var ended = orphans
         orphans = []
         for index in rules.indices {
-            let found = await rules[index].evaluate(at: time, offset: group.queryOffset, limit: group.limit, evaluation)
+            let found = await rules[index].evaluate(at: time, offset: group.queryOffset, limit: group.limit, evaluation, tick)
             abandoned += exchange(&rules[index].book.abandoned, with: [])
             guard let found else { continue }
             let now = Set(found.map(\.labels))
@@ -78,6 +79,8 @@ public struct GroupRun: Sendable {
             (run.rules.map(\.book) + [run.selfAlerts, run.announced]).map { $0.alerts.mapValues(\.state) }
         }
         return rules.map(\.health) != other.rules.map(\.health) || states(self) != states(other)
+            || rules.map(\.blindness) != other.rules.map(\.blindness)
+            || rules.map(\.late.state.definition) != other.rules.map(\.late.state.definition)
     }
 
     /// The series of removed rules get no end marks.

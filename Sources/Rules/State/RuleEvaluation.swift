@@ -28,6 +28,8 @@ public struct RuleEvaluation: Sendable {
     public var externalURL: String
     /// Counts the alerts and series that rules keep between evaluations.
     public var stateMemory: MemoryPool
+    /// Nil: `max_lateness` has no effect.
+    public var late: LateSource?
 
     public init(
         clock: WallClock, externalLabels: Labels = Labels(), externalURL: String = "", stateMemory: MemoryPool = MemoryPool(),

@@ -19,7 +19,9 @@ public struct RuleRun: Sendable {
     var book = AlertBook()
     /// What the last evaluation without an error has written.
     var series: Set<Labels> = []
-    /// For `book` and `series`, from the first evaluation on.
+    var late = LateRule()
+    public internal(set) var blindness: [Blindness] = []
+    /// For `book`, `series` and `late`, from the first evaluation on.
     private var stateMemory: Reservation?
 
     public var rule: Rule { compiled.rule }
@@ -27,9 +29,16 @@ public struct RuleRun: Sendable {
 
     init(_ compiled: CompiledRule) { self.compiled = compiled }
 
-    private struct Failure: Error {
+    struct Failure: Error {
         var reason: String
+        var isUnavailable = false
+
         init(_ reason: String) { self.reason = reason }
+
+        init(query reason: String, isUnavailable: Bool = false) {
+            self.reason = "rule evaluation failed: " + reason
+            self.isUnavailable = isUnavailable
+        }
     }
 
     /// Evaluates the rule.
@@ -37,16 +46,22 @@ public struct RuleRun: Sendable {
     /// - Parameters:
     ///   - time: of the evaluation; samples have it less the offset.
     ///   - limit: most alerts or series; 0 and below: none.
+    ///   - tick: for a group with `max_lateness`.
     /// - Returns: what it writes; nil when it failed, and all stays as it was.
-    mutating func evaluate(at time: Timestamp, offset: Int64, limit: Int, _ evaluation: RuleEvaluation) async -> [RecordedSample]? {
+    mutating func evaluate(
+        at time: Timestamp, offset: Int64, limit: Int, _ evaluation: RuleEvaluation, _ tick: LateTick?
+    ) async -> [RecordedSample]? {
         let start = evaluation.clock.now()
         isUnavailable = false
+        if tick == nil { late = LateRule() }
+        let lateBefore = late.state
         let outcome: Result<[RecordedSample], Failure>
         do throws(Failure) {
             let before = book
-            let samples = try await samples(at: time, offset: offset, limit: limit, evaluation)
+            let samples = try await samples(at: time, offset: offset, limit: limit, evaluation, tick)
             guard reserveState(samples, in: evaluation.stateMemory) else {
                 book = before
+                late.forgetResults()
                 throw Failure(
                     "the alerts and series of all rules need more than the \(evaluation.stateMemory.limit) bytes of memory that memory.max "
                         + "leaves for them: aggregate the result of this rule, or raise memory.max")
@@ -62,7 +77,8 @@ public struct RuleRun: Sendable {
             (health, lastError) = (.ok, "")
             return samples
         case .failure(let failure):
-            (health, lastError) = (.err, failure.reason)
+            (health, lastError, isUnavailable) = (.err, failure.reason, failure.isUnavailable)
+            late.state = lateBefore
             return nil
         }
     }
@@ -70,7 +86,7 @@ public struct RuleRun: Sendable {
     /// Returns false if the state has grown and does not fit. The factor covers its copies as JSON, in the catalog and in notifications.
     private mutating func reserveState(_ samples: [RecordedSample], in pool: MemoryPool) -> Bool {
         let alerts = book.alerts.values.reduce(0) { $1.annotations.reduce($0 + $1.labels.memoryBytes + 128) { $0 + $1.value.utf8.count } }
-        let bytes = 8 * samples.reduce(alerts) { $0 + $1.labels.memoryBytes }
+        let bytes = 8 * samples.reduce(alerts) { $0 + $1.labels.memoryBytes } + late.byteCount
         let memory = stateMemory ?? Reservation(in: pool)
         stateMemory = memory
         guard bytes <= memory.bytes || memory.reserveIfPossible(bytes - memory.bytes) else { return false }
@@ -79,16 +95,19 @@ public struct RuleRun: Sendable {
     }
 
     private mutating func samples(
-        at time: Timestamp, offset: Int64, limit: Int, _ evaluation: RuleEvaluation
+        at time: Timestamp, offset: Int64, limit: Int, _ evaluation: RuleEvaluation, _ tick: LateTick?
     ) async throws(Failure) -> [RecordedSample] {
         guard case .metric(let metric) = compiled.query else { throw Failure("rule result is not a vector or scalar") }
+        if let tick, rule.kind == .alert {
+            let (compiled, firing) = (compiled, alerts.filter { $0.state == .firing }.map(\.series))
+            let findings = try await late.evaluate(compiled, metric, tick, firing: firing)
+            return try await alerted(findings.map(\.sample), late: findings, at: time, offset: offset, limit: limit, evaluation)
+        }
         let found: [RuleSample]
         switch await evaluation.query(metric, time.saturatingSubtract(offset)) {
         case .samples(let samples): found = samples
-        case .failed(let reason): throw Failure("rule evaluation failed: " + reason)
-        case .unavailable(let reason):
-            isUnavailable = true
-            throw Failure("rule evaluation failed: " + reason)
+        case .failed(let reason): throw Failure(query: reason)
+        case .unavailable(let reason): throw Failure(query: reason, isUnavailable: true)
         }
         return rule.kind == .record
             ? try recorded(found, at: time.saturatingSubtract(offset), limit: limit)
@@ -111,15 +130,18 @@ public struct RuleRun: Sendable {
         return samples
     }
 
+    /// - Parameter findings: of late evaluation, one for each sample. It has applied `for` and `keep_firing_for`.
     private mutating func alerted(
-        _ found: [RuleSample], at time: Timestamp, offset: Int64, limit: Int, _ evaluation: RuleEvaluation
+        _ found: [RuleSample], late findings: [LateRule.Finding]? = nil, at time: Timestamp, offset: Int64, limit: Int,
+        _ evaluation: RuleEvaluation
     ) async throws(Failure) -> [RecordedSample] {
         var seen: Set<Labels> = []
         var alerts: [Alert] = []
         var answers: [String: AlertTemplate.Answer] = [:]
-        for sample in found {
+        for (place, sample) in found.enumerated() {
+            let finding = findings?[place]
             let data = AlertData(
-                labels: sample.labels, value: sample.value, time: time.saturatingSubtract(offset),
+                labels: sample.labels, value: sample.value, time: (finding?.step ?? time).saturatingSubtract(offset),
                 externalLabels: evaluation.externalLabels,
                 externalURL: evaluation.externalURL)
             var labels = sample.labels
@@ -136,14 +158,20 @@ public struct RuleRun: Sendable {
             for annotation in compiled.annotations {
                 annotations.append(Label(annotation.name, await evaluation.expanded(annotation.template, data, &answers)))
             }
+            if let own = finding?.annotations {
+                annotations = (annotations.filter { label in !own.contains { $0.name == label.name } } + own).sorted()
+            }
             do throws(BudgetError) {
                 try Budget.current?.memory.reserve(annotations.reduce(labels.memoryBytes + 256) { $0 + $1.value.utf8.count + 64 })
                 try Budget.check()
             } catch { throw Failure("rule evaluation failed: \(error)") }
-            alerts.append(Alert(labels: labels, annotations: annotations, value: sample.value, activeAt: time))
+            alerts.append(Alert(labels: labels, annotations: annotations, value: sample.value, activeAt: finding?.activeAt ?? time))
             alerts[alerts.count - 1].series = sample.labels
+            alerts[alerts.count - 1].valueAt = finding?.step
         }
-        let active = book.take(alerts, at: time, pendingTime: rule.pendingTime, keepFiringTime: rule.keepFiringTime)
+        let (pendingTime, keepFiringTime) = findings == nil ? (rule.pendingTime, rule.keepFiringTime) : (0, 0)
+        let active = book.take(alerts, at: time, pendingTime: pendingTime, keepFiringTime: keepFiringTime)
+        for (alert, finding) in zip(alerts, findings ?? []) where finding.isNews { book.renew(alert, at: time) }
         if limit > 0, active > limit {
             book.clear(at: time, reason: "the rule has exceeded its limit")
             throw Failure("exceeded limit of \(limit) with \(active) alerts")
@@ -167,6 +195,8 @@ public struct RuleRun: Sendable {
     mutating func inherit(_ old: RuleRun, at time: Timestamp) {
         book = old.book
         series = old.series
+        late = old.late
+        blindness = old.blindness
         stateMemory = old.stateMemory
         health = old.health
         lastError = old.lastError

@@ -99,27 +99,29 @@ public struct Backtest: Sendable {
 }
 
 /// Answers the instant queries of consecutive evaluations from range queries.
-private actor StepResults {
+actor StepResults {
     private struct Fetched {
         var start: Timestamp = 0
         var results: [RuleAnswer] = []
         /// The steps of the next request. It shrinks while requests fail: a limit or a bad line may concern only a part of them.
-        var count = StepResults.stepsMax
+        var count: Int
     }
 
-    private static let stepsMax = 1024
-
+    private let stepsMax: Int
     private let step: Int64
     private let end: Timestamp
     private let query: Backtest.RangeQuery
     private var known: [String: Fetched] = [:]
     private(set) var failure: (any Error)?
 
-    init(step: Int64, end: Timestamp, query: @escaping Backtest.RangeQuery) { (self.step, self.end, self.query) = (step, end, query) }
+    /// - Parameter stepsMax: of one range query.
+    init(step: Int64, end: Timestamp, stepsMax: Int = 1024, query: @escaping Backtest.RangeQuery) {
+        (self.step, self.end, self.stepsMax, self.query) = (step, end, stepsMax, query)
+    }
 
     func result(_ metric: MetricQuery, at time: Timestamp) async -> RuleAnswer {
         if known.count > 1000 { known = [:] }
-        var fetched = known[metric.description] ?? Fetched()
+        var fetched = known[metric.description] ?? Fetched(count: stepsMax)
         let (place, rest) = time.saturatingSubtract(fetched.start).quotientAndRemainder(dividingBy: step)
         if rest == 0 && fetched.results.indices.contains(Int(place)) { return fetched.results[Int(place)] }
         do { try await fetch(metric, from: time, into: &fetched) } catch { failure = failure ?? error }
@@ -136,7 +138,7 @@ private actor StepResults {
             // Servers align a range query to its step, so the query is moved instead.
             let shift = count == 1 ? 0 : (step - time % step) % step
             switch try await query(metric.looking(back: shift), time.saturatingAdd(shift), step, count) {
-            case .samples(let samples): (fetched.results, fetched.count) = (samples.map(RuleAnswer.samples), min(Self.stepsMax, 2 * count))
+            case .samples(let samples): (fetched.results, fetched.count) = (samples.map(RuleAnswer.samples), min(stepsMax, 2 * count))
             case .failed(let reason): (fetched.results, fetched.count) = (count == 1 ? [.failed(reason)] : [], max(1, count / 4))
             }
         }

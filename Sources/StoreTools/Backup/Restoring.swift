@@ -90,7 +90,9 @@ public struct Restoring {
         // Later backups share the repository's `segments/`, so their ids must not be used again.
         change.reservingSegments = try repository.readableBackups().map(\.snapshot.state.nextSegment).max()
         change.restartGracePeriods(of: backup.snapshot.state, now: now)
-        try backup.snapshot.write(to: part + "/" + BackupRepository.catalogFile, then: change)
+        var snapshot = backup.snapshot
+        snapshot.rules = snapshot.rules.restored(at: now)
+        try snapshot.write(to: part + "/" + BackupRepository.catalogFile, then: change)
         for path in [part + "/segments", part + "/wal", part] { try disk.syncDirectory(path) }
         for entry in ["segments", "wal", BackupRepository.catalogFile] {
             try disk.rename(part + "/" + entry, to: target + "/" + entry)

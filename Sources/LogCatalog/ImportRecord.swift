@@ -1,0 +1,33 @@
+import LogModel
+
+/// The rule state that marks lines as imported or restored (docs/format/rules.md).
+public enum ImportRecord {
+    private static let prefix = "import/"
+
+    /// - Parameter selector: empty for all streams.
+    public static func key(tenant: String, author: String, selector: String) -> RuleGroupRecord.Key {
+        RuleGroupRecord.Key(tenant: tenant, namespace: "", name: prefix + author + "/" + selector)
+    }
+
+    /// Nil for other rule state.
+    public static func selector(of key: RuleGroupRecord.Key) -> String? {
+        guard key.namespace.isEmpty, key.name.hasPrefix(prefix) else { return nil }
+        return key.name.split(separator: "/", omittingEmptySubsequences: false).last.map(String.init)
+    }
+
+    public static func body(first: Timestamp, last: Timestamp, until: Timestamp) -> String {
+        #"{"v":1,"first":\#(first),"last":\#(last),"until":\#(until)}"#
+    }
+}
+
+extension RuleState {
+    /// The state for a restored store, whose rules must not notify again what the original may have notified after the backup.
+    public func restored(at now: Timestamp) -> RuleState {
+        var state = self
+        for (key, memory) in memories where memory.contains(#""late":{"#) {
+            let record = ImportRecord.key(tenant: key.tenant, author: "restore", selector: "")
+            state.memories[record] = ImportRecord.body(first: 0, last: now, until: now)
+        }
+        return state
+    }
+}

@@ -1,0 +1,41 @@
+import LogModel
+import LogQL
+import LogScan
+
+/// Reads one tenant's logs for late evaluation and for the blindness check.
+public struct RuleData: Sendable {
+    /// The current position in the tenant's ``Arrivals``.
+    public var arrivalMark: @Sendable () -> UInt64
+    /// What has arrived for a demand, on any node; nil if that is unknown.
+    public var history: @Sendable (RowDemand) async -> SnapshotHistory?
+    public var range: Backtest.RangeQuery
+    public var probe: LineProbe
+
+    public init(
+        arrivalMark: @escaping @Sendable () -> UInt64, history: @escaping @Sendable (RowDemand) async -> SnapshotHistory?,
+        range: @escaping Backtest.RangeQuery, probe: LineProbe
+    ) {
+        self.arrivalMark = arrivalMark
+        self.history = history
+        self.range = range
+        self.probe = probe
+    }
+}
+
+/// What a group with `max_lateness` needs to evaluate past windows again.
+public struct LateSource: Sendable {
+    let data: RuleData
+    let interval: Int64
+    /// Lines that were stored before this mark are history to a new rule.
+    let startMark: UInt64
+    /// Returns the tenant's imports, including those that another node has just begun.
+    let imports: @Sendable () async -> [ImportRange]
+
+    /// Create it when the group is loaded.
+    public init(_ data: RuleData, interval: Int64, imports: @escaping @Sendable () async -> [ImportRange]) {
+        self.data = data
+        self.interval = interval
+        self.imports = imports
+        startMark = data.arrivalMark()
+    }
+}

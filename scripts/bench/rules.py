@@ -1,15 +1,17 @@
 """What rules cost: 1,000 of them, evaluated every minute over the benchmark's data.
 
-    scripts/setup/python scripts/bench/rules.py --binaries .build/release [--bench FILE] [--rules 1000] [--bytes 300M] [--minutes 3]
+    scripts/setup/python scripts/bench/rules.py --binaries .build/release [--bench FILE] [--rules 1000] [--bytes 300M] [--minutes 5]
 
 The corpus of the benchmark is made to lie around the present, 6 hours of it, and pushed. Then the server is at rest but for its rules, and its CPU
-time is read twice. Exit status 1 where rules fail or take more than a tenth of a core.
+time is read twice. Every tenth group has `max_lateness`, and lines arrive 10 minutes late every minute. The shipped new-error rule runs too, and the
+server checks all rules for blindness every 5 minutes. Exit status 1 where rules fail or take more than 0.15 cores.
 """
 import argparse
 import http.client
 import json
 import os
 import shutil
+import subprocess
 import sys
 import time
 from pathlib import Path
@@ -17,7 +19,7 @@ from pathlib import Path
 from peer_programs import existing_file
 from server_process import ROOT, Server
 
-CORES_MAX = 0.1
+CORES_MAX = 0.15
 TICKS = os.sysconf("SC_CLK_TCK")
 # As rules are in practice: most count, some filter, a few parse. {app} and {n} differ from group to group.
 QUERIES = [
@@ -51,13 +53,20 @@ def cpu(server):
     return (int(fields[11]) + int(fields[12])) / TICKS
 
 
+def push_late(server):
+    """One minute of lines, 10 minutes late."""
+    start = time.time_ns() - 660 * 10**9
+    values = [[str(start + n * 10**9), "level=info msg=late n=%d" % n] for n in range(60)]
+    request(server, "POST", "/loki/api/v1/push", json.dumps({"streams": [{"stream": {"job": "app", "app": "late"}, "values": values}]}), "application/json")
+
+
 def main():
     p = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     p.add_argument("--binaries", required=True)
     p.add_argument("--bench", type=existing_file, default=os.path.join(os.path.dirname(__file__), "bench.py"), help="path of the benchmark: its corpus is beside it")
     p.add_argument("--rules", type=int, default=1000)
     p.add_argument("--bytes", default="300M")
-    p.add_argument("--minutes", type=int, default=3)
+    p.add_argument("--minutes", type=int, default=5)
     a = p.parse_args()
     folder = os.path.dirname(os.path.abspath(a.bench))
     is_own = os.path.samefile(folder, os.path.dirname(os.path.abspath(__file__)))
@@ -91,15 +100,22 @@ def main():
         for number in range(groups):
             rules = [{"alert": "Rule%d" % n, "expr": QUERIES[(number + n // 2) % len(QUERIES)].format(n=number % 10 + 1000 * (n % 2 + 1))}
                      for n in range(a.rules // groups)]
-            request(server, "POST", "/loki/api/v1/rules/bench", json.dumps({"name": "group%d" % number, "interval": "1m", "rules": rules}))
+            group = {"name": "group%d" % number, "interval": "1m", "rules": rules}
+            if number % 10 == 0:
+                group["max_lateness"] = "3h"
+            request(server, "POST", "/loki/api/v1/rules/bench", json.dumps(group))
+        subprocess.run([os.path.join(a.binaries, "logq"), "rules", "load", "--addr", "http://127.0.0.1:%d" % server.port,
+                        os.path.join(ROOT, "config", "rules", "errors.yaml")], check=True, stdout=subprocess.DEVNULL)
         time.sleep(75)
         before, start = cpu(server), time.time()
-        time.sleep(60 * a.minutes)
+        for _ in range(a.minutes):
+            push_late(server)
+            time.sleep(60)
         cores = (cpu(server) - before) / (time.time() - start)
         state = json.loads(request(server, "GET", "/prometheus/api/v1/rules"))["data"]["groups"]
         all_rules = [rule for group in state for rule in group["rules"]]
         failed = [rule["lastError"] for rule in all_rules if rule["health"] != "ok"]
-        print("%d rules a minute over %s: %.3f cores (at most %.1f), %.1f ms a rule, slowest group %.2f s, %d failed" % (
+        print("%d rules a minute over %s: %.3f cores (at most %.2f), %.1f ms a rule, slowest group %.2f s, %d failed" % (
             len(all_rules), a.bytes, cores, CORES_MAX, cores * 60e3 / len(all_rules), max(group["evaluationTime"] for group in state), len(failed)))
         if failed:
             print(failed[0])

@@ -36,6 +36,9 @@ public final class Ruler: Sendable {
     public let searches: SavedSearchTable
     let selfAlerts: SelfAlertMonitor
     let metrics = RulerMetrics()
+    let imports: ImportTable
+    /// By tenant, what late evaluation and the blindness check read. It is set before ``load(conditions:ofTenants:)``.
+    public let data = Mutex<(@Sendable (String) -> RuleData)?>(nil)
     private let newestLine: @Sendable (AlertLines, TimeRange, String) async -> String?
     private let query: @Sendable (MetricQuery, Timestamp, String) async -> RuleAnswer
     /// Which groups this server evaluates, of several; nil: it is fenced.
@@ -96,6 +99,7 @@ public final class Ruler: Sendable {
                 notifier: notifier, writer: stateWriter, silences: { silences.all(of: $0) }, work: work, refreshWork: refreshWork,
                 file: catalog == nil ? nil : SelfAlertFile(disk: SystemDisk(), directory: config.storage.directory, log: log),
                 authEnabled: config.authEnabled, clock: clock, log: log))
+        imports = ImportTable(store: store, log: log)
         folder = Mutex(
             config.ruler.directory.isEmpty ? nil : RuleFolder(config.ruler.directory, authEnabled: config.authEnabled))
     }
@@ -178,6 +182,7 @@ public final class Ruler: Sendable {
     private func reconcile(_ known: RuleState) {
         silences.follow(known)
         searches.follow(known)
+        imports.follow(known)
         let stored = Set(known.groups.map(\.key))
         for record in known.groups {
             let held = groups.withLock { $0[record.key] }
@@ -250,7 +255,8 @@ public final class Ruler: Sendable {
             firing: { [weak self] in Set(self?.states(of: key.tenant).filter { $0.key != key }.flatMap(\.run.firingLabels) ?? []) },
             newestLine: { [newestLine] in await newestLine($0, $1, key.tenant) }, follow: { [weak self] in await self?.follow() == true },
             metrics: metrics, clock: clock, log: log, catchUpMax: config.ruler.catchUpMax, catchUpDelay: config.ruler.catchUpDelay)
-        let loop = GroupLoop(state, interval: config.ruler.evaluationInterval, surroundings)
+        let data = data.withLock { $0 }?(key.tenant)
+        let loop = GroupLoop(state, interval: config.ruler.evaluationInterval, surroundings, data: data, imports: imports)
         groups.withLock { $0[key] = Held(loop: loop, file: file, body: body) }
         loop.start(after: old)
     }

@@ -46,8 +46,9 @@ struct RuleQueries: Sendable {
         return entries?.max { $0.time < $1.time }.map { String(decoding: $0.line, as: UTF8.self) }
     }
 
-    private func run<T: Sendable>(
-        _ query: Query, for tenant: String, _ body: @escaping @Sendable (QueryService, QueryService.Source, Work) async throws -> T
+    func run<T: Sendable>(
+        _ query: Query, for tenant: String, countsAsQueried: Bool = true,
+        _ body: @escaping @Sendable (QueryService, QueryService.Source, Work) async throws -> T
     ) async throws -> T {
         let scope = try AccessScope(.ruler, tenants: [tenant], table: tenants)
         let trace = QueryTrace(scope, route: "rule", at: clock.now())
@@ -61,7 +62,7 @@ struct RuleQueries: Sendable {
         // No tenant's name has a slash.
         let work = queries.work(.query, tenant: tenant + "/rules")
         let source: QueryService.Source = { demand async throws(APIError) in
-            QueryService.Input(try await dataSource.data(in: scope, for: demand, countsAsQueried: true))
+            QueryService.Input(try await dataSource.data(in: scope, for: demand, countsAsQueried: countsAsQueried))
         }
         return try await trace.run(work) { try await body(queries, source, work) }
     }

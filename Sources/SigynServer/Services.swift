@@ -10,6 +10,7 @@ import ServerConfig
 import ServerSupport
 import SharedCatalog
 import StoreAdmin
+import Synchronization
 import TenantData
 import WorkScheduling
 
@@ -73,6 +74,10 @@ final class Services: Sendable {
             refreshWork: cluster == nil ? nil : Self.membershipRefresh(store, clock: clock), clock: clock, query: rules.answer,
             newestLine: rules.newestLine)
         store.retention.checkSizeLimit()
+        ruler.data.withLock { [store] in $0 = { rules.data(of: $0, in: store) } }
+        intake.onImport.withLock { [ruler, store, clock] hook in
+            hook = { [weak ruler] in try await ruler?.noteImport($0, tenant: $1, node: store.cluster.node, now: clock.now()) }
+        }
         try ruler.load(
             conditions: ServerConditions.all(context, store: store, deletes: deletes, cluster: cluster),
             ofTenants: [

@@ -113,6 +113,7 @@ def requests() -> list[Request]:
         Request("/sigyn/api/v1/export", {"query": ALL, "limit": "20000"}),
         Request("/sigyn/api/v1/patterns", {"query": ONE_APP + ' != "absent"', **step}),
         Request("/sigyn/api/v1/backtest", {"group": RULES}),
+        Request("/sigyn/api/v1/rules/blindness", {"query": '{app=~".+"} | logfmt | status >= 500'}),
         Request("/sigyn/api/v1/usage", {"by": "app"}),
         Request("/sigyn/api/v1/usage", {"by": "pod"}, must_fit=False),
         Request("/sigyn/api/v1/usage/patterns", {"by": "app"}),

@@ -195,7 +195,7 @@ extension GroupRun {
             var notice = AlertNotice(alert, externalLabels: audience.externalLabels, validUntil: time)
             (notice.isRepeat, notice.link) = (alert.isKnown(to: receiver), audience.links.pageURL)
             if let rule = source.rule, let lines = AlertLines(rules[rule].compiled, series: alert.series) {
-                let at = notice.endsAt.saturatingSubtract(group.queryOffset)
+                let at = (alert.valueAt ?? notice.endsAt).saturatingSubtract(group.queryOffset)
                 notice.link = audience.links.link(to: lines, at: at)
                 if lines.isExact && !notice.isResolved { notice.lineQuery = AlertNotice.LineQuery(lines: lines, time: at) }
             }

@@ -7,6 +7,7 @@ import LokiAPI
 import NIOCore
 import ServerConfig
 import ServerSupport
+import Synchronization
 import TenantData
 import WorkScheduling
 
@@ -53,6 +54,8 @@ final class PushIntake: Sendable {
     private let tenants: TenantTable
     private let options: PushDecodeOptions
     private let admission = PushAdmission()
+    /// Called before the entries of a push with ``ImportHeader`` are stored.
+    let onImport = Mutex<(@Sendable (PushedEntries, _ tenant: String) async throws -> Void)?>(nil)
     private let hook: IngestHook
     private let rejections: RejectionLog
     private let metrics: ServerMetrics
@@ -152,6 +155,7 @@ final class PushIntake: Sendable {
         let now = clock.now()
         let tenant = attempt.tenant
         let limits = attempt.limits
+        if attempt.request.header(ImportHeader.name) == "1" { try await onImport.withLock { $0 }?(push.entries, tenant) }
         // Before the rate limits, whose buckets a push that is rejected anyway must not drain.
         var unstoredBytes = push.entries.byteCount
         do throws(IngestionLedger.QuotaExceeded) { try ledger.charge(unstoredBytes, to: tenant, quota: limits.dailyIngestionQuota) } catch {

@@ -55,6 +55,7 @@ import Testing
         "/sigyn/api/v1/silences/*": .read, "/sigyn/api/v1/receivers": .read, "/sigyn/api/v1/receivers/*/test": .read,
         "/sigyn/api/v1/translate": .read, "/sigyn/api/v1/searches": .read, "/sigyn/api/v1/searches/*": .read,
         "/sigyn/api/v1/ingest_rules/preview": .read,
+        "/sigyn/api/v1/rules/blindness": .read,
         "/sigyn/api/v1/export": .read, "/sigyn/api/v1/patterns": .read, "/sigyn/api/v1/backtest": .read,
         "/sigyn/api/v1/stats": .read, "/sigyn/api/v1/dashboards": .read, "/sigyn/api/v1/dashboards/*": .read,
         "/sigyn/api/v1/session": .credential, "/sigyn/api/v1/delete": .admin, "/sigyn/api/v1/delete/count": .admin,

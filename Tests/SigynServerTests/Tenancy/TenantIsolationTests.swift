@@ -63,6 +63,9 @@ import Testing
             target: "/sigyn/api/v1/backtest?since=5s&group="
                 + URLEscape.escaped("{name: g, interval: 1s, rules: [{alert: A, expr: 'count_over_time({app=~`.+`}[1h] offset -1m)'}]}"),
             shows: "secret-app", isForSeveral: false),
+        Row(
+            route: "/sigyn/api/v1/rules/blindness", target: "/sigyn/api/v1/rules/blindness?query=%7Bapp%3D%22secret-app%22%7D%7Cx%3E1",
+            shows: "has the field x"),
         // Only where the field is a stream label does no parser follow the selector.
         Row(route: "/sigyn/api/v1/translate", target: "/sigyn/api/v1/translate?diagnose=true&query=app%3Dsekret-app", shows: "secret-app"),
         Row(

@@ -76,7 +76,8 @@ import Testing
             let parts = definition.split(separator: " ", maxSplits: 2)
             try #require(parts.count == 3, "\(definition)")
             let source = Repository.text("docs/\(parts[1])") ?? ""
-            let isDefined = strstr(source, "func `\(parts[2].dropFirst().dropLast())") != nil
+            let keyword = parts[1].hasSuffix(".py") ? "def " : "func `"
+            let isDefined = strstr(source, keyword + parts[2].dropFirst().dropLast()) != nil
             #expect(isDefined, "\(definition)")
             labels.insert(parts[0].dropFirst().dropLast(2))
         }

@@ -98,7 +98,8 @@ struct LateSeries: Equatable, Sendable {
                 if period.last <= knownLast { continue }
                 extended.append(period)
                 // A problem that goes on must have an alert, even if its beginning was muted or has timed out.
-                if firing == nil && !evidence.hasEnded(after: period.last, before: time) { news.append(period) }
+                let isNewest = evidence.fill?.isPassed(period.last.saturatingAdd(min(evidence.range, Self.patience))) != true
+                if firing == nil && isNewest && !evidence.hasEnded(after: period.last, before: time) { news.append(period) }
             } else if news.count < Self.namedMax, !before.contains(where: { mayJoin(period, $0, evidence) }) {
                 news.append(period)
             }

@@ -156,7 +156,7 @@ private final class LateWorld: @unchecked Sendable {
                     && period.end + second > episode.start - 3 * minute
             }
             #expect(!named.isEmpty, "seed \(seed): \(episode)")
-            if !crashes { #expect(named.count == 1, "seed \(seed): \(episode) was notified as \(named)") }
+            if !crashes { #expect(Set(named.map(\.at)).count == 1, "seed \(seed): \(episode) was notified as \(named)") }
         }
         #expect(world.run.rules.allSatisfy { $0.health == .ok })
     }

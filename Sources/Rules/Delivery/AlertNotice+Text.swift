@@ -10,6 +10,7 @@ extension AlertNotice {
 
     /// The past period in which a late alert's condition held.
     var period: String? {
+        if let periods = annotation("sigyn_periods") { return periods }
         guard let start = annotation("sigyn_period_start"), let end = annotation("sigyn_period_end") else { return nil }
         return "from \(start) to \(end)"
     }

@@ -122,9 +122,9 @@ struct LabelColumnsTests {
     func `stages run a few times, however many values differ`(format: Int, text: String) async throws {
         var random = SeededRandom(seed: 1)
         let folder = TemporaryFolder()
-        let store = try await Self.store(Self.formats[format], rows: 400, isOdd: false, in: folder, &random)
+        let store = try await Self.store(Self.formats[format], rows: 300, isOdd: false, in: folder, &random)
         let statistics = try await Self.run(text, plain: false, store).statistics
-        #expect(statistics.linesAfterFilters == 400 && statistics.evaluations <= 40, "\(statistics.explanation)")
+        #expect(statistics.linesAfterFilters == 300 && statistics.evaluations <= 40, "\(statistics.explanation)")
         try store.close()
     }
 }

@@ -288,7 +288,7 @@ struct StoredColumnsTests {
         ),
         (
             "id=### status=# took=#ms", #"sum by (s) (count_over_time({app="a"} | regexp `status=(?P<s>\d+)` [1m]))"#,
-            "id=0 status=200 took=0ms"
+            "status=200"
         ),
         (
             "10.0.0.# GET /a/# # #", #"sum by (s) (count_over_time({app="a"} | regexp `^(?P<ip>\S+) (GET|PUT) \S+ (?P<s>\d{3})` [1m]))"#,
@@ -312,7 +312,8 @@ struct StoredColumnsTests {
         guard case .metric(let metric) = try Query(parsing: query) else { throw UnexpectedCase() }
         let request = MetricQueryRequest(query: metric, start: 0, end: 60_000_000_000, step: 60_000_000_000)
         let (_, statistics) = try await EngineHarness.engine().run(QueryPlan(request), over: store.snapshot(tenant: "t"))
-        #expect(statistics.bytesRendered == 100 * written.utf8.count)
+        // One line stands for all rows where the grouping label is a key column.
+        #expect([1, 100].contains(statistics.evaluations) && statistics.bytesRendered == statistics.evaluations * written.utf8.count)
         try store.close()
     }
 

@@ -84,6 +84,7 @@ final class GroupState: Sendable {
     /// Begins to evaluate it here, and sends what was left.
     func acquire() {
         state.withLock { ($0.isOwned, $0.tenure, $0.queued, $0.saved) = (true, $0.tenure + 1, 0, $0.run.outbox.lastSequence) }
+        writer.results.add(state.withLock { $0.run.takeUnrecordedEnds() }, of: key)
         queueNew(inheritedAt: refreshOwner == nil ? nil : clock.monotonic())
     }
 
@@ -96,7 +97,11 @@ final class GroupState: Sendable {
             run.inherit(state.run, at: clock.now())
             if !endsSeries { run.forgetEndedSeries() }
             if state.isRemoved { run.forgetLastTime() }
-            if state.isOwned { writer.results.add(run.transitions(since: state.run, at: clock.now()), of: key) }
+            if state.isOwned {
+                writer.results.add(run.transitions(since: state.run, at: clock.now()), of: key)
+                // The transitions include them.
+                _ = run.takeUnrecordedEnds()
+            }
             (state.run, state.version, state.isRemoved, state.isEnded, state.source) = (run, state.version + 1, fresh == nil, false, nil)
         }
     }

@@ -71,7 +71,7 @@ public final class Notifier: Sendable {
             // The error may be in another file, such as a secret that has not arrived yet.
             guard reloading.file.haveChanged() || !isCurrent else { return }
             do {
-                for member in try replace(with: try [Receiver](config.ruler)) { member.start() }
+                for member in try replace(with: try [Receiver](config.ruler, isReload: true)) { member.start() }
                 reloadError.withLock { $0 = nil }
                 around.log.info("reloaded the receivers file", metadata: ["receivers": "\(channels.count)"])
             } catch {
@@ -140,8 +140,19 @@ public final class Notifier: Sendable {
 
     /// Makes one attempt to send a test notification, past the queue. Blocks. Returns nil if the tenant has no such receiver.
     public func test(_ name: String, tenant: String) -> ReceiverResponse? {
-        let endpoints = channels.map(\.endpoint)
-        guard let endpoint = endpoints.first(where: { $0.receiver.name == name && $0.receiver.isFor(tenant) }) else { return nil }
+        let endpoints = channels.map(\.endpoint).filter { $0.receiver.isPart(of: name) && $0.receiver.isFor(tenant) }
+        var last: ReceiverResponse?
+        for endpoint in endpoints {
+            var response = test(endpoint, tenant: tenant)
+            if endpoint.receiver.name != name { response.reason = "\(endpoint.receiver.name): \(response.reason)" }
+            guard response.kind == .accepted else { return response }
+            last = response
+        }
+        return last
+    }
+
+    private func test(_ endpoint: ReceiverChannel.Endpoint, tenant: String) -> ReceiverResponse {
+        let name = endpoint.receiver.name
         if endpoint.receiver.hasDiskQueue {
             return endpoint.post(RemoteWriter.Request(tenant: tenant, body: WriteRequestBody.snappy([])).http)
         }

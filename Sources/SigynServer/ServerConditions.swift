@@ -29,8 +29,9 @@ enum ServerConditions {
             reload("SigynCertificateInvalid", of: config.tls.certificateFile, effect: "the previous certificate and client CAs apply") {
                 [tls = context.tls] in tls?.isCurrent ?? true
             },
-            reload("SigynReceiversInvalid", of: config.ruler.receiversFile, effect: "the previous receivers apply") { [weak context] in
-                context?.services?.ruler.notifier.isCurrent ?? true
+            ServerCondition("SigynReceiversInvalid") { [weak context, path = config.ruler.receiversFile] in
+                guard context?.services?.ruler.notifier.isCurrent == false else { return nil }
+                return "Cannot reload \(path), so the previous receivers apply. The server's log has the cause"
             },
             ServerCondition("SigynSizeLimitExceeded") { store.retention.sizeLimitExcess?.description },
             ServerCondition("SigynEarlyEviction") { earlyEviction(in: store) },

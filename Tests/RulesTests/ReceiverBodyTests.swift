@@ -49,7 +49,10 @@ import Testing
         #expect(try body("{{ range .Alerts }}{{ raw .Line }}{{ end }}", notice, type: "text/plain") == notice.line)
     }
 
-    @Test(arguments: ["{\"a\": {{ .Text }}}", "{\"a\": \"{{ toJson .Text }}\"}", "\"{{ .Unknown }}\"", "{{", "\"{{ index .Alerts 1 }}\""])
+    @Test(arguments: [
+        "{\"a\": {{ .Text }}}", "{\"a\": \"{{ toJson .Text }}\"}", "\"{{ .Unknown }}\"", "{{", "\"{{ index .Alerts 1 }}\"",
+        "[{{ range .Alerts }}\"{{ .Line }}\"{{ end }}]",
+    ])
     func `a template that would fail is rejected when it is loaded`(text: String) {
         #expect(throws: TemplateMistake.self) { try WebhookTemplate(parsing: text, contentType: "application/json") }
     }

@@ -6,12 +6,17 @@ import ServerSupport
 extension [Receiver] {
     /// Those of the settings and of `ruler.receivers_file`.
     ///
+    /// - Parameter isReload: rejects an empty file, which a failed or unfinished write leaves behind.
     /// - Throws: ``ConfigError`` when that file, or one that it names, cannot be read or is invalid.
-    public init(_ config: Config.Ruler) throws(ConfigError) {
+    public init(_ config: Config.Ruler, isReload: Bool = false) throws(ConfigError) {
         self = []
         var alertRelabeling: [Relabeling] = []
         if !config.receiversFile.isEmpty {
-            (self, alertRelabeling) = try ReceiversFile(name: config.receiversFile).read(try TextFile.read(config.receiversFile))
+            let text = try TextFile.read(config.receiversFile)
+            if isReload && text.allSatisfy(\.isWhitespace) {
+                throw ConfigError(config.receiversFile, "the file is empty: to remove all receivers, write {}")
+            }
+            (self, alertRelabeling) = try ReceiversFile(name: config.receiversFile).read(text)
         }
         for (index, url) in config.alertmanagerURL.enumerated() {
             append(Receiver(name: "alertmanager\(index + 1)", kind: .alertmanager, url: .text(url)))

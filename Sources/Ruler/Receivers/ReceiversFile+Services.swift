@@ -71,3 +71,19 @@ extension ReceiversFile {
         return try list(node)
     }
 }
+
+extension Receiver {
+    /// An e-mail entry with several addresses is one receiver per address, named `NAME:ADDRESS`, so that a rejected one delays no other.
+    var perRecipient: [Receiver] {
+        guard case .mail(let mail, let requiresTLS) = kind, mail.to.count > 1 else { return [self] }
+        return mail.to.map { address in
+            var receiver = self
+            receiver.name = name + ":" + address.text
+            receiver.kind = .mail(MailMessage(from: mail.from, to: [address]), requiresTLS: requiresTLS)
+            return receiver
+        }
+    }
+
+    /// Whether it is the receiver of this name, or one address of that entry.
+    func isPart(of entry: String) -> Bool { name == entry || kind.isMail && name.hasPrefix(entry + ":") }
+}

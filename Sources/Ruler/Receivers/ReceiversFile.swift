@@ -61,7 +61,7 @@ struct ReceiversFile: ConfigNodeReader {
                 throw error(key, "unknown key; valid keys: \(valid) and alert_relabel_configs")
             }
             for (index, node) in try list(node).enumerated() {
-                receivers.append(try receiver(node, "\(section.prefix)-\(index + 1)", section))
+                receivers += try receiver(node, "\(section.prefix)-\(index + 1)", section).perRecipient
             }
         }
         return (receivers, alertRelabeling)

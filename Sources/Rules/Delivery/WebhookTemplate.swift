@@ -54,7 +54,7 @@ public struct WebhookTemplate: Equatable, Sendable {
 
     public static func == (a: Self, b: Self) -> Bool { a.text == b.text && a.contentType == b.contentType }
 
-    /// Also renders a firing and a resolved example, so that errors appear before an alert depends on the template.
+    /// Also renders one and two alerts, firing and resolved, so that errors appear before an alert depends on the template.
     public init(parsing text: String, contentType: String) throws(TemplateMistake) {
         guard let syntax = Syntax(contentType: contentType), contentType.utf8.allSatisfy({ (0x20...0x7E).contains($0) }) else {
             throw TemplateMistake(message: "expected a content_type of JSON, XML, HTML, a form or text/plain")
@@ -73,7 +73,9 @@ public struct WebhookTemplate: Equatable, Sendable {
                 labels: Labels([Label("alertname", "Example")]), annotations: [Label("summary", "an example")], value: 1, startsAt: 0,
                 endsAt: 0, isResolved: isResolved)
             notice.line = isResolved ? nil : "a \"line\""
-            _ = try body(Notification(receivers: [], notices: [notice]), receiver: "example", tenant: "example", externalURL: "")
+            for notices in [[notice], [notice, notice]] {
+                _ = try body(Notification(receivers: [], notices: notices), receiver: "example", tenant: "example", externalURL: "")
+            }
         }
     }
 
@@ -98,7 +100,8 @@ public struct WebhookTemplate: Equatable, Sendable {
             throw TemplateMistake(message: error.details)
         }
         do throws(FormatError) { if syntax == .json { _ = try JSONValue(parsing: body) } } catch {
-            throw TemplateMistake(message: "expected a template that produces JSON: put each action in quotes, or end it with toJson")
+            let remedy = all.count > 1 ? "separate the items of a range with commas" : "put each action in quotes, or end it with toJson"
+            throw TemplateMistake(message: "expected a template that produces JSON: " + remedy)
         }
         return body
     }

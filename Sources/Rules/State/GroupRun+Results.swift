@@ -25,6 +25,12 @@ public struct AlertTransition: Sendable {
     }
 }
 
+extension AlertTransition {
+    init(endOf alert: Alert, at time: Timestamp) {
+        self.init(alert: alert, isFiring: false, time: max(time, (alert.firedAt ?? .min).saturatingAdd(1)))
+    }
+}
+
 extension RecordedSample {
     /// The labels of the stream that stores its series.
     public var streamLabels: Labels {
@@ -51,8 +57,11 @@ extension GroupRun {
         let begun = after.values.filter { alert in before[alert.labels].map { $0.firedAt != alert.firedAt } ?? true }
         let ended = before.values.filter { after[$0.labels] == nil }
         return begun.map { AlertTransition(alert: $0, isFiring: true, time: $0.firedAt ?? time) }
-            + ended.map { AlertTransition(alert: $0, isFiring: false, time: max(time, ($0.firedAt ?? .min).saturatingAdd(1))) }
+            + ended.map { AlertTransition(endOf: $0, at: time) }
     }
+
+    /// Removes and returns the ends of the alerts that lost their rules.
+    public mutating func takeUnrecordedEnds() -> [AlertTransition] { exchange(&unrecordedEnds, with: []) }
 
     /// - Parameter errors: by the name of the series.
     public mutating func failRecordingRules(_ errors: [String: String]) {

@@ -18,6 +18,8 @@ public struct GroupRun: Sendable {
     var orphans: Set<Labels> = []
     /// Alerts that have left without resolving, until chats are told.
     var abandoned: [Alert] = []
+    /// The ends of alerts whose rules were paused, changed or removed, until the node that evaluates the group writes their history.
+    var unrecordedEnds: [AlertTransition] = []
     /// See ``watchRules(namespace:at:interval:)``.
     var selfAlerts = AlertBook()
     /// Of a run without rules, the self-alerts that ``SelfAlertGrouping`` has released.
@@ -90,13 +92,19 @@ public struct GroupRun: Sendable {
     public mutating func forgetLastTime() { lastTime = nil }
 
     mutating func abandon(_ alerts: [Alert], at time: Timestamp) {
-        abandoned += alerts.compactMap { $0.abandoned(at: time, reason: "the rule was changed or removed") }
+        let paused = Set(group.rules.filter(\.isPaused).map(\.name))
+        for alert in alerts where alert.state == .firing {
+            let reason = paused.contains(alert.labels["alertname"] ?? "") ? "the rule was paused" : "the rule was changed or removed"
+            if let ended = alert.abandoned(at: time, reason: reason) { abandoned.append(ended) }
+            unrecordedEnds.append(AlertTransition(endOf: alert, at: time))
+        }
     }
 
     /// Takes the place of an older version of the group: rules of the same name and labels go on where they were.
     public mutating func inherit(_ old: GroupRun, at time: Timestamp) {
         var left = old.rules
         (abandoned, selfAlerts, outbox) = (old.abandoned, old.selfAlerts, old.outbox)
+        unrecordedEnds = old.unrecordedEnds
         for index in rules.indices {
             guard let known = left.firstIndex(where: { rules[index].isSuccessor(of: $0) }) else { continue }
             rules[index].inherit(left.remove(at: known), at: time)

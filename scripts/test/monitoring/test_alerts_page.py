@@ -64,6 +64,7 @@ class AlertsPageTest(SharingTest):
         for name in "Ac":
             self.assert_response(edit(client, "pause", rules(client)[name]), 204)
         self.eventually(lambda: [(alert["labels"]["alertname"], alert["status"]) for alert in received[2:]], [("A", "resolved")])
+        self.assertIn("the rule was paused", received[2]["annotations"].values())
         self.eventually(lambda: [row["state"] for row in self.logq(server, "--history") if row["name"] == "A"], ["resolved", "firing"])
 
         server.stop()
@@ -77,6 +78,24 @@ class AlertsPageTest(SharingTest):
 
         self.assert_response(edit(client, "resume", rules(client)["A"]), 204)
         self.eventually(client.alerts, [{"alertname": "A"}, {"alertname": "B"}])
+
+    def test_the_history_ends_an_alert_whose_rule_was_removed_while_the_server_was_down(self):
+        (self.directory / "rules" / "a").mkdir(parents=True)
+
+        def start(*names):
+            kept = [{"alert": name, "expr": "vector(1)"} for name in names]
+            self.write("rules/a/n.yaml", {"groups": [{"name": "g", "interval": "1s", "rules": kept}] if kept else []})
+            return self.node(ruler__directory=self.directory / "rules")
+
+        def history():
+            return sorted((row["name"], row["state"]) for row in self.logq(server, "--history"))
+
+        expected = [("A", "firing"), ("B", "firing")]
+        for names, ended in [("AB", []), ("B", [("A", "resolved")]), ("", [("B", "resolved")])]:
+            server = start(*names)
+            expected += ended
+            self.eventually(history, sorted(expected))
+            server.stop()
 
     def test_a_notification_links_to_a_silence_that_covers_its_alert(self):
         settings, received = self.webhook()

@@ -127,7 +127,8 @@ class RoutingTests(ReceiverTest):
         return [(receiver["name"], receiver["type"]) for receiver in response["receivers"]]
 
     def test_pagerduty_and_a_templated_webhook(self):
-        body = '{"status": "{{ .Status }}", "lines": [{{ range .Alerts }}"{{ .Line }}", "{{ .SilenceURL }}"{{ end }}]}'
+        body = ('{"status": "{{ .Status }}", "lines": '
+                '[{{ range $i, $a := .Alerts }}{{ if $i }}, {{ end }}"{{ $a.Line }}", "{{ $a.SilenceURL }}"{{ end }}]}')
         self.start(pagerduty=[self.hook("pager", routing_key="key", matchers='{severity="page"}', tenants=["a"])],
                    webhooks=[self.hook("hook", body=body, matchers='{app="shop"}'), self.hook("rest", default=True)])
         self.assertEqual(self.route('{severity="page", app="shop"}'), [("pager", "pagerduty"), ("hook", "webhook")])
@@ -181,6 +182,14 @@ class ReloadTests(ReceiverTest):
         self.assertEqual(self.endpoint.changes("removed"), [("A", "firing")])
         self.assertNotIn("is lost", self.server.log.read_text())
 
+    def test_an_empty_file_keeps_the_receivers(self):
+        self.start(webhooks=[self.hook("hook")])
+        (self.directory / "receivers.yaml").write_text("")
+        self.eventually(lambda: self.endpoint.changes("hook"), [("SigynReceiversInvalid", "firing")])
+        self.assertIn("to remove all receivers, write {}", self.server.log.read_text())
+        self.reload()
+        self.assertEqual(self.receivers()["receivers"], [])
+
     def test_an_invalid_file_keeps_the_receivers_and_says_so(self):
         self.start()
         hooks = [self.hook("pager", matchers='{severity="page"}'), self.hook("rest", default=True)]
@@ -205,7 +214,7 @@ class MailTests(ReceiverTest):
                 "-out", self.certificate, "-subj", "/CN=test", "-addext", f"subjectAltName=IP:{LOOPBACK}")
 
     def mail(self, name, mailbox, **keys):
-        entry = {"name": name, "url": mailbox.url, "from": "sigyn@example.com", "to": ["a@example.com", "b@example.com"],
+        entry = {"name": name, "url": mailbox.url, "from": "sigyn@example.com", "to": "a@example.com",
                  "tls": {"ca_file": str(self.certificate)}, "basic_auth": {"username": "sigyn", "password": "secret"}} | keys
         return {key: value for key, value in entry.items() if value is not None}
 
@@ -219,7 +228,7 @@ class MailTests(ReceiverTest):
         for mode, box in boxes.items():
             self.eventually(lambda box=box: len(box.envelopes), 2)
             firing, resolved = box.envelopes
-            self.assertEqual((firing.mail_from, firing.rcpt_tos), ("sigyn@example.com", ["a@example.com", "b@example.com"]))
+            self.assertEqual((firing.mail_from, firing.rcpt_tos), ("sigyn@example.com", ["a@example.com"]))
             self.assertEqual(firing.is_authenticated, mode != "plain")
             self.assertEqual((firing.message["Subject"], firing.message["Bcc"]), ("[FIRING:1] Shop: é  Bcc: thief@example.com", None))
             self.assertAlmostEqual(firing.message["Date"].datetime.timestamp(), time.time(), delta=300)
@@ -232,11 +241,24 @@ class MailTests(ReceiverTest):
         secure, plain = Mailbox(self, "starttls"), Mailbox(self, "plain")
         self.start(email=[self.mail("untrusted", secure, tls=None), self.mail("no-tls", plain),
                           self.mail("password", secure, basic_auth={"username": "sigyn", "password": "wrong"}),
-                          self.mail("recipient", secure, to=["a@example.com", "unknown@example.com"])])
+                          self.mail("recipient", secure, to=["unknown@example.com", "a@example.com"])])
         for name, cause in [("untrusted", "certificate"), ("no-tls", "STARTTLS"), ("password", "535"),
-                            ("recipient", "550 5.1.1 no such user")]:
+                            ("recipient", "unknown@example.com: SMTP 550 5.1.1 no such user")]:
             self.assert_response(self.client.send("POST", f"{SIGYN}receivers/{name}/test"), 502, cause)
         self.assertEqual(secure.envelopes + plain.envelopes, [])
+
+    def test_a_rejected_address_delays_no_other(self):
+        box = Mailbox(self, "starttls")
+        self.start(email=[self.mail("mail", box, to=["a@example.com", "unknown@example.com", "b@example.com"], matchers='{app="shop"}')])
+        self.fire_on_line("Shop")
+        self.eventually(lambda: len(box.envelopes), 2)
+        self.remove("Shop")
+        for address in ["a@example.com", "b@example.com"]:
+            self.eventually(lambda to=address: [mail.message["Subject"].split()[0] for mail in box.envelopes if mail.rcpt_tos == [to]],
+                            ["[FIRING:1]", "[RESOLVED]"])
+        self.eventually(lambda: {each["name"]: each["waiting"] for each in self.receivers()["receivers"] if each["health"] == "err"},
+                        {"mail:unknown@example.com": 2})
+        self.assertEqual(self.logq("test", "mail:b@example.com").returncode, 0)
 
     def test_a_deferred_message_survives_a_crash_and_a_rejected_one_is_shortened(self):
         box = Mailbox(self, "starttls")

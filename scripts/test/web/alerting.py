@@ -179,15 +179,16 @@ def alerts_are_marked(web):
         change(20, "resolved"),
     ]
     push(server, [*changes, (now - MINUTE, "no JSON")], {"__alert__": "Past", "shop": "<b>north</b>"})
+    push(server, [change(6, "firing")], {"__alert__": "Gone"})
     view = web.view(server.url)
     page = view.page
     page.locator("#firings button").first.wait_for()
     spans = page.eval_on_selector_all("#firings i", "all => all.map(({style}) => [parseFloat(style.left), 100 - parseFloat(style.right)])")
-    assert all(abs(got - wanted) < 4 for got, wanted in zip(sum(spans, []), [0, 25, 50, 67], strict=True)), spans
+    assert all(abs(got - wanted) < 4 for got, wanted in zip(sum(spans, []), [0, 25, 50, 67, 90, 90], strict=True)), spans
     page.get_by_role("button", name="Past fired at").last.click()
     row(page, "Rules", "Past").get_by_text("Fired 2 times in this range.").wait_for()
     history = page.get_by_role("region", name="History").inner_text()
-    assert "shop=<b>north</b>" in history and "for 45 min" in history, history
+    assert "shop=<b>north</b>" in history and "for 45 min" in history and "end unknown" in history, history
 
 
 @test
@@ -206,7 +207,8 @@ def alerts_are_checked(web):
         )
     server = web.server("checked-alert", f"server: {{log_level: error}}\nruler: {{receivers_file: {receivers}}}\n")
     push(server, [f"zone={zone} status=200 n={index}" for index in range(100) for zone in ("north", "south")])
-    page = opened(web, '{service="test"} | logfmt', server).page
+    view = opened(web, '{service="test"} | logfmt', server)
+    page = view.page
     page.click("#alert")
     dialog = page.get_by_role("dialog")
     dialog.get_by_text("nobody will be notified").wait_for()
@@ -227,3 +229,9 @@ def alerts_are_checked(web):
     click(dialog, "Save rule")
     page.get_by_text("Rule saved").wait_for()
     assert stored(server)["Late"]["maxLateness"] == "0s"
+
+    load(server, {"alert": "Forgotten", "expr": "vector(1)"})
+    until(view, "sigyn/api/v1/receivers", '"unrouted"')
+    page.click("#run")
+    row(page, "Now", "Forgotten").get_by_text("No receiver takes this alert").wait_for()
+    row(page, "Receivers", "pager").get_by_text('{severity="page"}').wait_for()

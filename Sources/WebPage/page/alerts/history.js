@@ -1,13 +1,13 @@
 // When alerts have fired, as the ruler has stored it in the streams with the label __alert__.
-import {instant, labelText, styles} from "./api.js";
+import {get, instant, labelText, styles} from "./api.js";
 import {incidental, postJSON} from "../common/api.js";
 import {byId, el} from "../common/dom.js";
 import {number} from "../common/text.js";
-import {lasting, second, spoken} from "../common/time.js";
+import {lasting, nowNanoseconds, second, spoken} from "../common/time.js";
 
 /**
  * @typedef {{labels: import("./api.js").Labels, start: bigint | string, end: bigint | string | null, name?: string, namespace?: string,
- *     group?: string, max?: number | null}} Episode without an end, it was still firing
+ *     group?: string, max?: number | null, isEndUnknown?: boolean}} Episode without an end, it was still firing
  */
 
 const changesMax = 2000, marksNamed = 5;
@@ -36,6 +36,8 @@ export async function loadHistory(from, to, signal) {
     const episodes = [];
     /** @type {Map<string, Episode>} */
     const open = new Map();
+    // A crash or a failover can store a resolution twice.
+    const resolutions = new Set();
     for (const {state, labels, time, namespace, group, active_at: activeAt} of changes) {
         const key = JSON.stringify([labels, namespace, group]), known = open.get(key);
         const episode = {labels, name: labels.__alert__, namespace, group, start: time, end: null};
@@ -45,9 +47,10 @@ export async function loadHistory(from, to, signal) {
         } else if (state === "resolved" && known) {
             known.end = time;
             open.delete(key);
-        } else if (state === "resolved" && Date.parse(activeAt)) {
+        } else if (state === "resolved" && Date.parse(activeAt) && !resolutions.has(key + activeAt)) {
             episodes.push({...episode, start: instant(activeAt), end: time});
         }
+        if (state === "resolved") resolutions.add(key + activeAt);
     }
     const overlapping = episodes.filter(({end}) => end === null || BigInt(end) >= from).sort(byStart);
     return {episodes: overlapping, isTruncated: changes.length === changesMax && changes[0].time > from};
@@ -55,24 +58,30 @@ export async function loadHistory(from, to, signal) {
 
 /**
  * Adds the alerts that fire without a stored beginning, which may be older than the lookback, or not written yet.
- * @type {(episodes: Episode[], alerts: import("./api.js").Alert[], to: bigint) => Episode[]}
+ * In a range that reaches the present, an episode without an end whose alert does not fire is reduced to its beginning.
+ * @type {(episodes: Episode[], alerts: import("./api.js").Alert[], from: bigint, to: bigint) => Episode[]}
  */
-export function withCurrent(episodes, alerts, to) {
+export function withCurrent(episodes, alerts, from, to) {
     const key = (/** @type {Episode} */ {name, namespace, group, labels}) => JSON.stringify([name, namespace, group, labelText(labels)]);
     const open = new Set(episodes.filter(({end}) => end === null).map(key));
     const current = alerts.filter(({state, namespace}) => state !== "pending" && namespace).map(({labels, namespace, group, activeAt}) =>
         ({labels, name: labels.alertname, namespace, group, start: instant(activeAt), end: null}));
-    return [...episodes, ...current.filter((episode) => episode.start < to && !open.has(key(episode)))].sort(byStart);
+    const firing = new Set(current.map(key)), isPresent = to > nowNanoseconds() - 60n * second;
+    const stored = episodes.flatMap((episode) => {
+        if (episode.end !== null || !isPresent || firing.has(key(episode))) return [episode];
+        return BigInt(episode.start) < from ? [] : [{...episode, end: episode.start, isEndUnknown: true}];
+    });
+    return [...stored, ...current.filter((episode) => episode.start < to && !open.has(key(episode)))].sort(byStart);
 }
 
 /**
  * The newest first.
  * @type {(episodes: Episode[], zone: string, openEnd?: string) => HTMLElement}
  */
-export const episodeTable = (episodes, zone, openEnd = "still firing") => el("table", {class: "episodes"}, el("tbody", {}, [...episodes].reverse().map(({name, labels, start, end, max}) =>
+export const episodeTable = (episodes, zone, openEnd = "still firing") => el("table", {class: "episodes"}, el("tbody", {}, [...episodes].reverse().map(({name, labels, start, end, max, isEndUnknown}) =>
     el("tr", {},
         el("th", {scope: "row"}, spoken(BigInt(start), zone), name && el("b", {}, name), el("small", {}, labelText(labels))),
-        el("td", {}, end ? `for ${lasting(BigInt(end) - BigInt(start))}` : openEnd), max != null && el("td", {}, `max ${number(max)}`)))));
+        el("td", {}, isEndUnknown ? "end unknown" : end ? `for ${lasting(BigInt(end) - BigInt(start))}` : openEnd), max != null && el("td", {}, `max ${number(max)}`)))));
 
 /**
  * Draws a line above the histogram while alerts were firing, and a flag where they began.
@@ -81,7 +90,8 @@ export const episodeTable = (episodes, zone, openEnd = "still firing") => el("ta
  */
 export async function markHistogram({first, size, count}, {zone, signal, open}) {
     const last = first + size * BigInt(count);
-    const [{episodes}] = await Promise.all([loadHistory(first, last, signal), styles]);
+    let [{episodes}] = await Promise.all([loadHistory(first, last, signal), styles]);
+    if (episodes.some(({end}) => end === null)) episodes = withCurrent(episodes, (await get("alerts", signal)).alerts, first, last);
     const percent = (/** @type {bigint | string} */ time) => Math.max(0, Math.min(100, (100 * Number(BigInt(time) - first)) / Number(last - first)));
     const lines = episodes.map(({start, end}) => {
         const line = el("i", {});

@@ -12,7 +12,7 @@ import {lasting, nowNanoseconds, rangeLabel, second, spoken} from "../common/tim
 /**
  * @typedef {import("./api.js").Alert} Alert
  * @typedef {import("./api.js").Rule} Rule
- * @typedef {{name: string, kind: string, health: string, lastError: string, waiting?: number}} Receiver
+ * @typedef {{name: string, kind: string, health: string, lastError: string, waiting?: number, matchers?: string, default?: boolean}} Receiver
  * @typedef {(query: string, changes?: object) => void} Show
  * @typedef {{from: bigint, to: bigint, zone: string, signal: AbortSignal, alerts: Alert[], episodes: import("./history.js").Episode[],
  *     openEnd: string, author: string, mayChange: boolean, show: Show, refresh: () => Promise<void>,
@@ -40,8 +40,8 @@ function list(items, draw) {
 /** @type {(title: string, note: string, ...content: unknown[]) => HTMLElement} */
 const section = (title, note, ...content) => el("section", {"aria-label": title}, el("h3", {}, title), note && el("p", {}, note), content);
 
-/** @type {(alert: Alert, page: Page) => HTMLElement} */
-function alertRow({state, labels, annotations, value, activeAt, silencedUntil, lines, linesFrom = activeAt}, page) {
+/** @type {(alert: Alert, isUnrouted: boolean, page: Page) => HTMLElement} */
+function alertRow({state, labels, annotations, value, activeAt, silencedUntil, lines, linesFrom = activeAt}, isUnrouted, page) {
     // Late evaluation names the period of the lines.
     const [start, end] = [annotations.sigyn_period_start, annotations.sigyn_period_end].map((time) => Date.parse(time) && instant(time));
     const period = start && end ? {from: start, to: end + second} : null;
@@ -50,17 +50,19 @@ function alertRow({state, labels, annotations, value, activeAt, silencedUntil, l
         `value ${number(Number(value))}`, labelText(labels),
         silencedUntil && `silenced until ${spoken(instant(silencedUntil), page.zone)}`,
     ];
-    return row(state, [el("b", {}, labels.alertname), el("p", {}, annotations.summary ?? annotations.description), el("small", {}, facts.filter(Boolean).join(" · "))], [
+    const warning = isUnrouted && el("p", {class: "wrong"}, "No receiver takes this alert, so nobody is notified.");
+    return row(state, [el("b", {}, labels.alertname), el("p", {}, annotations.summary ?? annotations.description), el("small", {}, facts.filter(Boolean).join(" · ")), warning], [
         lines && button("Lines", () => page.show(lines, period ?? {from: instant(linesFrom), to: nowNanoseconds()})),
         state !== "silenced" && button("Silence", () => openSilence({selector: selector(labels)}, page), !page.mayChange),
     ]);
 }
 
 /** @type {(receiver: Receiver, page: Page) => HTMLElement} */
-function receiverRow({name, kind, health, lastError, waiting}, page) {
+function receiverRow({name, kind, health, lastError, waiting, matchers, default: isDefault}, page) {
+    const facts = [kind, matchers, isDefault && "default", waiting && `${plural(waiting, "notification")} waiting`];
     const test = () => page.change(() => send(`${prefix}receivers/${encodeURIComponent(name)}/test`, {method: "POST"}), `${name} has accepted the test`);
     return row(health === "err" ? "failing" : "ok",
-        [el("b", {}, name), el("small", {}, kind + (waiting ? `, ${plural(waiting, "notification")} waiting` : "")), lastError && el("p", {class: "wrong"}, lastError)],
+        [el("b", {}, name), el("small", {}, facts.filter(Boolean).join(" · ")), lastError && el("p", {class: "wrong"}, lastError)],
         [button("Send a test", test, !page.mayChange)]);
 }
 
@@ -73,16 +75,18 @@ function ruleList(rules, page) {
     return list(sorted, (rule, index) => ruleRow(rule, index < rulesExpanded && isCheap(rule), page));
 }
 
-/** @param {{box: HTMLElement, signal: AbortSignal, session: {name?: string, permissions?: string[]}, show: Show, refresh: () => Promise<void>}} options */
+/** @param {{box: HTMLElement, signal: AbortSignal, session: {name?: string, permissions?: string[], selectors?: string[] | null}, show: Show, refresh: () => Promise<void>}} options */
 export async function showPage({box, signal, session, show, refresh}) {
     const {from, to, label, isRelative} = range(), {zone} = view;
-    const [{alerts, rules}, {silences}, {receivers}, past] = await Promise.all([
+    const [{alerts, rules}, {silences}, {receivers, unrouted = []}, past] = await Promise.all([
         get("alerts", signal), get("silences", signal), get("receivers", signal),
         // What fires now matters most when queries fail.
         loadHistory(from, to, signal).catch((/** @type {Error} */ error) => ({episodes: [], isTruncated: false, error})), styles,
     ]);
     if (signal.aborted) return;
-    const episodes = withCurrent(past.episodes, alerts, to);
+    const episodes = withCurrent(past.episodes, alerts, from, to);
+    const unroutedSelectors = new Set(unrouted.map((/** @type {Alert} */ {labels}) => selector(labels)));
+    const restriction = session.selectors ? " Your credential sees only the history of alerts whose labels match its selectors." : "";
     /** @type {Page} */
     const page = {
         from, to, zone, signal, alerts, show, refresh, episodes, openEnd: isRelative ? "still firing" : "past this range",
@@ -95,11 +99,11 @@ export async function showPage({box, signal, session, show, refresh}) {
     };
     const current = silences.filter((/** @type {import("./silences.js").Silence} */ {status}) => status.state !== "expired");
     const isPartial = past.isTruncated || episodes.length > rowsShown;
-    const period = `${label ?? rangeLabel(from, to, zone)}${isPartial ? "; only the latest are listed" : ""}.${episodes.length ? "" : " No alert has fired."}`;
+    const period = `${label ?? rangeLabel(from, to, zone)}${isPartial ? "; only the latest are listed" : ""}.${restriction || (episodes.length ? "" : " No alert has fired.")}`;
     const focused = [...box.querySelectorAll("button")].indexOf(/** @type {HTMLButtonElement} */ (document.activeElement));
     box.replaceChildren(el("div", {class: "alerts"},
         el("div", {class: "heading"}, el("h2", {}, "Alerts"), button("New silence", () => openSilence({}, page), !page.mayChange)),
-        section("Now", alerts.length ? "" : "No alert is firing.", list(alerts, (/** @type {Alert} */ alert) => alertRow(alert, page))),
+        section("Now", alerts.length ? "" : "No alert is firing.", list(alerts, (/** @type {Alert} */ alert) => alertRow(alert, unroutedSelectors.has(selector(alert.labels)), page))),
         section("Rules", "To add one, run a search and choose Create alert.", ruleList(rules, page)),
         section("History", "error" in past ? `Cannot read the history: ${past.error.message}` : period, episodeTable(episodes.slice(-rowsShown), zone, page.openEnd)),
         section("Silences", current.length ? "" : "None.", list(current, (/** @type {any} */ silence) => silenceRow(silence, page))),

@@ -56,7 +56,7 @@ async function showDetails(box, rule, condition, {from, to, zone, signal, episod
     const drawn = rule.type === "record" ? {...condition, query: stored} : condition;
     const own = episodes.filter(({name, namespace, group}) => name === rule.name && namespace === rule.namespace && group === rule.group);
     const chart = el("div", {class: "curve"}, el("p", {}, "Loading…"));
-    const fired = own.length ? `Fired ${plural(own.length, "time")} in this range.` : "Has not fired in this range.";
+    const fired = own.length ? `Fired ${plural(own.length, "time")} in this range.` : "No firing in the history of this range.";
     const history = rule.type === "alert" ? [el("p", {}, fired), episodeTable(own.slice(-episodesListed).map((episode) => ({...episode, name: ""})), zone, openEnd)] : [];
     box.replaceChildren(chart, ...history);
     /** @type {import("../charts/plot.js").Options["pick"]} */

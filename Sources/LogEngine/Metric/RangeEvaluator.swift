@@ -70,8 +70,11 @@ struct RangeEvaluator: Sendable {
         var hashes: ClosedRange<UInt64>? = .min ... .max
         while let current = hashes {
             var all = RangePartial(gatherer.table, hashes: current, bytesMax: context.groupBytesMax)
-            try await gatherer.gather(aggregation.times(start: grid.start, end: grid.end), into: &all)
-            moving?.keepCounts(all, rowsRead: context.statistics.linesProcessed)
+            if moving == nil {
+                try await gatherer.gather(aggregation.times(start: grid.start, end: grid.end), into: &all)
+            } else {
+                try await gatherer.countAnew(into: &all)
+            }
             // Series that have been passed on cannot be taken back.
             gatherer.memoryCeiling = nil
             try evaluate(all.groups, into: consume)

@@ -26,6 +26,24 @@ extension RangeEvaluator {
 
     private var windowStart: Timestamp { grid.end - aggregation.range }
 
+    /// Where the reused counts begin. Expired rows cannot be subtracted, so they leave out those that will expire soon.
+    private var settledStart: Timestamp {
+        guard let keptSince = context.snapshot.history?.keptSince else { return windowStart }
+        let lasting = keptSince.saturatingAdd(aggregation.offset).saturatingAdd(grid.step)
+        return lasting < grid.start ? max(windowStart, lasting) : windowStart
+    }
+
+    /// Adds the rows of the whole window, and offers their counts to the cache.
+    func countAnew(into all: inout RangePartial) async throws(QueryError) {
+        try await gather(entryTimes(after: settledStart, through: grid.end), into: &all)
+        keepCounts(all, rowsRead: context.statistics.linesProcessed)
+        try await gatherExpiring(into: &all)
+    }
+
+    private func gatherExpiring(into all: inout RangePartial) async throws(QueryError) {
+        if windowStart < settledStart { try await gather(entryTimes(after: windowStart, through: settledStart), into: &all) }
+    }
+
     /// Returns all groups, for which no memory is reserved; nil if the cache has no counts that are worth moving.
     func movedCounts() async throws(QueryError) -> GroupTable? {
         guard context.mayAttempt, let parts = context.parts, let history = context.snapshot.history,
@@ -35,9 +53,10 @@ extension RangeEvaluator {
             var all = RangePartial(table)
             try await gather(entryTimes(after: held.end, through: grid.end), into: &all)
             try all.merge(encoded: held.groups, PaneMapping(target: { $0 == Self.settledPane ? $0 : nil }), context)
-            let gone = try await encodedGroups(after: held.start, through: windowStart)
+            let gone = try await encodedGroups(after: held.start, through: settledStart)
             try all.merge(encoded: gone, PaneMapping(subtracts: true, target: { _ in Self.settledPane }), context)
             keepCounts(all, rowsRead: .max)
+            try await gatherExpiring(into: &all)
             context.trace { $0.usedCache = true }
             return all.groups
         }
@@ -46,7 +65,8 @@ extension RangeEvaluator {
     private func isUsable(_ held: WindowCounts, _ history: SnapshotHistory) -> Bool {
         let offset = aggregation.offset
         // Moving by half of the window reads as much as counting anew.
-        return held.start <= windowStart && windowStart.saturatingSubtract(held.start) < aggregation.range / 3 && held.end <= grid.start
+        return held.start <= settledStart && settledStart.saturatingSubtract(held.start) < aggregation.range / 3
+            && settledStart <= held.end && held.end <= grid.start
             && held.start.saturatingSubtract(offset) >= history.keptSince
             && history.arrivals.oldest(since: held.mark) > held.end.saturatingSubtract(offset)
     }
@@ -68,11 +88,11 @@ extension RangeEvaluator {
     }
 
     /// Offers the counts to the cache.
-    func keepCounts(_ all: RangePartial, rowsRead: Int) {
+    private func keepCounts(_ all: RangePartial, rowsRead: Int) {
         guard let parts = context.parts, let history = context.snapshot.history, rowsRead >= parts.rowsMin, all.hasAllGroups,
-            context.statistics.warnings.isEmpty, windowStart.saturatingSubtract(aggregation.offset) >= history.keptSince
+            context.statistics.warnings.isEmpty, settledStart.saturatingSubtract(aggregation.offset) >= history.keptSince
         else { return }
-        var counts = WindowCounts(start: windowStart, end: grid.start, mark: history.mark)
+        var counts = WindowCounts(start: settledStart, end: grid.start, mark: history.mark)
         if all.groups.encode(&counts.groups, bytesMax: parts.valueBytesMax) { parts.offer(.window(counts), for: windowQuestion(history)) }
     }
 

@@ -99,6 +99,16 @@ import Testing
         }
     }
 
+    @Test(arguments: [1, 4]) func `a service that only logs its heartbeats is idle, unless other lines have replaced its requests`(
+        load: Int
+    ) async throws {
+        let heartbeats = Part(minutes: 0..<90) { _ in "{}" }
+        let requests = (0..<load).map { number in Part(minutes: 20..<90) { _ in #"{"status":20\#(number)}"# } }
+        let renamed = (0..<load).map { number in Part(minutes: 0..<20) { _ in #"{"code":20\#(number)}"# } }
+        #expect(try await findings(Self.errors, requests + [heartbeats]).isEmpty)
+        #expect(try await findings(Self.errors, requests + renamed + [heartbeats]).map(\.name) == ["status"])
+    }
+
     @Test func `only a preview reports a name that no line has`() async throws {
         let parts = change(to: Self.good)
         for (query, name, kind) in [

@@ -42,6 +42,7 @@ public struct BlindnessCheck: Sendable {
     /// A name is common if it has ``shareMin`` in each of the samples that end this long before it was last seen.
     private static let sampleAges = [0, 1, 15, 60, 240, 720].map { $0 * minute }
     private static let sampleSize = 200
+    private static let laterMax = 5 * sampleSize
     private static let shareMin = 0.1
     /// The lines that must have had the name in a sample, and that would be expected to have it since.
     private static let evidenceMin = 10
@@ -101,7 +102,7 @@ public struct BlindnessCheck: Sendable {
 
     /// A field is lost if it was common, and the streams that had it, or their successors, go on without it.
     private mutating func lostField(_ dependency: Dependency, lastSeen: Timestamp, patience: Int64) async throws -> Blindness? {
-        let later = try await newest(dependency.population, after: lastSeen, through: now, limit: 5 * Self.sampleSize)
+        let later = try await newest(dependency.population, after: lastSeen, through: now, limit: Self.laterMax)
         guard later.count >= Self.evidenceMin, later[later.count - 1].time - lastSeen >= patience else { return nil }
         guard let (share, carriers) = try await commonness(of: dependency, lastSeen: lastSeen) else { return nil }
         let older = try await olderStreams(dependency.population.matchers, than: dependency, lastSeen: lastSeen)
@@ -113,8 +114,22 @@ public struct BlindnessCheck: Sendable {
         else {
             return nil
         }
+        let start = later.count == Self.laterMax ? later[0].time : lastSeen
+        let rate = Double(lacking.count) / Double(max(1, newest.time - start))
+        if try await isIdle(dependency, carriers: carriers, lastSeen: lastSeen, rate: rate) { return nil }
         let kind: Blindness.Kind = dependency.use == .number ? .number : carriers.contains { $0.has(dependency.name) } ? .label : .field
         return Blindness(name: dependency.name, kind: kind, lastSeen: lastSeen)
+    }
+
+    /// Whether the lines with the name have stopped and no others have taken their place, as in an idle service that logs heartbeats.
+    ///
+    /// - Parameter rate: the lines per nanosecond since `lastSeen`.
+    private mutating func isIdle(_ dependency: Dependency, carriers: Set<Labels>, lastSeen: Timestamp, rate: Double) async throws -> Bool {
+        let sample = try await newest(dependency.population, through: lastSeen, limit: Self.sampleSize)
+        guard let oldest = sample.first, lastSeen - oldest.time >= Self.minute else { return false }
+        let named = try await newest(dependency.carriers, after: oldest.time - 1, through: lastSeen, limit: Self.sampleSize).count
+        let others = sample.count { carriers.contains($0.stream) } - named
+        return rate * Double(lastSeen - oldest.time) < Double(others + min(others, named / 2))
     }
 
     /// Returns the streams that had the name, and its lowest share of their lines; nil if it was rare at any of the sampled times.

@@ -27,6 +27,8 @@ struct LateRule: Sendable {
     }
 
     private static let stepsMax: Int64 = 25_000
+    /// A ratio that further lines could refute waits for one evaluation if its window has less than this share of the usual lines.
+    private static let waitingShare = 0.75
 
     var state = State()
     private var results: Timeline?
@@ -168,9 +170,16 @@ struct LateRule: Sendable {
             range: metric.rangeAggregations.map(\.range).max() ?? 0, prefersLowValues: false)
         if case .binary(let binary) = metric { evidence.prefersLowValues = [.less, .lessOrEqual].contains(binary.op) }
         if metric.isMonotonic || fills == nil { return evidence }
+        let threshold = metric.ratioThreshold
         evidence.confirmed = points.filter { [evidence] point in
             if tick.time - point.time >= tick.group.maxLateness { return true }
             guard let fill = evidence.fill else { return false }
+            if let threshold, fill.isCovered(point.time) {
+                // It holds even if all the lines that seem to be missing arrive, and none of them counts.
+                if point.value * fill.share(point.time) > threshold { return true }
+                // The files of a period's other senders may be about to arrive.
+                if fill.share(point.time) < Self.waitingShare && point.since == tick.time { return false }
+            }
             return fill.isFilled(point.time) || fill.isPassed(point.time) && evidence.isSettled(point)
         }
         return evidence

@@ -71,9 +71,17 @@ struct WindowFill {
     func isFilled(_ time: Timestamp) -> Bool {
         let minimum = Self.thinShare * usual(time)
         if isPassed(time) { return count(time) >= min(minimum, Self.plenty) }
-        let covered = span.upperBound - max(0, step(time) - windowSteps + 1) + 1
-        return count(time) >= minimum && covered >= max(2, (windowSteps + 1) / 2)
+        return count(time) >= minimum && isCovered(time)
     }
+
+    /// Whether the window is passed, or has lines for half of its length.
+    func isCovered(_ time: Timestamp) -> Bool {
+        let covered = span.upperBound - max(0, step(time) - windowSteps + 1) + 1
+        return isPassed(time) || covered >= max(2, (windowSteps + 1) / 2)
+    }
+
+    /// The window's share of the usual number of lines, up to 1.
+    func share(_ time: Timestamp) -> Double { min(1, count(time) / usual(time)) }
 
     private func step(_ time: Timestamp) -> Int { Int((time - origin) / interval) }
 
@@ -95,6 +103,15 @@ extension Stage {
 }
 
 extension MetricQuery {
+    /// The threshold of `a / b > threshold`, if further lines can only raise `a` and `b`.
+    var ratioThreshold: Double? {
+        guard case .binary(let comparison) = self, [.greater, .greaterOrEqual].contains(comparison.op),
+            case .literal(let threshold) = comparison.right, case .binary(let ratio) = comparison.left, ratio.op == .divide,
+            ratio.left.isMonotonic, ratio.right.isMonotonic
+        else { return nil }
+        return threshold
+    }
+
     /// Whether further lines can only add series and raise values, so that a result over a partly filled window stays true.
     var isMonotonic: Bool {
         switch self {

@@ -203,6 +203,28 @@ private final class LateWorld: @unchecked Sendable {
         #expect(world.notified.isEmpty)
     }
 
+    @Test func `a ratio fires at once in an outage with little traffic, and waits for the files of other senders`() async throws {
+        let ratio = #"sum by (lb) (count_over_time({job="alb"} |= "502" [5m])) / sum by (lb) (count_over_time({job="alb"} [5m])) > 0.1"#
+        let world = try LateWorld(lateness: "1h", rules: "- {alert: Ratio, expr: '\(ratio)', for: 5m}")
+        func push(_ lb: String, node: Int, _ minutes: Range<Int>, fails: (Int) -> Bool = { _ in false }) {
+            var file = world.file(lb, minutes, fails: fails)
+            file.stream["node"] = "\(node)"
+            world.push(file)
+        }
+        for node in 0..<6 {
+            push("outage", node: node, -55 ..< -20)
+            push("partial", node: node, -55 ..< -20)
+        }
+        await world.tick()
+        push("outage", node: 0, -20 ..< -5) { _ in true }
+        for node in 0..<2 { push("partial", node: node, -20 ..< -5) { $0 % 5 == 0 } }
+        await world.tick()
+        #expect(world.notified.map(\.lb) == ["outage"])
+        for node in 2..<6 { push("partial", node: node, -20 ..< -5) }
+        await world.tick(3)
+        #expect(world.notified.map(\.lb) == ["outage"])
+    }
+
     @Test func `an alert keeps firing between the deliveries of an incident`() async throws {
         let world = try LateWorld(lateness: "2h")
         for first in stride(from: -20, to: 40, by: 10) {

@@ -97,7 +97,10 @@ class ErrorsTest(SharingTest):
     def test_which_lines_are_errors(self):
         self.start()
         self.assertEqual(len(self.identify(release(1), ERROR_LINES)), len(release(1)))
-        others = ["WARN slow request", "INFO retrying after TimeoutException: x", "ann has signed in", 'method=Get err=null took="1ms"']
+        failures = ["WARN failed to send the mail", "dial tcp 10.0.0.1:3306: connect: connection refused", "socket.timeout: timed out"]
+        self.assertEqual(len(self.identify(failures, ERROR_LINES)), len(failures))
+        others = ["9 passed, 0 failed", "WARN slow request", "INFO retrying after TimeoutException: x", "ann has signed in",
+                  'method=Get err=null took="1ms"']
         self.assertEqual(self.identify(others, ERROR_LINES), [])
         self.assertEqual({line.strip() for line in RULES.splitlines() if "| search " in line}, {ERROR_LINES})
         self.assertIn(ERROR_LINES.replace("\\", "\\\\"), (Path(ROOT) / "Sources/WebPage/page/errors/groups.js").read_text())
@@ -133,6 +136,12 @@ class ErrorsTest(SharingTest):
         self.eventually(lambda: len(alerts) > 1)
         self.assertEqual([alert["labels"]["error_title"] for alert in alerts if "line" in alert][1:], ["the disk is full"])
 
+    def test_a_late_error_is_new(self):
+        self.start()
+        self.push(entries(["ERROR the cache is cold"], 2 * DAY))
+        self.push(entries(["ERROR the cache is cold", "ERROR the disk is full"], 50 * MINUTE))
+        self.assertEqual(self.new_errors(time.time_ns()), {("shop", "the disk is full")})
+
     def test_unbounded_variety_stops_notifying_and_hides_no_outage(self):
         self.start()
         rng, now = random.Random(1), time.time_ns()
@@ -144,8 +153,21 @@ class ErrorsTest(SharingTest):
         self.push(entries(["ERROR the database is down"] * 150, MINUTE))
         self.assertEqual(self.new_errors(now), {("shop", "the database is down")})
 
+    def test_a_window_that_exceeds_retention_is_counted_exactly(self):
+        """The cached part begins 30 minutes after the oldest time that is kept, and so moves across these lines."""
+        self.start(retention__period="72h")
+        now = time.time_ns()
+        edge = [now - 3 * DAY + 30 * MINUTE + index * SECOND // 100 for index in range(-100, 1500)]
+        times = edge + [now - DAY - index * SECOND for index in range(5200)]
+        self.push([(at, SHOP, "ERROR x") for at in times])
+        for minutes in range(4):
+            query = 'sum(count_over_time({service_name="shop"} | fingerprint | error_title="x" [7d] offset 1h))'
+            data = self.client.get(LOKI + "query", query=query, time=now + minutes * MINUTE)["data"]
+            self.assertEqual(int(data["result"][0]["value"][1]), len(times))
+        self.assertLess(data["stats"]["summary"]["totalPostFilterLines"], 2 * len(edge))
+
     def test_a_repeated_evaluation_does_not_read_the_week(self):
-        self.start()
+        self.start(retention__period="168h")
         now, count = time.time_ns(), 5200
         self.push([(now - 6 * DAY * index // count, SHOP, "ERROR x") for index in range(1, count)])
         self.client.flush()

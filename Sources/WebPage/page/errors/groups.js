@@ -10,7 +10,7 @@ import {quote} from "../logql/query.js";
  */
 
 /// The same lines as in config/rules/errors.yaml.
-const errorLines = '| detected_level!~"trace|debug|info" | search detected_level=~"error|critical|fatal" or `(Exception|Error)([:;)\\s]|$)|Traceback|\\bpanic|\\berr(or)?(": ?|=)"[^"]`';
+const errorLines = '| detected_level!~"trace|debug|info" | search detected_level=~"error|critical|fatal" or `(Exception|Error)([:;)\\s]|$)|Traceback|\\bpanic|\\berr(or)?(": ?|=)"[^"]|[Ff]ailed(:| [a-z])|refused|timed out|<(error|fatal)>`';
 const allErrors = `{service_name=~".+"} ${errorLines} | fingerprint`;
 const identity = "service_name, error_fingerprint";
 const week = 7n * 86_400n * second;

@@ -7,6 +7,8 @@ struct TermParser {
     /// So many ends of a pipeline are tried when terms follow it.
     private static let pipelineEndsMax = 8
 
+    private static let groupDepthMax = 8
+
     private var scanner: TermScanner
     private let hasServiceNames: Bool
 
@@ -66,7 +68,11 @@ struct TermParser {
         scanner.take(keyword: "OR") || atom.comparison != nil && take(anyOf: ["or", "||"], needsCondition: true)
     }
 
-    private mutating func takeNot() -> Bool { scanner.take(keyword: "NOT") || take(anyOf: ["not"], needsCondition: true) }
+    private mutating func takeNot() -> Bool {
+        var ahead = scanner
+        if ahead.take("NOT("), ahead.atom(isInGroup: true)?.comparison != nil { return scanner.take("NOT") }
+        return scanner.take(keyword: "NOT") || take(anyOf: ["not"], needsCondition: true)
+    }
 
     private mutating func take(anyOf keywords: [String], needsCondition: Bool) -> Bool {
         var ahead = scanner
@@ -75,8 +81,8 @@ struct TermParser {
         if needsCondition {
             _ = ahead.take(keyword: "NOT") || ahead.take(keyword: "not")
             _ = ahead.takeMinus()
-            _ = ahead.take("(")
-            guard let next = ahead.atom(isInGroup: false), let (_, operation) = next.comparison else { return false }
+            let isInGroup = ahead.take("(")
+            guard let next = ahead.atom(isInGroup: isInGroup), let (_, operation) = next.comparison else { return false }
             // As in `not found:404`.
             if keywords == ["not"] && operation == nil { return false }
         }
@@ -132,61 +138,91 @@ struct TermParser {
             scanner.position = start
             isNegated = false
         }
-        if let (atoms, hasMinus) = group() { return try content(atoms, isNegated: isNegated != hasMinus) }
+        let opening = scanner.position
+        if let (atoms, hasMinus) = group(depth: 0) {
+            var ahead = self
+            ahead.scanner.skipSpaces()
+            if !ahead.takeOr(after: atoms[atoms.count - 1]) { return try content(atoms, isNegated: isNegated != hasMinus) }
+            scanner.position = opening
+        }
         var ahead = scanner
         if ahead.range() != nil { throw SyntaxError(.query, "a range needs a field, as in status:[500 TO 599]") }
-        var atoms = row(isInGroup: false)
-        if atoms.contains(where: { $0.text.hasPrefix("(") && !$0.text.contains(")") }), hasKeywordOr || opensCondition(at: start) {
+        let atoms = row(isNegated: isNegated, depth: 0)
+        if atoms.contains(where: { $0.text.hasPrefix("(") && !$0.text.contains(")") }), hasKeywordOr || opensConditions(at: opening) {
             throw SyntaxError(.query, "parentheses can only enclose alternatives, such as (refused OR reset)")
         }
-        if isNegated { atoms[0].isNegated.toggle() }
         return try content(atoms, isNegated: false)
     }
 
     private var hasKeywordOr: Bool { scanner.text(0..<scanner.scalars.count).split(whereSeparator: \.isWhitespace).contains("OR") }
 
-    /// Whether the text has `(a=1 and …` there.
-    private func opensCondition(at start: Int) -> Bool {
+    /// Whether the text has `(a=1 and …` or `(a=1 b=2` there.
+    private func opensConditions(at start: Int) -> Bool {
         var ahead = scanner
         ahead.position = start
+        _ = ahead.takeMinus()
         guard ahead.take("("), ahead.atom(isInGroup: true)?.comparison != nil else { return false }
         ahead.skipSpaces()
-        return ahead.take(keyword: "and") || ahead.take(keyword: "AND")
+        if ["and", "AND", "&&"].contains(where: { ahead.take(keyword: $0) }) { return true }
+        return ahead.atom(isInGroup: true)?.comparison?.operation != nil
     }
 
-    /// Consumes `(a OR b)` or `-(a OR b)`.
-    private mutating func group() -> (atoms: [Atom], hasMinus: Bool)? {
+    /// Consumes `(a OR b)`, `(a=1)`, or one of them after `-`.
+    ///
+    /// - Parameter depth: the number of groups around it.
+    private mutating func group(depth: Int) -> (atoms: [Atom], hasMinus: Bool)? {
         let start = scanner.position
         let hasMinus = scanner.takeMinus()
-        if scanner.take("(") {
+        let opening = scanner.position
+        if depth < Self.groupDepthMax, scanner.take("(") {
             scanner.skipSpaces()
-            let atoms = row(isInGroup: true)
+            let atoms = row(isNegated: takeNot(), depth: depth + 1)
             scanner.skipSpaces()
-            if atoms.count > 1, scanner.take(")"), scanner.isAtBoundary { return (atoms, hasMinus) }
+            if !atoms.isEmpty, scanner.take(")"), scanner.isAtBoundary || depth > 0 && scanner.current == ")" {
+                if atoms.count > 1 { return (atoms, hasMinus) }
+                // Lines also have such text, as in `failed (code=5)`.
+                let text = scanner.text(opening..<scanner.position)
+                if atoms[0].comparison != nil { return ([Atom(values: [text], isQuoted: true, text: text)] + atoms, hasMinus) }
+            }
         }
         scanner.position = start
         return nil
     }
 
     /// Consumes `a OR b OR c`. Outside a group, it has at least one atom.
-    private mutating func row(isInGroup: Bool) -> [Atom] {
-        guard let first = scanner.atom(isInGroup: isInGroup) else { return [] }
-        var atoms = [first]
-        while true {
+    ///
+    /// - Parameter isNegated: of the first operand.
+    private mutating func row(isNegated: Bool, depth: Int) -> [Atom] {
+        var atoms = operand(isNegated: isNegated, depth: depth)
+        while let last = atoms.last {
             let end = scanner.position
             scanner.skipSpaces()
-            guard takeOr(after: atoms[atoms.count - 1]) else {
+            let next = takeOr(after: last) ? operand(isNegated: takeNot(), depth: depth) : []
+            if next.isEmpty {
                 scanner.position = end
-                return atoms
+                break
             }
-            let isNegated = takeNot()
-            guard var next = scanner.atom(isInGroup: isInGroup) else {
-                scanner.position = end
-                return atoms
-            }
-            if isNegated { next.isNegated.toggle() }
-            atoms.append(next)
+            atoms += next
         }
+        return atoms
+    }
+
+    /// Consumes an atom, or a group that is equivalent to alternatives.
+    private mutating func operand(isNegated: Bool, depth: Int) -> [Atom] {
+        let start = scanner.position
+        if let (atoms, hasMinus) = group(depth: depth) {
+            if isNegated == hasMinus { return atoms }
+            let isOneCondition = atoms.count == 2 && atoms[0].text == scanner.text(start + (hasMinus ? 1 : 0)..<scanner.position)
+            if isOneCondition {
+                var condition = atoms[1]
+                condition.isNegated.toggle()
+                return [condition]
+            }
+            scanner.position = start
+        }
+        guard var atom = scanner.atom(isInGroup: depth > 0) else { return [] }
+        if isNegated { atom.isNegated.toggle() }
+        return [atom]
     }
 
     private func content(_ atoms: [Atom], isNegated: Bool) throws(SyntaxError) -> PlainSearch.Content {

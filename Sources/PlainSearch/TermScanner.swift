@@ -72,14 +72,14 @@ struct TermScanner {
         let start = position
         atom.comparison = comparison()
         var ahead = self
-        if atom.comparison == nil || isAtEnd(isInGroup) && ahead.list() == nil {
+        if atom.comparison == nil || isAtEnd(isInGroup) && ahead.list(mayBeSingle: atom.comparison?.operation == nil) == nil {
             atom.comparison = nil
             position = start
         }
         let takesSeveral = atom.comparison.map { $0.operation == nil || $0.operation == .equal } == true
         if takesSeveral, let range = range() {
             atom.range = range
-        } else if takesSeveral, let values = list() {
+        } else if takesSeveral, let values = list(mayBeSingle: atom.comparison?.operation == nil) {
             atom.values = values
         } else if let phrase = quoted(isInGroup: isInGroup) {
             atom.values = [phrase]
@@ -106,7 +106,7 @@ struct TermScanner {
     }
 
     /// Consumes `(500 OR 502)`, `(500 502)` or `(500, 502)`.
-    private mutating func list() -> [String]? {
+    private mutating func list(mayBeSingle: Bool) -> [String]? {
         let start = position
         guard take("(") else { return nil }
         var values: [String] = []
@@ -120,6 +120,8 @@ struct TermScanner {
             skipSpaces()
             _ = take(keyword: "OR") || take(keyword: "or")
         }
+        // The parentheses around one value may be a part of it, as in `(null)`.
+        if mayBeSingle, values.count == 1, !values[0].hasPrefix("<") || values[0].last != ">" { values.append("(\(values[0]))") }
         if values.count > 1 && take(")") && isAtEnd(true) { return values }
         position = start
         return nil

@@ -63,6 +63,10 @@ import Testing
         "reset or timed": "", "ti*ed": "json", "read*out": "", "reset OR status=502": "json logfmt", "timed OR -service=shop -e": "",
         "service=shop OR service=auth": "json ok metadata alice", #"|> "<_>status<_>" status>502"#: "logfmt docker",
         #"| service_name="shop" |= "msg" paid"#: "ok",
+        "(status=502)": "json", "service=shop NOT (status>=500)": "ok", "service=shop -(status=502)": "ok", "status:(502)": "json",
+        "(status=502) OR (status=503)": "json logfmt", "(status=502) or (status=503)": "json logfmt", "((status=502))": "json",
+        "service=shop NOT(status=502 OR status=503)": "ok", "(reset OR (timed OR paid)) OR size=1": "json ok logfmt",
+        "service=shop status=1 OR NOT (status=502)": "ok", "service=shop (NOT status=502)": "ok",
     ]
 
     private func harness() async throws -> RouteHarness {
@@ -257,6 +261,7 @@ import Testing
         let harness = try RouteHarness()
         let mistakes: KeyValuePairs = [
             "[500 TO 599]": "needs a field", "(a b OR c)": "parentheses", "(a=1 and b=2) or c=3": "parentheses", "a=~(": "regexp",
+            "(a=1 b=2)": "parentheses", "NOT (a=1 AND b=2)": "parentheses", "-(a OR b) OR c": "parentheses", "a:(>=5)": "invalid list",
             "| jso": "syntax error", "a | sort req.url": "req_url", "a | distinct": "invalid stage", "a | r in (b)": "invalid stage",
             "a | limit 5": "invalid stage", "a=1 | head 5": "--limit", "| where a=1": "without it", "a:[1 TO x]": "invalid range",
             "status:(>=500 AND <600)": "invalid list", String(repeating: "a ", count: 65): "64 terms",

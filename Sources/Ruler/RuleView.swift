@@ -54,6 +54,25 @@ public struct RuleView: Sendable {
         return readsLines
     }
 
+    /// Throws unless the series of each recording rule are evidently among the caller's streams. They could replace those of others.
+    func checkSeries(of group: RuleGroup) throws(APIError) {
+        guard let restriction else { return }
+        for rule in group.rules where rule.kind == .record {
+            guard case .metric(let query)? = try? Query(parsing: rule.expression) else { throw Self.groupOutside }
+            var known = query.resultMatchers
+            for label in group.labels + rule.labels {
+                known = known.filter { $0.name != label.name } + [Matcher(label.name, .equal, label.value)]
+            }
+            let name = InternalStream.series.label
+            known = known.filter { $0.name != name } + [Matcher(name, .equal, rule.name)]
+            if restriction.coversSelector(known) { continue }
+            throw APIError(
+                403,
+                "cannot record \(rule.name) outside the credential's restriction: keep the labels of an allowed selector in `by (…)`, "
+                    + "or set them in the rule's `labels`\n")
+        }
+    }
+
     /// How far before the present a rule is evaluated. After downtime, late evaluation goes back twice as far as otherwise.
     private func delay(of rule: Rule, in group: RuleGroup) -> Int64 {
         group.maxLateness > 0 ? group.queryOffset.saturatingAdd(2 * group.maxLateness).saturatingAdd(rule.pendingTime) : group.queryOffset

@@ -362,6 +362,7 @@ public final class Ruler: Sendable {
             run = try GroupRun(group)
         } catch { throw APIError(400, "\(error)\n") }
         guard view.shows(group) else { throw RuleView.groupOutside }
+        try view.checkSeries(of: group)
         return run
     }
 

@@ -1,0 +1,47 @@
+import LogModel
+import LogQL
+
+extension MetricQuery {
+    /// The matchers of the query's selectors that evidently hold for all of its results.
+    var resultMatchers: [Matcher] {
+        switch self {
+        case .range(let range):
+            var known = range.log.matchers.filter { matcher in !range.log.stages.contains { $0.mayChange(matcher.name) } }
+            known.removeAll { $0.name == range.unwrap?.label || $0.name == range.countedLabel }
+            if range.operation == .absentOverTime { known.removeAll { $0.operation != .equal } }
+            return range.grouping?.kept(of: known) ?? known
+        case .vector(let vector):
+            if [.topk, .bottomk, .approxTopk, .sort, .sortDesc].contains(vector.operation) { return vector.inner.resultMatchers }
+            return vector.grouping?.kept(of: vector.inner.resultMatchers) ?? []
+        case .binary(let binary):
+            let left = binary.left.resultMatchers
+            let right = binary.right.resultMatchers
+            if case .literal = binary.left { return right }
+            if case .literal = binary.right { return left }
+            if binary.op == .and || binary.op == .unless { return left }
+            let common = left.filter(right.contains)
+            guard let matching = binary.matching, matching.group == .oneToOne else { return common }
+            return Grouping(without: !matching.on, labels: matching.labels).kept(of: common)
+        case .labelReplace(let replace): return replace.inner.resultMatchers.filter { $0.name != replace.destination }
+        case .labelJoin(let join): return join.inner.resultMatchers.filter { $0.name != join.destination }
+        case .function(let call): return call.inner.resultMatchers
+        case .literal, .constantVector: return []
+        }
+    }
+}
+
+extension Grouping {
+    fileprivate func kept(of matchers: [Matcher]) -> [Matcher] { matchers.filter { labels.contains($0.name) != without } }
+}
+
+extension Stage {
+    /// Parsers do not replace the labels of a stream.
+    fileprivate func mayChange(_ label: String) -> Bool {
+        switch self {
+        case .labelFormat(let formats): formats.contains { $0.name == label || $0.source == .label(label) }
+        case .drop(let dropped): dropped.contains { $0.name == label }
+        case .keep(let kept): !kept.contains { $0.name == label && $0.matcher == nil }
+        default: false
+        }
+    }
+}

@@ -13,7 +13,8 @@ final class RuleStateWriter: Sendable {
         /// By group, its batch that later samples join. A backfilled evaluation has its own, since it may have been sent before.
         var open: [RuleGroupRecord.Key: Int] = [:]
         var groups: [RuleGroupRecord.Key: GroupState] = [:]
-        var isUrgent = false
+        /// The groups whose state is written at once, even if their samples cannot be.
+        var urgent = Set<RuleGroupRecord.Key>()
         var isRunning = false
         var isStopping = false
         var failures = 0
@@ -57,7 +58,8 @@ final class RuleStateWriter: Sendable {
 
     func save(_ group: GroupState, atOnce: Bool) {
         let starts = state.change { state in
-            (state.groups[group.key], state.isUrgent) = (group, state.isUrgent || atOnce)
+            state.groups[group.key] = group
+            if atOnce { state.urgent.insert(group.key) }
             return !state.isStopping && !exchange(&state.isRunning, with: true)
         }
         if starts { OwnThread.start { self.run() } }
@@ -72,7 +74,7 @@ final class RuleStateWriter: Sendable {
 
     private func run() {
         defer { state.change { $0.isRunning = false } }
-        while state.wait(nanoseconds: interval, { $0.isStopping ? true : $0.isUrgent ? false : nil }) != true {
+        while state.wait(nanoseconds: interval, { $0.isStopping ? true : $0.urgent.isEmpty ? nil : false }) != true {
             let pause = flush() ? min(interval, Self.spacing) : min(interval, .nanosecondsPerSecond)
             _ = state.wait(nanoseconds: pause) { $0.isStopping ? true : nil }
         }
@@ -80,27 +82,25 @@ final class RuleStateWriter: Sendable {
 
     /// Returns false if something is left to do.
     private func flush() -> Bool {
-        let (groups, isUrgent) = state.withLock { (exchange(&$0.groups, with: [:]), exchange(&$0.isUrgent, with: false)) }
+        let (groups, urgent) = state.withLock { (exchange(&$0.groups, with: [:]), exchange(&$0.urgent, with: [])) }
         // Before the samples are taken, so that the state is not ahead of them.
         let snapshots = groups.compactMapValues { $0.snapshot() }
-        // A notification must not wait for a failing disk.
         let areQueued = writeSamples()
-        let areStored = results.write(within: (isUrgent ? 1 : 10) * .nanosecondsPerSecond)
-        var isSaved = areQueued && areStored || isUrgent
+        let areStored = results.write(within: (urgent.isEmpty ? 10 : 1) * .nanosecondsPerSecond)
+        // A notification must not wait for a failing disk. Other groups do, so that a crash repeats their evaluations.
+        var unsaved = areQueued && areStored ? [:] : groups.filter { !urgent.contains($0.key) }
+        let due = snapshots.filter { unsaved[$0.key] == nil }
         do throws(CatalogError) {
             var change = RuleChange()
-            change.remembering = snapshots.mapValues(\.text)
-            if isSaved && !change.isEmpty { try commit(change) }
+            change.remembering = due.mapValues(\.text)
+            if !change.isEmpty { try commit(change) }
+            for snapshot in due.values { snapshot.saved() }
         } catch {
-            isSaved = false
+            unsaved = groups
             fail("cannot store the state of rules, retrying", error)
         }
-        if isSaved {
-            for snapshot in snapshots.values { snapshot.saved() }
-        } else {
-            state.withLock { $0.groups.merge(groups) { newer, _ in newer } }
-        }
-        return isSaved
+        state.withLock { $0.groups.merge(unsaved) { newer, _ in newer } }
+        return unsaved.isEmpty && (areQueued && areStored || !urgent.isEmpty)
     }
 
     private func writeSamples() -> Bool {

@@ -41,6 +41,10 @@ def series(web):
     page.locator("#chart svg").wait_for()
     assert "__metric__" in page.input_value("#query")
 
+    view = web.view(server.url + "/#dashboard=aws&t=7d")
+    view.page.locator(".panel svg").wait_for()
+    assert view.page.input_value("#variable-points") == "avg"
+
     view = web.view(server.url + "/#dashboard=metrics&t=365d&var-name=DAILY")
     view.page.locator(".panel svg").wait_for()
     assert view.texts(".panel h2") == ["orders:daily"]

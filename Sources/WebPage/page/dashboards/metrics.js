@@ -94,7 +94,10 @@ export async function showMetrics(context, progress, tabs) {
     byId("boards").replaceChildren(...tabs, ...builtInTabs(go));
     /** @type {string[]} */
     const stored = (await postJSON("label/__metric__/values", {start: from, end: to}, signal)).data ?? [];
-    const filter = variable("name"), operation = Object.hasOwn(functions, variable("points")) ? variable("points") : "last";
+    const filter = variable("name"), hours = Number(to - from) / 3600e9;
+    // The latest values would miss a spike between two points. Beyond a month, reading all samples is too slow for a default.
+    const usual = hours > 6 && hours <= 32 * 24 ? "avg" : "last";
+    const operation = Object.hasOwn(functions, variable("points")) ? variable("points") : usual;
     /** @type {Chart[]} */
     const all = isAWS ? awsCharts.filter(({names}) => Object.keys(names).some((name) => stored.includes(name)))
         : stored.filter((name) => name.toLowerCase().includes(filter.toLowerCase())).map((name) => ({title: name, names: {[name]: ""}}));

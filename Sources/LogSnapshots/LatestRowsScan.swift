@@ -3,8 +3,8 @@ import LogModel
 import LogScan
 import LogSegments
 
-/// A scan in which a stream has one row for each timestamp: the one that arrived last. So a sample that is stored again replaces the
-/// earlier one.
+/// A scan in which a stream has one row for each timestamp: the one with the highest revision, which is its number of trailing spaces,
+/// and of those the one that arrived last. Between the nodes of a cluster, arrival is not the order of the pushes.
 struct LatestRowsScan: UnindexedScan {
     private struct Place: Hashable {
         var stream: Int
@@ -18,7 +18,7 @@ struct LatestRowsScan: UnindexedScan {
     }
 
     private let inner: StoreScan
-    /// By unit, those that arrived later and have one of its streams at the same time.
+    /// By unit, the others that have one of its streams at the same time.
     private var rivals: [Int: Set<Int>] = [:]
 
     init(_ snapshot: StoreSnapshot, _ request: ScanRequest, _ hints: ScanHints) throws(StorageError) {
@@ -32,8 +32,8 @@ struct LatestRowsScan: UnindexedScan {
             for span in spans.sorted(by: { $0.first < $1.first }) {
                 open.removeAll { $0.last < span.first }
                 for other in open where other.unit != span.unit {
-                    let isLater = inner.units[span.unit].arrival > inner.units[other.unit].arrival
-                    rivals[isLater ? other.unit : span.unit, default: []].insert(isLater ? span.unit : other.unit)
+                    rivals[other.unit, default: []].insert(span.unit)
+                    rivals[span.unit, default: []].insert(other.unit)
                 }
                 open.append(span)
             }
@@ -69,23 +69,53 @@ struct LatestRowsScan: UnindexedScan {
     func readAhead(mayStopEarly: Bool) -> (any UnitReadAhead)? { inner.readAhead(mayStopEarly: mayStopEarly) }
 
     func read(_ unit: Int, within time: TimeRange, into batch: inout LogBatch, statistics: inout QueryStatistics) throws(StorageError) {
-        var later = Set<Place>()
+        var elsewhere = Set<Place>()
         let own = time.intersection(TimeRange(start: units[unit].first, end: units[unit].last.saturatingAdd(1)))
         for rival in rivals[unit] ?? [] {
             var uncounted = QueryStatistics()
             try inner.read(rival, within: own, into: &batch, statistics: &uncounted)
-            Self.forEachRow(of: batch) { place, _ in later.insert(place) }
+            Self.forEachRow(of: batch) { place, _ in elsewhere.insert(place) }
         }
         try inner.read(unit, within: time, into: &batch, statistics: &statistics)
         batch.openRows = .untested
-        var replaced: [UInt32] = []
-        var previous: (place: Place, row: Int)?
-        Self.forEachRow(of: batch) { place, row in
-            if !later.isEmpty && later.contains(place) { return replaced.append(UInt32(row)) }
-            if let previous, previous.place == place { replaced.append(UInt32(previous.row)) }
-            previous = (place, row)
+        var contested = Set<Place>()
+        var previous: Place?
+        Self.forEachRow(of: batch) { place, _ in
+            if place == previous || !elsewhere.isEmpty && elsewhere.contains(place) { contested.insert(place) }
+            previous = place
         }
-        if !replaced.isEmpty { batch.selection = RowLists.difference(batch.selection, replaced, count: batch.count) }
+        if contested.isEmpty { return }
+        var rowsBefore = try winners(of: contested, in: unit, within: own)
+        var replaced: [UInt32] = []
+        Self.forEachRow(of: batch) { place, row in
+            guard contested.contains(place) else { return }
+            if rowsBefore[place] != 0 { replaced.append(UInt32(row)) }
+            rowsBefore[place]? -= 1
+        }
+        batch.selection = RowLists.difference(batch.selection, replaced, count: batch.count)
+    }
+
+    /// Returns, for each place whose valid row is in this unit, how many of the unit's rows in that place precede it.
+    private func winners(of places: Set<Place>, in unit: Int, within time: TimeRange) throws(StorageError) -> [Place: Int] {
+        var whole = inner
+        whole.hints = .wholeRows(at: inner.hints.times)
+        var batch = LogBatch()
+        var uncounted = QueryStatistics()
+        var revisions: [Place: Int] = [:]
+        var winners: [Place: Int] = [:]
+        for other in (rivals[unit] ?? []).union([unit]).sorted(by: { units[$0].arrival < units[$1].arrival }) {
+            try whole.read(other, within: time, into: &batch, statistics: &uncounted)
+            var counts: [Place: Int] = [:]
+            Self.forEachRow(of: batch) { place, row in
+                guard places.contains(place) else { return }
+                defer { counts[place, default: 0] += 1 }
+                let revision = batch.lines[batch.lineRange(row)].reversed().prefix(while: { $0 == UInt8(ascii: " ") }).count
+                guard revision >= revisions[place] ?? 0 else { return }
+                revisions[place] = revision
+                winners[place] = other == unit ? counts[place, default: 0] : nil
+            }
+        }
+        return winners
     }
 
     /// Visits the selected rows in ascending order.

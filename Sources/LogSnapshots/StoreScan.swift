@@ -21,7 +21,7 @@ struct StoreScan: LogScan {
     }
 
     let request: ScanRequest
-    let hints: ScanHints
+    var hints: ScanHints
     private(set) var units: [ScanUnit] = []
     private(set) var planning = QueryStatistics()
     let heads: [HeadColumns]

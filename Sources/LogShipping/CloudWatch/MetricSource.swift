@@ -5,7 +5,7 @@ import LokiAPI
 import ObjectStores
 
 /// Polls CloudWatch metrics. Each poll reads `look_back` again, and sends the data points that are new or revised: the server keeps the
-/// latest value for each timestamp. So the only state on disk is the time before which all is stored.
+/// highest revision of each timestamp. So the only state on disk is the time before which all is stored.
 final class MetricSource: Source {
     private struct Sent {
         var value: Double
@@ -18,6 +18,7 @@ final class MetricSource: Source {
     /// Progress is saved after each such part of a long range.
     private static let stepMax = 24 * hour
     private static let listingInterval = hour / 12
+    private static let ageRevisionMax: Int64 = 240
     private static let remedy = "begin at `start_from` again"
 
     private let options: MetricOptions
@@ -30,6 +31,8 @@ final class MetricSource: Source {
     private var listing: (queries: [MetricsClient.Query], time: Timestamp)?
     /// The data points that the next poll reads again.
     private var sent: [MetricsClient.Query: [Timestamp: Sent]] = [:]
+    /// Until then, a data point may have been sent before a restart.
+    private var hasPolled = false
 
     init(_ options: MetricOptions, _ place: SourcePlace) throws {
         let clients = try AWSClients(options.aws)
@@ -85,6 +88,7 @@ final class MetricSource: Source {
             start = time.end
         }
         sent = sent.mapValues { $0.filter { $0.key >= open - period } }.filter { !$0.value.isEmpty }
+        hasPolled = true
     }
 
     /// - Parameter isRecent: metrics without data in the last three hours are not needed, and would be charged for.
@@ -109,15 +113,22 @@ final class MetricSource: Source {
         var known = sent.removeValue(forKey: query) ?? [:]
         var record = Record()
         for point in points where known[point.time]?.value.bitPattern != point.value.bitPattern {
-            let revision = known[point.time].map { $0.revision + 1 } ?? 0
+            let least = known[point.time].map { $0.revision + 1 } ?? (hasPolled ? nil : 0)
+            let revision = least.map { max($0, ageRevision(of: point.time)) } ?? 0
             if point.time >= oldest { known[point.time] = Sent(value: point.value, revision: revision) }
             flow.begin(&record, labels: labels, time: point.time)
-            // Without the spaces, a value that returns to an earlier one would be dropped as a duplicate.
-            record.line = Array((InternalStream.line(ofSample: point.value) + String(repeating: " ", count: max(0, revision - 1))).utf8)
+            record.line = Array((InternalStream.line(ofSample: point.value) + String(repeating: " ", count: revision)).utf8)
             flow.take(&record)
         }
         sent[query] = known
         flow.tick()
+    }
+
+    /// The age of a data point in minutes, which orders its revisions across restarts without any state.
+    private func ageRevision(of time: Timestamp) -> Int {
+        let minute = Self.hour / 60
+        let age = min(flow.world.clock.now() - time, Int64(options.lookBackSeconds * 1e9) + 15 * minute)
+        return Int(min(max(0, age) / minute + (hasPolled ? 0 : 1), Self.ageRevisionMax))
     }
 
     private func save(completeUntil time: Timestamp) {

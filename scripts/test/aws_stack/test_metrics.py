@@ -66,8 +66,11 @@ class MetricsTest(ProgramTest):
         self.eventually(self.points, [(10, 3), (20, 4)])
         put(10, -2)
         self.eventually(self.points, [(10, 1), (20, 4)])
+        put(20, 1)
+        self.eventually(self.points, [(10, 1), (20, 5)])
         agent.stop(kill=True)
         put(25, 6)
+        put(20, -1)
         self.ship(cloud.url, services=["lambda"], start_from="1m")
         self.eventually(self.points, [(10, 1), (20, 4), (25, 6)])
 

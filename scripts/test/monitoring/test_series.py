@@ -138,6 +138,30 @@ class SeriesTest(SharingTest):
         self.assertEqual(team.get(LOKI + "label/__metric__/values")["data"], ["load"])
         self.assert_response(team.push([sample(now, 4, "secret", team="data")]), 403)
 
+    def test_a_restricted_credential_records_only_its_own_series(self):
+        self.set_credentials(team={"selectors": ['{team="web"}'], "rights": ["read", "rules"]})
+        team, lines = Client(self.node(), "team"), 'count_over_time({team="web"}[1m])'
+        own = f"sum by (team) ({lines})"
+        for status, expression, labels in [
+            (202, lines, {}), (202, f"topk(3, {own} / {own} * 100)", {}), (202, f"sum({lines})", {"team": "web"}),
+            (403, f"sum({lines})", {}), (403, own, {"team": "data"}), (403, f'label_replace({own}, "team", "data", "", "")', {}),
+            (403, f"{own} or vector(0)", {}), (403, f"{own} / on () {own}", {}), (403, f"sum without (team) ({lines})", {}),
+            (403, 'count_over_time({team="web"} | label_format team="data" [1m])', {}),
+        ]:
+            with self.subTest(expression):
+                group = {"name": "group", "rules": [{"record": "lines", "expr": expression, "labels": labels}]}
+                self.assert_response(team.send("POST", LOKI + "rules/web", group), status)
+
+    def test_the_highest_revision_counts_whichever_node_has_it(self):
+        clients, now, rng = [Client(node, tenant="a") for node in self.cluster(2)], time.time_ns(), random.Random(3)
+        for revision in range(4):
+            for client, hosts in zip(rng.sample(clients, 2), ("a", "b")):
+                client.push([sample(now, f"{revision % 2}" + " " * revision, host=hosts)]).checked("the push")
+            for _ in range(2):
+                self.assertEqual(clients[0].number(f'sum({values("load", "sum")})'), 2 * (revision % 2))
+                self.assertEqual(clients[1].number('sum(count_over_time({__metric__="load"}[5m]))'), 2)
+                rng.choice(clients).flush()
+
     def test_the_latest_value_counts_and_long_charts_are_exact(self):
         client, rng = Client(self.node(), tenant="a"), random.Random(2)
         end = time.time_ns() // HOUR * HOUR
@@ -184,6 +208,23 @@ class SeriesTest(SharingTest):
         self.eventually(lambda: "cannot store the series" in rule(client)["lastError"])
         disk.enlarge_disk()
         self.eventually(lambda: rule(client)["health"], "ok")
+        self.await_samples_after(client, time.time_ns())
+        self.assert_evenly_recorded(client)
+
+    def test_a_notification_and_a_crash_on_a_full_disk_leave_no_gap(self):
+        disk = shim.Shim(shim.build(self.directory), self.directory / "control", self.directory / "node")
+        serve = self.serve
+        self.serve = lambda **variables: serve(**variables, **disk.environment)
+        client = Client(self.node(), tenant="a")
+        self.record_each_second(client)
+        client.set_group("alerts", LINES + " > 0", **{"for": "4s"}).checked("the rule")
+        disk.fill_disk()
+        self.eventually(lambda: "firing" in client.send("GET", "/prometheus/api/v1/alerts").text)
+        evaluations = Client(client.server).metric("sigyn_rule_evaluations_total")
+        self.eventually(lambda: Client(client.server).metric("sigyn_rule_evaluations_total") > evaluations + 2)
+        client.server.stop(kill=True)
+        disk.enlarge_disk()
+        client = Client(self.node(), tenant="a")
         self.await_samples_after(client, time.time_ns())
         self.assert_evenly_recorded(client)
 

@@ -125,7 +125,9 @@ final class GroupState: Sendable {
             let before = exchange(&state.run, with: draft.run)
             (state.run.outbox, state.isEnded) = (before.outbox, state.isRemoved)
             state.run.outbox.add(draft.notifications)
-            return state.isRemoved || draft.notifications.contains(where: \.isDurable) || draft.run.differsInState(from: before)
+            if state.isRemoved || draft.notifications.contains(where: \.isDurable) { return true }
+            // An urgent write does not wait for samples that cannot be stored, so a crash would lose them.
+            return draft.run.differsInState(from: before) && writer.results.errors(of: key).isEmpty
         }
         guard let isNews else { return }
         writer.save(self, atOnce: isNews)

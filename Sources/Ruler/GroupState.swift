@@ -34,6 +34,10 @@ final class GroupState: Sendable {
     let isOurs: @Sendable () -> Bool
     /// In a cluster, reads who its nodes are at this moment; blocks briefly.
     private let refreshOwner: (@Sendable () -> Void)?
+    private static let withoutDestination =
+        "cannot keep the series: the group is remote_write_only, and the server has no remote write. A restricted credential's group is so "
+        + "unless each recording rule keeps the labels of an allowed selector in `by (…)`, or sets them in `labels`"
+
     private let notifier: Notifier
     private let writer: RuleStateWriter
     private let clock: WallClock
@@ -118,7 +122,13 @@ final class GroupState: Sendable {
     func begin() -> Draft { state.withLock { Draft(run: $0.run, version: $0.version, tenure: $0.tenure) } }
 
     /// Makes the recording rules unhealthy whose last samples could not be stored.
-    func addStorageFailures(to run: inout GroupRun) { run.failRecordingRules(writer.results.errors(of: key)) }
+    func addStorageFailures(to run: inout GroupRun) {
+        var errors = writer.results.errors(of: key)
+        if run.group.isRemoteWriteOnly && notifier.writers.isEmpty {
+            for rule in run.group.rules where rule.kind == .record { errors[rule.name] = Self.withoutDestination }
+        }
+        run.failRecordingRules(errors)
+    }
 
     /// Takes the result of an evaluation, unless the group has changed or moved meanwhile.
     func commit(_ draft: Draft, isBackfill: Bool) {

@@ -43,7 +43,7 @@ final class RuleResultQueue: Sendable {
 
     /// Takes the samples of one evaluation.
     func add(_ samples: [RecordedSample], of key: RuleGroupRecord.Key, group: RuleGroup) {
-        let names = Set(group.rules.filter { $0.kind == .record }.map(\.name))
+        let names = Set(group.rules.filter { $0.kind == .record && !group.isRemoteWriteOnly }.map(\.name))
         let entries = samples.compactMap { sample -> Entry? in
             guard !sample.isEnd, let name = sample.labels["__name__"], names.contains(name) else { return nil }
             let line = InternalStream.line(ofSample: sample.value)

@@ -54,22 +54,17 @@ public struct RuleView: Sendable {
         return readsLines
     }
 
-    /// Throws unless the series of each recording rule are evidently among the caller's streams. They could replace those of others.
-    func checkSeries(of group: RuleGroup) throws(APIError) {
-        guard let restriction else { return }
-        for rule in group.rules where rule.kind == .record {
-            guard case .metric(let query)? = try? Query(parsing: rule.expression) else { throw Self.groupOutside }
+    /// Whether the series of each recording rule are evidently among the caller's streams. Otherwise they could replace those of others.
+    func coversSeries(of group: RuleGroup) -> Bool {
+        guard let restriction else { return true }
+        return group.rules.filter { $0.kind == .record }.allSatisfy { rule in
+            guard case .metric(let query)? = try? Query(parsing: rule.expression) else { return false }
             var known = query.resultMatchers
             for label in group.labels + rule.labels {
                 known = known.filter { $0.name != label.name } + [Matcher(label.name, .equal, label.value)]
             }
             let name = InternalStream.series.label
-            known = known.filter { $0.name != name } + [Matcher(name, .equal, rule.name)]
-            if restriction.coversSelector(known) { continue }
-            throw APIError(
-                403,
-                "cannot record \(rule.name) outside the credential's restriction: keep the labels of an allowed selector in `by (…)`, "
-                    + "or set them in the rule's `labels`\n")
+            return restriction.coversSelector(known.filter { $0.name != name } + [Matcher(name, .equal, rule.name)])
         }
     }
 

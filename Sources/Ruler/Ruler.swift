@@ -353,6 +353,9 @@ public final class Ruler: Sendable {
     }
 
     static func compile(_ group: RuleGroup, in view: RuleView) throws(APIError) -> GroupRun {
+        var group = group
+        // Rejecting it would break clients that set such groups for remote write.
+        if !view.coversSeries(of: group) { group.isRemoteWriteOnly = true }
         let run: GroupRun
         do throws(RuleMistake) {
             // What is evaluated now is what a restart will read.
@@ -362,7 +365,6 @@ public final class Ruler: Sendable {
             run = try GroupRun(group)
         } catch { throw APIError(400, "\(error)\n") }
         guard view.shows(group) else { throw RuleView.groupOutside }
-        try view.checkSeries(of: group)
         return run
     }
 

@@ -23,6 +23,7 @@ extension RuleGroup {
         if interval != 0 { text.value("interval", DurationText.prometheus(interval), indent: indent) }
         if queryOffset != 0 { text.value("query_offset", DurationText.prometheus(queryOffset), indent: indent) }
         if maxLateness != 0 { text.value("max_lateness", DurationText.prometheus(maxLateness), indent: indent) }
+        if isRemoteWriteOnly { text.line("remote_write_only: true", indent: indent) }
         if limit != 0 { text.line("limit: \(limit)", indent: indent) }
         Self.pairs("labels", labels, indent, &text)
         if rules.isEmpty { return text.line("rules: []", indent: indent) }

@@ -11,6 +11,8 @@ public struct RuleGroup: Equatable, Sendable {
     public var queryOffset: Int64 = 0
     /// Alerting rules are evaluated again for lines that arrive up to this long after their timestamps; nanoseconds, 0 disables.
     public var maxLateness: Int64 = 0
+    /// Whether its recorded series are not stored in Sigyn.
+    public var isRemoteWriteOnly = false
     /// Of all rules, below their own.
     public var labels: [Label] = []
     public var rules: [Rule] = []

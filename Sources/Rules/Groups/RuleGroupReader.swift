@@ -149,6 +149,7 @@ public struct RuleGroupReader: Sendable {
         group.limit = try fields.number("limit")
         group.queryOffset = try fields.duration("query_offset")
         group.maxLateness = try fields.duration("max_lateness")
+        group.isRemoteWriteOnly = try fields.flag("remote_write_only")
         group.labels = try fields.pairs("labels")
         let rules = fields.take("rules")
         if group.name.isEmpty { throw Self.nameless(number, line: fields.line) }

@@ -43,6 +43,12 @@ struct YAMLFields {
         return scalar.string
     }
 
+    mutating func flag(_ key: String) throws(RuleMistake) -> Bool {
+        guard let (value, line) = take(key) else { return false }
+        guard let flag = value.bool else { throw .undecodable("\(key) expects true or false", line: line) }
+        return flag
+    }
+
     mutating func duration(_ key: String) throws(RuleMistake) -> Int64 {
         let line = fields[key]?.line
         guard let text = try text(key) else { return 0 }

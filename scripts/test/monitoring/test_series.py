@@ -140,17 +140,25 @@ class SeriesTest(SharingTest):
 
     def test_a_restricted_credential_records_only_its_own_series(self):
         self.set_credentials(team={"selectors": ['{team="web"}'], "rights": ["read", "rules"]})
-        team, lines = Client(self.node(), "team"), 'count_over_time({team="web"}[1m])'
+        server = self.node()
+        team, lines = Client(server, "team"), 'count_over_time({team="web"}[1m])'
         own = f"sum by (team) ({lines})"
-        for status, expression, labels in [
-            (202, lines, {}), (202, f"topk(3, {own} / {own} * 100)", {}), (202, f"sum({lines})", {"team": "web"}),
-            (403, f"sum({lines})", {}), (403, own, {"team": "data"}), (403, f'label_replace({own}, "team", "data", "", "")', {}),
-            (403, f"{own} or vector(0)", {}), (403, f"{own} / on () {own}", {}), (403, f"sum without (team) ({lines})", {}),
-            (403, 'count_over_time({team="web"} | label_format team="data" [1m])', {}),
+        for is_stored, expression, labels in [
+            (True, lines, {}), (True, f"topk(3, {own} / {own} * 100)", {}), (True, f"sum({lines})", {"team": "web"}),
+            (False, f"sum({lines})", {}), (False, own, {"team": "data"}), (False, f'label_replace({own}, "team", "data", "", "")', {}),
+            (False, f"{own} or vector(0)", {}), (False, f"{own} / on () {own}", {}), (False, f"sum without (team) ({lines})", {}),
+            (False, 'count_over_time({team="web"} | label_format team="data" [1m])', {}),
         ]:
             with self.subTest(expression):
                 group = {"name": "group", "rules": [{"record": "lines", "expr": expression, "labels": labels}]}
-                self.assert_response(team.send("POST", LOKI + "rules/web", group), status)
+                self.assert_response(team.send("POST", LOKI + "rules/web", group), 202)
+                self.assertEqual("remote_write_only" not in team.send("GET", LOKI + "rules/web/group").text, is_stored)
+        team_lines = [(time.time_ns(), {"team": "web"}, "a line")]
+        Client(server, tenant="a").push(team_lines).checked("the push")
+        group = {"name": "group", "interval": "1s", "rules": [{"record": "lines", "expr": f"sum({lines})"}]}
+        self.assert_response(team.send("POST", LOKI + "rules/web", group), 202)
+        self.eventually(lambda: rule(team)["health"] == "err" and "remote_write_only" in rule(team)["lastError"])
+        self.assertEqual(entries(Client(server, tenant="a"), '{__metric__="lines"}'), [])
 
     def test_the_highest_revision_counts_whichever_node_has_it(self):
         clients, now, rng = [Client(node, tenant="a") for node in self.cluster(2)], time.time_ns(), random.Random(3)

@@ -257,7 +257,7 @@ ruler:
   # chat_url: ""
   # ARN of an Amazon SNS topic that gets alerts, for e-mail and SMS. [ARN, or empty]
   # sns_topic_arn: ""
-  # Interval at which a firing alert is repeated to chats, webhooks and SNS. [duration, e.g. 1h]
+  # Interval at which a firing alert is repeated to receivers other than Alertmanagers. [duration, e.g. 1h]
   # chat_resend_delay: 4h
   # Alertmanager base URLs. Each receives every alert at `/api/v2/alerts`. [list of URLs, e.g. http://127.0.0.1:9093]
   # alertmanager_url: []
@@ -279,8 +279,14 @@ ruler:
   # catch_up_max: 1h
   # Delay between startup and backfill, so that agents can first deliver their buffered lines. [duration, e.g. 1h]
   # catch_up_delay: 10s
-  # File with further receivers, credentials, TLS and relabeling; see docs/how-to/alerting.md. [path, or empty]
+  # File with further receivers and their routes, reloaded when it changes; see docs/reference/receivers.md. [path, or empty]
   # receivers_file: ""
+
+series:
+  # Retention period of series and alert history, which the `retention` settings do not affect. 0 keeps them forever. [duration, e.g. 1h]
+  # retention_period: 397d
+  # Maximum series of a tenant with samples on one UTC day or the day before. 0 disables the limit. [integer, 0 to 10000000]
+  # count_max: 10000
 
 audit:
   # Records queries, changes and refusals in the tenant `@audit`. `auto` enables it with credentials or single sign-on. [auto, true, false]

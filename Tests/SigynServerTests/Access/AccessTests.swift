@@ -56,7 +56,8 @@ import Testing
         "/sigyn/api/v1/receivers/route": .read,
         "/sigyn/api/v1/translate": .read, "/sigyn/api/v1/searches": .read, "/sigyn/api/v1/searches/*": .read,
         "/sigyn/api/v1/ingest_rules/preview": .read,
-        "/sigyn/api/v1/rules/blindness": .read,
+        "/sigyn/api/v1/rules/blindness": .read, "/prometheus/api/v1/query": .read, "/sigyn/api/v1/alerts": .read,
+        "/sigyn/api/v1/alerts/count": .read, "/sigyn/api/v1/alerts/rule": .read,
         "/sigyn/api/v1/export": .read, "/sigyn/api/v1/patterns": .read, "/sigyn/api/v1/backtest": .read,
         "/sigyn/api/v1/stats": .read, "/sigyn/api/v1/dashboards": .read, "/sigyn/api/v1/dashboards/*": .read,
         "/sigyn/api/v1/session": .credential, "/sigyn/api/v1/delete": .admin, "/sigyn/api/v1/delete/count": .admin,
@@ -86,9 +87,9 @@ import Testing
                 ]
                 for (token, may) in allowed {
                     let refused = await status(harness, method, path, token, tenant: "a") == 403
-                    let needed =
-                        ["/rules/", "/silences", "/receivers", "/searches", "/dashboards"].contains { path.contains($0) } && method != .get
-                        ? .rules : requirement
+                    let changed = ["/rules/", "/alerts/rule", "/silences", "/receivers", "/searches", "/dashboards"]
+                    let isChange = method != .get && changed.contains { path.contains($0) } && !path.hasSuffix("/blindness")
+                    let needed = isChange ? .rules : requirement
                     #expect(refused == !may.contains(needed), "\(method) \(path) as \(token)")
                 }
             }

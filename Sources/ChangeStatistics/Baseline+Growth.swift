@@ -100,7 +100,7 @@ extension Baseline {
         let isCertain = surprise >= family.clearThreshold + log(moreTests)
         let earlierCount = isWhole ? 0 : tally.baseCount - base.count
         // A job that fails on every run, or a connection that is reset now and then.
-        let isRoutine = isClump(tally) && tally.count <= Self.routineFactor * earlierCount
+        let isRoutine = isClump(tally) && hasRecurred(tally) && tally.count <= Self.routineFactor * earlierCount
         let isClear =
             switch family.severity {
             case .normal: isCertain && (isLasting || isBurst(all))
@@ -113,6 +113,12 @@ extension Baseline {
             score: Evidence.information(now, against: base),
             novelty: isNew ? .new : comparesTimes && base.count == 0 ? .recurring : .familiar,
             earlierCount: earlierCount, isMarginal: comparesTimes && (isRoutine || !isClear))
+    }
+
+    /// Whether the baseline has it more than once. A single incident may span two neighboring slices.
+    private func hasRecurred(_ tally: FactTally) -> Bool {
+        let occupied = slices.filter { tally.slices[$0].lines > 0 }
+        return (occupied.max() ?? 0) - (occupied.min() ?? 0) > 1
     }
 
     /// Whether all its lines are close together, and it has ended.

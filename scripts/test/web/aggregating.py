@@ -235,7 +235,7 @@ def own_dashboard(web):
     view.settled()
     choose("Dashboard options", "Delete", "Delete for everyone")
     page.locator("#board-logs[aria-pressed=true]").wait_for()
-    assert view.texts("#boards button")[0] == "Load balancers"
+    assert view.texts("#boards button")[0] == "Metrics"
 
 
 @test

@@ -229,7 +229,8 @@ export function openChanges({query, from, to, zone, show}) {
                 spikes = data.spikes ?? [];
                 if (linked?.start && spikes.length) return await load(nearestSpike(spikes, linked.start), index);
                 // A short incident is lost in a long range, and a range may be longer than all logs before it.
-                const hasShortBaseline = BigInt(data.baseEnd ?? 0) - BigInt(data.baseStart ?? 0) < to - from;
+                // A baseline with only seconds of logs keeps its length, but has hardly any lines.
+                const hasShortBaseline = BigInt(data.baseEnd ?? 0) - BigInt(data.baseStart ?? 0) < to - from || 10 * data.baseLines < data.lines;
                 if (!linked && index === 0 && spikes.length && (hasShortBaseline || !data.changes.length)) return await load(mainSpike(spikes), index);
             }
             showChoices(spike, index, data);

@@ -242,11 +242,11 @@ tenants: build    ## test the flush of many small tenants [TENANTS=10000]
 ##@ Benchmarks (variables of each suite: docs/performance.md)
 
 SUITE  = standard
-SUITES := standard week cliffs analytics shapes remote insight changes ship rules policy grpc bulk redaction latency steady
+SUITES := standard week cliffs analytics shapes remote insight changes ship rules new-errors series policy grpc bulk redaction latency steady
 $(if $(filter-out $(SUITES),$(SUITE))$(filter-out 1,$(words $(SUITE))),$(error invalid SUITE "$(SUITE)": expected one of $(SUITES)))
 .PHONY: $(SUITES:%=bench-%)
 
-bench: bench-$(SUITE) ## measure CPU, memory, disk and latency [SUITE=standard|week|cliffs|analytics|shapes|remote|insight|changes|ship|rules|policy|grpc|bulk|redaction|latency|steady]
+bench: bench-$(SUITE) ## measure CPU, memory, disk and latency [SUITE=standard|week|cliffs|analytics|shapes|remote|insight|changes|ship|rules|new-errors|series|policy|grpc|bulk|redaction|latency|steady]
 
 bench-standard: server
 	@scripts/setup/system-packages bench
@@ -293,6 +293,12 @@ bench-ship: logship-program
 
 bench-rules: server
 	@scripts/setup/python scripts/bench/rules.py --binaries $(BINARIES) --bench $(BENCH) $(if $(BYTES),--bytes $(BYTES)) $(ARGS)
+
+bench-new-errors: server
+	@scripts/setup/python -m week.new_errors $(BINARIES) $(if $(GB),--gigabytes $(GB)) $(ARGS)
+
+bench-series: server
+	@scripts/setup/python scripts/bench/series.py --binaries $(BINARIES) $(ARGS)
 
 bench-redaction: server
 	@scripts/setup/python scripts/bench/redaction.py --binaries $(BINARIES) $(if $(MB),--megabytes $(MB)) $(ARGS)

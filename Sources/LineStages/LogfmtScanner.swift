@@ -81,7 +81,7 @@ public struct LogfmtScanner {
             if byte == UInt8(ascii: "\"") {
                 let range = start..<at
                 at += 1
-                if isEscaped && !Self.isGood(line, range) { return fault("invalid quoted value", at: at + 1) }
+                if isEscaped && !Self.hasValidEscapes(line, range) { return fault("invalid quoted value", at: at + 1) }
                 return .pair(Pair(key: key, value: range, isEscaped: isEscaped))
             }
             if byte == UInt8(ascii: "\\") {
@@ -104,7 +104,7 @@ public struct LogfmtScanner {
     }
 
     /// Whether every escape in `range` is known.
-    private static func isGood(_ line: UnsafeRawBufferPointer, _ range: Range<Int>) -> Bool {
+    public static func hasValidEscapes(_ line: UnsafeRawBufferPointer, _ range: Range<Int>) -> Bool {
         var at = range.lowerBound
         while at < range.upperBound {
             let byte = line[at]

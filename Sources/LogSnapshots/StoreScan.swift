@@ -42,7 +42,7 @@ struct StoreScan: LogScan {
     /// Head units are cut at about this many bytes.
     private static let headUnitBytes = 4 << 20
     /// A scan of so many units is long.
-    private static let longScanUnitsMin = 128
+    private static let longScanUnitsMin = 32
 
     init(_ snapshot: StoreSnapshot, _ request: ScanRequest, _ hints: ScanHints) throws(StorageError) {
         cache = snapshot.view.cache

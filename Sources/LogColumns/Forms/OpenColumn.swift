@@ -1,4 +1,5 @@
 import LogModel
+import LogScan
 
 /// A column whose values are at hand: texts and values by turns, more than one value only where it has a shape.
 final class OpenColumn {
@@ -14,8 +15,9 @@ final class OpenColumn {
     private(set) var tail: [UInt8] = []
     private let frames: ColumnFrames
     private var texts: StoredTexts?
-    /// Every template with the column asks for it.
+    /// Every template with the column asks for these.
     var knownScalars: Scalars?
+    var knownRule: (rule: ValueRule, holds: Bool)?
     /// The last result of ``codes(most:times:)``.
     var knownCodes: (codes: RowCodes?, most: Int)?
 

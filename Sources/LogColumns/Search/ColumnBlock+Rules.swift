@@ -20,6 +20,13 @@ extension ColumnBlock {
             guard index.columns[number].stamp.classes.isDisjoint(with: [.quote, .colon, .space]) else { return false }
             let scalars = try column(number).scalars()
             return scalars == .all || scalars == .withNull && orNull
+        case .each(let rule):
+            let column = try column(number)
+            if let known = column.knownRule, known.rule === rule { return known.holds }
+            let values = try texts(of: number).texts
+            let holds = (0..<values.count).allSatisfy { rule.holds(values[$0].raw) }
+            column.knownRule = (rule, holds)
+            return holds
         case .both(let first, let second):
             guard try holds(first, column: number) else { return false }
             return try holds(second, column: number)

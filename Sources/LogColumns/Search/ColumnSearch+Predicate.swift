@@ -45,7 +45,12 @@ extension ColumnSearch {
         open.formIntersection(passing)
         if testsLines {
             for tester in hints.lineTesters where !open.isEmpty {
-                passing.subtract(try rows(failing: tester, of: open, in: &batch))
+                var tested = open
+                if let (factors, passes) = tester.shortcut {
+                    tested.subtract(try rows(holding: factors, of: open))
+                    if !passes { passing.subtract(open.without(tested)) }
+                }
+                if !tested.isEmpty { passing.subtract(try rows(failing: tester, of: tested, in: &batch)) }
                 open.formIntersection(passing)
             }
             open = RowBits(none: block.count)

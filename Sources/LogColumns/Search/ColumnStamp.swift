@@ -48,6 +48,7 @@ struct ColumnStamp: Equatable, Sendable {
         case .unescaped(let orEmpty): classes.isDisjoint(with: [.backslash, .control]) && (orEmpty || shortest > 0)
         case .closed: !classes.contains(.backslash)
         case .scalar: classes.isSubset(of: [.digit, .dash, .dot])
+        case .each(let rule): proves(rule.sufficient)
         case .both(let first, let second): proves(first) && proves(second)
         }
     }

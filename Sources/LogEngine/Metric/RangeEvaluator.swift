@@ -40,6 +40,8 @@ struct RangeEvaluator: Sendable {
 
     /// A worker hands over its groups when they take so much memory, so that workers do not each hold all of them.
     private static let workerBytesMax = 16 << 20
+    /// The same if most rows have a group of their own. A large table would then save few merges, and cost fresh pages and cache misses.
+    private static let unrepeatedBytesMax = 512 << 10
     /// So many counts of the index are held at once: beyond, rows are read.
     private static let countsMax = 1 << 22
     /// Series are evaluated in batches of so many bytes at most.
@@ -165,7 +167,8 @@ struct RangeEvaluator: Sendable {
                 } else {
                     try worker.pipeline.run(batch, streams: scan.streams, into: &worker.sink)
                 }
-                let isLarge = worker.sink.groups.byteCount > workerBytesMax && worker.sink.groups.count >= RangePartial.dividedGroupsMin
+                let bytesMax = worker.sink.groupsRepeat ? workerBytesMax : min(workerBytesMax, Self.unrepeatedBytesMax)
+                let isLarge = worker.sink.groups.byteCount > bytesMax && worker.sink.groups.count >= RangePartial.dividedGroupsMin
                 if isLarge { try merge(&worker.sink) }
             },
             isNeeded: { unit in counted?.rows.unitsToRead.contains(unit) ?? true }, reason: .counted)

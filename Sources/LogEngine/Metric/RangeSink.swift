@@ -34,6 +34,7 @@ struct RangeSink: RowSink {
     private let known: KnownSamples
     private let countsBytes: Bool
     private(set) var passed = 0
+    private var passedBeforeDrain = 0
     /// The ``ScanUnit/arrival`` of the current block.
     var arrival = 0
     private var isNewBlock = true
@@ -73,6 +74,9 @@ struct RangeSink: RowSink {
         countsBytes = plan.aggregation.countsBytes
         seriesLimit = SeriesLimit(plan.resultGrouping, evaluator.context.limits)
     }
+
+    /// Whether at least a third of its rows have found their group in the table.
+    var groupsRepeat: Bool { 3 * groups.count <= 2 * (passed - passedBeforeDrain) }
 
     mutating func begin(_ batch: LogBatch) { isNewBlock = true }
 
@@ -311,6 +315,7 @@ struct RangeSink: RowSink {
         context.release(exchange(&reserved, with: 0))
         seriesLimit?.restart()
         known.removeAll()
+        passedBeforeDrain = passed
         return groups.removeAll()
     }
 

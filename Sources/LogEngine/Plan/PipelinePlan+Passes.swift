@@ -42,12 +42,22 @@ extension PipelinePlan {
     private var liveness: [Live] { steps.reversed().reduce(into: [liveAtEnd]) { $0.append($0[$0.count - 1].before($1)) }.reversed() }
 
     /// The labels that have to come from metadata or parsers; nil: all.
-    var usedLabels: Set<String>? { parsedLabels(and: liveness[0].labels) }
+    var usedLabels: Set<String>? { parsedLabels.union(liveness[0].labels).subtracting(.error).withSources.members }
 
-    private func parsedLabels(and others: NameSet) -> Set<String>? {
-        let live = liveness
-        let afterParsers = steps.indices.filter { steps[$0].effects.adds != [] }.map { live[$0 + 1].labels.union(steps[$0].effects.reads) }
-        return afterParsers.reduce(others) { $0.union($1) }.subtracting(.error).withSources.members
+    /// Those that have to come from parsers.
+    private var parsedLabels: NameSet {
+        var live = liveAtEnd
+        var parsed: NameSet = []
+        for (index, step) in steps.enumerated().reversed() {
+            if step.effects.adds != [] { parsed = parsed.union(live.labels).union(step.effects.reads) }
+            // A format that replaces metadata with a parsed label changes what a search finds.
+            if step.stage is TextSearchStage && steps[..<index].allSatisfy({ $0.effects.changes == [] }) {
+                live.labels = live.labels.union(step.parsedReads).withSources
+            } else {
+                live = live.before(step)
+            }
+        }
+        return parsed.subtracting(.error).withSources
     }
 
     private mutating func removeNoOps() {
@@ -107,8 +117,7 @@ extension PipelinePlan {
             return
         }
         isPerValue = !stepsWithoutFormattedFilters.contains(where: \.effects.readsLine)
-        // A search for text reads all metadata, but before the parsers none of their labels.
-        let used = steps.contains { $0.stage is TextSearchStage && $0.effects.readsLine } ? parsedLabels(and: []) : usedLabels
+        let used = steps.contains { $0.stage is TextSearchStage && $0.effects.readsLine } ? parsedLabels.members : usedLabels
         guard !isPerValue, !demand.readsLine || demand.isAggregation, tracedSteps.count == steps.count, let used else { return }
         project(used)
     }
@@ -137,7 +146,7 @@ extension PipelinePlan {
         var distinguishing = demand.labels.subtracting(NameSet(passed)).union(NameSet(measured.filter { !operands.contains($0) }))
         for (index, step) in steps.enumerated() where index != formatStep {
             let unchecked = undecidedConjuncts(of: index)
-            distinguishing = distinguishing.union(step.conjuncts.isEmpty ? step.effects.reads : NameSet(unchecked.flatMap(\.names)))
+            distinguishing = distinguishing.union(step.conjuncts.isEmpty ? step.parsedReads : NameSet(unchecked.flatMap(\.names)))
         }
         distinguishing = distinguishing.withSources
         let keys = passed.filter { !distinguishing.contains($0) }

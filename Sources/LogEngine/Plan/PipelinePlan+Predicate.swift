@@ -20,11 +20,6 @@ extension PipelinePlan {
         steps.removeFirst(blockFilters.count)
         scanHints.lineTesters = blockFilters.compactMap { StageTester(lineFilter: $0) }
         filters += conditions.map { PushedFilter($0.predicate) }
-        for factors in TextSearchStage.textFilters(tracedSteps) {
-            let inMetadata = RowPredicate.leaf(.metadataValue(factors))
-            let isInNoLine = conditions.contains(LineCondition(factors, isExact: true, isNegative: true))
-            filters.append(PushedFilter(isInNoLine ? inMetadata : .any([.leaf(.line(factors, isExact: false)), inMetadata])))
-        }
     }
 
     mutating func pushLabelFilters(tracesFields: Bool) {

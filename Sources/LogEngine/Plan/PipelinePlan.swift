@@ -104,6 +104,9 @@ extension PipelinePlan.Step {
     /// Whether it is a `line_format` that cannot fail and reads only labels.
     var formatsLabels: Bool { effects.writesLine && !effects.readsLine && effects.changes == [] }
 
+    /// The parsed labels that it reads. A search for text reads all metadata, but only the fields that it names.
+    var parsedReads: NameSet { stage is TextSearchStage ? effects.parserHints : effects.reads }
+
     /// The conditions of a label filter that must all hold; none for another stage.
     var conjuncts: [LabelFilter] { if case .labelFilter(let filter) = syntax { filter.conjuncts } else { [] } }
 }

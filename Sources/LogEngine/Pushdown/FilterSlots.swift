@@ -13,15 +13,29 @@ struct FilterSlots: SlotAnalysis {
     }
 
     private var alternatives: [Alternative] = []
+    /// The conjunct of the predicate that decides the filters, if there is one.
+    private let conjunct: Int?
+    /// Nil if values must stay whole.
+    private var excerpts: TemplateMemo<RegexStates.States, RegexpExcerpt?>?
 
     /// Each alternative is followed through every template.
     private static let alternativesMax = 16
 
     init?(_ filter: LineFilter) {
-        guard filter.alternatives.count <= Self.alternativesMax else { return nil }
-        for operand in filter.alternatives {
-            guard let alternative = Self.alternative(filter.operation, operand) else { return nil }
-            alternatives.append(alternative)
+        self.init([filter], conjunct: nil)
+        if alternatives.count == 1 { excerpts = TemplateMemo() }
+    }
+
+    /// For the patterns of a `search`.
+    init?(_ filters: [LineFilter], conjunct: Int?) {
+        self.conjunct = conjunct
+        for filter in filters {
+            for operand in filter.alternatives {
+                guard alternatives.count < Self.alternativesMax, let alternative = Self.alternative(filter.operation, operand) else {
+                    return nil
+                }
+                alternatives.append(alternative)
+            }
         }
     }
 
@@ -40,15 +54,29 @@ struct FilterSlots: SlotAnalysis {
     }
 
     func fates(in template: [UInt8], _ slots: [SlotBytes], use: ParsedUse?) -> SlotFates? {
-        var fates = SlotFates()
+        var deciding = Set<Int>()
+        var excerpt: (_ slot: Int) -> RegexpExcerpt? = { _ in nil }
         for alternative in alternatives {
             switch alternative {
             case .regex(let states):
-                guard let ways = RegexWays(states, template: template, slots: slots) else { return nil }
-                fates.keep(ways.decidingSlots)
-            case .address(let separator): fates.keep(Self.addressSlots(template, slots, separator))
-            case .literals(let literals): fates.keep(Self.patternSlots(template, slots, literals))
+                guard let ways = RegexWays(states, template: template, slots: slots) else {
+                    if conjunct == nil { return nil }
+                    deciding.formUnion(slots.indices)
+                    continue
+                }
+                deciding.formUnion(ways.decidingSlots)
+                guard let excerpts, !deciding.isEmpty else { continue }
+                let entering = ways.passages.bySlot.map(\.entering)
+                excerpt = { slot in excerpts.value(entering[slot]) { RegexpExcerpt(states, entering: entering[slot], read: 0) } }
+            case .address(let separator): deciding.formUnion(Self.addressSlots(template, slots, separator))
+            case .literals(let literals): deciding.formUnion(Self.patternSlots(template, slots, literals))
             }
+        }
+        var fates = SlotFates()
+        for number in deciding {
+            var slot = ProjectedTemplate.Slot(number, isDistinguishing: conjunct == nil, conjuncts: conjunct.map { [$0] } ?? [])
+            slot.excerpt = excerpt(number)
+            fates.keep(slot)
         }
         return fates
     }

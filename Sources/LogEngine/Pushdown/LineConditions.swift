@@ -9,6 +9,12 @@ enum LineConditions {
             .some(alternatives.map(\.factors)), isExact: alternatives.allSatisfy(\.isExact), isNegative: filter.operation.isNegative)
     }
 
+    /// Returns what proves a match although the condition is not exact; nil: nothing does.
+    static func sufficientFactors(_ filter: LineFilter) -> LineFactors? {
+        guard [.matches, .notMatches].contains(filter.operation), case .text(let pattern)? = filter.alternatives.first else { return nil }
+        return CaseVariants.commonSpellings(of: String(decoding: pattern, as: UTF8.self))
+    }
+
     /// More alternatives cost more than they rule out.
     private static let octetsMax = 16
 

@@ -29,6 +29,8 @@ struct LineView {
 
     /// - Parameter slot: of the view.
     mutating func require(_ rule: SlotRule, of slot: Int) {
+        // Storage would test the values with their escapes.
+        if isNested, case .each(let rule) = rule { return require(rule.sufficient, of: slot) }
         let stored = slots.lowerBound + slot
         switch (rules[stored], rule) {
         case (_, .anything): return

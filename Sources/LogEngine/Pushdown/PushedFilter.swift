@@ -9,6 +9,8 @@ struct PushedFilter: Sendable {
     let text: String?
     /// The conjunct of a label filter that it decides wherever templates reveal the slots.
     private(set) var decides: (step: Int, filter: LabelFilter)?
+    /// The `search` without fields that it decides wherever its tests are exact.
+    var decidedSearch: TextSearch?
 
     /// Each test may read a column. Alternatives on one label are one test.
     private static let testsMax = 64

@@ -6,7 +6,7 @@ struct RegexpSlots: SlotAnalysis {
     private let regex: Regex2
     private let states: RegexStates
     private let labels: Set<String>
-    private let excerpts = TemplateMemo<RegexStates.States, RegexpExcerpt>()
+    private let excerpts = TemplateMemo<RegexStates.States, RegexpExcerpt?>()
 
     init?(_ pattern: String, labels: Set<String>) {
         guard let regex = try? Regex2(pattern), let states = RegexStates(pattern) else { return nil }
@@ -25,8 +25,8 @@ struct RegexpSlots: SlotAnalysis {
             let read = labels.reduce(0) { $0 | (states.groups[$1] ?? 0) }
             for (number, passage) in passages.enumerated() where !passage.isWhole || passage.states & read != 0 {
                 var slot = ProjectedTemplate.Slot(number)
-                if !passage.isWhole && !states.hasAssertions {
-                    slot.excerpt = excerpts.value(passage.entering) { RegexpExcerpt(states, entering: passage.entering) }
+                if !passage.isWhole {
+                    slot.excerpt = excerpts.value(passage.entering) { RegexpExcerpt(states, entering: passage.entering, read: read) }
                 }
                 fates.keep(slot)
             }

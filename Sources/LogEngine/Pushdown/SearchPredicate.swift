@@ -3,25 +3,16 @@ import LogScan
 
 /// Predicate pushdown for `search`.
 extension PipelinePlan {
-    /// Adds the searches that ``TextSearchStage/textFilters(_:)`` leaves.
     mutating func pushSearches() {
         let steps = Array(tracedSteps.prefix { !$0.syntax.needsWholeRange })
         for (index, step) in steps.enumerated() {
-            guard case .search(let search) = step.syntax, search.soleText == nil else { continue }
+            guard case .search(let search) = step.syntax else { continue }
             let parts = search.alternatives.compactMap { $0.predicate(after: steps[..<index]) }
             guard parts.count == search.alternatives.count else { continue }
             let readsFields = search.alternatives.contains { $0.lineFilter == nil }
-            filters.append(PushedFilter(parts.count == 1 ? parts[0] : .any(parts), text: readsFields ? search.description : nil))
-        }
-    }
-}
-
-extension TextSearchStage {
-    /// Returns what the line or a metadata value must hold, for each search that has one pattern and sees the stored line.
-    static func textFilters(_ steps: [PipelinePlan.Step]) -> [LineFactors] {
-        steps.prefix { !$0.effects.writesLine && !$0.syntax.needsWholeRange }.compactMap { step in
-            guard case .search(let search) = step.syntax else { return nil }
-            return search.soleText.flatMap(SearchedText.init)?.factors
+            var filter = PushedFilter(parts.count == 1 ? parts[0] : .any(parts), text: readsFields ? search.description : nil)
+            if !readsFields { filter.decidedSearch = search }
+            filters.append(filter)
         }
     }
 }
@@ -37,18 +28,15 @@ private struct SearchedText {
         if text.stored.factors == .anything || hasReplacement { return nil }
     }
 
-    var factors: LineFactors { text.hidden.map { .some([text.stored.factors, $0]) } ?? text.stored.factors }
+    private var factors: LineFactors { text.hidden.map { .some([text.stored.factors, $0]) } ?? text.stored.factors }
 
     var predicate: RowPredicate {
         var stored = RowPredicate.leaf(.line(text.stored.factors, isExact: text.stored.isExact))
+        if let sufficient = text.sufficient { stored = .any([.leaf(.line(sufficient, isExact: true)), stored]) }
         if !text.misleading.isEmpty { stored = .all([stored, .not(.leaf(.line(.some(text.misleading), isExact: false)))]) }
         let hidden: [RowPredicate] = text.hidden.map { [.leaf(.line($0, isExact: false))] } ?? []
         return .any([stored, .leaf(.metadataValue(factors))] + hidden)
     }
-}
-
-extension TextSearch {
-    fileprivate var soleText: LineFilter? { alternatives.count == 1 && !alternatives[0].isNegative ? alternatives[0].lineFilter : nil }
 }
 
 extension TextSearch.Alternative {

@@ -14,6 +14,7 @@ final class StageTester: LineTester {
     }
 
     let projection: (any LineProjection)?
+    let shortcut: (factors: LineFactors, passes: Bool)?
     private let original: Compiled
     /// Threads that share a regular expression contend for its lock, so each borrows stages of its own.
     private let idle: Mutex<[Compiled]>
@@ -21,7 +22,10 @@ final class StageTester: LineTester {
     /// The bytes of lines between two checks of the budget.
     private static let bytesPerCheck = 16 << 10
 
-    private init(_ steps: [PipelinePlan.Step], _ names: RowNames, projection: (any LineProjection)?) {
+    private init(
+        _ steps: [PipelinePlan.Step], _ names: RowNames, projection: (any LineProjection)?, shortcut: (LineFactors, Bool)? = nil
+    ) {
+        self.shortcut = shortcut
         self.projection = projection
         original = Compiled(steps: steps, names: names)
         idle = Mutex([original])
@@ -30,7 +34,8 @@ final class StageTester: LineTester {
     /// Nil unless the step is a line filter that its condition does not decide.
     convenience init?(lineFilter step: PipelinePlan.Step) {
         guard case .lineFilter(let syntax) = step.syntax, (step.stage as? LineFilterStage)?.isExact == false else { return nil }
-        self.init([step], RowNames(), projection: StandInProjection(syntax))
+        let shortcut = LineConditions.sufficientFactors(syntax).map { ($0, !syntax.operation.isNegative) }
+        self.init([step], RowNames(), projection: StandInProjection(syntax), shortcut: shortcut)
     }
 
     /// Nil unless the plan has a filter that its predicate does not decide, and that reads only a part of the line.

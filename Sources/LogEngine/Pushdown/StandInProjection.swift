@@ -64,7 +64,7 @@ struct StandInProjection: LineProjection {
             case .lineFilter(let filter): filters.append(FilterSlots(filter))
             case .search(let search) where rewrites.isEmpty:
                 let texts = search.alternatives.compactMap(\.lineFilter)
-                for text in texts { filters.append(FilterSlots(text)) }
+                if !texts.isEmpty { filters.append(FilterSlots(texts, conjunct: use.filters.firstIndex { $0.decidedSearch == search })) }
                 escapes += texts.flatMap { EscapedText($0).markers }
             default: parsers.append(step)
             }

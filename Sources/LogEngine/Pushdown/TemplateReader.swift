@@ -248,6 +248,12 @@ struct TemplateReader: Sendable {
         return slots
     }
 
+    /// The values that `logfmt --strict` accepts.
+    private static let validQuoted = ValueRule(sufficient: .unescaped(orEmpty: true)) { LogfmtScanner.hasValidEscapes($0, 0..<$0.count) }
+    private static let validUnquoted = ValueRule(sufficient: .plain(orEmpty: true)) { value in
+        value.allSatisfy { $0 > UInt8(ascii: " ") && $0 != UInt8(ascii: "=") && $0 != UInt8(ascii: "\"") }
+    }
+
     /// Nil: a slot may be a key.
     ///
     /// - Parameter isLenient: a value that is read may be one that the parser skips.
@@ -267,10 +273,12 @@ struct TemplateReader: Sendable {
                 rules.append(isInString[number] ? .anything : .scalar(orNull: !needsValue))
             } else if isQuoted {
                 // A bad escape costs its own pair, and what stands before the next space.
-                let mayBeSkipped = !needsValue && !isStrict && behind.dropFirst().first.map(isInWord) != true
-                rules.append(mayBeSkipped ? .closed : .unescaped(orEmpty: !needsValue))
+                let mayBeSkipped = !needsValue && behind.dropFirst().first.map(isInWord) != true
+                let lenient: SlotRule = isStrict ? .each(Self.validQuoted) : .closed
+                rules.append(mayBeSkipped ? lenient : .unescaped(orEmpty: !needsValue))
             } else if template[..<slot].reversed().prefix(while: isInWord).contains(UInt8(ascii: "=")) {
-                rules.append(needsValue || isStrict ? .plain(orEmpty: !needsValue) : .word)
+                let lenient: SlotRule = isStrict ? .each(Self.validUnquoted) : .word
+                rules.append(needsValue ? .plain(orEmpty: false) : lenient)
             } else {
                 if readsEveryWord || behind.prefix(while: isInWord).contains(UInt8(ascii: "=")) { return nil }
                 rules.append(.plain(orEmpty: true))

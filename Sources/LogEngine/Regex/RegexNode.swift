@@ -16,4 +16,11 @@ indirect enum RegexNode: Equatable {
     case repetition(RegexNode, least: Int, most: Int?, isGreedy: Bool)
     /// `(?P<name>…)`
     case named(String, RegexNode)
+
+    var isCharacter: Bool {
+        switch self {
+        case .literal, .oneOf, .something: true
+        case .place, .concatenation, .alternation, .repetition, .named: false
+        }
+    }
 }

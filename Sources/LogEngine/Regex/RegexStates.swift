@@ -17,7 +17,7 @@ struct RegexStates: Sendable {
     private(set) var taking = [States](repeating: outside, count: 128)
     /// Those with which a line may end.
     private(set) var last: States = 0
-    /// Those that take any number of characters: `\d+`.
+    /// Those that take any number of characters in only one way: `\d+`.
     private(set) var loops = outside
     /// Loops that end the pattern, and take all they can.
     private(set) var greedyEnds: States = 0
@@ -27,6 +27,8 @@ struct RegexStates: Sendable {
     private(set) var groups: [String: States] = [:]
     /// Whether it has `^`, `$` or `\b`.
     private(set) var hasAssertions = false
+    /// One for each `\b`. They take no character, and no state leads to them once the pattern is complete.
+    private(set) var boundaries: States = 0
     private var work = 0
 
     /// What a piece of the pattern begins and ends with.
@@ -38,7 +40,7 @@ struct RegexStates: Sendable {
 
     private struct Unknown: Error {}
 
-    /// Nil: it is too long, matches the empty text, repeats a group without end, or has a place other than `^`, `$` or `\b` at its ends.
+    /// Nil: it is too long, matches or repeats the empty text, or has a place other than `\b`, a leading `^` and a trailing `$`.
     init?(_ pattern: String) {
         guard let node = RegexParser.parse(pattern) else { return nil }
         self.init(node)
@@ -49,47 +51,72 @@ struct RegexStates: Sendable {
         let (isAtStart, isAtEnd) = (parts.first == .place(.start), parts.last == .place(.end))
         if isAtStart { parts.removeFirst() }
         if isAtEnd { parts.removeLast() }
-        let startsWord = !isAtStart && parts.first == .place(.wordBoundary)
-        if startsWord { parts.removeFirst() }
-        let endsWord = !isAtEnd && parts.last == .place(.wordBoundary)
-        if endsWord { parts.removeLast() }
-        hasAssertions = isAtStart || isAtEnd || startsWord || endsWord
-        // Only a loop of one character gets states.
-        if case .repetition(_, least: 0, most: nil, _)? = parts.first { leadingLoop = 1 << following.count }
+        if case .repetition(let inner, least: 0, most: nil, _)? = parts.first, inner.isCharacter { leadingLoop = 1 << following.count }
         guard let whole = try? add(.concatenation(parts)), !whole.mayBeEmpty else { return nil }
-        greedyEnds = Self.union(greedyEnds & whole.last) { following[$0] == 1 << $0 ? 1 << $0 : 0 }
+        hasAssertions = isAtStart || isAtEnd || boundaries != 0
+        greedyEnds = Self.union(greedyEnds & loops & whole.last) { following[$0] == 1 << $0 ? 1 << $0 : 0 }
         following[0] = whole.first | (isAtStart ? 0 : Self.before)
-        if !isAtEnd && !endsWord { link(whole.last, to: Self.behind) }
+        if !isAtEnd { link(whole.last, to: Self.behind) }
         last = whole.last | Self.behind
-        do throws(Unknown) {
-            if startsWord { try addWordStart(before: whole.first) }
-            if endsWord { try addWordEnd(after: whole.last) }
-        } catch { return nil }
+        do throws(Unknown) { if boundaries != 0 { try resolveBoundaries() } } catch { return nil }
     }
 
-    /// Before a word character, `\b` is `^` or `^.*\W`.
-    private mutating func addWordStart(before first: States) throws(Unknown) {
-        let separator = try addSeparator(beside: first)
-        let skipped = try addState { _ in true }.first
-        loops |= skipped
-        link(skipped, to: skipped | separator)
-        link(separator, to: first)
-        following[0] = first | skipped | separator
+    /// Replaces each way across a `\b` with one from a word character to another character, and one in the opposite direction. The states
+    /// on both sides get two copies for that, so that a loop beside a boundary still takes a whole value.
+    private mutating func resolveBoundaries() throws(Unknown) {
+        if following[0] & boundaries != 0 && following[0] & Self.before != 0 {
+            // From here on, `before` is only the start of the line.
+            let skipped = try addState { _ in true }.first
+            loops |= skipped
+            following[0] = following[0] & ~Self.before | skipped
+            link(skipped, to: following[0])
+        }
+        let originals = following.indices.dropFirst().filter { boundaries >> $0 & 1 == 0 }
+        var words: States = 0
+        var others: States = 0
+        for state in originals where following[state] & boundaries != 0 {
+            let exits = try addCopies(of: state, words: &words, others: &others)
+            link(predecessors(of: state), to: exits)
+            link(exits, to: following[state] & boundaries)
+            following[state] &= ~boundaries
+        }
+        for state in originals where predecessors(of: state) & boundaries != 0 {
+            let entries = try addCopies(of: state, words: &words, others: &others)
+            link(predecessors(of: state) & boundaries, to: entries)
+            link(entries, to: following[state])
+            if last >> state & 1 == 1 { last |= entries }
+        }
+        for state in following.indices where boundaries >> state & 1 == 0 {
+            let crossed = Self.closure(following[state] & boundaries) { Self.union($0) { following[$0] & boundaries } }
+            let isWord = words >> state & 1 == 1
+            following[state] = following[state] & ~boundaries | Self.union(crossed) { following[$0] } & (isWord ? others : words)
+            if isWord && crossed & last != 0 { last |= 1 << state }
+        }
     }
 
-    /// After a word character, `\b` is `$` or `\W`.
-    private mutating func addWordEnd(after ends: States) throws(Unknown) {
-        let separator = try addSeparator(beside: ends)
-        link(ends, to: separator)
-        link(separator, to: Self.behind)
-        last |= separator
-        greedyEnds = 0
+    /// Returns two states that take what this one does: one its word characters, and one the others.
+    private mutating func addCopies(of state: Int, words: inout States, others: inout States) throws(Unknown) -> States {
+        let word = try addState { [taking] in taking[Int($0)] >> state & 1 == 1 && Bytes.isNameByte($0) }.first
+        let other = try addState { [taking] in taking[Int($0)] >> state & 1 == 1 && !Bytes.isNameByte($0) }.first
+        words |= word
+        others |= other
+        for (name, states) in groups where states >> state & 1 == 1 { groups[name] = states | word | other }
+        return word | other
     }
 
-    /// Returns a state for `\W`. The states on the other side of the boundary must take only word characters.
-    private mutating func addSeparator(beside states: States) throws(Unknown) -> States {
-        guard taking.indices.allSatisfy({ Bytes.isNameByte(UInt8($0)) || taking[$0] & states == 0 }) else { throw Unknown() }
-        return try addState { !Bytes.isNameByte($0) }.first
+    private func predecessors(of state: Int) -> States {
+        following.indices.reduce(0) { $0 | (following[$1] >> state & 1) << $1 }
+    }
+
+    /// The states, and all that `more` adds to them repeatedly.
+    static func closure(_ states: States, _ more: (States) -> States) -> States {
+        var all = states
+        var added = states
+        while added != 0 {
+            added = more(added) & ~all
+            all |= added
+        }
+        return all
     }
 
     /// All that `body` answers for the states of a set.
@@ -112,6 +139,10 @@ struct RegexStates: Sendable {
         case .something(let pattern):
             guard let regex = try? Regex2(pattern) else { throw Unknown() }
             return try addState { byte in withUnsafeBytes(of: byte) { regex.matches($0) } }
+        case .place(.wordBoundary):
+            let piece = try addState { _ in false }
+            boundaries |= piece.first
+            return piece
         case .place: throw Unknown()
         case .concatenation(let parts):
             var all = Piece()
@@ -142,12 +173,14 @@ struct RegexStates: Sendable {
     }
 
     private mutating func addLoop(_ node: RegexNode, isGreedy: Bool) throws(Unknown) -> Piece {
-        switch node {
-        case .literal, .oneOf, .something: break
-        case .place, .concatenation, .alternation, .repetition, .named: throw Unknown()
-        }
         let piece = try add(node)
+        if piece.mayBeEmpty { throw Unknown() }
         link(piece.last, to: piece.first)
+        guard node.isCharacter else {
+            // In `(\w+)+` either loop may take the next character.
+            loops &= ~(piece.first & piece.last)
+            return piece
+        }
         loops |= piece.first
         if isGreedy { greedyEnds |= piece.first }
         return piece

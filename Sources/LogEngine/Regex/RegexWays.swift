@@ -10,7 +10,7 @@ struct RegexWays {
     struct Passage {
         /// Those that may take bytes of the slot.
         var states: States
-        /// The partial matches that may reach it.
+        /// The partial matches that may reach it, and ``RegexStates/before`` if another may still begin.
         var entering: States
         /// The value decides nothing.
         var isWhole: Bool
@@ -73,7 +73,7 @@ struct RegexWays {
             let ended = reached & won
             reached &= ~won
             let entered = RegexStates.union(reached) { regex.following[$0] } & step.possible
-            let inside = Self.closure(entered) { RegexStates.union($0) { following($0, inside: step) } }
+            let inside = RegexStates.closure(entered) { RegexStates.union($0) { following($0, inside: step) } }
             forward.append((reached, inside, ended))
             reached = inside | (step.slot?.mayBeEmpty == true ? reached : 0)
         }
@@ -81,7 +81,7 @@ struct RegexWays {
         var span: Range<Int>?
         for (at, reached) in forward.enumerated().reversed() {
             let step = steps[at]
-            let inside = Self.closure(useful & reached.inside) { later in
+            let inside = RegexStates.closure(useful & reached.inside) { later in
                 RegexStates.union(reached.inside) { following($0, inside: step) & later == 0 ? 0 : 1 << $0 }
             }
             if inside & ~RegexStates.outside != 0 { span = at..<(span?.upperBound ?? at + 1) }
@@ -89,7 +89,7 @@ struct RegexWays {
             if step.slot != nil {
                 let changes = RegexStates.union(inside) { following($0, inside: step) & inside & ~(1 << $0) }
                 let isWhole = (inside | across) & ~step.sure == 0 && changes == 0
-                passages.append(Passage(states: inside, entering: reached.before & ~RegexStates.outside, isWhole: isWhole))
+                passages.append(Passage(states: inside, entering: reached.before & ~RegexStates.behind, isWhole: isWhole))
             }
             useful = leading(reached.before, to: inside) | across | reached.won
         }
@@ -115,14 +115,5 @@ struct RegexWays {
 
     private func leading(_ states: States, to later: States) -> States {
         RegexStates.union(states) { regex.following[$0] & later == 0 ? 0 : 1 << $0 }
-    }
-
-    private static func closure(_ states: States, _ more: (States) -> States) -> States {
-        var (all, added) = (states, states)
-        while added != 0 {
-            added = more(added) & ~all
-            all |= added
-        }
-        return all
     }
 }

@@ -10,6 +10,8 @@ struct EscapedText {
     private static let backslash = UInt8(ascii: "\\")
 
     let stored: LineCondition
+    /// See ``LineConditions/sufficientFactors(_:)``; nil if `stored` is exact.
+    let sufficient: LineFactors?
     let readable: ReadableText
     /// One of them is in a text that holds the factors only as it is read.
     private let hiding: [LineFactors]
@@ -20,12 +22,13 @@ struct EscapedText {
 
     init(_ filter: LineFilter) {
         stored = LineConditions.condition(filter)
+        sufficient = stored.isExact ? nil : LineConditions.sufficientFactors(filter)
         let needles = stored.factors.needles
         let letters = ReadableText.letters.filter { letter in needles.contains { $0.isFolded && $0.bytes.contains(letter.ascii) } }
         let showsEscapes = needles.contains { $0.bytes.contains(Self.backslash) }
         readable = ReadableText(letters: letters, showsEscapes: showsEscapes)
         respelled = letters.flatMap(\.ascii)
-        misleading = showsEscapes ? [] : needles.compactMap(Self.escape(around:))
+        misleading = showsEscapes ? [] : (needles + (sufficient?.needles ?? [])).compactMap(Self.escape(around:))
 
         var hidden = needles.flatMap { String(decoding: $0.bytes, as: UTF8.self).unicodeScalars }.filter(ReadableText.isEscapable)
         // Colors and these letters also hide a match without being escaped.

@@ -48,7 +48,9 @@ struct UnwrapMeasure: RowMeasure {
         case .duration, .durationSeconds:
             guard let unit = units[0].withUnsafeBytes({ ValueText.unit($0) }) else { return nil }
             return operands[0].map { ValueText.duration($0.digits, $0.scale, unit: unit).map { Double($0) / 1e9 } ?? .nan }
-        case .bytes: return nil
+        case .bytes:
+            guard let unit = ValueText.byteUnit(units[0]) else { return nil }
+            return operands[0].map { ValueText.byteSize($0.digits, $0.scale, unit: unit) ?? .nan }
         }
     }
 

@@ -131,6 +131,18 @@ package enum ValueText {
         }
     }
 
+    /// The bytes of a unit of sizes; nil: there is no such unit.
+    static func byteUnit(_ text: [UInt8]) -> Double? {
+        if let first = text.first, Bytes.isDigit(first) || ".,".utf8.contains(first) { return nil }
+        return (try? ByteSizeText.parse("1" + String(decoding: text, as: UTF8.self))).map { Double($0) }
+    }
+
+    /// What `digits / 10^scale` is as a text of `scale` decimals before a unit; nil: it has to be parsed.
+    static func byteSize(_ digits: Int64, _ scale: Int, unit: Double) -> Double? {
+        guard digits >= 0, let number = number(digits, scale), number * unit < Double(UInt64.max) else { return nil }
+        return (number * unit).rounded(.towardZero)
+    }
+
     /// Bytes: `5KB`, `1.5 MiB`, `12`.
     package static func byteSize(_ bytes: UnsafeRawBufferPointer) -> Result<UInt64, ValueFault> {
         do throws(ByteSizeText.Fault) { return .success(try ByteSizeText.parse(String(decoding: bytes, as: UTF8.self))) } catch {

@@ -20,7 +20,20 @@ public enum SlotRule: Sendable {
     case unescaped(orEmpty: Bool)
     /// No backslash at its end, which would escape the following quote.
     case closed
+    case each(ValueRule)
     indirect case both(SlotRule, SlotRule)
+}
+
+/// A condition that storage tests on each distinct value, unless the statistics of a column prove it.
+public final class ValueRule: Sendable {
+    /// A stricter rule that statistics can prove.
+    public let sufficient: SlotRule
+    public let holds: @Sendable (UnsafeRawBufferPointer) -> Bool
+
+    public init(sufficient: SlotRule, holds: @escaping @Sendable (UnsafeRawBufferPointer) -> Bool) {
+        self.sufficient = sufficient
+        self.holds = holds
+    }
 }
 
 /// The position of a label's value in a template. It is a class, because each block takes a reference for each of its templates.

@@ -51,6 +51,7 @@ struct StandInTests {
         #"|~ `a.b|0{2}[ ,]`"#, #"|= ip("10.0.0.12")"#, #"!= ip("10.0.0.0/23")"#, #"|= ip("10.0.12.0-10.0.200.9")"#, #"|> "<_>ok<_>""#,
         #"|> `<_>status=<_> took<_>`"#, #"!> `<_>"<_>":5<_>`"#, #"|> `level=<_> <_>0`"#, #"|> `<_>r s<_>`"#, #"|~ `.*=5\d{2}.*`"#,
         #"|~ `\b(ok|error)\b`"#, #"!~ `(?i)\bSTATUS\W+5`"#, #"|~ `0\b`"#, #"|~ `\b`"#, #"|~ `\b\w{2}\b`"#, #"|~ `\b.2`"#,
+        #"|~ `\bok\b|\b500\b`"#, #"|~ `status\b.*\b(ok|12)`"#, #"!~ `(\d+\.)+12`"#, #"|~ `\s5\d\d\s`"#, #"|~ `(\w+=\w+ )+took`"#,
     ]
 
     private static func escaped(_ line: String, _ random: inout SeededRandom) -> String {
@@ -158,9 +159,11 @@ struct StandInTests {
 
     @Test(arguments: SeededRandom.rounds(48)) func `logfmt's flags give the labels and errors of plain mode`(seed: UInt64) async throws {
         let shapes = Self.textShapes + ["status level=% status=#", "level= status=# took", #"level="" status=%"#, Self.jsonShapes[0]]
-        try await Self.compare(seed: seed, shapes: shapes, wrapper: "@") { random in
+        let escapes = [#"msg="\"%\"" level=% status=#"#, #"level="\%" url=/a?%,x status=#"#, #"level=(%) msg="\u00#" status=#"#]
+        let isNested = seed.isMultiple(of: 4)
+        try await Self.compare(seed: seed, shapes: shapes + escapes + escapes, wrapper: isNested ? Self.wrappers[0] : "@") { random in
             let flags = ["--strict", "--keep-empty", "--strict --keep-empty", "--strict status, level"].randomElement(using: &random)!
-            return (random.oneIn(6) ? "| json " : "") + "| logfmt \(flags)"
+            return (isNested ? Self.rewrites[0] : random.oneIn(6) ? "| json " : "") + "| logfmt \(flags)"
         }
     }
 
@@ -186,6 +189,12 @@ struct StandInTests {
         ("id=@ status=%", "| logfmt --strict"), ("id=@ status=%", "| logfmt --keep-empty"),
         ("id=@ status=%", "|> `<_> status=<_>` | logfmt"), ("id=@ status=% n=@", "| regexp `.*status=(?P<status>[0-9]{3}).*`"),
         (#"10.0.0.1 "GET /a/@ HTTP/1.1" % 17"#, #"| pattern `<_> "<_> <_> <_>" <status> <_>`"#),
+        (#"msg="a \"@\"" url=/a?@,b status=%"#, "| logfmt --strict"), ("id=@ a=b status=% n=@", #"|~ `\ba\b.*\bstatus` | logfmt"#),
+        ("ip=10.0.0.1 status=% n=@", #"| regexp `ip=(\d+\.)+\d+ status=(?P<status>\d+)`"#),
+        (#"10.0.0.1 "GET /a/@ HTTP/1.1" % 17"#, #"| regexp `^\S+ "(?P<method>\S+) \S+ [^"]*" (?P<status>\d+)`"#),
+        (#"{"msg":"request @","status":%}"#, #"| search "(?i)request" | json"#), ("Ошибка @ status=%", #"| search "(?i)ошибка" | logfmt"#),
+        (#"{"msg":"request @","status":%}"#, #"| json | search "(?i)request""#),
+        ("Ошибка @ status=%", #"|~ "(?i)ошибка" | logfmt"#),
     ])
     func `stages run once per value that they read, and few lines are written`(shape: String, stages: String) async throws {
         var random = SeededRandom(seed: 1)

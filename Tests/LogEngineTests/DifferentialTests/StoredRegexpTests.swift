@@ -15,12 +15,14 @@ struct StoredRegexpTests {
     ]
     private static let values = [
         ["5", "404", "20", "123456"], ["1.5", "0.25", "7"], ["ok", "error", "Kk"], ["", "12", "x"], ["a1", "1a", "b=2", "s 3"],
-        ["é1", "\u{212A}2", "3"],
+        ["é1", "\u{212A}2", "3"], ["aab 12 x/77", "=5 =5ms", "status=7 level=a", "000 b=1 c=22"],
     ]
     private static let takers = [
         #"\S+"#, #"\S+"#, #"\S*"#, #"\d+"#, #"\w+"#, #"[\d.]+"#, #"[^" ]*"#, ".*", ".+", ".*?", #"\S+?"#, #"\d{3}"#, #"\w{2,}"#,
         #"\w{1,3}"#, #"\d"#,
         #"\d+|\w+"#, #"(?:\d+)?"#, #"\d*\w*"#, #"\d+(?:\.\d+)?"#, #"\pL+"#, #"k+"#, #"(?:\w\w)+"#, #"\w+\b"#,
+        #"(?:\d+\.)*\d+"#, #"(?:\w+?)+"#, #"(?:[a-z]+|\d)+"#, #"(?:\S+ ){1,}"#, #"\b\S+"#, #"\b.*\b"#, #".+?\b"#, #"\b\w\b|\d+"#,
+        #"(?:\b\w+\W?)+"#, #"\B?\w*"#, #"\b\pL*"#,
     ]
 
     /// A part of the shape, with something that may take a value in the place of each.
@@ -30,7 +32,10 @@ struct StoredRegexpTests {
         var pattern = ""
         for character in part.prefix(.random(in: 1...2 * part.count, using: &random)) {
             guard "#%".contains(character) else {
-                pattern += random.oneIn(30) ? ".?" : "[]{}".contains(character) ? "\\\(character)" : "\(character)"
+                pattern +=
+                    random.oneIn(20)
+                    ? [".?", #"\b."#, #".\b"#].randomElement(using: &random)!
+                    : "[]{}".contains(character) ? "\\\(character)" : "\(character)"
                 continue
             }
             let taker = takers.prefix(random.oneIn(2) ? 7 : takers.count).randomElement(using: &random)!
@@ -58,7 +63,8 @@ struct StoredRegexpTests {
         }
         for _ in 0..<60 {
             let pattern = Self.pattern(shape, &random)
-            let stages = random.oneIn(3) ? "|~ `\(pattern)` | logfmt" : "| regexp `\(pattern)`"
+            let filter = ["|~", "!~", "| search"].randomElement(using: &random)!
+            let stages = random.oneIn(3) ? "\(filter) `\(pattern)` | logfmt" : "| regexp `\(pattern)`"
             let text = "sum by (status, level) (count_over_time({app=~`.+`} \(stages) [50ms]))"
             guard case .metric(let counted) = try Query(parsing: text) else { throw UnexpectedCase() }
             let query = random.oneIn(2) ? counted : StoredColumnsTests.metric(.regexp(pattern), &random)

@@ -16,12 +16,14 @@ struct TextSearchTests {
     private static let escapedWords =
         [#"gr\u00F6\u00dfe"#, #"a\/b"#, #"\\u041eшибка"#, "ОШИБКА", "a/b", "ᲂшибка", #"b\u006fb"#]
         + [#"a\nerror"#, "nerror", #"\u003error"#, "ALİCE", #"al\u0130ce"#, "Straße", "a\u{1B}[0m/b", #"a\u001b[1m/b"#, "al\u{1B}[0mice"]
+        + ["Ошибка", "ошиБка", #"a\nошибка"#]
     private static let conditions =
         ["user=`alice`", "pod=`alice`", "not pod=~`a.*`", "n>=2 and n<5", "user>100", "user=``", "app=`1`"]
         + ["not user=`alice`", "not app=`1`", "app=`1` or pod=`Bob` or user=`Bob`", "not app>0", "user=`Bob`"]
     private static let patterns =
         ["(?i)ALICE", "bob", "(?i)bob|carol", "check.*7f", "^alice$", "(?i)GRÖßE", "error", "pod", "level", "0\\.0", "71", ".", "absent"]
         + ["(?i)ошибка", "a/b", "(?i)Ж|a/", "gr.*e", "(?i)nerror", "(?i)strasse", #"\\n"#, "request", "(?i)user=alice"] + ids
+        + ["(?i)größe|ОШИБКА", "(?i)nошибка", "(?i)ошибка n"]
 
     private static func open(_ folder: TemporaryFolder, _ encoding: BlockEncoding) throws -> LogStore {
         var options = StorageOptions()
@@ -56,8 +58,9 @@ struct TextSearchTests {
         let condition = conditions.randomElement(using: &random)!
         let tests = [pattern, pattern, "not " + pattern, condition, "\(condition) or \(pattern)", "not \(pattern) or \(condition)"]
         let before = [
-            "", "", "", "!~ \(pattern)", "|= `1`", "| logfmt", "| drop pod", "| line_format `{{.user}}`", "| label_format x=user",
-            "| autoparse", "| autoparse", "| logfmt | drop user",
+            "", "", "", "!~ \(pattern)", "|~ \(pattern)", "|= `1`", "| logfmt", "| drop pod", "| line_format `{{.user}}`",
+            "| label_format x=user",
+            "| autoparse", "| autoparse", "| logfmt | drop user", "| logfmt | label_format pod=user", "| json",
         ]
         let after = ["", "", "| logfmt | n > 2", "| user=`alice`", "| search `(?i)bob`", "!= `done`", "| autoparse | search n>2"]
         let parts = [before.randomElement(using: &random)!, "| search", tests.randomElement(using: &random)!]
@@ -87,9 +90,9 @@ struct TextSearchTests {
         for _ in 0..<20 {
             let stages = Self.stages(&random)
             #expect(try await Self.run(stages, over: store).0 == Self.run(stages, over: store, plain: true).0, "\(stages)")
-            guard case .metric(let metric) = try Query(parsing: "sum by (app) (count_over_time({app=~`.+`} \(stages) [300ms]))") else {
-                throw UnexpectedCase()
-            }
+            let labels = random.oneIn(2) ? "app" : "user, n"
+            let query = "sum by (\(labels)) (count_over_time({app=~`.+`} \(stages) [300ms]))"
+            guard case .metric(let metric) = try Query(parsing: query) else { throw UnexpectedCase() }
             var counts: [MetricOutcome] = []
             for plain in [false, true] {
                 let request = MetricQueryRequest(query: metric, start: 0, end: 1_800_000_000, step: 300_000_000, plain: plain)

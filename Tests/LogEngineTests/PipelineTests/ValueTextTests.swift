@@ -7,6 +7,20 @@ import Testing
 @testable import LogEngine
 
 struct ValueTextTests {
+    @Test(arguments: SeededRandom.rounds(8)) func `a size from a numeric column equals that of its text`(seed: UInt64) throws {
+        var random = SeededRandom(seed: seed)
+        let measure = UnwrapMeasure(conversion: .bytes)
+        for unit in ["", "B", "kB", " MiB", "GB", "EB"] {
+            let digits = Int64.random(in: 100...99_999_999, using: &random)
+            let scale = Int.random(in: 0...2, using: &random)
+            let text = "\(digits)".dropLast(scale) + (scale > 0 ? "." : "") + "\(digits)".suffix(scale) + unit
+            let parsed = Array(text.utf8).withUnsafeBytes(measure.value(of:))
+            let computed = try #require(measure.values(of: [[ScaledInteger(digits: digits, scale: scale)]], units: [Array(unit.utf8)]))
+            #expect(computed[0] == parsed || computed[0].isNaN && parsed.isNaN, "\(text)")
+        }
+        #expect(measure.values(of: [[]], units: [Array("0kB".utf8)]) == nil)
+    }
+
     @Test(
         arguments: [
             ("0", 0), ("-0", 0), ("007", 7), ("12.50", 12.5), (".5", 0.5), ("5.", 5), ("-3", -3), ("+4", 4), ("1e3", 1000), ("1E-2", 0.01),

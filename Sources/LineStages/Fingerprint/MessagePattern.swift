@@ -235,10 +235,8 @@ extension MessagePattern {
         if word.first?.isUppercase == true && calendar.contains(word) { return true }
         if word.contains(UInt8(ascii: "/")) { return word.count > 3 || word.begins("/") }
         if word.dropFirst().dropLast(2).contains(UInt8(ascii: ".")) && !word.contains(where: \.isUppercase) { return true }
-        guard word.count >= 8 else { return false }
-        if word.allSatisfy({ Hex.value($0) != nil || $0 == UInt8(ascii: "-") }) { return true }
-        // Random letters change their case more often than camel case does.
-        return 4 * zip(word, word.dropFirst()).count { $0.isLowercase && $1.isUppercase } >= word.count
+        if word.count >= 8 && word.allSatisfy({ Hex.value($0) != nil || $0 == UInt8(ascii: "-") }) { return true }
+        return RandomID.occurs(in: word)
     }
 
     private static func isPhrase(_ text: ErrorText) -> Bool {

@@ -164,7 +164,7 @@ stage-bulk:
 	@scripts/test/clients/install && $(STAGE) $(UNITTEST) $(call FOLDER,bulk)
 stage-released-stores:
 	@$(STAGE) scripts/setup/python scripts/test/upgrade_fixtures.py --binaries $(BINARIES) \
-	  $(addprefix Tests/EndToEndTests/Fixtures/,af7b7e8 15adc04 5f37ebd)
+	  $(addprefix Tests/EndToEndTests/Fixtures/,0.2.0 0.3.0 0.4.0)
 stage-advice:
 	@$(STAGE) scripts/setup/python -m advice --binaries $(BINARIES)
 stage-end-to-end-rest:

@@ -5,7 +5,7 @@ import Testing
 
 @testable import SharedCatalog
 
-/// A cluster with nodes of af7b7e8, which skips an entry without an `id`, stops at one whose `v` is not 1, and ignores unknown members.
+/// A cluster with nodes of 0.2.0, which skips an entry without an `id`, stops at one whose `v` is not 1, and ignores unknown members.
 @Suite struct FormatUpgradeTests {
     private let bytes = MemoryBytes()
     private let journal: BucketJournal

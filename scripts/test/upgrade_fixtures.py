@@ -3,7 +3,7 @@
     upgrade_fixtures.py --binaries PROGRAMS FIXTURES...         checks the archives in these directories
     upgrade_fixtures.py --binaries RELEASE --write FIXTURES     writes them with the released programs
 
-A directory is named after its commit. An archive holds `node1/` (a data directory), `bucket/`, `tables.json` or `backup/`.
+A directory is named after its release. An archive holds `node1/` (a data directory), `bucket/`, `tables.json` or `backup/`.
 Each data directory is also checked after `sigyn move` has made it a cluster.
 """
 import argparse
@@ -43,7 +43,7 @@ RULE_THRESHOLD = 4711
 SETTINGS = {"deletes.cancel_period": "36500d", "s3.cache_size": 0}
 
 # This release has none of what upgrade_state.py and upgrade_logship.py write.
-EARLY_RELEASE = "af7b7e8"
+EARLY_RELEASE = "0.2.0"
 LOGSHIP = "logship"
 
 
@@ -62,7 +62,7 @@ class Job(NamedTuple):
 
     @property
     def has_sharing(self) -> bool:
-        return self.archive.parent.name not in (EARLY_RELEASE, "15adc04")
+        return self.archive.parent.name not in (EARLY_RELEASE, "0.3.0")
 
 
 def erasure_of(batch: Batch) -> Erasure:

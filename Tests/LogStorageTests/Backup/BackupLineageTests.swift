@@ -48,7 +48,7 @@ import Testing
 
     private func copy(_ from: String, to: String) throws {
         let child = try ChildProcess("/bin/cp", ["-r", from, to], output: "/dev/null", error: "/dev/null")
-        try #require(child.wait(seconds: 60) == .status(0))
+        try #require(child.wait() == .status(0))
     }
 
     private func expectRejection(_ reason: String, hasSegments: Bool = true) {
@@ -63,9 +63,9 @@ import Testing
         try disk.create(path).append(Array(bytes.dropLast(9)))
     }
 
-    /// Installs the backup that af7b7e8 made of one flushed and one unflushed line, and returns its name.
+    /// Installs the backup that 0.2.0 made of one flushed and one unflushed line, and returns its name.
     private func useReleasedBackup() throws -> String {
-        try copy(Checkout.root + "/Tests/LogStorageTests/Fixtures/backup-af7b7e8", to: target)
+        try copy(Checkout.root + "/Tests/LogStorageTests/Fixtures/backup-0.2.0", to: target)
         return try #require(try disk.list(target + "/states").first)
     }
 
@@ -157,7 +157,7 @@ import Testing
         #expect(try disk.list(target + "/states") == ["2"] && restored() == ["one", "two"])
     }
 
-    @Test(arguments: [false, true]) func `a backup of af7b7e8 is replaced only if a segment proves its store`(merging: Bool) async throws {
+    @Test(arguments: [false, true]) func `a backup of 0.2.0 is replaced only if a segment proves its store`(merging: Bool) async throws {
         let name = try useReleasedBackup()
         try Restoring.run(from: target, to: data)
         try await write(["new"], merging: merging)

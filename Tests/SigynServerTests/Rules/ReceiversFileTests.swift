@@ -73,7 +73,7 @@ import Testing
         #expect(requests.map { $0.headers["authorization"] } == ["Basic dXMgZXI6cEBzcw==", nil])
     }
 
-    @Test func `a remote-write queue of af7b7e8 is read`() throws {
+    @Test func `a remote-write queue of 0.2.0 is read`() throws {
         let payload: [UInt8] = [1, 0x61, 2, 7, 8, 1, 0x62, 0]
         var bytes = Array("SGW1".utf8)
         bytes.append(uint32: CRC32C.checksum(payload))

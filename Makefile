@@ -26,12 +26,8 @@ export XDG_STATE_HOME := $(CURDIR)/.work/state
 CHECK  ?= ../shared/conformance/check.py
 SET    ?= public
 PUSH   ?= json
-BENCH  ?= scripts/bench/bench.py
-# Recorded results of other stores exist for the benchmark's own corpus and for 2 GB.
-PEERS  ?= scripts/bench/peers/$(if $(filter 2G,$(BYTES)),results-2G.json,peers-quick.json)
-# LOKI and VLOGS name programs that run in place of their recorded results.
+# LOKI and VLOGS name the programs of other stores, which then run beside Sigyn.
 PEER_PROGRAMS = $(if $(LOKI),--loki-bin $(abspath $(LOKI))) $(if $(VLOGS),--vlogs-bin $(abspath $(VLOGS)))
-LOKI_ENCODINGS := gzip,snappy
 ROUNDS ?= 500
 # s3: segments in a bucket of a SeaweedFS that lives as long as the target runs.
 STORE  ?=
@@ -44,7 +40,6 @@ TO     := $(DESTDIR)$(PREFIX)
 MINUTES ?= 30
 SAMPLES ?= ../shared/samples
 FAULTS  ?= ../shared/faults
-INSIGHT ?= ../shared/bench/insight.py
 UNITTEST = env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m unittest
 # The arguments for unittest that select every test_*.py of a folder of scripts/test.
 FOLDER = discover --top-level-directory scripts/test --start-directory scripts/test/$(1)
@@ -254,9 +249,8 @@ ifneq ($(filter s3 cluster,$(STORE)),)
 	@scripts/lib/with-s3 $(if $(filter cluster,$(STORE)),--table) scripts/setup/python scripts/bench/store.py --binaries $(abspath $(BINARIES)) \
 	  $(if $(RUNS),--runs $(RUNS)) $(if $(filter cluster,$(STORE)),--cluster) $(ARGS)
 else
-	@scripts/setup/python scripts/bench/targets.py --binaries $(abspath $(BINARIES)) --bench $(BENCH) --peers $(PEERS) \
-	  $(if $(BYTES),--bytes $(BYTES)) $(if $(RUNS),--runs $(RUNS)) -- $(PEER_PROGRAMS) \
-	  $(if $(LOKI),--loki-encoding $(LOKI_ENCODINGS)) $(if $(VLOGS),--vlogs-columns) $(if $(LOGHUB),--loghub $(LOGHUB)) $(ARGS)
+	@scripts/setup/python scripts/bench/bench.py --binaries $(BINARIES) $(PEER_PROGRAMS) $(if $(BYTES),--bytes $(BYTES)) \
+	  $(if $(LOGHUB),--loghub $(LOGHUB)) $(ARGS)
 endif
 
 bench-week: server
@@ -267,7 +261,7 @@ bench-cliffs: server
 	@$(TIMED) bench-cliffs scripts/setup/python -m cliffs $(BINARIES) $(ARGS)
 
 bench-analytics: server
-	@programs=$$(scripts/setup/venv .venv-analytics requirements-analytics.txt) && PYTHONPATH=scripts/bench $(TIMED) bench-analytics \
+	@programs=$$(scripts/setup/venv .venv-analytics requirements-analytics.txt) && PYTHONPATH=scripts/lib:scripts/bench $(TIMED) bench-analytics \
 	  $$programs/python3 -m analytics $(BINARIES) $(if $(GB),--gb $(GB)) $(if $(SEED),--seed $(SEED)) $(if $(ONLY),--only "$(ONLY)") \
 	  $(if $(JSON),--json $(JSON)) $(ARGS)
 
@@ -275,15 +269,14 @@ bench-policy: server
 	@scripts/setup/python scripts/bench/policy.py --binaries $(BINARIES) $(if $(MB),--megabytes $(MB)) $(ARGS)
 
 bench-shapes: server
-	@scripts/setup/system-packages bench
 	@$(TIMED) bench-shapes scripts/setup/python -m shapes $(BINARIES) --json $(or $(JSON),.work/bench-shapes.json) $(PEER_PROGRAMS) \
-	  $(if $(filter-out file,$(origin PEERS)),--peers $(PEERS)) $(if $(ONLY),--only $(ONLY)) $(if $(MB),--megabytes $(MB)) $(if $(SEED),--seed $(SEED)) $(ARGS)
+	  $(if $(ONLY),--only $(ONLY)) $(if $(MB),--megabytes $(MB)) $(if $(SEED),--seed $(SEED)) $(ARGS)
 
 bench-remote: server
 	@$(TIMED) bench-remote scripts/setup/python -m remote $(BINARIES) --json $(or $(JSON),.work/bench-remote.json) $(if $(ONLY),--only $(ONLY)) $(ARGS)
 
 bench-insight: server
-	@$(TIMED) bench-insight scripts/setup/python $(INSIGHT) $(BINARIES) $(if $(SEED),--seed $(SEED))
+	@$(TIMED) bench-insight scripts/setup/python -m insight $(BINARIES) $(if $(LOGHUB),--loghub $(LOGHUB)) $(if $(SEED),--seed $(SEED)) $(ARGS)
 
 bench-changes: server
 	@$(TIMED) bench-changes scripts/setup/python -m changes $(BINARIES) $(if $(SEED),--seed $(SEED)) $(ARGS)
@@ -292,7 +285,7 @@ bench-ship: logship-program
 	@scripts/setup/python scripts/bench/ship.py --logship $(BINARIES)/logship $(if $(MB),--megabytes $(MB))
 
 bench-rules: server
-	@scripts/setup/python scripts/bench/rules.py --binaries $(BINARIES) --bench $(BENCH) $(if $(BYTES),--bytes $(BYTES)) $(ARGS)
+	@scripts/setup/python scripts/bench/rules.py --binaries $(BINARIES) $(if $(BYTES),--bytes $(BYTES)) $(ARGS)
 
 bench-new-errors: server
 	@scripts/setup/python -m week.new_errors $(BINARIES) $(if $(GB),--gigabytes $(GB)) $(ARGS)

@@ -1,6 +1,6 @@
 """Analytic questions about a whole week of logs: Sigyn beside ClickHouse and DuckDB.
 
-  analytics.py FOLDER-OF-PROGRAMS [--gb 1] [--seed 1] [--json OUT] [--keep DIR] [--only WORD,...] [--stores NAME,...]
+  analytics.py BINARIES [--gb 1] [--seed 1] [--json OUT] [--keep DIR] [--only WORD,...] [--stores NAME,...]
 
 The logs are those of the suite `week`; the questions are not. They go into four stores:
   sigyn     with its default settings, but for a shorter wait before it compacts a past day, and without its result cache.
@@ -17,7 +17,8 @@ Figures are CPU, user and system, of the store's process, with the files in the 
 Ingest includes all merges. Sigyn takes pushes of 1 MB over HTTP and syncs each; ClickHouse reads files of 100,000 rows, and builds its
 text index only once, after merging. Every answer is compared with that of ch-typed.
 
---keep leaves the stores in a directory; a second run with it repeats only the questions, and with --stores only in those stores.
+--keep leaves the stores in a directory; a second run with it repeats only the questions, and prints the first run's ingest.
+--stores asks only those stores, and ch-typed.
 Exit status 1: an answer fails or differs. Needs Linux, libsnappy, and the packages of scripts/setup/requirements-analytics.txt.
 """
 
@@ -27,23 +28,23 @@ import argparse
 import json
 import math
 import multiprocessing
-import pickle
 import shutil
 import statistics
 import struct
 import sys
 import tempfile
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from concurrent.futures import ProcessPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
 from urllib.parse import urlencode
 
+from log_stores import CATEGORIZED_LABELS, Sigyn, sigyn_in
+from week.loading import SIGYN_CONFIG, load
 from week.logs import ALL, EDGE, HOUR, PLATFORM, SECOND, SHOP, Hour, Json, Service
 from week.pushes import LINE_HEADS
-from week.stores import Sigyn as WeekSigyn
 from week.truth import Truth, Week
 
 T = TypeVar("T")
@@ -496,41 +497,27 @@ def ask_sql(store: str, work: Path, runs: list[str]) -> tuple[list[float], Answe
 # Sigyn
 
 
-class Sigyn(WeekSigyn):
-    def command(self) -> list[str]:
-        return ["env", "SIGYN_QUERY_PARTS_CACHE=0", *super().command()]
+def query_path(question: Question, end: int) -> str:
+    if question.is_chart:
+        times = {"start": (end - 167 * HOUR) * SECOND, "end": end * SECOND, "step": HOUR}
+        return f"/loki/api/v1/query_range?{urlencode({'query': question.logql} | times)}"
+    return f"/loki/api/v1/query?{urlencode({'query': question.logql, 'time': end * SECOND})}"
 
-    def url(self, question: Question, end: int) -> str:
-        if question.is_chart:
-            times = {"start": (end - 167 * HOUR) * SECOND, "end": end * SECOND, "step": HOUR}
-            return f"/loki/api/v1/query_range?{urlencode({'query': question.logql} | times)}"
-        return f"/loki/api/v1/query?{urlencode({'query': question.logql, 'time': end * SECOND})}"
 
-    def asked(self, runs: Sequence[Question], end: int) -> tuple[list[float], Answer]:
-        costs = []
-        with self.running():
-            self.call(self.url(Question("", "", 'sum(count_over_time({no="stream"} [1m]))', "", ""), end + HOUR))
-            for question in runs:
-                before = self.cpu()
-                body = self.call(self.url(question, end))
-                time.sleep(0.005)  # CPU of a thread is booked when it rests
-                costs.append(self.cpu() - before)
-        answer = {}
-        for series in json.loads(body)["data"]["result"]:
-            labels = tuple(series["metric"].get(name, "") for name in question.by.split() or series["metric"])
-            for at, value in series.get("values") or [series["value"]]:
-                answer[(*labels, str(int(at))) if question.is_chart else labels] = float(value)
-        return costs, answer
-
-    def load(self, pushes: Iterator[bytes]) -> Json:
-        with self.running():
-            for body in pushes:
-                self.push(body)
-            self.settle()
-        cpu, self.settle_time = self.cpu_at_exit, "1s"
-        with self.running():
-            self.settle()
-        return {"ingest CPU s": round(cpu + self.cpu_at_exit, 1), "stored MB": self.stored_megabytes()}
+def ask_sigyn(sigyn: Sigyn, runs: Sequence[Question], end: int) -> tuple[list[float], Answer]:
+    costs = []
+    with sigyn.running():
+        sigyn.call(query_path(Question("", "", 'sum(count_over_time({no="stream"} [1m]))', "", ""), end + HOUR))
+        for question in runs:
+            milliseconds, response = sigyn.metered(query_path(question, end), CATEGORIZED_LABELS)
+            body = response.checked("the query")
+            costs.append(milliseconds / 1000)
+    answer = {}
+    for series in json.loads(body)["data"]["result"]:
+        labels = tuple(series["metric"].get(name, "") for name in question.by.split() or series["metric"])
+        for at, value in series.get("values") or [series["value"]]:
+            answer[(*labels, str(int(at))) if question.is_chart else labels] = float(value)
+    return costs, answer
 
 
 # Measuring
@@ -542,7 +529,7 @@ def ingest(sigyn: Sigyn, work: Path, options: argparse.Namespace) -> Json:
     logs = Week([batches])
     for folder in "batches", "export":
         (work / folder).mkdir()
-    stores = {"sigyn": sigyn.load(logs.generate(options.gb, options.seed))}
+    stores = load([sigyn], logs.generate(options.gb, options.seed))
     stores |= {store: apart(load_clickhouse, store, work) for store in ("ch-text", "ch-typed")}
     stores["duckdb"] = apart(load_duckdb, work)
     for folder in "batches", "export":
@@ -562,7 +549,7 @@ def measure(runs: Sequence[Question], store: str, sigyn: Sigyn, work: Path, end:
     question = runs[-1]
     try:
         if store == "sigyn":
-            costs, answer = sigyn.asked(runs, end)
+            costs, answer = ask_sigyn(sigyn, runs, end)
         else:
             costs, answer = apart(ask_sql, store, work, [one.text if store == "ch-text" else one.typed for one in runs])
     except Exception as error:  # noqa: BLE001
@@ -592,7 +579,7 @@ def report(run: Json) -> None:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("programs", type=Path)
+    parser.add_argument("sigyn", type=sigyn_in, metavar="BINARIES")
     parser.add_argument("--gb", type=float, default=1.0)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--json", type=Path)
@@ -603,15 +590,18 @@ def main() -> int:
     with tempfile.TemporaryDirectory(prefix="analytics-") as folder:
         work: Path = (options.keep or Path(folder)).resolve()
         work.mkdir(parents=True, exist_ok=True)
-        sigyn, kept = Sigyn(options.programs / "sigyn", work), work / "analytics.pickle"
-        run, expected = pickle.loads(kept.read_bytes()) if kept.exists() else (ingest(sigyn, work, options), {})
+        sigyn = Sigyn(options.sigyn, work, SIGYN_CONFIG)
+        sigyn.environment["SIGYN_QUERY_PARTS_CACHE"] = "0"
+        kept = work / "analytics.json"
+        if not kept.exists():
+            kept.write_text(json.dumps(ingest(sigyn, work, options)))
+        run = json.loads(kept.read_text())
+        expected: dict[str, Answer] = {}
         for runs in zip(*map(questions, run["users"])):
             name = runs[0].name
-            kept.write_bytes(pickle.dumps((run, expected)))
             for store in "ch-typed", "sigyn", "ch-text", "duckdb":
-                if any(word in name for word in options.only) and (store in options.stores or name not in expected):
+                if any(word in name for word in options.only) and store in ("ch-typed", *options.stores):
                     run["questions"].setdefault(name, {})[store] = measure(runs, store, sigyn, work, run["end"], expected)
-        kept.write_bytes(pickle.dumps((run, expected)))
     report(run)
     mistakes = [
         f"{store}, {name}: {one['mistake']}" for name, row in run["questions"].items() for store, one in row.items() if "mistake" in one

@@ -17,11 +17,10 @@ from typing import NamedTuple
 
 from corpus import Parameters
 from corpus.bodies import read_index
-from peer_programs import existing_program, vlogs_command
-from server_process import LOOPBACK, ROOT, Connection, request
+from log_stores import Sigyn, Store, VictoriaLogs, existing_program, sigyn_in
+from server_process import Connection
 from suite.dataset import Dataset
 from suite.results import Json
-from suite.target import Target
 
 DOCUMENTS_PER_REQUEST = 1600  # Filebeat's default
 HEADERS = {"Content-Type": "application/x-ndjson"}
@@ -78,53 +77,31 @@ def request_bodies(corpus: list[Entry], document: Callable[[Entry, int], Json]) 
     return ["".join(items[start : start + DOCUMENTS_PER_REQUEST]).encode() for start in range(0, len(items), DOCUMENTS_PER_REQUEST)]
 
 
-def stored_count(store: Target, corpus: list[Entry]) -> int:
-    if store.api == "vlogs":
+def stored_count(store: Store, corpus: list[Entry]) -> int:
+    if isinstance(store, VictoriaLogs):
         path = "/select/logsql/query?" + urllib.parse.urlencode({"query": "* | stats count() n"})
-        return int(json.loads(request(store.url, "GET", path).checked(path))["n"])
+        return int(json.loads(store.call(path))["n"])
     times = [entry.nanoseconds // 10**9 for entry in corpus]
     query = f'sum(count_over_time({{index="logs"}}[{max(times) - min(times) + 4}s]))'
     path = "/loki/api/v1/query?" + urllib.parse.urlencode({"query": query, "time": max(times) + 2})
-    return int(json.loads(request(store.url, "GET", path).checked(path))["data"]["result"][0]["value"][1])
+    return int(json.loads(store.call(path))["data"]["result"][0]["value"][1])
 
 
-def ingest_cpu(store: Target, directory: Path, bodies: list[bytes]) -> float:
-    store.start(directory)
-    try:
-        before = store.meter.cpu()
+def ingest_cpu(store: Store, bodies: list[bytes]) -> float:
+    path = VLOGS_BULK if isinstance(store, VictoriaLogs) else "/elasticsearch/_bulk"
+    store.clear()
+    with store.running():
+        before = store.cpu()
         with Connection(store.url) as connection:
             for body in bodies:
-                connection.request("POST", store.push_path, body, HEADERS).checked(store.push_path)
-        store.flush()
-        store.settle(timeout=60)
-        cpu = store.meter.cpu() - before
-    finally:
-        store.stop()
-    return cpu + store.stop_cpu
-
-
-def stores(binaries: Path, vlogs: Path | None) -> list[Target]:
-    def sigyn_command(directory: Path, port: int) -> list[str]:
-        options = ["--config", f"{ROOT}/config/bench.yaml", "--data", str(directory), "--listen", f"{LOOPBACK}:{port}"]
-        return [str(binaries / "sigyn"), "serve", *options]
-
-    sigyn = Target("sigyn", sigyn_command, push_path="/elasticsearch/_bulk")
-    if vlogs is None:
-        return [sigyn]
-    peer = Target(
-        "vlogs",
-        lambda directory, port: vlogs_command(vlogs, directory, port, keeps_lines=True, log_level="ERROR"),
-        api="vlogs",
-        ready_path="/health",
-        push_path=VLOGS_BULK,
-        flush_calls=[("GET", "/internal/force_flush")],
-    )
-    return [sigyn, peer]
+                connection.request("POST", path, body, HEADERS).checked(path)
+        store.settle()
+    return store.cpu_at_exit - before
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--binaries", type=Path, required=True)
+    parser.add_argument("--binaries", type=sigyn_in, required=True, dest="sigyn")
     parser.add_argument("--vlogs-bin", type=existing_program)
     parser.add_argument("--megabytes", type=int, default=60, help="of lines")
     arguments = parser.parse_args()
@@ -132,18 +109,17 @@ def main() -> int:
         work = Path(directory)
         size = arguments.megabytes * 10**6
         corpus = list(entries(Dataset.prepare(work / "corpus", Parameters(size=size, json_bytes=size))))
+        stores: list[Store] = [Sigyn(arguments.sigyn, work)]
+        if arguments.vlogs_bin:
+            stores.append(VictoriaLogs(arguments.vlogs_bin, work, keeps_lines=True))
         for shape, document in (("small", small_document), ("filebeat", filebeat_document)):
             bodies = request_bodies(corpus, document)
             megabytes = sum(map(len, bodies)) / 1e6
-            for store in stores(arguments.binaries, arguments.vlogs_bin):
-                data = work / f"{shape}-{store.name}"
-                cpu = ingest_cpu(store, data, bodies)
+            for store in stores:
+                cpu = ingest_cpu(store, bodies)
                 print(f"{shape:9}{store.name:6}{cpu:7.2f} CPU s for {len(corpus)} documents, {megabytes:.0f} MB", flush=True)
-                store.start(data)
-                try:
+                with store.running():
                     count = stored_count(store, corpus)
-                finally:
-                    store.stop()
                 if count != len(corpus):
                     print(f"{store.name} has stored {count} documents", file=sys.stderr)
                     return 1

@@ -1,6 +1,6 @@
 """What a query costs when it is spelled another way.
 
-  cliffs.py BINARIES [--megabytes 100] [--only WORD,...] [--explain]
+  scripts/setup/python -m cliffs BINARIES [--megabytes 100] [--only WORD,...] [--explain]
 
 The same events are stored three times: as JSON, as logfmt, and as JSON inside Docker's JSON. Each pair is a plain spelling and one that
 gives the same answer on these lines. The second spellings are idioms of public dashboards and the slow ones of the tuning guide.
@@ -13,21 +13,19 @@ Exit status 1: a pair costs more than 3 times as much, or its answers differ, ar
 from __future__ import annotations
 
 import argparse
-import http.client
 import json
 import math
-import socket
-import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
-from contextlib import closing, contextmanager
 from datetime import UTC, datetime
 from pathlib import Path
 from random import Random
 from typing import Any, NamedTuple
 from urllib.parse import urlencode
+
+from log_stores import JSON_BODY, Sigyn, sigyn_in
+from server_process import ServerError
 
 Answer = dict[tuple[str, int], float]  # samples by labels and time; lines by text and time, each as 1
 
@@ -137,39 +135,10 @@ def formats(fields: dict[str, Any]) -> dict[str, str]:
     }
 
 
-class Refused(Exception):
-    pass
-
-
-class Server:
-    def __init__(self, port: int, pid: int) -> None:
-        self.port, self.pid = port, pid
+class Server(Sigyn):
+    def __init__(self, program: Path, work: Path) -> None:
+        super().__init__(program, work, {"query": {"parts_cache": "0B"}})
         self.end = int(time.time()) // STEP * STEP
-
-    def cpu_ms(self) -> float:
-        return 1000 * time.clock_gettime(~self.pid << 3 | 2)  # the clock that clock_getcpuclockid(3) names
-
-    def call(self, path: str, body: bytes | None = None, explains: bool = False) -> bytes:
-        headers = {"Content-Type": "application/json"} | ({"X-Sigyn-Explain": "1"} if explains else {})
-        with closing(http.client.HTTPConnection("127.0.0.1", self.port, timeout=600)) as connection:
-            connection.request("GET" if body is None else "POST", path, body, headers)
-            response = connection.getresponse()
-            content = response.read()
-        if response.status >= 300:
-            raise Refused(f"{response.status} {content[:150].decode(errors='replace').strip()}")
-        return content
-
-    def insist(self, path: str, body: bytes | None = None) -> None:
-        """Repeats a request for up to a minute while the server starts or is busy."""
-        for _ in range(600):
-            try:
-                self.call(path, body)
-                return
-            except (ConnectionError, Refused) as error:
-                if isinstance(error, Refused) and not str(error).startswith(("429", "503")):
-                    raise
-            time.sleep(0.1)
-        raise TimeoutError(f"no answer to {path}")
 
     def load(self, megabytes: float) -> tuple[int, list[str]]:
         """Pushes and flushes the last hour. Returns the bytes of its lines, and an id for each run."""
@@ -185,12 +154,8 @@ class Server:
                     streams.setdefault((name, number % PODS), []).append((str(at), line))
                     size += len(line)
             body = [{"stream": {"format": name, "pod": f"web-{pod}"}, "values": values} for (name, pod), values in streams.items()]
-            self.insist("/loki/api/v1/push", json.dumps({"streams": body}).encode())
-        self.insist("/flush", b"")
-        before = -math.inf
-        while self.cpu_ms() - before > 20:
-            before = self.cpu_ms()
-            time.sleep(2)
+            self.push(json.dumps({"streams": body}).encode(), JSON_BODY)
+        self.settle(seconds=2, cpu_max=0.02)
         return size, ids
 
     def path(self, query: str) -> str:
@@ -198,10 +163,8 @@ class Server:
         return "/loki/api/v1/query_range?" + urlencode({"query": query, "start": start * SECOND, "end": self.end * SECOND, "step": STEP})
 
     def ask(self, query: str) -> tuple[float, Answer]:
-        before = self.cpu_ms()
-        body = self.call(self.path(query))
-        time.sleep(0.005)  # CPU of a thread is booked when it rests
-        cost, result = self.cpu_ms() - before, json.loads(body)["data"]["result"]
+        cost, response = self.metered(self.path(query))
+        result = json.loads(response.checked("the query"))["data"]["result"]
         if query.startswith("{"):
             return cost, {(row[1], int(row[0])): 1 for stream in result for row in stream["values"]}
         return cost, {(str(sorted(series["metric"].items())), int(at)): float(value) for series in result for at, value in series["values"]}
@@ -211,24 +174,7 @@ class Server:
         return min(costs[1:]), list(answers)
 
     def plan(self, query: str) -> str:
-        return "\n".join(json.loads(self.call(self.path(query), explains=True))["plan"])
-
-
-@contextmanager
-def running(program: Path) -> Iterator[Server]:
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        port = listener.getsockname()[1]
-    with tempfile.TemporaryDirectory(prefix="cliffs-") as folder:
-        config = Path(folder, "sigyn.yaml")
-        config.write_text(json.dumps({"query": {"parts_cache": "0B"}}))
-        command = [str(program), "serve", "--config", str(config), "--listen", f"127.0.0.1:{port}", "--data", f"{folder}/data"]
-        with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
-            try:
-                server = Server(port, process.pid)
-                server.insist("/ready")
-                yield server
-            finally:
-                process.terminate()
+        return "\n".join(json.loads(self.call(self.path(query), headers={"X-Sigyn-Explain": "1"}))["plan"])
 
 
 def are_equal(one: Answer, other: Answer) -> bool:
@@ -239,8 +185,8 @@ def compare(server: Server, pair: Pair, ids: list[str]) -> tuple[float, bool]:
     """Prints a row. Returns the ratio, and whether the answers agree."""
     try:
         (plain, expected), (other, answers) = server.measure(pair.plain, ids), server.measure(pair.other, ids)
-    except Refused as refusal:
-        print(f"{pair.name:32}failed: {refusal}", flush=True)
+    except ServerError as error:
+        print(f"{pair.name:32}{error}", flush=True)
         return 0, False
     ratio = other / max(plain, TRIFLE_MS)
     fault = "EMPTY" if not all(expected) else "" if all(map(are_equal, expected, answers)) else "DIFFERS"
@@ -250,7 +196,7 @@ def compare(server: Server, pair: Pair, ids: list[str]) -> tuple[float, bool]:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("binaries", type=Path)
+    parser.add_argument("sigyn", type=sigyn_in, metavar="BINARIES")
     parser.add_argument("--megabytes", type=float, default=100)
     parser.add_argument("--only", type=lambda text: text.split(","), default=[""])
     parser.add_argument("--explain", action="store_true", help="print the query and the plan of each second spelling")
@@ -259,7 +205,7 @@ def main() -> int:
     if not chosen:
         parser.error("--only matches no pair")
     results = []
-    with running(options.binaries.resolve() / "sigyn") as server:
+    with tempfile.TemporaryDirectory(prefix="cliffs-") as work, (server := Server(options.sigyn, Path(work))).running():
         size, ids = server.load(options.megabytes)
         print(f"{f'{size / 1e6:.0f} MB; CPU ms':32}{'plain':>9}{'other':>9}{'ratio':>8}")
         for pair in chosen:

@@ -13,25 +13,17 @@ import tempfile
 from pathlib import Path
 
 from corpus import Parameters
-from server_process import LOOPBACK, ROOT, Connection, request
+from log_stores import Sigyn, sigyn_in
+from server_process import Connection
 from suite import ingest, queries
 from suite.dataset import Dataset
 from suite.protocol import loki_path
-from suite.target import Target
 
-CONFIG = f"{ROOT}/config/bench.yaml"
 TOKEN = "token-of-the-benchmark"
 SELECTORS = ['{env="prod"}', '{env=~"stag.*", secret!="true"}']
 
 
-def target(binaries: Path, name: str, settings: dict[str, str]) -> Target:
-    def command(directory: Path, port: int) -> list[str]:
-        return [str(binaries / "sigyn"), "serve", "--config", CONFIG, "--data", str(directory), "--listen", f"{LOOPBACK}:{port}"]
-
-    return Target(name, command, environment=settings)
-
-
-def run(server: Target, paths: list[str]) -> list[object]:
+def run(server: Sigyn, paths: list[str]) -> list[object]:
     """Returns the results without their statistics."""
     with Connection(server.url) as connection:
         bodies = [connection.request("GET", path, None, {"Authorization": f"Bearer {TOKEN}"}).checked(path) for path in paths]
@@ -41,19 +33,19 @@ def run(server: Target, paths: list[str]) -> list[object]:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--binaries", type=Path, required=True)
+    parser.add_argument("--binaries", type=sigyn_in, required=True, dest="sigyn")
     parser.add_argument("--megabytes", type=int, default=300)
     parser.add_argument("--runs", type=int, default=20, help="warm runs of all queries")
     arguments = parser.parse_args()
     with tempfile.TemporaryDirectory() as directory:
         work = Path(directory)
         dataset = Dataset.prepare(work / "corpus", Parameters(size=arguments.megabytes * 10**6))
-        plain = target(arguments.binaries, "plain", {})
-        plain.start(work / "plain")
-        ingest.push(plain, dataset, ingest.PROTOBUF, connections=2)
-        request(plain.url, "POST", "/flush").checked("the flush")
-        plain.stop()
-        shutil.copytree(work / "plain", work / "policy")
+        plain, policy = [Sigyn(arguments.sigyn, work, name=name) for name in ("plain", "policy")]
+        with plain.running():
+            if (pushed := ingest.push(plain, dataset, ingest.PROTOBUF, connections=2))["errors"]:
+                sys.exit(f"a push failed: {pushed['first_error']}")
+            plain.flush()
+        shutil.copytree(plain.data, policy.data)
         credential = {
             "token": "reader",
             "token_sha256": hashlib.sha256(TOKEN.encode()).hexdigest(),
@@ -61,22 +53,17 @@ def main() -> int:
             "selectors": SELECTORS,
         }
         (work / "credentials.yaml").write_text(json.dumps({"credentials": [credential]}))
-        servers = [plain, target(arguments.binaries, "policy", {"SIGYN_AUTH_CREDENTIALS_FILE": str(work / "credentials.yaml")})]
+        policy.environment["SIGYN_AUTH_CREDENTIALS_FILE"] = str(work / "credentials.yaml")
         paths = [loki_path(query) for query in queries.all_queries(dataset) + queries.dashboard(dataset)]
-        for server in servers:
-            server.start(work / server.name)
-        try:
+        with plain.running(), policy.running():
             for title, runs in (("first run", 1), ("warm runs", arguments.runs)):
-                before = [server.meter.cpu() for server in servers]
+                before = [server.cpu() for server in (plain, policy)]
                 for _ in range(runs):
-                    if run(servers[0], paths) != run(servers[1], paths):
+                    if run(plain, paths) != run(policy, paths):
                         print("the results differ", file=sys.stderr)
                         return 1
-                without, with_policy = ((server.meter.cpu() - start) / runs for server, start in zip(servers, before))
+                without, with_policy = ((server.cpu() - start) / runs for server, start in zip((plain, policy), before))
                 print(f"{title}: {without * 1000:.0f} ms, with the policy {with_policy * 1000:.0f} ms ({with_policy / without - 1:+.1%})")
-        finally:
-            for server in servers:
-                server.stop()
     return 0
 
 

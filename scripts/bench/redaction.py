@@ -8,19 +8,16 @@ import argparse
 import json
 import random
 import re
-import shutil
 import string
 import sys
 import tempfile
 from pathlib import Path
 
 from corpus import Parameters
-from server_process import LOOPBACK, ROOT, request
+from log_stores import JSON_BODY, Sigyn, sigyn_in
 from suite import ingest
 from suite.dataset import Dataset
-from suite.target import Target
 
-CONFIG = f"{ROOT}/config/bench.yaml"
 OVERRIDES = {"defaults": {"ingest_rules": [{"name": "all", "action": "redact", "presets": "all"}]}}
 PRESETS_RATIO_MAX = 1.5
 LINES_PER_SECRET = 200
@@ -51,44 +48,38 @@ def secret_pushes(dataset: Dataset) -> tuple[list[bytes], int]:
     return [json.dumps({"streams": [{"stream": {"job": "secrets"}, "values": batch}]}).encode() for batch in batches], len(values)
 
 
-def redacted_lines(server: Target) -> float:
-    counter = re.search(r"(?m)^sigyn_ingest_rule_lines_total\S* (\S+)", request(server.url, "GET", "/metrics").text)
+def redacted_lines(server: Sigyn) -> float:
+    counter = re.search(r"(?m)^sigyn_ingest_rule_lines_total\S* (\S+)", server.call("/metrics").decode())
     return float(counter[1]) if counter else 0.0
 
 
-def measure(binaries: Path, settings: dict[str, str], dataset: Dataset, directory: Path) -> tuple[float, float, float]:
+def measure(program: Path, settings: dict[str, str], dataset: Dataset, work: Path) -> tuple[float, float, float]:
     """Returns the CPU seconds per GB until the last acknowledgement and until the flush, and the fraction of redacted lines."""
-
-    def command(data: Path, port: int) -> list[str]:
-        return [str(binaries / "sigyn"), "serve", "--config", CONFIG, "--data", str(data), "--listen", f"{LOOPBACK}:{port}"]
-
     bodies, secret_count = secret_pushes(dataset)
-    server = Target("sigyn", command, environment=settings)
-    server.start(directory)
-    try:
-        before = server.meter.cpu()
+    server = Sigyn(program, work)
+    server.environment = settings
+    server.clear()
+    with server.running():
+        before = server.cpu()
         for body in bodies:
-            request(server.url, "POST", "/loki/api/v1/push", body, {"Content-Type": "application/json"}).checked("the push of secrets")
+            server.push(body, JSON_BODY)
         if (found := redacted_lines(server)) != (secret_count if settings else 0):
             sys.exit(f"{found:.0f} of {secret_count} lines with a secret were redacted")
         pushed = ingest.push(server, dataset, ingest.PROTOBUF, connections=2)
         if pushed["errors"]:
             sys.exit(f"a push failed: {pushed['first_error']}")
-        acknowledged = server.meter.cpu() - before
-        request(server.url, "POST", "/flush").checked("the flush")
-        flushed = server.meter.cpu() - before
+        acknowledged = server.cpu() - before
+        server.flush()
+        flushed = server.cpu() - before
         redacted = redacted_lines(server)
-    finally:
-        server.stop()
-        shutil.rmtree(directory)
     gigabytes = pushed["raw"] / 1e9
     return acknowledged / gigabytes, flushed / gigabytes, redacted / (pushed["entries"] + secret_count)
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--binaries", type=Path, required=True)
-    parser.add_argument("--baseline", type=Path, help="the programs of an earlier build")
+    parser.add_argument("--binaries", type=sigyn_in, required=True, dest="sigyn")
+    parser.add_argument("--baseline", type=sigyn_in, help="the programs of an earlier build")
     parser.add_argument("--megabytes", type=int, default=300)
     parser.add_argument("--runs", type=int, default=3, help="the fastest counts")
     arguments = parser.parse_args()
@@ -97,13 +88,13 @@ def main() -> int:
         dataset = Dataset.prepare(work / "corpus", Parameters(size=arguments.megabytes * 10**6))
         (work / "overrides.yaml").write_text(json.dumps(OVERRIDES))
         setups: dict[str, tuple[Path, dict[str, str]]] = {
-            "no rules": (arguments.binaries, {}),
-            "all presets": (arguments.binaries, {"SIGYN_LIMITS_PER_TENANT_OVERRIDE_CONFIG": str(work / "overrides.yaml")}),
+            "no rules": (arguments.sigyn, {}),
+            "all presets": (arguments.sigyn, {"SIGYN_LIMITS_PER_TENANT_OVERRIDE_CONFIG": str(work / "overrides.yaml")}),
         }
         if arguments.baseline:
             setups["baseline"] = (arguments.baseline, {})
         # Alternating, so that other load affects all alike.
-        runs = [{name: measure(*setup, dataset, work / "data") for name, setup in setups.items()} for _ in range(arguments.runs)]
+        runs = [{name: measure(*setup, dataset, work) for name, setup in setups.items()} for _ in range(arguments.runs)]
     best = {name: min((run[name] for run in runs), key=lambda figures: figures[1]) for name in setups}
     for name, (acknowledged, flushed, redacted) in best.items():
         print(

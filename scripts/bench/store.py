@@ -10,10 +10,8 @@ asked of one of three servers, may take twice the time that it takes of one serv
 """
 import argparse
 import concurrent.futures
-import http.client
 import os
 import random
-import resource
 import shutil
 import statistics
 import sys
@@ -23,8 +21,10 @@ import time
 import urllib.parse
 
 from cluster import Node
-from push_encoding import field, varint
-from server_process import ROOT, Server
+from log_stores import PROTOBUF_BODY
+from processes import children_cpu_seconds
+from push_encoding import field, snappy, varint
+from server_process import ROOT, Connection, Server, request
 
 SHARE_MAX, CLUSTER_SHARE_MAX, DASHBOARD_SHARE_MAX = 1.2, 1.3, 2.0
 PANELS = [
@@ -55,38 +55,21 @@ def body(generator, start):
     return b"".join(streams), raw
 
 
-def compress():
-    try:
-        import cramjam
-        return lambda data: bytes(cramjam.snappy.compress_raw(data))
-    except ImportError:
-        # Literals only: valid, not smaller.
-        def literal(data):
-            parts = [varint(len(data))]
-            for at in range(0, len(data), 1 << 16):
-                part = data[at:at + (1 << 16)]
-                parts.append(b"\xf4" + (len(part) - 1).to_bytes(2, "little") + part)
-            return b"".join(parts)
-        return literal
-
-
-def push(server, bodies, pack, numbers):
+def push(server, bodies, numbers):
     """Sends the pushes of these numbers with several clients; the answers that were no 204."""
     numbers, failures, lock = iter(numbers), [], threading.Lock()
 
     def client():
-        connection = http.client.HTTPConnection("127.0.0.1", server.port, timeout=120)
+        connection = Connection(server.url, 120)
         while True:
             with lock:
                 number = next(numbers, None)
             if number is None:
                 return
-            data = pack(bodies[number % BODIES].replace(b"RUN0", b"%04d" % (number // BODIES)))
-            connection.request("POST", "/loki/api/v1/push", data, {"Content-Type": "application/x-protobuf"})
-            answer = connection.getresponse()
-            text = answer.read()
+            data = snappy(bodies[number % BODIES].replace(b"RUN0", b"%04d" % (number // BODIES)))
+            answer = connection.request("POST", "/loki/api/v1/push", data, PROTOBUF_BODY)
             if answer.status != 204:
-                failures.append("%d %s" % (answer.status, text[:200]))
+                failures.append(str(answer))
 
     with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
         for done in [pool.submit(client) for _ in range(CLIENTS)]:
@@ -97,14 +80,8 @@ def push(server, bodies, pack, numbers):
 def dashboard(server, start, end, at_once):
     """Seconds for all panels, so many of them at a time."""
     def ask(panel):
-        connection = http.client.HTTPConnection("127.0.0.1", server.port, timeout=120)
         query = urllib.parse.urlencode({"query": panel, "start": start, "end": end, "step": 15, "limit": 100})
-        connection.request("GET", "/loki/api/v1/query_range?" + query)
-        answer = connection.getresponse()
-        text = answer.read()
-        connection.close()
-        if answer.status != 200:
-            sys.exit("bench-store: %s: %d %s" % (panel, answer.status, text[:200]))
+        request(server.url, "GET", "/loki/api/v1/query_range?" + query, timeout=120).checked(panel)
 
     begin = time.monotonic()
     with concurrent.futures.ThreadPoolExecutor(at_once) as pool:
@@ -112,7 +89,7 @@ def dashboard(server, start, end, at_once):
     return time.monotonic() - begin
 
 
-def warm_dashboard(servers, bodies, pack, count, generator, end):
+def warm_dashboard(servers, bodies, count, generator, end):
     """Milliseconds of a refresh, with all panels at once and with one after the other, while new lines still come to each server.
 
     However many there are, they get the same lines, by turns."""
@@ -121,7 +98,7 @@ def warm_dashboard(servers, bodies, pack, count, generator, end):
         server.start()
     try:
         for index, server in enumerate(servers):
-            failures = push(server, bodies, pack, range(index, count, len(servers)))
+            failures = push(server, bodies, range(index, count, len(servers)))
             if failures:
                 sys.exit("bench-store: %d pushes failed %s" % (len(failures), failures[:1]))
         if servers[0].request("POST", "/flush") != 204:
@@ -129,7 +106,7 @@ def warm_dashboard(servers, bodies, pack, count, generator, end):
         times, start = [], end - 3600 + BODIES * 10
         for refresh in range(REFRESHES):
             for number in range(NEW_PUSHES):
-                if failures := push(servers[number % len(servers)], [body(generator, start)[0]], pack, [0]):
+                if failures := push(servers[number % len(servers)], [body(generator, start)[0]], [0]):
                     sys.exit("bench-store: a push failed: %s" % failures[0])
                 start += 10
             times.append(dashboard(servers[0], end - 3600, end, 1 if refresh % 2 else len(PANELS)))
@@ -137,11 +114,6 @@ def warm_dashboard(servers, bodies, pack, count, generator, end):
     finally:
         for server in servers:
             server.stop(120)
-
-
-def used():
-    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return usage.ru_utime + usage.ru_stime
 
 
 def main():
@@ -159,7 +131,7 @@ def main():
     made = [body(generator, now - 3600 + number * 10) for number in range(BODIES)]
     bodies, raw = [one for one, _ in made], sum(size for _, size in made) / BODIES
     count = max(BODIES, int(arguments.megabytes * 1e6 / raw))
-    pack, work, figures = compress(), tempfile.mkdtemp(prefix="sigyn-bench-"), {"disk": [], other: []}
+    work, figures = tempfile.mkdtemp(prefix="sigyn-bench-"), {"disk": [], other: []}
     binary, config = os.path.join(arguments.binaries, "sigyn"), os.path.join(ROOT, "config", "bench.yaml")
     dashboards = []
     try:
@@ -170,15 +142,15 @@ def main():
                 server = Node(binary, config, work, name, name) if place == "cluster" else Server(binary, config, work, name)
                 if place == "disk":
                     server.store = []
-                before = used()
+                before = children_cpu_seconds()
                 server.start()
-                failures = push(server, bodies, pack, range(count))
+                failures = push(server, bodies, range(count))
                 flushed = server.request("POST", "/flush")
                 stopped = server.stop(120)
                 if failures or flushed != 204 or stopped != 0:
                     sys.exit("bench-store: %s: %d pushes failed %s, flush %s, exit %s"
                              % (place, len(failures), failures[:1], flushed, stopped))
-                seconds = (used() - before) / (raw * count / 1e9)
+                seconds = (children_cpu_seconds() - before) / (raw * count / 1e9)
                 figures[place].append(seconds)
                 print("%-7s %4.0f MB in %d pushes: %6.2f CPU s/GB" % (place, raw * count / 1e6, count, seconds), flush=True)
                 shutil.rmtree(server.data, ignore_errors=True)
@@ -186,7 +158,7 @@ def main():
             alone = Server(binary, config, work, "alone")
             alone.store = []
             for servers in [alone], [Node(binary, config, work, "node-%d" % i, "dashboard") for i in range(3)]:
-                dashboards.append(warm_dashboard(servers, bodies, pack, count, random.Random(2), now))
+                dashboards.append(warm_dashboard(servers, bodies, count, random.Random(2), now))
     finally:
         shutil.rmtree(work, ignore_errors=True)
     disk, far = statistics.median(figures["disk"]), statistics.median(figures[other])

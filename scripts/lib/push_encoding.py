@@ -2,8 +2,6 @@
 import ctypes
 from collections.abc import Iterable
 
-import cramjam  # type: ignore[import-not-found]  # installed in .venv, which mypy does not see
-
 SECOND = 10**9
 
 
@@ -36,14 +34,7 @@ def loki_stream(labels: Iterable[tuple[str, str]], entries: Iterable[bytes]) -> 
     return field(1, field(1, "{" + ", ".join(f'{name}="{value}"' for name, value in labels) + "}") + b"".join(entries))
 
 
-# The two compressors produce different bytes for some inputs. Each benchmark keeps the one with which its peers were recorded.
-
-
-def snappy_by_cramjam(data: bytes) -> bytes:
-    return bytes(cramjam.snappy.compress_raw(data))
-
-
-def snappy_by_libsnappy(data: bytes) -> bytes:
+def snappy(data: bytes) -> bytes:
     size = ctypes.c_size_t(32 + len(data) * 7 // 6)
     output = ctypes.create_string_buffer(size.value)
     if status := ctypes.CDLL("libsnappy.so.1").snappy_compress(data, ctypes.c_size_t(len(data)), output, ctypes.byref(size)):

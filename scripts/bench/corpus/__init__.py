@@ -13,8 +13,7 @@ A corpus is a directory:
     manifest.json         parameters, streams and sizes
     truth.json            the expected query results
 
-The same parameters give the same bytes, and the recorded figures in ../peers depend on that. All kinds draw from the same two random
-generators, so the number and the order of draws must not change.
+The same parameters give the same bytes.
 """
 from .generation import Manifest, generate
 from .parameters import Parameters, parse_size

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple
 
-from push_encoding import loki_entry, loki_stream, snappy_by_cramjam
+from push_encoding import loki_entry, loki_stream, snappy
 
 from .context import Batch
 from .parameters import HOSTS
@@ -80,7 +80,7 @@ class BodyWriter:
         buffer, self._buffers[agent] = self._buffers[agent], _Buffer()
         streams = [(self._streams.labels[stream], entries) for stream, entries in buffer.entries.items()]
         message = b"".join(loki_stream(sorted(labels.items()), [loki_entry(*entry) for entry in entries]) for labels, entries in streams)
-        self.protobuf.add(snappy_by_cramjam(message), agent, buffer)
+        self.protobuf.add(snappy(message), agent, buffer)
         if self.json.totals["raw"] < self._json_bytes:
             values = [{"stream": labels, "values": [[str(time), line] for time, line in entries]} for labels, entries in streams]
             self.json.add(gzip.compress(json.dumps({"streams": values}, separators=(",", ":")).encode(), 6, mtime=0), agent, buffer)

@@ -65,7 +65,7 @@ class Manifest(TypedDict):
     alb_pattern: str
     one_stream: dict[str, str] | None
     labels: list[str]
-    proto: dict[str, str | int]
+    proto: dict[str, int]
     json: dict[str, int]
     agents: int
     seconds: float
@@ -145,7 +145,7 @@ def generate(directory: Path, parameters: Parameters, log: Callable[[str], None]
         span=parameters.span, mix=dict(parameters.mix), mixed_source="loghub" if parameters.loghub else "builtin", needle=context.needle,
         rare=RARE_SUBSTRING, absent=ABSENT_SUBSTRING, regex=REGEX, common=COMMON_SUBSTRING, alb_pattern=ALB_PATTERN,
         one_stream=None if tally.tailed_stream is None else streams.labels[tally.tailed_stream],
-        labels=sorted({name for labels in tally.used_labels for name in labels}), proto={"codec": "cramjam", **bodies.protobuf.totals},
+        labels=sorted({name for labels in tally.used_labels for name in labels}), proto=bodies.protobuf.totals,
         json=bodies.json.totals, agents=HOSTS, seconds=round(time.monotonic() - began, 1))
     (directory / "truth.json").write_text(json.dumps(truth))
     (directory / "manifest.json").write_text(json.dumps(manifest, indent=1))

@@ -8,7 +8,7 @@ from pathlib import Path
 from push_encoding import SECOND
 
 # Cached corpora of another version are generated again.
-VERSION = 3
+VERSION = 4
 NGINX, APP, TEXT, ALB = KINDS = ("nginx-json", "app-logfmt", "mixed-text", "alb")
 DEFAULT_MIX: Mapping[str, float] = {NGINX: 40, APP: 25, TEXT: 20, ALB: 15}
 LEVELS = ("debug", "info", "warn", "error")

@@ -19,7 +19,7 @@ import sys
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
-from peer_programs import existing_program
+from log_stores import sigyn_in
 from server_process import ServerError
 
 from .catalog import catalog, idle
@@ -49,7 +49,7 @@ def show(title: str, figure: Figure) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(prog="remote", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("program", type=lambda text: existing_program(f"{text}/sigyn"), metavar="BINARIES", help="the directory of sigyn")
+    parser.add_argument("program", type=sigyn_in, metavar="BINARIES", help="the directory of sigyn")
     parser.add_argument("--json", type=Path, metavar="OUT", help="where the figures are written")
     parser.add_argument("--only", nargs="+", choices=list(PARTS), default=list(PARTS))
     parser.add_argument("--latency", type=float, default=0.03, help="seconds for a request to the bucket")

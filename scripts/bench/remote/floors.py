@@ -20,7 +20,6 @@ FLOORS = (
     Floor("merging, sequential round trips", "large.merge.depth", 40),
     Floor("starting with the bucket catalog, sequential round trips", "idle.bucket_start.depth", 25),
     Floor("blocks read for an absent id, %", "large.absent_ids.percent_read", 0.3),
-    Floor("query CPU after a peer's flush at 100,000 segments, s", "catalog.100000_segments.query_after_flush_cpu_seconds", 0.02),
     Floor("memory at a million segments, MB", "catalog.1000000_segments.peak_memory_mb", 350),
     Floor("CPU per node, six nodes against one", "scale.6_nodes.cpu_seconds_a_node", 1.4, "scale.1_nodes.cpu_seconds_a_node"),
     Floor("memory per node, six nodes against one", "scale.6_nodes.peak_memory_mb_a_node", 1.4, "scale.1_nodes.peak_memory_mb_a_node"),

@@ -1,18 +1,15 @@
 """Measures each store with one shape."""
-import shutil
-import statistics
-import subprocess
 import tempfile
 from pathlib import Path
 from typing import TypedDict
 
-from processes import children_cpu_seconds
+from log_stores import Loki, Sigyn, VictoriaLogs
 
+from .clients import Client, SigynClient
 from .model import Query, Shape
-from .peers import Loki, VictoriaLogs, VictoriaLogsColumns
+from .peers import LokiClient, VictoriaLogsClient, loki_settings
 from .pushes import push_bodies
 from .queries import queries
-from .stores import Sigyn, Store
 
 
 class StoreResult(TypedDict):
@@ -23,26 +20,15 @@ class StoreResult(TypedDict):
 
 
 class ShapeResult(TypedDict):
-    zstd: dict[str, float]
+    megabytes: float
     stores: dict[str, StoreResult]
 
 
-def measure_zstd(text: bytes, work: Path) -> dict[str, float]:
-    """Its CPU time is the measure of the machine's speed."""
-    path = work / "text"
-    path.write_bytes(text)
-    costs = []
-    for _ in range(3):
-        before = children_cpu_seconds()
-        compressed = subprocess.run(["zstd", "-3", "--single-thread", "-c", path], capture_output=True, check=True).stdout
-        costs.append(children_cpu_seconds() - before)
-    return {"raw MB": len(text) / 1e6, "stored MB": len(compressed) / 1e6, "ms": round(statistics.median(costs) * 1000, 1)}
-
-
-def measure(store: Store, bodies: list[bytes], megabytes: float) -> StoreResult:
+def measure(client: Client, bodies: list[bytes], megabytes: float) -> StoreResult:
+    store = client.store
     figures: dict[str, float] = {}
     answers: dict[str, str] = {}
-    requests = [(query, path) for query in queries(store.shape) for path in store.paths(query)]
+    requests = [(query, path) for query in queries(client.shape) for path in client.paths(query)]
 
     def run(query: Query, path: str, phase: str) -> None:
         row = f"{query.name} {phase}"
@@ -50,29 +36,28 @@ def measure(store: Store, bodies: list[bytes], megabytes: float) -> StoreResult:
             figures[row], answers[row] = figures["patterns first"], answers["patterns first"]
             return
         for _ in range(3 if phase in ("warm", "unflushed") else 1):
-            cost, result = store.run(query, path, is_plain=phase == "plain")
+            cost, result = client.run(query, path, is_plain=phase == "plain")
             if row not in figures or cost < figures[row]:
                 figures[row], answers[row] = cost, result
             if cost > 100:
                 break
 
-    with store.running("ingest"):
+    with store.running():
         before = store.cpu()
-        store.ingest(bodies)
-        figures["ingest peak MB"] = round(store.peak_megabytes())
+        client.ingest(bodies)
+        figures["ingest peak MB"] = round(store.megabytes())
     figures["ingest CPU s/GB"] = round((store.cpu_at_exit - before) / megabytes * 1000, 1)
-    figures["stored MB"] = round(store.stored_megabytes(), 3)
-    if isinstance(store, Loki):
-        shutil.rmtree(store.data / "wal")  # or it would replay what it has flushed
+    figures["stored MB"] = round(store.stored_megabytes(excluded="wal|cache|catalog"), 3)  # an SQLite file has a fixed size
+    store.discard_flushed_wal()
 
     peaks = []
     for group in [requests] if isinstance(store, Loki) else [[one] for one in requests]:
-        with store.running("stored"):
-            store.warm_up()
+        with store.running():
+            client.warm_up()
             for query, path in group:
                 run(query, path, "first")
                 run(query, path, "warm")
-                peaks.append(store.peak_megabytes())
+                peaks.append(store.megabytes())
                 if isinstance(store, Sigyn):
                     run(query, path, "plain")
     figures["query peak MB"] = round(max(peaks))
@@ -81,24 +66,27 @@ def measure(store: Store, bodies: list[bytes], megabytes: float) -> StoreResult:
         for name in (query.name for query, _ in requests):
             figures[f"{name} unflushed"], answers[f"{name} unflushed"] = figures[f"{name} warm"], answers[f"{name} warm"]
     else:
-        shutil.rmtree(store.data)
-        with store.running("unflushed"):
-            store.push(bodies)
-            store.warm_up()
+        store.clear()
+        if isinstance(store, Loki):
+            store.additions = loki_settings(client.shape, is_flushed=False)
+        with store.running():
+            client.push(bodies)
+            client.warm_up()
             for query, path in requests:
                 run(query, path, "unflushed")
     return {"figures": figures, "answers": answers}
 
 
-def measure_shape(shape: Shape, sigyn: Path, loki: Path | None, vlogs: Path | None, port: int) -> ShapeResult:
-    programs: list[tuple[type[Store], Path | None]] = [
-        (Sigyn, sigyn),
-        (Loki, loki),
-        (VictoriaLogs, vlogs),
-        (VictoriaLogsColumns, vlogs if shape.parser == "json" else None),
-    ]
+def measure_shape(shape: Shape, sigyn: Path, loki: Path | None, vlogs: Path | None) -> ShapeResult:
     bodies = list(push_bodies(shape))
+    megabytes = len(shape.text()) / 1e6
     with tempfile.TemporaryDirectory(prefix="shapes-") as directory:
-        zstd = measure_zstd(shape.text(), Path(directory))
-        stores = [kind(program, Path(directory), shape, port) for kind, program in programs if program]
-        return {"zstd": zstd, "stores": {store.name: measure(store, bodies, zstd["raw MB"]) for store in stores}}
+        work = Path(directory)
+        clients: list[Client] = [SigynClient(sigyn, work, shape)]
+        if loki:
+            clients.append(LokiClient(Loki(loki, work, loki_settings(shape, is_flushed=True)), shape))
+        if vlogs:
+            clients.append(VictoriaLogsClient(VictoriaLogs(vlogs, work, keeps_lines=True), shape))
+        if vlogs and shape.parser == "json":
+            clients.append(VictoriaLogsClient(VictoriaLogs(vlogs, work, keeps_lines=False), shape))
+        return {"megabytes": megabytes, "stores": {client.store.name: measure(client, bodies, megabytes) for client in clients}}

@@ -5,7 +5,7 @@ import struct
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 
-from push_encoding import field, loki_entry, loki_stream, snappy_by_libsnappy
+from push_encoding import field, loki_entry, loki_stream, snappy
 
 from .model import Entry, Pairs, Shape, as_json
 
@@ -27,7 +27,7 @@ def otlp_resource(stream: Pairs, entries: list[Entry]) -> bytes:
 
 def encode(wire: str, streams: dict[Pairs, list[Entry]]) -> bytes:
     if wire == "protobuf":
-        return snappy_by_libsnappy(b"".join(loki_stream(s, (loki_entry(e.time, e.line) for e in rows)) for s, rows in streams.items()))
+        return snappy(b"".join(loki_stream(s, (loki_entry(e.time, e.line) for e in rows)) for s, rows in streams.items()))
     if wire == "otlp":
         return gzip.compress(b"".join(itertools.starmap(otlp_resource, streams.items())), 3)
     body = as_json({"streams": [{"stream": dict(s), "values": [[str(e.time), e.line] for e in rows]} for s, rows in streams.items()]})

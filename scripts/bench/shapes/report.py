@@ -10,15 +10,6 @@ PHASES = ("first", "warm", "unflushed")
 NEGLIGIBLE_MS = 5
 
 
-def add_recorded(result: ShapeResult, recorded: ShapeResult, is_same_data: bool) -> None:
-    """Adds the peers that have not run, with CPU figures scaled by the speed of zstd."""
-    speed = result["zstd"]["ms"] / recorded["zstd"]["ms"]
-    for name, peer in recorded["stores"].items():
-        rows = (row for row in peer["figures"] if agrees(recorded["stores"]["sigyn"], peer, row))
-        figures = {row: peer["figures"][row] * (1 if row.endswith("MB") else speed) for row in rows}
-        result["stores"].setdefault(name, {"figures": figures, "answers": peer["answers"] if is_same_data else {}})
-
-
 def agrees(ours: StoreResult, peer: StoreResult, row: str) -> bool:
     return ours["answers"].get(row, "").startswith(peer["answers"].get(row, ""))
 
@@ -49,7 +40,7 @@ def wrong_results(result: ShapeResult) -> Iterator[str]:
 
 
 def print_shape(name: str, result: ShapeResult) -> None:
-    ours, zstd = result["stores"]["sigyn"]["figures"], result["zstd"]
+    ours = result["stores"]["sigyn"]["figures"]
 
     def cell(row: str) -> str:
         best = best_peer(result, row)
@@ -59,7 +50,7 @@ def print_shape(name: str, result: ShapeResult) -> None:
         mark = "" if lead >= 2 or is_negligible(row, ours[row], best[0]) else "!" if lead >= 1 else "!!"
         return f"{ours[row]:8.1f}{best[0]:8.1f} {best[1]:13}{lead:6.2f}x{mark:2}"
 
-    print(f"\n{name}: {zstd['raw MB']:.1f} MB; zstd -3 leaves {zstd['stored MB']:.2f} MB and takes {zstd['ms']:.0f} ms")
+    print(f"\n{name}: {result['megabytes']:.1f} MB")
     for row in ("ingest CPU s/GB", "stored MB", "ingest peak MB", "query peak MB"):
         print(f"  {row:16}{cell(row)}")
     print(f"  {'CPU ms':16}" + "".join(f"{phase:>9}".ljust(39) for phase in PHASES) + "  plain")

@@ -1,4 +1,4 @@
-"""Measures cat, wc, rg and zstd on the raw files. They show the speed of the machine and the cost of brute force."""
+"""Measures cat, wc, rg and zstd on the raw files. They show the cost of brute force."""
 import shutil
 import subprocess
 import time
@@ -13,6 +13,9 @@ from .queries import Search, all_queries
 from .results import Json, log
 
 Command = Sequence[str | Path]
+
+# zstd -19 is slow, so it gets only the start of each file: this much in total.
+ZSTD19_BYTES = 12_000_000
 
 
 class Cost(NamedTuple):
@@ -60,19 +63,18 @@ def _compress(arguments: Sequence[str], files: Mapping[str, Path], work: Path) -
             "d_cpu_per_gb": decompression_cpu / raw * 1e9}
 
 
-def measure_baselines(dataset: Dataset, work: Path, zstd19_bytes: float) -> Json:
-    """zstd -19 is slow, so it gets the start of each file: `zstd19_bytes` in total."""
+def measure_baselines(dataset: Dataset, work: Path) -> Json:
     sizes, total = dataset.manifest["raw_bytes_by_kind"], dataset.manifest["raw_bytes"]
     files = {kind: dataset.directory / "raw" / f"{kind}.log" for kind in sizes}
     _cost(["cat", *files.values()])  # fills the page cache
     figures: Json = {
         "files": sizes, "raw": total, "cat": _fastest(["cat", *files.values()]), "wc": _fastest(["wc", "-l", *files.values()]),
-        "grep_tool": "rg", "grep": {query.id: _search(query.search, files) for query in all_queries(dataset) if query.search},
+        "grep": {query.id: _search(query.search, files) for query in all_queries(dataset) if query.search},
         "zstd": {level: _compress([level], files, work) for level in ("-1", "-3")}}
     samples = {kind: work / f"baseline-{kind}.log" for kind in files}
     for kind, sample in samples.items():
         with files[kind].open("rb") as file:
-            sample.write_bytes(file.read(int(zstd19_bytes * sizes[kind] / total)))
+            sample.write_bytes(file.read(int(ZSTD19_BYTES * sizes[kind] / total)))
     figures["zstd"]["-19 --long"] = _compress(["-19", "--long=27"], samples, work)
     for sample in samples.values():
         sample.unlink()

@@ -5,11 +5,11 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from corpus.truth import lines_digest
+from log_stores import Store
 from server_process import Response
 
 from .protocol import Matrix, parse_lines, parse_matrix, parse_values
 from .queries import CountQuery, LogQuery, MetadataQuery, QuantileQuery, Query, TopQuery
-from .target import Target
 
 
 class Check(NamedTuple):
@@ -17,22 +17,22 @@ class Check(NamedTuple):
     note: str
 
 
-def check(query: Query, target: Target, response: Response) -> Check:
+def check(query: Query, store: Store, response: Response) -> Check:
     if response.status != 200:
         return Check(False, f"HTTP {response}")
     try:
         match query:
             case MetadataQuery():
-                return _check_values(query, parse_values(target.api, response.body))
+                return _check_values(query, parse_values(store, response.body))
             case LogQuery():
                 # A store that splits lines into columns cannot return them.
-                return _check_lines(query, parse_lines(target.api, response.body), compares_text=not target.uses_columns)
+                return _check_lines(query, parse_lines(store, response.body), compares_text=store.keeps_lines)
             case TopQuery():
-                return _check_top(query, parse_matrix(target.api, response.body, query))
+                return _check_top(query, parse_matrix(store, response.body, query))
             case QuantileQuery():
-                return _check_quantiles(query, parse_matrix(target.api, response.body, query))
+                return _check_quantiles(query, parse_matrix(store, response.body, query))
             case CountQuery():
-                return _check_counts(query, parse_matrix(target.api, response.body, query))
+                return _check_counts(query, parse_matrix(store, response.body, query))
     except (ValueError, LookupError, TypeError, AttributeError) as error:
         return Check(False, f"invalid response: {error!r} {response}")
     raise TypeError(f"query {query.id} has no expected result")

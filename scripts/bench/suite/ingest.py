@@ -8,17 +8,20 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
 from corpus.bodies import Body, read_index
+from log_stores import Store
+from processes import io_bytes, is_alive
 from server_process import Connection
 
 from .dataset import Dataset
-from .meter import Noise, disk_usage
+from .meter import AnonymousPeak, Noise, disk_usage
 from .results import Json
-from .target import Target
 
 RETRIED_STATUSES = (0, 429, 500, 502, 503, 504)
 MAXIMUM_ATTEMPTS = 40
 # After this many failed pushes, the rest count as failed without being sent.
 MAXIMUM_ERRORS = 20
+# CPU seconds in eight seconds. Loki never rests entirely.
+IDLE_CPU_MAX = 0.5
 
 
 class Encoding(NamedTuple):
@@ -31,8 +34,8 @@ GZIPPED_JSON = Encoding("push-json", {"Content-Type": "application/json", "Conte
 
 
 class _Pusher:
-    def __init__(self, target: Target, encoding: Encoding, descriptor: int) -> None:
-        self._target, self._headers, self._descriptor = target, encoding.headers, descriptor
+    def __init__(self, store: Store, encoding: Encoding, descriptor: int) -> None:
+        self._store, self._headers, self._descriptor = store, encoding.headers, descriptor
         self._lock = threading.Lock()
         self.acknowledged: list[Body] = []
         self.latencies: list[float] = []
@@ -40,7 +43,7 @@ class _Pusher:
         self.first_error: str | None = None
 
     def send_all(self, bodies: Sequence[Body]) -> None:
-        with Connection(self._target.url) as connection:
+        with Connection(self._store.url) as connection:
             for body in bodies:
                 if self.errors > MAXIMUM_ERRORS or not self._send(connection, body):
                     with self._lock:
@@ -50,21 +53,21 @@ class _Pusher:
         data = os.pread(self._descriptor, body.size, body.offset)
         for attempt in range(1, MAXIMUM_ATTEMPTS + 1):
             began = time.monotonic()
-            response = connection.request("POST", self._target.push_path, data, self._headers)
+            response = connection.request("POST", self._store.push_path, data, self._headers)
             with self._lock:
                 if response.is_success:
                     self.latencies.append(time.monotonic() - began)
                     self.acknowledged.append(body)
                     return True
                 self.first_error = self.first_error or str(response)
-                if response.status not in RETRIED_STATUSES or not self._target.meter.is_alive():
+                if response.status not in RETRIED_STATUSES or not is_alive(self._store.pid):
                     return False
                 self.retries += 1
             time.sleep(0.05 * attempt)
         return False
 
 
-def push(target: Target, dataset: Dataset, encoding: Encoding, connections: int, maximum_bytes: int | None = None) -> Json:
+def push(store: Store, dataset: Dataset, encoding: Encoding, connections: int, maximum_bytes: int | None = None) -> Json:
     """Sends bodies until `maximum_bytes` of lines are reached. An agent's bodies stay on one connection, in order."""
     bodies = read_index(dataset.directory / f"{encoding.file}.idx")
     if maximum_bytes:
@@ -74,38 +77,36 @@ def push(target: Target, dataset: Dataset, encoding: Encoding, connections: int,
         # The client must not wait for the disk.
         for body in bodies:
             os.posix_fadvise(file.fileno(), body.offset, body.size, os.POSIX_FADV_WILLNEED)
-        pusher, client_cpu, began = _Pusher(target, encoding, file.fileno()), time.process_time(), time.monotonic()
+        pusher, began = _Pusher(store, encoding, file.fileno()), time.monotonic()
         with ThreadPoolExecutor(connections) as pool:
             list(pool.map(pusher.send_all, ([body for body in bodies if body.agent % connections == n] for n in range(connections))))
         wall = time.monotonic() - began
     latencies, acknowledged = sorted(pusher.latencies) or [0.0], pusher.acknowledged
     return {"retries": pusher.retries, "errors": pusher.errors, "first_error": pusher.first_error,
             "raw": sum(body.raw_bytes for body in acknowledged), "entries": sum(body.entries for body in acknowledged),
-            "wire": sum(body.size for body in acknowledged), "wall": wall, "asked_raw": sum(body.raw_bytes for body in bodies),
-            "bodies": len(bodies), "client_cpu": time.process_time() - client_cpu,
-            "push_p50_ms": latencies[len(latencies) // 2] * 1e3, "push_p99_ms": latencies[int(len(latencies) * 0.99)] * 1e3}
+            "wall": wall, "push_p50_ms": latencies[len(latencies) // 2] * 1e3, "push_p99_ms": latencies[int(len(latencies) * 0.99)] * 1e3}
 
 
-def measure_ingest(target: Target, dataset: Dataset, encoding: Encoding, connections: int, settle_timeout: float,
-                   maximum_bytes: int | None = None) -> tuple[Json, float]:
-    """Pushes, flushes, waits and stops the store, so that nothing stays in memory. Returns the figures and the seconds of the stop."""
-    meter = target.meter
-    noise, (read_before, written_before), cpu_before = Noise(meter), meter.io(), meter.cpu()
-    figures = push(target, dataset, encoding, connections, maximum_bytes)
-    figures |= {"cpu_ack": meter.cpu() - cpu_before, "others_cores": noise.cores()}
-    target.require_alive("during ingest")
-    figures["flush_s"], figures["flush_calls"] = target.flush()
-    figures["cpu_flush"] = meter.cpu() - cpu_before
-    figures["settle_s"], figures["settled"] = target.settle(settle_timeout)
-    target.require_alive("after ingest")
-    cpu, (read, written) = meter.cpu() - cpu_before, meter.io()
-    figures |= {"read_bytes": read - read_before, "written": written - written_before, "hwm": meter.memory(),
-                "anon_peak": meter.peak_anonymous}
-    stop_seconds = target.stop()
-    cpu, gigabytes = cpu + target.stop_cpu, max(figures["raw"], 1) / 1e9
-    figures |= {"cpu": cpu, "cpu_stop": target.stop_cpu, "cpu_per_gb": cpu / gigabytes, "cpu_ack_per_gb": figures["cpu_ack"] / gigabytes,
-                "mb_s": figures["raw"] / 1e6 / figures["wall"]}
-    if target.accepts_directory or target.fixed_directory:
-        figures["disk"] = disk_usage(target.directory, target.wal_names)
-        figures["ratio"] = figures["raw"] / max(figures["disk"]["data"], 1)
-    return figures, stop_seconds
+def measure_ingest(store: Store, dataset: Dataset, encoding: Encoding, connections: int, maximum_bytes: int | None = None) -> Json:
+    """Starts an empty store, pushes, flushes, waits and stops it, so that nothing stays in memory."""
+    store.clear()
+    with store.running(), AnonymousPeak(store) as anonymous:
+        noise = Noise(store)
+        cpu_before = store.cpu()
+        figures = push(store, dataset, encoding, connections, maximum_bytes)
+        store.require_alive("during ingest")
+        cpu_at_ack = store.cpu()
+        figures["others_cores"] = noise.cores()
+        store.settle(cpu_max=IDLE_CPU_MAX)
+        figures |= {"written": io_bytes([store.pid], "write_bytes"), "peak_mb": store.megabytes(), "anonymous_mb": anonymous.megabytes}
+        stop_began = time.monotonic()
+    gigabytes = max(figures["raw"], 1) / 1e9
+    disk = disk_usage(store.data)
+    return figures | {
+        "stop_s": time.monotonic() - stop_began,
+        "cpu_per_gb": (store.cpu_at_exit - cpu_before) / gigabytes,
+        "cpu_ack_per_gb": (cpu_at_ack - cpu_before) / gigabytes,
+        "mb_s": figures["raw"] / 1e6 / figures["wall"],
+        "disk": disk,
+        "ratio": figures["raw"] / max(disk["data"], 1),
+    }

@@ -4,12 +4,12 @@ import time
 from datetime import datetime
 from urllib.parse import urlencode
 
+from log_stores import Store, VictoriaLogs
 from push_encoding import SECOND
-from server_process import Response, request
+from server_process import Response
 
 from .queries import LogQuery, MetadataQuery, MetricQuery, QuantileQuery, Query
 from .results import Json
-from .target import Target
 
 # By label value, then by the Unix time at which a step ends.
 Matrix = dict[str, dict[str, float]]
@@ -41,31 +41,33 @@ def vlogs_form(query: Query, uses_columns: bool) -> tuple[str, str]:
     return f"/select/logsql/{route}", urlencode(parameters)
 
 
-def send(target: Target, query: Query, timeout: float) -> Response:
-    if target.api == "loki":
-        return request(target.url, "GET", loki_path(query), timeout=timeout)
-    path, form = vlogs_form(query, target.uses_columns)
-    return request(target.url, "POST", path, form.encode(), {"Content-Type": "application/x-www-form-urlencoded"}, timeout)
+def send(store: Store, query: Query) -> Response:
+    if not isinstance(store, VictoriaLogs):
+        return store.send(loki_path(query))
+    path, form = vlogs_form(query, uses_columns=not store.keeps_lines)
+    return store.send(path, form.encode(), {"Content-Type": "application/x-www-form-urlencoded"})
 
 
 def _rows(body: bytes) -> list[Json]:
     return [json.loads(line) for line in body.splitlines() if line.strip()]
 
 
-def parse_values(api: str, body: bytes) -> list[object]:
+def parse_values(store: Store, body: bytes) -> list[object]:
     document = json.loads(body)
-    return list(document.get("data") or []) if api == "loki" else [item["value"] for item in document.get("values", [])]
+    if isinstance(store, VictoriaLogs):
+        return [item["value"] for item in document.get("values", [])]
+    return list(document.get("data") or [])
 
 
-def parse_lines(api: str, body: bytes) -> list[str]:
-    if api == "loki":
+def parse_lines(store: Store, body: bytes) -> list[str]:
+    if not isinstance(store, VictoriaLogs):
         return [entry[1] for stream in json.loads(body)["data"]["result"] for entry in stream["values"]]
     return [row.get("_msg", "") for row in _rows(body)]
 
 
-def parse_matrix(api: str, body: bytes, query: MetricQuery) -> Matrix:
+def parse_matrix(store: Store, body: bytes, query: MetricQuery) -> Matrix:
     matrix: Matrix = {}
-    if api == "loki":
+    if not isinstance(store, VictoriaLogs):
         for series in json.loads(body)["data"]["result"]:
             for end, text in series["values"]:
                 if (value := float(text) * query.scale) or isinstance(query, QuantileQuery):

@@ -5,13 +5,15 @@ from collections.abc import Collection, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
+from log_stores import Store
+from processes import is_alive
+
 from .checks import Check, check
 from .dataset import Dataset
 from .meter import Noise, evict
 from .protocol import send
 from .queries import Query, all_queries, dashboard
 from .results import Json, log
-from .target import Target
 
 
 class Workload(NamedTuple):
@@ -36,20 +38,20 @@ def workloads(dataset: Dataset, only: Collection[str] | None) -> list[Workload]:
 
 
 class QueryRunner:
-    def __init__(self, target: Target, timeout: float, budget: float) -> None:
-        self._target, self._timeout, self._deadline = target, timeout, time.monotonic() + budget
+    def __init__(self, store: Store, budget: float) -> None:
+        self._store, self._deadline = store, time.monotonic() + budget
         self.results: dict[str, Json] = {}
 
     def _run(self, workload: Workload) -> Run:
-        target, queries = self._target, workload.queries
-        cpu, began = target.meter.cpu(), time.perf_counter()
+        store, queries = self._store, workload.queries
+        cpu, began = store.cpu(), time.perf_counter()
         if len(queries) == 1:
-            responses = [send(target, queries[0], self._timeout)]
+            responses = [send(store, queries[0])]
         else:
             with ThreadPoolExecutor(len(queries)) as pool:
-                responses = list(pool.map(lambda query: send(target, query, self._timeout), queries))
-        seconds, cpu = time.perf_counter() - began, target.meter.cpu() - cpu
-        checks = [check(query, target, response) for query, response in zip(queries, responses)]
+                responses = list(pool.map(lambda query: send(store, query), queries))
+        seconds, cpu = time.perf_counter() - began, store.cpu() - cpu
+        checks = [check(query, store, response) for query, response in zip(queries, responses)]
         wrong = [f"{query.id}: {result.note}" for query, result in zip(queries, checks) if not result.is_correct]
         overall = checks[0] if len(checks) == 1 else Check(not wrong, "; ".join(wrong) or f"{len(checks)} panels")
         run = Run(seconds, cpu, overall, sum(len(response.body) for response in responses))
@@ -60,30 +62,30 @@ class QueryRunner:
         return run
 
     def measure_cold(self, workload: Workload, restarts: bool) -> None:
-        target = self._target
+        store = self._store
         if restarts:
-            target.stop()
-        evict(target.directory)
+            store.stop()
+        evict(store.data)
         if restarts:
-            target.start(target.directory)
+            store.start()
             time.sleep(0.5)
-        noise = Noise(target.meter)
+        noise = Noise(store)
         run = self._run(workload)
         result = self.results[workload.id]
         result |= {"cold_s": run.seconds, "cold_cpu": run.cpu, "cold_others": noise.cores()}
-        if not target.meter.is_alive():
+        if not is_alive(store.pid):
             result |= {"ok": False, "note": f"HTTP: the server died in this query; {run.check.note}"}
-            log(f"{target.name} died in query {workload.id} and is restarted")
-            target.stop()
-            target.start(target.directory)
+            log(f"{store.name} died in query {workload.id} and is restarted")
+            store.stop()
+            store.start()
 
     def measure_warm(self, workload: Workload, repetitions: int) -> None:
         """Skips a query that was rejected when cold. The first run only warms the caches, unless there is no time for another."""
         if self.results.get(workload.id, {}).get("note", "").startswith("HTTP"):
             return
-        noise = Noise(self._target.meter)
+        noise = Noise(self._store)
         first = self._run(workload)
-        self._target.require_alive(f"in query {workload.id}")
+        self._store.require_alive(f"in query {workload.id}")
         if time.monotonic() > self._deadline or first.seconds > 15:
             repetitions = 0 if first.seconds > 1 else 1
         elif repetitions < 3 and first.seconds > 2:

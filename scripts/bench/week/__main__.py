@@ -12,7 +12,7 @@ Figures are CPU and peak RSS of the server's process. VictoriaLogs splits JSON a
 Every answer is compared with the generator's own counts; a peer's figure counts only where its answer is right.
 
 --json adds this size to the file, and prints how each figure grows from the smallest size there to the largest.
---keep leaves the stores in a directory; a second run with it repeats only the queries.
+--keep leaves the stores in a directory; a second run with it repeats only the queries, and prints the first run's ingest.
 Exit status 1: an answer of Sigyn failed or is wrong. Needs Linux and libsnappy, which Sigyn needs too.
 """
 
@@ -26,45 +26,28 @@ import statistics
 import sys
 import tempfile
 import time
-from contextlib import ExitStack
 from pathlib import Path
 
+from log_stores import Sigyn, VictoriaLogs, existing_program, sigyn_in
+from week.clients import Client, SigynClient, VictoriaLogsClient
+from week.loading import SIGYN_CONFIG, load
 from week.logs import (
     HOUR,
     TRIFLE_MS,
     Json,
 )
 from week.questions import Query, queries
-from week.stores import Sigyn, Store, VictoriaLogs
 from week.truth import Truth, Week
 
 
-def ingest(stores: list[Store], options: argparse.Namespace) -> tuple[Week, Json]:
+def ingest(clients: list[Client], options: argparse.Namespace) -> tuple[Week, Json]:
     end = int(time.time()) // HOUR * HOUR
     week = Week([Truth("1h", end - HOUR, end, 60), Truth("7d", end - 168 * HOUR, end, 600)])
-    results: Json = {store.name: {"figures": {}, "mistakes": {}} for store in stores}
-    with ExitStack() as stack:
-        for store in stores:
-            stack.enter_context(store.running())
-        for body in week.generate(options.gigabytes, options.seed):
-            for store in stores:
-                store.push(body)
-        for store in stores:
-            store.settle()
-            results[store.name]["figures"]["ingest peak MB"] = store.peak_megabytes()
-    for store in stores:
-        cpu, figures = store.cpu_at_exit, results[store.name]["figures"]
-        if isinstance(store, Sigyn):
-            store.settle_time = "1s"
-            with store.running():
-                store.settle()
-                figures["ingest peak MB"] = max(figures["ingest peak MB"], store.peak_megabytes())
-            cpu += store.cpu_at_exit
-        figures |= {"ingest CPU s": round(cpu, 1), "stored MB": store.stored_megabytes()}
-    return week, results
+    return week, load([client.store for client in clients], week.generate(options.gigabytes, options.seed))
 
 
-def measure(store: Store, week: Week, result: Json, only: list[str]) -> None:
+def measure(client: Client, week: Week, result: Json, only: list[str]) -> None:
+    store = client.store
     nothing = Query("", "lines", '{no="stream"}', '{no="stream"}', [])
     for truth in week.truths:
         for query in queries(week, truth):
@@ -72,19 +55,19 @@ def measure(store: Store, week: Week, result: Json, only: list[str]) -> None:
             if not any(word in name for word in only) or not (query.logsql or isinstance(store, Sigyn)):
                 continue
             with store.running():
-                store.ask(nothing, Truth("", truth.end + HOUR, truth.end + 2 * HOUR, 60))  # what a process does once is not charged
+                client.ask(nothing, Truth("", truth.end + HOUR, truth.end + 2 * HOUR, 60))  # what a process does once is not charged
                 costs: list[float] = []
-                result["mistakes"].pop(name, None)
                 while len(costs) < 3 or len(costs) < 4 and costs[-1] < 100:  # a result cache may fill on the second request
-                    cost, mistake = store.ask(query, truth)
+                    cost, mistake = client.ask(query, truth)
                     costs.append(cost)
                     if mistake:
                         result["mistakes"][name] = mistake
-                result["figures"] |= {f"{name} first": costs[0], f"{name} warm": min(costs[1:]), f"{name} peak MB": store.peak_megabytes()}
+                result["figures"] |= {f"{name} first": costs[0], f"{name} warm": min(costs[1:])}
+                result["figures"][f"{name} peak MB"] = round(store.megabytes())
 
 
 def report(run: Json) -> None:
-    ours, peer = run["stores"]["sigyn"], run["stores"].get("vlogs", {"figures": {}, "mistakes": {}})
+    ours, peer = run["stores"]["sigyn"], run["stores"].get("vlogs-columns", {"figures": {}, "mistakes": {}})
     print(f"{run['bytes'] / 1e9:.2f} GB, {run['lines']:,} lines, {run['streams']:,} streams; each pair is Sigyn, VictoriaLogs")
 
     def pair(row: str) -> str:
@@ -116,10 +99,10 @@ def report_growth(small: Json, large: Json) -> None:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("binaries", type=Path)
+    parser.add_argument("sigyn", type=sigyn_in, metavar="BINARIES")
     parser.add_argument("--gigabytes", type=float, default=3.0)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--vlogs-bin", type=Path)
+    parser.add_argument("--vlogs-bin", type=existing_program)
     parser.add_argument("--json", type=Path)
     parser.add_argument("--keep", type=Path)
     parser.add_argument("--only", type=lambda text: text.split(","), default=[""])
@@ -127,14 +110,20 @@ def main() -> int:
     with tempfile.TemporaryDirectory(prefix="week-") as folder:
         work: Path = options.keep or Path(folder)
         work.mkdir(parents=True, exist_ok=True)
-        stores: list[Store] = [Sigyn(options.binaries / "sigyn", work)]
-        stores += [VictoriaLogs(options.vlogs_bin, work)] if options.vlogs_bin else []
+        clients: list[Client] = [SigynClient(Sigyn(options.sigyn, work, SIGYN_CONFIG))]
+        if options.vlogs_bin:
+            peer = VictoriaLogs(options.vlogs_bin, work, keeps_lines=False)
+            peer.push_path += "?_msg_field=msg"
+            clients.append(VictoriaLogsClient(peer))
         kept = work / "week.pickle"
-        week, results = pickle.loads(kept.read_bytes()) if kept.exists() else ingest(stores, options)
-        for store in stores:
-            kept.write_bytes(pickle.dumps((week, results)))
-            measure(store, week, results[store.name], options.only)
-        kept.write_bytes(pickle.dumps((week, results)))
+        if not kept.exists():
+            kept.write_bytes(pickle.dumps(ingest(clients, options)))
+        week, ingested = pickle.loads(kept.read_bytes())
+        if len(ingested) < len(clients):
+            parser.error(f"{work} was loaded without VictoriaLogs")
+        results = {client.store.name: {"figures": ingested[client.store.name], "mistakes": {}} for client in clients}
+        for client in clients:
+            measure(client, week, results[client.store.name], options.only)
     run = {"seed": options.seed, "bytes": week.size, "lines": week.line_count, "streams": len(week.truths[-1].streams), "stores": results}
     report(run)
     if options.json:

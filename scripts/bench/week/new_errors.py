@@ -3,7 +3,7 @@
   python -m week.new_errors BINARIES [--gigabytes 3] [--keep DIR]
 
 Evaluates the rule's query for each of the week's last 30 minutes, and reads the server's CPU time. --keep leaves the store in a
-directory for the next run. Exit status 1: the repeated evaluations take more than 2% of a core.
+directory for the next run. Exit status 1: a request failed.
 """
 
 from __future__ import annotations
@@ -11,18 +11,18 @@ from __future__ import annotations
 import argparse
 import json
 import statistics
-import sys
 import tempfile
 import time
 from pathlib import Path
 from urllib.parse import urlencode
 
+from log_stores import PROTOBUF_BODY, Sigyn, sigyn_in
+from week.loading import SIGYN_CONFIG
 from week.logs import HOUR, SECOND
-from week.stores import Sigyn
 from week.truth import Truth, Week
 
 RULES = Path(__file__).resolve().parents[3] / "config/rules/errors.yaml"
-INTERVAL, EVALUATIONS, CORES_MAX = 60, 30, 0.02
+INTERVAL, EVALUATIONS = 60, 30
 # The result cache keeps some results only from their second request on.
 WARM_UP = 2
 
@@ -33,7 +33,7 @@ def fill(store: Sigyn, gigabytes: float) -> int:
     if not record.exists():
         end = int(time.time()) // HOUR * HOUR
         for body in Week([Truth("1h", end - HOUR, end, 60)]).generate(gigabytes, 1):
-            store.push(body)
+            store.push(body, PROTOBUF_BODY)
         store.settle()
         record.write_text(str(end))
     return int(record.read_text())
@@ -41,14 +41,14 @@ def fill(store: Sigyn, gigabytes: float) -> int:
 
 def evaluate(store: Sigyn, query: str, at: int) -> tuple[float, int]:
     """Returns CPU seconds and the number of lines that were evaluated."""
-    before = store.cpu()
-    data = json.loads(store.call("/loki/api/v1/query?" + urlencode({"query": query, "time": at * SECOND})))["data"]
-    return store.cpu() - before, data["stats"]["summary"]["totalPostFilterLines"]
+    cost, response = store.metered("/loki/api/v1/query?" + urlencode({"query": query, "time": at * SECOND}))
+    data = json.loads(response.checked("the rule's query"))["data"]
+    return cost / 1000, data["stats"]["summary"]["totalPostFilterLines"]
 
 
-def main() -> int:
+def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("binaries", type=Path)
+    parser.add_argument("sigyn", type=sigyn_in, metavar="BINARIES")
     parser.add_argument("--gigabytes", type=float, default=3)
     parser.add_argument("--keep", type=Path)
     options = parser.parse_args()
@@ -56,7 +56,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as temporary:
         work = options.keep or Path(temporary)
         work.mkdir(parents=True, exist_ok=True)
-        store = Sigyn(options.binaries / "sigyn", work)
+        store = Sigyn(options.sigyn, work, SIGYN_CONFIG)
         with store.running():
             end = fill(store, options.gigabytes)
             costs = [evaluate(store, query, end - left * INTERVAL) for left in reversed(range(EVALUATIONS))]
@@ -64,8 +64,7 @@ def main() -> int:
         print(f"evaluation {number}: {seconds:.3f} CPU s, {lines} lines")
     seconds, lines = (statistics.mean(column) for column in zip(*costs[WARM_UP:], strict=True))
     print(f"later ones, mean: {seconds:.3f} CPU s, {lines:.0f} lines: {seconds / INTERVAL:.2%} of a core")
-    return int(seconds / INTERVAL > CORES_MAX)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

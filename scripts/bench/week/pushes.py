@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import ctypes
 from bisect import bisect_left
 from collections.abc import Iterator
 
+from push_encoding import field, snappy, varint
 from week.logs import (
     HOUR,
     SECOND,
@@ -13,31 +13,11 @@ from week.logs import (
     Service,
 )
 
-
-def varint(number: int) -> bytes:
-    out = bytearray()
-    while number > 127:
-        out.append(number & 127 | 128)
-        number >>= 7
-    return bytes(out + bytes([number]))
-
-
-def tagged(tag: int, content: bytes) -> bytes:
-    return bytes([tag << 3 | 2]) + varint(len(content)) + content
-
-
 # An entry is put together from tables. Its nanoseconds always take five bytes, which protobuf allows.
 LINE_HEADS = [b"\x12" + varint(size) for size in range(1 << 13)]
 ENTRY_HEADS = [b"\x12" + varint(14 + len(head) + size) + b"\x0a\x0c\x08" for size, head in enumerate(LINE_HEADS)]
 LOW_NANOS = [bytes([0x10, n & 127 | 128, n >> 7 | 128]) for n in range(1 << 14)]
 HIGH_NANOS = [bytes([n & 127 | 128, n >> 7 & 127 | 128, n >> 14]) for n in range(1 << 16)]
-
-
-def snappy(data: bytes) -> bytes:
-    size = ctypes.c_size_t(32 + len(data) * 7 // 6)
-    out = ctypes.create_string_buffer(size.value)
-    ctypes.CDLL("libsnappy.so.1").snappy_compress(data, ctypes.c_size_t(len(data)), out, ctypes.byref(size))
-    return out.raw[: size.value]
 
 
 def pushes(start: int, hours: list[tuple[Service, Hour]], count: int) -> Iterator[bytes]:
@@ -58,10 +38,10 @@ def pushes(start: int, hours: list[tuple[Service, Hour]], count: int) -> Iterato
             for at, line, size in zip(hour.offsets, hour.lines, map(len, hour.lines))
         ]
         for number, pod in enumerate(service.pods):
-            labels = tagged(1, ("{" + ", ".join(f'{name}="{value}"' for name, value in sorted(pod.items())) + "}").encode())
+            labels = field(1, ("{" + ", ".join(f'{name}="{value}"' for name, value in sorted(pod.items())) + "}").encode())
             offsets, own = hour.offsets[number :: len(service.pods)], entries[number :: len(service.pods)]
             cuts = [bisect_left(offsets, HOUR * SECOND * part // count) for part in range(count + 1)]
             for body, first, last in zip(bodies, cuts, cuts[1:]):
                 if first < last:
-                    body.append(tagged(1, labels + b"".join(own[first:last])))
+                    body.append(field(1, labels + b"".join(own[first:last])))
     return (snappy(b"".join(body)) for body in bodies if body)

@@ -1,30 +1,27 @@
 """Measures queries over lines with structured metadata, as OpenTelemetry clients send them.
 
-    scripts/setup/python scripts/bench/metadata.py URL PID [--lines N] [--json OUT] [--only NAME,...]
-
-Each line has a trace id that five lines share, a span id, a pod and a severity. The server must be empty, accept old samples and have no
-rate or stream limits, as with config/bench.yaml. CPU time is that of the process tree of PID. Exit status 1: a request failed or a result
-is wrong.
+Each line has a trace id that five lines share, a span id, a pod and a severity.
 """
-import argparse
 import gzip
 import json
-import sys
-import time
+import statistics
 from collections import Counter
 from collections.abc import Iterator
-from pathlib import Path
 from random import Random
 from typing import NamedTuple
 from urllib.parse import urlencode
 
-from processes import cpu_seconds, is_alive, process_tree
+from log_stores import Store
 from push_encoding import SECOND
-from server_process import Response, ServerError, request
+from server_process import Response
+
+from .ingest import GZIPPED_JSON
+from .results import Json
 
 START, SPAN, STEP = 1768435200, 6 * 3600, 300
 PUSHES, SERVICES, PODS, LINES_PER_TRACE = 120, 10, 20, 5
 SEVERITIES = ["info"] * 17 + ["warn"] * 2 + ["error"]
+LINES = 600_000
 REPETITIONS = 5
 # Queries single out this service and pod.
 SERVICE, POD = 3, 7
@@ -98,68 +95,26 @@ def verdict(query: Query, response: Response) -> str:
     return "right" if is_right else f"WRONG: {found}, expected {'a positive sum' if query.expected is None else query.expected}"
 
 
-class Server(NamedTuple):
-    url: str
-    pid: int
+def measure_query(store: Store, query: Query) -> Json:
+    """The first run only warms the caches."""
+    if query.limit:
+        parameters = {"start": START, "end": START + SPAN, "limit": query.limit}
+    else:
+        parameters = {"start": START + STEP, "end": START + SPAN + STEP, "limit": 100, "step": STEP}
+    path = "/loki/api/v1/query_range?" + urlencode({"query": query.logql, **parameters})
+    costs, responses = zip(*(store.metered(path) for _ in range(1 + REPETITIONS)))
+    wrong = [text for response in responses if (text := verdict(query, response)) != "right"]
+    return {"cpu_ms": statistics.fmean(costs[1:]), "ok": not wrong, "note": wrong[0] if wrong else "right"}
 
-    def cpu(self) -> float:
-        return cpu_seconds(process_tree(self.pid))
 
-    def ingest(self, lines: Lines) -> float:
-        """Returns the CPU seconds, including background work after the flush."""
-        before, headers = self.cpu(), {"Content-Type": "application/json", "Content-Encoding": "gzip"}
+def measure_metadata(store: Store) -> Json:
+    lines = Lines(LINES)
+    store.clear()
+    with store.running():
+        before = store.cpu()
         for body in lines.bodies():
-            request(self.url, "POST", "/loki/api/v1/push", gzip.compress(body, 1), headers).checked("a push")
-        request(self.url, "POST", "/flush")
-        time.sleep(12)
-        return self.cpu() - before
-
-    def measure(self, query: Query) -> tuple[float, float, str]:
-        """Returns the mean CPU and wall milliseconds of warm runs, and the verdict."""
-        parameters = {"start": START, "end": START + SPAN, "limit": query.limit} if query.limit else {
-            "start": START + STEP, "end": START + SPAN + STEP, "limit": 100, "step": STEP}
-        path = "/loki/api/v1/query_range?" + urlencode({"query": query.logql, **parameters})
-        responses, pids = [request(self.url, "GET", path)], process_tree(self.pid)
-        cpu, began = cpu_seconds(pids), time.monotonic()
-        responses += [request(self.url, "GET", path) for _ in range(REPETITIONS)]
-        cpu, seconds = cpu_seconds(pids) - cpu, time.monotonic() - began
-        wrong = (text for response in responses if (text := verdict(query, response)) != "right")
-        return cpu / REPETITIONS * 1000, seconds / REPETITIONS * 1000, next(wrong, "right")
-
-
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("url")
-    parser.add_argument("pid", type=int)
-    parser.add_argument("--lines", type=int, default=600000)
-    parser.add_argument("--json", type=Path, metavar="OUT")
-    parser.add_argument("--only", type=lambda text: text.split(","), default=[])
-    options = parser.parse_args()
-    server, lines = Server(options.url, options.pid), Lines(options.lines)
-    if options.lines < (minimum := PUSHES * SERVICES * LINES_PER_TRACE):
-        parser.error(f"invalid --lines {options.lines}: expected at least {minimum}")
-    if unknown := set(options.only) - {query.name for query in lines.queries()}:
-        parser.error(f"unknown query: {', '.join(sorted(unknown))}")
-    if not is_alive(server.pid):
-        parser.error(f"no such process: {server.pid}")
-
-    cost, megabytes = server.ingest(lines) / options.lines * 1e6, lines.totals["raw_bytes"] / 1e6
-    print(f"ingest: {cost:.2f} CPU s for a million lines ({megabytes:.0f} MB without metadata)")
-    results: dict[str, object] = {"ingest": {"cpu_per_million_lines": cost, "raw_mb": megabytes}}
-    total, failures = 0.0, 0
-    for query in (query for query in lines.queries() if not options.only or query.name in options.only):
-        cpu, wall, outcome = server.measure(query)
-        total, failures = total + cpu, failures + (outcome != "right")
-        results[query.name] = {"cpu_ms": cpu, "wall_ms": wall, "verdict": outcome}
-        print(f"{query.name:32} {cpu:8.1f} ms CPU {wall:8.1f} ms  {outcome}")
-    print(f"{'all':32} {total:8.1f} ms CPU")
-    if options.json:
-        options.json.write_text(json.dumps(results, indent=1))
-    return 1 if failures else 0
-
-
-if __name__ == "__main__":
-    try:
-        sys.exit(main())
-    except ServerError as error:
-        sys.exit(f"metadata: {error}")
+            store.push(gzip.compress(body, 1), GZIPPED_JSON.headers)
+        store.settle()
+        ingest_cpu = store.cpu() - before
+        queries = {query.name: measure_query(store, query) for query in lines.queries()}
+    return {"cpu_per_million_lines": ingest_cpu / LINES * 1e6, "queries": queries}

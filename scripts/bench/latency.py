@@ -8,17 +8,16 @@ end of a line stands how many heavy ones ended meanwhile, since a server could l
 Fails when an answer is not 200.
 """
 import argparse
-import http.client
-import json
 import os
-import shutil
 import sys
 import tempfile
 import threading
 import time
 import urllib.parse
+from pathlib import Path
 
-from server_process import Server
+from log_stores import Sigyn
+from server_process import Connection, ServerError
 
 NANO = 1_000_000_000
 CONFIG = "auth_enabled: true\n"
@@ -29,15 +28,11 @@ HEAVY = ['{job="month"} |~ "id=[0-9a-f]*(ab|cd)[0-9]+(ef|fe)[0-9]+(aa|bb|cc)[0-9
 
 class Client:
     def __init__(self, server, tenant):
-        self.connection = http.client.HTTPConnection("127.0.0.1", server.port, timeout=120)
+        self.connection = Connection(server.url, 120)
         self.tenant = tenant
 
     def send(self, method, path, body=None):
-        self.connection.request(method, path, body, {"X-Scope-OrgID": self.tenant, "Content-Type": "application/json"})
-        answer = self.connection.getresponse()
-        text = answer.read()
-        if answer.status not in (200, 204):
-            raise SystemExit("latency: %s was answered with %d: %s" % (path[:100], answer.status, text[:300]))
+        self.connection.request(method, path, body, {"X-Scope-OrgID": self.tenant, "Content-Type": "application/json"}).checked(path[:100])
 
     def query(self, path, **parameters):
         self.send("GET", "/loki/api/v1/%s?%s" % (path, urllib.parse.urlencode(parameters)))
@@ -88,7 +83,7 @@ def measure(server, name, tenant, count, seconds, now):
         while not stop.is_set():
             try:
                 client.query("query_range", query=HEAVY[number % len(HEAVY)], start=now - 86400 * NANO, end=now, step="1h", limit=100)
-            except (SystemExit, OSError, http.client.HTTPException) as error:
+            except ServerError as error:
                 failures.append(error)
                 return
             ended.append(number)
@@ -119,23 +114,18 @@ def main():
     parser.add_argument("--seconds", type=float, default=15, help="for each of the three measurements")
     parser.add_argument("--heavy", type=int, default=4, help="heavy queries at a time")
     args = parser.parse_args()
-    work = tempfile.mkdtemp(prefix="sigyn-latency-")
-    config = os.path.join(work, "sigyn.yaml")
-    with open(config, "w") as file:
-        file.write(CONFIG)
-    server = Server(os.path.abspath(os.path.join(args.binaries, "sigyn")), config, work, "data")
-    try:
-        server.start()
-        now = time.time_ns()
-        for tenant in ("light", "heavy"):
-            fill(server, tenant, args.megabytes, now)
-        print("latency: %d MB for each tenant, %d heavy queries at a time, %d cores" % (args.megabytes, args.heavy, os.cpu_count()), flush=True)
-        measure(server, "alone", "heavy", 0, args.seconds, now)
-        measure(server, "beside heavy ones of another tenant", "heavy", args.heavy, args.seconds, now)
-        measure(server, "beside heavy ones of its own tenant", "light", args.heavy, args.seconds, now)
-    finally:
-        server.stop()
-        shutil.rmtree(work, ignore_errors=True)
+    with tempfile.TemporaryDirectory(prefix="sigyn-latency-") as work:
+        config = Path(work, "tenants.yaml")
+        config.write_text(CONFIG)
+        server = Sigyn(Path(args.binaries, "sigyn"), Path(work), config)
+        with server.running():
+            now = time.time_ns()
+            for tenant in ("light", "heavy"):
+                fill(server, tenant, args.megabytes, now)
+            print("latency: %d MB for each tenant, %d heavy queries at a time, %d cores" % (args.megabytes, args.heavy, os.cpu_count()), flush=True)
+            measure(server, "alone", "heavy", 0, args.seconds, now)
+            measure(server, "beside heavy ones of another tenant", "heavy", args.heavy, args.seconds, now)
+            measure(server, "beside heavy ones of its own tenant", "light", args.heavy, args.seconds, now)
 
 
 if __name__ == "__main__":

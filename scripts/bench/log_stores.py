@@ -52,6 +52,7 @@ class Store:
         self.url = ""
         self.pid = 0
         self.cpu_at_exit = 0.0  # of the last process, from its start to the end of its shutdown
+        self.exit_status = 0
         self._server: ServerProcess | None = None
 
     def arguments(self, port: int) -> list[str]:
@@ -73,6 +74,7 @@ class Store:
     def stop(self, kill: bool = False) -> None:
         if self._server:
             self.cpu_at_exit = self._server.stop(kill)
+            self.exit_status = self._server.process.returncode
             self._server = None
 
     @contextmanager

@@ -12,6 +12,7 @@ import tempfile
 import time
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from random import Random
 from typing import NamedTuple
 
@@ -19,8 +20,8 @@ from typing import NamedTuple
 import grpc  # type: ignore[import-untyped]
 from opentelemetry.proto.collector.logs.v1.logs_service_pb2 import ExportLogsServiceRequest  # type: ignore[import-not-found]
 
-from processes import precise_cpu_seconds
-from server_process import LOOPBACK, ROOT, Connection, Server, ServerError, free_port, request
+from log_stores import Sigyn
+from server_process import LOOPBACK, Connection, ServerError, free_port
 
 METHOD = "/opentelemetry.proto.collector.logs.v1.LogsService/Export"
 CLIENTS = 4
@@ -58,14 +59,14 @@ def messages(shape: Shape, megabytes: float) -> list[bytes]:
     return encoded
 
 
-def send_by_http(server: Server, shape: Shape, bodies: Sequence[bytes]) -> None:
+def send_by_http(server: Sigyn, shape: Shape, bodies: Sequence[bytes]) -> None:
     headers = {"Content-Type": "application/x-protobuf"} | ({"Content-Encoding": "gzip"} if shape.is_compressed else {})
     with Connection(server.url) as connection:
         for body in bodies:
             connection.request("POST", "/otlp/v1/logs", gzip.compress(body, 6) if shape.is_compressed else body, headers).checked("a push")
 
 
-def send_by_grpc(server: Server, shape: Shape, bodies: Sequence[bytes]) -> None:
+def send_by_grpc(server: Sigyn, shape: Shape, bodies: Sequence[bytes]) -> None:
     address = f"{LOOPBACK}:{server.environment['SIGYN_SERVER_OTLP_GRPC_PORT']}"
     # Each client has a connection of its own, as over HTTP.
     options = [("grpc.enable_http_proxy", 0), ("grpc.use_local_subchannel_pool", 1)]
@@ -75,21 +76,17 @@ def send_by_grpc(server: Server, shape: Shape, bodies: Sequence[bytes]) -> None:
             export(body)
 
 
-def measure(binaries: str, send: Callable[[Server, Shape, Sequence[bytes]], None], shape: Shape, bodies: Sequence[bytes]) -> float:
+def measure(binaries: str, send: Callable[[Sigyn, Shape, Sequence[bytes]], None], shape: Shape, bodies: Sequence[bytes]) -> float:
     """Returns CPU seconds."""
     with tempfile.TemporaryDirectory() as work:
-        server = Server(f"{binaries}/sigyn", f"{ROOT}/config/bench.yaml", work, "otlp")
+        server = Sigyn(Path(binaries, "sigyn"), Path(work))
         server.environment |= {"SIGYN_SERVER_OTLP_GRPC": "true", "SIGYN_SERVER_OTLP_GRPC_PORT": str(free_port())}
-        server.start()
-        try:
-            assert server.process is not None
-            before = precise_cpu_seconds(server.process.pid)
+        with server.running():
+            before = server.cpu()
             with ThreadPoolExecutor(CLIENTS) as pool:
                 list(pool.map(lambda client: send(server, shape, bodies[client::CLIENTS]), range(CLIENTS)))
-            seconds = precise_cpu_seconds(server.process.pid) - before
-            stored = re.findall(r"(?m)^sigyn_push_entries_total (\S+)$", request(server.url, "GET", "/metrics").text)
-        finally:
-            server.stop()
+            seconds = server.cpu() - before
+            stored = re.findall(r"(?m)^sigyn_push_entries_total (\S+)$", server.call("/metrics").decode())
     if list(map(float, stored)) != [len(bodies) * shape.records]:
         raise ServerError(f"{stored} of {len(bodies) * shape.records} entries were stored")
     return seconds

@@ -3,11 +3,10 @@
     scripts/setup/python scripts/bench/steady.py --binaries FOLDER [--bytes 300M] [--rate 80] [--runs 3]
 
 The pushes are those of the corpus that `make bench` has made, 1 MiB of lines each, over four connections. A server that is too slow holds its
-senders up, so the rate that was reached stands beside the times. Fails when an answer is not 204.
+senders up, so the rate that was reached stands beside the times. Fails when a push fails.
 """
 import argparse
 import glob
-import http.client
 import itertools
 import json
 import os
@@ -15,8 +14,10 @@ import sys
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
-from server_process import ROOT, Server
+from log_stores import PROTOBUF_BODY, Sigyn
+from server_process import ROOT, Connection
 
 CONNECTIONS = 4
 
@@ -27,17 +28,13 @@ def measure(server, corpus, rate):
     pushes, took, start = iter(list(zip(offsets, sizes, itertools.accumulate(raw)))), [], time.monotonic()
 
     def send(_):
-        connection = http.client.HTTPConnection("127.0.0.1", server.port, timeout=60)
+        connection = Connection(server.url, 60)
         with open(os.path.join(corpus, "push-proto.bin"), "rb") as bodies:
             for offset, size, sent in pushes:
                 body = os.pread(bodies.fileno(), size, offset)
                 time.sleep(max(0, start + sent / rate - time.monotonic()))
                 begin = time.monotonic()
-                connection.request("POST", "/loki/api/v1/push", body, {"Content-Type": "application/x-protobuf"})
-                answer = connection.getresponse()
-                text = answer.read()
-                if answer.status != 204:
-                    raise SystemExit("steady: a push was answered with %d: %s" % (answer.status, text[:300]))
+                connection.request("POST", "/loki/api/v1/push", body, PROTOBUF_BODY).checked("a push")
                 took.append(time.monotonic() - begin)
 
     with ThreadPoolExecutor(CONNECTIONS) as senders:
@@ -62,12 +59,9 @@ def main():
         return "steady: there is no corpus of %s; `make bench BYTES=%s` makes it" % (args.bytes, args.bytes)
     for _ in range(args.runs):
         with tempfile.TemporaryDirectory(dir=os.path.join(ROOT, ".work")) as work:
-            server = Server(os.path.abspath(os.path.join(args.binaries, "sigyn")), os.path.join(ROOT, "config", "bench.yaml"), work, "data")
-            try:
-                server.start()
+            server = Sigyn(Path(args.binaries, "sigyn"), Path(work))
+            with server.running():
                 measure(server, corpora[0], args.rate * 1e6)
-            finally:
-                server.stop()
 
 
 if __name__ == "__main__":

@@ -19,12 +19,11 @@ import tempfile
 import threading
 import time
 import urllib.parse
+from pathlib import Path
 
-from cluster import Node
-from log_stores import PROTOBUF_BODY
-from processes import children_cpu_seconds
+from log_stores import PROTOBUF_BODY, Sigyn
 from push_encoding import field, snappy, varint
-from server_process import ROOT, Connection, Server, request
+from server_process import LOOPBACK, Connection, free_port
 
 SHARE_MAX, CLUSTER_SHARE_MAX, DASHBOARD_SHARE_MAX = 1.2, 1.3, 2.0
 PANELS = [
@@ -81,7 +80,7 @@ def dashboard(server, start, end, at_once):
     """Seconds for all panels, so many of them at a time."""
     def ask(panel):
         query = urllib.parse.urlencode({"query": panel, "start": start, "end": end, "step": 15, "limit": 100})
-        request(server.url, "GET", "/loki/api/v1/query_range?" + query, timeout=120).checked(panel)
+        server.call("/loki/api/v1/query_range?" + query)
 
     begin = time.monotonic()
     with concurrent.futures.ThreadPoolExecutor(at_once) as pool:
@@ -101,8 +100,7 @@ def warm_dashboard(servers, bodies, count, generator, end):
             failures = push(server, bodies, range(index, count, len(servers)))
             if failures:
                 sys.exit("bench-store: %d pushes failed %s" % (len(failures), failures[:1]))
-        if servers[0].request("POST", "/flush") != 204:
-            sys.exit("bench-store: the flush failed")
+        servers[0].flush()
         times, start = [], end - 3600 + BODIES * 10
         for refresh in range(REFRESHES):
             for number in range(NEW_PUSHES):
@@ -113,7 +111,19 @@ def warm_dashboard(servers, bodies, count, generator, end):
         return 1000 * statistics.median(times[2::2]), 1000 * statistics.median(times[3::2])
     finally:
         for server in servers:
-            server.stop(120)
+            server.stop()
+
+
+def server_on(place, binary, work, name, prefix):
+    """`place` is disk, s3 or cluster. The nodes of a cluster have the same prefix."""
+    server = Sigyn(binary, work, name=name)
+    if place != "disk":
+        server.environment["SIGYN_STORAGE_STORE"] = "%s/%s" % (os.environ["SIGYN_TEST_STORE"], prefix)
+    if place == "cluster":
+        table = os.environ.get("SIGYN_TEST_TABLE")
+        server.environment["SIGYN_CATALOG_STORE"] = "%s/%s" % (table, prefix) if table else "s3"
+        server.environment["SIGYN_CLUSTER_LISTEN"] = "%s:%d" % (LOOPBACK, free_port())
+    return server
 
 
 def main():
@@ -131,33 +141,27 @@ def main():
     made = [body(generator, now - 3600 + number * 10) for number in range(BODIES)]
     bodies, raw = [one for one, _ in made], sum(size for _, size in made) / BODIES
     count = max(BODIES, int(arguments.megabytes * 1e6 / raw))
-    work, figures = tempfile.mkdtemp(prefix="sigyn-bench-"), {"disk": [], other: []}
-    binary, config = os.path.join(arguments.binaries, "sigyn"), os.path.join(ROOT, "config", "bench.yaml")
+    work, figures = Path(tempfile.mkdtemp(prefix="sigyn-bench-")), {"disk": [], other: []}
+    binary = Path(arguments.binaries, "sigyn")
     dashboards = []
     try:
         for run in range(arguments.runs):
             # Each begins as often as the other.
             for place in ("disk", other) if run % 2 == 0 else (other, "disk"):
                 name = "%s-%d" % (place, run)
-                server = Node(binary, config, work, name, name) if place == "cluster" else Server(binary, config, work, name)
-                if place == "disk":
-                    server.store = []
-                before = children_cpu_seconds()
-                server.start()
-                failures = push(server, bodies, range(count))
-                flushed = server.request("POST", "/flush")
-                stopped = server.stop(120)
-                if failures or flushed != 204 or stopped != 0:
-                    sys.exit("bench-store: %s: %d pushes failed %s, flush %s, exit %s"
-                             % (place, len(failures), failures[:1], flushed, stopped))
-                seconds = (children_cpu_seconds() - before) / (raw * count / 1e9)
+                server = server_on(place, binary, work, name, name)
+                with server.running():
+                    failures = push(server, bodies, range(count))
+                    server.flush()
+                if failures or server.exit_status != 0:
+                    sys.exit("bench-store: %s: %d pushes failed %s, exit %s" % (place, len(failures), failures[:1], server.exit_status))
+                seconds = server.cpu_at_exit / (raw * count / 1e9)
                 figures[place].append(seconds)
                 print("%-7s %4.0f MB in %d pushes: %6.2f CPU s/GB" % (place, raw * count / 1e6, count, seconds), flush=True)
-                shutil.rmtree(server.data, ignore_errors=True)
+                server.clear()
         if arguments.cluster:
-            alone = Server(binary, config, work, "alone")
-            alone.store = []
-            for servers in [alone], [Node(binary, config, work, "node-%d" % i, "dashboard") for i in range(3)]:
+            alone = server_on("disk", binary, work, "alone", "")
+            for servers in [alone], [server_on("cluster", binary, work, "node-%d" % i, "dashboard") for i in range(3)]:
                 dashboards.append(warm_dashboard(servers, bodies, count, random.Random(2), now))
     finally:
         shutil.rmtree(work, ignore_errors=True)

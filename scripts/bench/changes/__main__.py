@@ -14,7 +14,7 @@ from urllib.parse import urlencode
 import changes
 from changes.formats import FORMATS, Record
 from changes.system import FAULT_KINDS, HOSTS, MESSAGES, SERVICES, Fault, System
-from server_process import ROOT, Server, request
+from log_stores import JSON_BODY, Sigyn, sigyn_in
 
 Change = dict[str, Any]
 
@@ -34,7 +34,7 @@ class Results:
     alarms: list[bool] = field(default_factory=list)
 
 
-def push(server: Server, name: str, records: list[Record], first_format: int) -> None:
+def push(server: Sigyn, name: str, records: list[Record], first_format: int) -> None:
     records.sort(key=lambda record: record.time)
     for first in range(0, len(records), PUSH_LINES):
         streams = defaultdict(list)
@@ -42,13 +42,12 @@ def push(server: Server, name: str, records: list[Record], first_format: int) ->
             line = FORMATS[(first_format + SERVICES.index(record.service) % 2) % len(FORMATS)](record)
             streams[record.service, record.host].append([str(int(record.time * 1e9)), line])
         body = [{"stream": {"system": name, "service": key[0], "host": key[1]}, "values": values} for key, values in streams.items()]
-        content = json.dumps({"streams": body}).encode()
-        request(server.url, "POST", "/loki/api/v1/push", content, {"Content-Type": "application/json"}).checked("a push")
+        server.push(json.dumps({"streams": body}).encode(), JSON_BODY)
 
 
-def compare(server: Server, name: str, start: int, window: int) -> list[Change]:
+def compare(server: Sigyn, name: str, start: int, window: int) -> list[Change]:
     parameters = urlencode({"query": f'{{system="{name}"}}', "start": start, "end": start + window})
-    found: list[Change] = json.loads(request(server.url, "GET", f"/loki/api/v1/compare?{parameters}").checked("compare"))["data"]["changes"]
+    found: list[Change] = json.loads(server.call(f"/loki/api/v1/compare?{parameters}"))["data"]["changes"]
     return found
 
 
@@ -65,7 +64,7 @@ def describe(found: list[Change]) -> str:
     return "".join(lines) or " nothing"
 
 
-def measure(server: Server, number: int, options: argparse.Namespace, results: Results) -> None:
+def measure(server: Sigyn, number: int, options: argparse.Namespace, results: Results) -> None:
     name = f"system-{number}"
     window = WINDOWS[number % len(WINDOWS)]
     system = System(f"{options.seed} {number}", window)
@@ -94,7 +93,7 @@ def measure(server: Server, number: int, options: argparse.Namespace, results: R
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=changes.__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("binaries", type=Path)
+    parser.add_argument("sigyn", type=sigyn_in, metavar="BINARIES")
     parser.add_argument("--systems", type=int, default=12)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--verbose", action="store_true", help="print the first findings of every miss and false alarm")
@@ -103,13 +102,10 @@ def main() -> int:
         parser.error("--systems must be at least 1")
     results = Results()
     with tempfile.TemporaryDirectory() as work:
-        server = Server(str(options.binaries / "sigyn"), f"{ROOT}/config/bench.yaml", work, "changes")
-        server.start()
-        try:
+        server = Sigyn(options.sigyn, Path(work))
+        with server.running():
             for number in range(options.systems):
                 measure(server, number, options, results)
-        finally:
-            server.stop()
     for kind in FAULT_KINDS:
         print(f"{kind:20}{sum(results.is_first[kind])} of {len(results.is_first[kind])}")
     firsts = [is_first for kind in FAULT_KINDS for is_first in results.is_first[kind]]

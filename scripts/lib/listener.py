@@ -1,7 +1,12 @@
-"""A TCP server inside a script."""
+"""Servers inside a script."""
+import http.server
+import json
 import socketserver
 import sys
 import threading
+from typing import Any
+
+from server_process import LOOPBACK
 
 
 class Listener(socketserver.ThreadingTCPServer):
@@ -23,3 +28,52 @@ class Listener(socketserver.ThreadingTCPServer):
     def close(self) -> None:
         self.shutdown()
         self.server_close()
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+
+    def log_message(self, *_: object) -> None:
+        pass
+
+    def body(self) -> bytes:
+        return self.rfile.read(int(self.headers.get("Content-Length", 0)))
+
+    def reply(self, status: int, body: bytes = b"") -> None:
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+
+class Receiver(Listener):
+    """Records the notifications that are posted to `url` followed by any name. Names in `down` return 503."""
+
+    def __init__(self) -> None:
+        self.attempts: list[str] = []
+        self.received: list[tuple[str, Any]] = []
+        self.down: set[str] = set()
+        receiver = self
+
+        class Post(Handler):
+            def do_POST(self) -> None:
+                name, body = self.path.strip("/"), self.body()
+                is_down = name in receiver.down
+                receiver.attempts.append(name)
+                if not is_down:
+                    receiver.received.append((name, json.loads(body) if body.startswith(b"{") else body))
+                self.reply(503 if is_down else 202)
+
+        super().__init__(LOOPBACK, Post)
+        self.url = f"http://{self.address}/"
+
+    def bodies(self, name: str = "") -> list[Any]:
+        return [body for path, body in self.received if path == name]
+
+    def alerts(self) -> list[Any]:
+        """Returns the alerts of all webhook messages."""
+        return [alert for body in self.bodies() for alert in body["alerts"]]
+
+    def count(self, text: str) -> int:
+        """Returns the number of chat messages that contain the text."""
+        return sum(text in body["text"] for body in self.bodies())

@@ -6,6 +6,7 @@ import os
 import shutil
 import signal
 import socket
+import ssl
 import subprocess
 import sys
 import time
@@ -19,6 +20,8 @@ from processes import children_cpu_seconds
 ROOT = str(Path(__file__).resolve().parents[2])
 LOOPBACK = "127.0.0.1"
 NO_INSTANCE_METADATA = {"AWS_EC2_METADATA_DISABLED": "true"}
+# The limit of every wait, in seconds. It only catches hangs, so it is far above what a busy machine needs.
+PATIENCE = int(os.environ.get("SIGYN_TEST_PATIENCE", "300"))
 
 
 class ServerError(Exception):
@@ -50,10 +53,12 @@ class Response(NamedTuple):
 class Connection:
     """A keep-alive connection that is reopened after an error."""
 
-    def __init__(self, url: str, timeout: float = 300) -> None:
+    def __init__(self, url: str, timeout: float = 300, tls: ssl.SSLContext | None = None) -> None:
         parts = urlsplit(url)
         self._prefix = parts.path.rstrip("/")
         self._http = http.client.HTTPConnection(parts.netloc, timeout=timeout)
+        if tls:
+            self._http = http.client.HTTPSConnection(parts.netloc, timeout=timeout, context=tls)
 
     def __enter__(self) -> "Connection":
         return self
@@ -72,20 +77,35 @@ class Connection:
 
 
 def request(url: str, method: str, path: str, body: bytes | None = None, headers: Mapping[str, str] | None = None,
-            timeout: float = 300) -> Response:
+            timeout: float = 300, tls: ssl.SSLContext | None = None) -> Response:
     """Sends one request on a new connection."""
-    with Connection(url, timeout) as connection:
+    with Connection(url, timeout, tls) as connection:
         return connection.request(method, path, body, headers)
 
 
-def wait_for(condition: Callable[[], object], seconds: float, interval: float) -> bool:
-    """Polls a condition. Returns false after the timeout."""
-    deadline = time.monotonic() + seconds
+def wait_for(condition: Callable[[], object], seconds: float = PATIENCE, interval: float | None = None) -> bool:
+    """Polls a condition, by default at growing intervals. Returns false after the timeout."""
+    start = time.monotonic()
     while not condition():
-        if time.monotonic() > deadline:
+        elapsed = time.monotonic() - start
+        if elapsed > seconds:
             return False
-        time.sleep(interval)
+        time.sleep(interval or min(0.5, 0.02 + elapsed / 10))
     return True
+
+
+def until(probe: Callable[[], object], what: str = "the condition holds", *, equals: object = None, seconds: float = PATIENCE) -> None:
+    """Waits until the probe returns `equals`, or without it anything true. A timeout raises an error with the last result."""
+    result = None
+
+    def is_reached() -> object:
+        nonlocal result
+        result = probe()
+        return result if equals is None else result == equals
+
+    if not wait_for(is_reached, seconds):
+        expected = "" if equals is None else f", expected {equals!r:.1000}"
+        raise ServerError(f"timed out waiting until {what}: got {result!r:.1000}{expected}")
 
 
 # Older reservations are released, to stay below the usual limit of 1,024 open files.
@@ -126,7 +146,7 @@ def die_with_parent() -> None:
 class ServerProcess:
     """A process that will listen at `url`. Its output is appended to `log`."""
 
-    def __init__(self, command: Sequence[str], url: str, log: Path, environment: Mapping[str, str] | None = None,
+    def __init__(self, command: Sequence[str | Path], url: str, log: Path, environment: Mapping[str, str] | None = None,
                  directory: Path | None = None) -> None:
         self.url, self.log = url, log
         with log.open("ab") as output:
@@ -142,7 +162,7 @@ class ServerProcess:
             return f"was not ready within {seconds} s"
         return None if self.process.returncode is None else f"ended with status {self.process.returncode} before it was ready"
 
-    def await_ready(self, seconds: float, path: str = "/ready", statuses: Container[int] = (200,)) -> None:
+    def await_ready(self, seconds: float = PATIENCE, path: str = "/ready", statuses: Container[int] = (200,)) -> None:
         if problem := self.startup_problem(seconds, path, statuses):
             self.stop(kill=True)
             raise ServerError(f"the server {problem}; the end of {self.log}:\n{self.log.read_text(errors='replace')[-1000:]}")
@@ -161,7 +181,7 @@ class ServerProcess:
 
 
 class Server:
-    """A `sigyn serve` that keeps its data directory, log file and port across restarts."""
+    """The benchmarks' `sigyn serve`. It keeps its data directory, log file and port across restarts."""
 
     def __init__(self, binary: str, config: str, work: str, name: str) -> None:
         self.binary = binary

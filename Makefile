@@ -45,9 +45,10 @@ MINUTES ?= 30
 SAMPLES ?= ../shared/samples
 FAULTS  ?= ../shared/faults
 INSIGHT ?= ../shared/bench/insight.py
-UNITTEST = env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m unittest
-# The arguments for unittest that select every test_*.py of a folder of scripts/test.
-FOLDER = discover --top-level-directory scripts/test --start-directory scripts/test/$(1)
+# Every folder of scripts/test with a test_*.py is a stage. shipping is part of `make test`, the others of `make test-rest`.
+TEST_FOLDERS := $(sort $(patsubst scripts/test/%/,%,$(dir $(wildcard scripts/test/*/test_*.py))))
+RUN_FOLDER   = env SIGYN_BINARIES=$(BINARIES) PYTHONPATH=scripts/lib $(PYTHON) scripts/test/run_folder.py
+PYTHON       = scripts/setup/python
 ACCIDENTS := scripts/setup/python -m accidents
 
 .DEFAULT_GOAL := help
@@ -114,8 +115,8 @@ test-rest: build-tests build ## the tests that need outside servers, WebKit, ngi
 	@$(TIMED) "test servers" sh -c 'scripts/setup/test-servers >/dev/null && scripts/test/clients/install'
 	@$(TIMED) "library tests with outside servers" $(SWIFT_TEST) --skip EndToEndTests --filter '$(HEAVY_TESTS)'
 	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) $(if $(SIGYN_TEST_LONG),--seed 0 --rounds 300,--seed 800)
-	@$(CONCURRENTLY) stage-end-to-end-rest stage-kubernetes stage-migration stage-erasure stage-health stage-advice stage-manual \
-	  stage-monitoring stage-sharing stage-sign-on stage-grpc stage-bulk stage-mcp stage-aws-stack stage-web-rest stage-arm64
+	@$(CONCURRENTLY) stage-end-to-end-rest stage-web-rest $(addprefix stage-,$(filter-out shipping web,$(TEST_FOLDERS))) \
+	  stage-advice stage-arm64
 
 test-long:        ## make test-all with all rounds and the release programs, then soak, streams and fuzz
 	@SIGYN_TEST_LONG=1 SIGYN_CRASH_ROUNDS=200 ROUNDS=50 $(MAKE) test-all BUILD=$(BUILD)
@@ -129,7 +130,7 @@ web-test:         ## test the web UI in Chromium and WebKit, and behind nginx [O
 shipping-test: BUILD = dev
 shipping-test:    ## test logship with rotations, outages, reloads, kills and a Docker mock [ROUNDS=3 SEED=1]
 	@$(MAKE) build BUILD=$(BUILD)
-	@$(TIMED) shipping $(UNITTEST) $(call FOLDER,shipping)
+	@$(TIMED) shipping $(RUN_FOLDER) shipping
 
 kubernetes-test: build ## test logship's discovery against kube-apiserver and etcd, installed with micromamba
 	@$(MAKE) stage-kubernetes
@@ -151,17 +152,17 @@ HEAVY_TESTS  = $(shell $(HEAVY_LIST) | paste -sd '|')
 HEAVY_END_TO_END_TESTS = $(shell $(HEAVY_LIST) | grep '^EndToEnd/' | paste -sd '|')
 NO_OUTSIDE_SERVERS := SIGYN_TEST_OUTSIDE_SERVERS=0
 
+stage-%:
+	@$(STAGE) $(RUN_FOLDER) $*
+# These folders need packages of their own.
+stage-otlp_grpc: PYTHON = scripts/setup/python-grpc
+stage-agents:    PYTHON = "$$(scripts/setup/venv .venv-mcp requirements-mcp.txt)/python3"
+stage-aws_stack: PYTHON = AWS_EC2_METADATA_DISABLED=true PYTHONWARNINGS=ignore "$$(scripts/setup/test-servers)/python3"
+
 stage-end-to-end:
 	@$(STAGE) env $(NO_OUTSIDE_SERVERS) $(SWIFT_TEST) --filter EndToEndTests --skip '$(HEAVY_TESTS)'
 stage-web:
 	@$(STAGE) scripts/test/web-test $(BINARIES) --part core
-stage-shipping stage-health stage-sharing stage-sign-on stage-migration stage-erasure stage-manual stage-monitoring:
-	@$(STAGE) $(UNITTEST) $(call FOLDER,$(subst -,_,$(@:stage-%=%)))
-stage-grpc:
-	@programs=$$(scripts/setup/conda-tools grpc-tools) && GRPC_PROGRAMS=$$programs SIGYN_BINARIES=$(BINARIES) \
-	  $(STAGE) scripts/setup/python-grpc -m unittest $(call FOLDER,otlp_grpc)
-stage-bulk:
-	@scripts/test/clients/install && $(STAGE) $(UNITTEST) $(call FOLDER,bulk)
 stage-released-stores:
 	@$(STAGE) scripts/setup/python scripts/test/upgrade_fixtures.py --binaries $(BINARIES) \
 	  $(addprefix Tests/EndToEndTests/Fixtures/,af7b7e8 15adc04 5f37ebd)
@@ -169,12 +170,6 @@ stage-advice:
 	@$(STAGE) scripts/setup/python -m advice --binaries $(BINARIES)
 stage-end-to-end-rest:
 	@$(STAGE) $(SWIFT_TEST) --filter '$(HEAVY_END_TO_END_TESTS)'
-stage-kubernetes:
-	@programs=$$(scripts/setup/conda-tools kubernetes-tools) && KUBERNETES_PROGRAMS=$$programs $(STAGE) $(UNITTEST) shipping.kubernetes shipping.helm_chart
-stage-mcp:
-	@$(STAGE) scripts/test/mcp-test $(BINARIES)
-stage-aws-stack:
-	@$(STAGE) scripts/test/aws-stack $(BINARIES)
 stage-web-rest:
 	@$(STAGE) scripts/test/web-test $(BINARIES) --part rest
 stage-arm64:
@@ -213,11 +208,11 @@ accidents: server ## simulate operator mistakes and corruption, then test the ru
 	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) --rounds $(if $(filter file,$(origin ROUNDS)),300,$(ROUNDS)) \
 	  $(if $(SEED),--seed $(SEED)) $(if $(CATALOG),--catalog $(CATALOG)) $(if $(JOBS),--jobs $(JOBS))
 
-# Only a debug configuration can disable a safeguard.
+# Only a debug configuration can disable a safeguard. Rounds are meant to fail here, some by a timeout, which is therefore short.
 accidents-safeguards: ## check that disabling each safeguard fails an accident round [ONLY=name SEED=n JOBS=n]
 	@scripts/setup/system-packages build accidents
 	@$(TIMED) "debug build" swift build --product sigyn
-	@$(TIMED) safeguards $(ACCIDENTS).safeguards --binaries .build/debug \
+	@$(TIMED) safeguards env SIGYN_TEST_PATIENCE=60 $(ACCIDENTS).safeguards --binaries .build/debug \
 	  $(if $(ONLY),--only $(ONLY)) $(if $(SEED),--seed $(SEED)) $(if $(JOBS),--jobs $(JOBS))
 
 upgrade-test: $(if $(OLD),server) ## test a rolling upgrade from a release under load [OLD=directory SEED=n]

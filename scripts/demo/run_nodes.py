@@ -8,9 +8,10 @@ import signal
 import subprocess
 import sys
 import time
+from pathlib import Path
 
-from cluster import Node, Way
-from server_process import ROOT, die_with_parent
+from cluster import Way, cluster_node
+from server_process import ROOT, ServerError, die_with_parent
 
 
 def main():
@@ -23,8 +24,8 @@ def main():
     host, port = a.listen.rsplit(":", 1)
     binary, config = os.path.join(a.binaries, "sigyn"), os.path.join(ROOT, "config", "sigyn.cluster.yaml")
     rules = {} if a.demo == "0" else {"SIGYN_RULER_DIRECTORY": os.path.join(ROOT, "scripts", "demo", "rules")}
-    nodes = [Node(binary, config, os.path.join(ROOT, ".work", "nodes"), "node-%d" % (i + 1), "nodes", SIGYN_CLUSTER_DEAD_AFTER="10s",
-                  SIGYN_S3_CACHE_SIZE="0", SIGYN_S3_REGION="us-east-1", **rules) for i in range(a.nodes)]
+    nodes = [cluster_node(a.binaries, config, Path(ROOT, ".work", "nodes"), "node-%d" % (i + 1), "nodes", SIGYN_CLUSTER_DEAD_AFTER="10s",
+                          SIGYN_S3_CACHE_SIZE="0", SIGYN_S3_REGION="us-east-1", **rules) for i in range(a.nodes)]
     demo = None
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     try:
@@ -36,21 +37,23 @@ def main():
             sys.exit("run: %s cannot be listened on (%s): make run NODES=%d LISTEN=127.0.0.1:3200" % (a.listen, error.strerror, a.nodes))
         print("%d servers are ready behind http://%s/, over one bucket and one table; Ctrl-C stops them\n" % (a.nodes, a.listen))
         for node in nodes:
-            print("  %s   %s   kill -9 %d     log: %s" % (node.name, node.url, node.process.pid, os.path.relpath(node.log_path)))
+            print("  %s   %s   kill -9 %d     log: %s" % (node.name, node.url, node.process.pid, os.path.relpath(node.log)))
         print("\nKill one to see a failover: queries read its WAL from the bucket, and a peer recovers it ten seconds later.")
         sys.stdout.flush()
         if a.demo != "0":
             demo = subprocess.Popen([binary, "demo", "--monitoring", "--addr", "http://" + a.listen],
                                     stdin=subprocess.DEVNULL, preexec_fn=die_with_parent)
-        while any(node.process.poll() is None for node in nodes):
+        while any(node.is_running for node in nodes):
             time.sleep(0.5)
+    except ServerError as error:
+        sys.exit("run: %s" % error)
     except KeyboardInterrupt:
         pass
     finally:
         if demo:
             demo.terminate()
         for node in nodes:
-            if node.process and node.process.poll() is None:
+            if node.is_running:
                 node.process.terminate()
         for node in nodes:
             node.stop()

@@ -33,6 +33,14 @@ def timestamp(nanoseconds: int | None = None) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(seconds)) + f".{fraction:09}Z"
 
 
+def metric_value(scrape: str, series: str) -> float:
+    """Returns one series, or for a name without labels the sum of its series. An unknown name is an error."""
+    samples = re.findall(rf"(?m)^{re.escape(series)}(?:{{.*}})? (\S+)$", scrape)
+    if not samples and "{" not in series and f"# TYPE {series} " not in scrape:
+        raise ServerError(f"there is no metric {series}")
+    return sum(map(float, samples))
+
+
 class Client:
     """Sends `headers` with every request."""
 
@@ -89,9 +97,4 @@ class Client:
         return [alert["labels"] for alert in self.get("/prometheus/api/v1/alerts")["data"]["alerts"]]
 
     def metric(self, series: str) -> float:
-        """Returns one series of /metrics, or for a name without labels the sum of its series. An unknown name is an error."""
-        text = self.send("GET", "/metrics").checked("the scrape").decode()
-        samples = re.findall(rf"(?m)^{re.escape(series)}(?:{{.*}})? (\S+)$", text)
-        if not samples and "{" not in series and f"# TYPE {series} " not in text:
-            raise ServerError(f"{self.url} has no metric {series}")
-        return sum(map(float, samples))
+        return metric_value(self.send("GET", "/metrics").checked("the scrape").decode(), series)

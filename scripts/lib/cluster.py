@@ -1,30 +1,23 @@
 """Servers over one catalog in a bucket, for the scripts that try them. To be run by scripts/lib/with-s3."""
 import os
-import signal
 import socket
 import threading
-import time
 
+from node import configured_node
 from plain_proxy import Proxy
-from server_process import Server, free_port
+from server_process import free_port, until
 
 
-class Node(Server):
-    """One of several: `place` is what they share."""
-
-    def __init__(self, binary, config, work, name, place, **settings):
-        super().__init__(binary, config, work, name)
-        self.store = ["--store", "%s/%s" % (os.environ["SIGYN_TEST_STORE"], place)]
-        self.environment |= {
-            "SIGYN_CATALOG_STORE": "%s/%s" % (os.environ["SIGYN_TEST_TABLE"], place) if "SIGYN_TEST_TABLE" in os.environ else "s3",
-            "SIGYN_CLUSTER_LISTEN": "127.0.0.1:%d" % free_port(),
-            **settings,
-        }
-
-    def kill(self):
-        """As a machine that is gone."""
-        self.process.send_signal(signal.SIGKILL)
-        self.process.wait()
+def cluster_node(binaries, config, work, name, place, **variables):
+    """Returns an empty node of the cluster that is named `place`."""
+    node = configured_node(binaries, config, work, name)
+    node.environment |= {
+        "SIGYN_STORAGE_STORE": "%s/%s" % (os.environ["SIGYN_TEST_STORE"], place),
+        "SIGYN_CATALOG_STORE": "%s/%s" % (os.environ["SIGYN_TEST_TABLE"], place) if "SIGYN_TEST_TABLE" in os.environ else "s3",
+        "SIGYN_CLUSTER_LISTEN": "127.0.0.1:%d" % free_port(),
+        **variables,
+    }
+    return node
 
 
 class Way:
@@ -80,25 +73,23 @@ class Pair:
     With `kills` the first one is killed when it has taken everything, and nothing of it is in a segment; questions wait until the other has taken over.
     """
 
-    def __init__(self, binary, config, work, name, kills=False, plain=False):
+    def __init__(self, binaries, config, work, name, kills=False, plain=False):
         place = "%s-%d" % (name, os.getpid())
         self.name, self.kills = name, kills
         settings = {"SIGYN_CLUSTER_DEAD_AFTER": "2s", "SIGYN_CLUSTER_DISTRIBUTE_ABOVE": "0"}
-        self.nodes = [Node(binary, config, work, "%s-%s" % (name, part), place, **settings) for part in ("a", "b")]
+        self.nodes = [cluster_node(binaries, config, work, "%s-%s" % (name, part), place, **settings) for part in ("a", "b")]
         self.url = Proxy(self.choose, {"X-Sigyn-Plain": "1"} if plain else {}).url
         self.has_pushed = False
 
     def choose(self, method, path):
         first, second = self.nodes
-        if method == "POST" and ("/push" in path or "/otlp" in path) and first.process.poll() is None:
+        if method == "POST" and ("/push" in path or "/otlp" in path) and first.is_running:
             self.has_pushed = True
             return first.port
-        if self.kills and self.has_pushed and first.process.poll() is None:
-            first.kill()
+        if self.kills and self.has_pushed and first.is_running:
+            first.stop(kill=True)
             # Refused as long as somebody may have lines that are in no segment.
-            end = time.monotonic() + 60
-            while second.request("POST", "/flush") != 204 and time.monotonic() < end:
-                time.sleep(0.5)
+            until(lambda: second.send("POST", "/flush").status, equals=204)
         return second.port
 
     def start(self):
@@ -113,5 +104,5 @@ class Pair:
         return self.nodes[1].process
 
     @property
-    def log_path(self):
-        return self.nodes[1].log_path
+    def log(self):
+        return self.nodes[1].log

@@ -10,12 +10,11 @@ import secrets
 import subprocess
 import threading
 import time
-from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qsl, unquote_plus, urlencode, urlsplit
 
-from listener import Listener
+from listener import Handler, Listener
 from server_process import LOOPBACK
 
 JSON = dict[str, Any]
@@ -101,7 +100,7 @@ class FakeProvider:
         self.grants: dict[str, Form] = {}
         self._access_tokens: set[str] = set()
         self._lock = threading.Lock()
-        self._listener = Listener(LOOPBACK, type("Handler", (Handler,), {"provider": self}))
+        self._listener = Listener(LOOPBACK, type("Handler", (ProviderHandler,), {"provider": self}))
         self.url = f"http://{self._listener.address}"
 
     def close(self) -> None:
@@ -329,12 +328,13 @@ class Entra(FakeProvider):
         return {"at_hash": None, "groups": None, "roles": self.user["groups"]}
 
 
-class Handler(BaseHTTPRequestHandler):
+class ProviderHandler(Handler):
+    protocol_version = "HTTP/1.0"
     provider: FakeProvider
 
     def do_GET(self) -> None:
         target = urlsplit(self.path)
-        form = dict(parse_qsl(target.query or self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()))
+        form = dict(parse_qsl(target.query or self.body().decode()))
         status, content = self.provider.handle(target.path, form, self.headers.get("Authorization", ""))
         body = (content if isinstance(content, str) else json.dumps(content)).encode()
         self.send_response(status)
@@ -345,6 +345,3 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     do_POST = do_GET
-
-    def log_message(self, format: str, *args: object) -> None:
-        pass

@@ -10,10 +10,15 @@ from typing import Any, TypeVar
 
 from fake_aws import FakeAWS
 from node import BINARIES, Node, Settings, variables_of
-from server_process import LOOPBACK, PATIENCE, Response, ServerError, ServerProcess, isolated_environment, until
+from server_process import LOOPBACK, PATIENCE, ROOT, Response, ServerError, ServerProcess, isolated_environment, until
 
 Closable = TypeVar("Closable")
 Result = subprocess.CompletedProcess[str]
+
+
+def conda_tools(name: str) -> Path:
+    """Installs the programs of scripts/setup/NAME.txt unless they are there, and returns their directory."""
+    return Path(subprocess.check_output([f"{ROOT}/scripts/setup/conda-tools", name], text=True).strip())
 
 
 def make_certificate(directory: Path, name: str, signer: str = "", is_rsa: bool = False) -> tuple[str, str]:

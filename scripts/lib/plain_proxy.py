@@ -1,21 +1,20 @@
 """Passes requests on to servers, for checkers that know one address and no header of ours."""
 import http.client
-import http.server
-import threading
+
+from listener import Handler, Listener
+from server_process import LOOPBACK
 
 
-class Proxy:
+class Proxy(Listener):
     """Listens on a free loopback port until the process ends.
 
     `choose(method, path)` says to which port a request goes; `headers` are added to each.
     """
 
     def __init__(self, choose, headers=()):
-        class Handler(http.server.BaseHTTPRequestHandler):
-            protocol_version = "HTTP/1.1"
-
+        class Forwarder(Handler):
             def pass_on(self):
-                body = self.rfile.read(int(self.headers.get("Content-Length") or 0))
+                body = self.body()
                 sent = {name: value for name, value in self.headers.items() if name.lower() not in ("host", "connection")}
                 connection = http.client.HTTPConnection("127.0.0.1", choose(self.command, self.path), timeout=300)
                 try:
@@ -36,13 +35,8 @@ class Proxy:
 
             do_GET = do_HEAD = do_POST = do_PUT = do_PATCH = do_DELETE = do_OPTIONS = pass_on
 
-            def log_message(self, *_):
-                pass
-
-        self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-        self.server.daemon_threads = True
-        self.url = "http://127.0.0.1:%d" % self.server.server_port
-        threading.Thread(target=self.server.serve_forever, daemon=True).start()
+        super().__init__(LOOPBACK, Forwarder)
+        self.url = "http://" + self.address
 
 
 class PlainProxy(Proxy):

@@ -10,167 +10,37 @@ Every query is distributed over all nodes. Every answer must have every line tha
 Each server has a tail. It must deliver or count as dropped every line that is pushed while it runs, and none more often than it was sent; or end with a reason.
 """
 import argparse
-import collections
-import http.client
-import json
 import os
 import random
-import signal
+import shutil
 import sys
-import threading
 import time
-import urllib.parse
 
-from cluster import Node, Way
-from server_process import ROOT, free_port
-from tail_client import Tail
+from client import SECOND
+from cluster import Way, cluster_node
+from cluster_soak import tails
+from cluster_soak.clients import Clients
+from cluster_soak.load import under_load
+from cluster_soak.model import Model
+from node import work_directory
+from server_process import free_port, until
 
 LINES_PER_PUSH = 5
-STREAMS = 7
-# Longer than the longest pause and the outage after which a tail ends, together.
-TAIL_SECONDS = 45
 
 
-class Ledger:
-    """What was acknowledged, and when."""
-
-    def __init__(self):
-        self.lock = threading.Lock()
-        self.due, self.maybe = set(), set()
-        # By push: an attempt without a 204 may have been stored all the same.
-        self.attempts = collections.Counter()
-        self.counts = collections.Counter()
-        self.faults = []
-
-    def count(self, what, number=1):
-        with self.lock:
-            self.counts[what] += number
-
-    def fault(self, what, text):
-        with self.lock:
-            self.counts[what] += 1
-            self.faults.append(text)
-
-
-def send(node, method, path, body=None, timeout=20):
-    connection = http.client.HTTPConnection("127.0.0.1", node.port, timeout=timeout)
-    try:
-        connection.request(method, path, body=body, headers={"Content-Type": "application/json"} if body else {})
-        answer = connection.getresponse()
-        return answer.status, answer.read()
-    finally:
-        connection.close()
-
-
-def push_loop(nodes, ledger, stop, number, seed):
-    chance = random.Random(seed)
-    count = 0
-    while not stop.is_set():
-        count += 1
-        name = "p%d-%d" % (number, count)
-        lines = ["%s-%d" % (name, line) for line in range(LINES_PER_PUSH)]
-        at = time.time_ns()
-        values = [[str(at + i), line] for i, line in enumerate(lines)]
-        body = json.dumps({"streams": [{"stream": {"app": "x", "s": str(count % STREAMS)}, "values": values}]})
-        with ledger.lock:
-            ledger.maybe.update(lines)
-        while not stop.is_set():
-            with ledger.lock:
-                ledger.attempts[name] += 1
-            try:
-                status, text = send(chance.choice(nodes), "POST", "/loki/api/v1/push", body)
-            except (OSError, http.client.HTTPException):
-                ledger.count("pushes unanswered")
-                time.sleep(0.05)
-                continue
-            if status == 204:
-                with ledger.lock:
-                    ledger.due.update(lines)
-                    ledger.counts["pushes acknowledged"] += 1
-                break
-            if status not in (429, 503):
-                ledger.fault("wrong answers", "push: %d %s" % (status, text[:200]))
-            ledger.count("pushes refused")
-            time.sleep(0.05)
-        time.sleep(chance.random() * 0.05)
-
-
-def check(node, ledger, start):
-    """Whether the node answered."""
-    with ledger.lock:
-        due = set(ledger.due)
-    query = urllib.parse.urlencode({"query": '{app="x"}', "start": str(start), "end": str(time.time_ns() + 10**9), "limit": "1000000"})
-    try:
-        status, text = send(node, "GET", "/loki/api/v1/query_range?" + query, timeout=60)
-    except (OSError, http.client.HTTPException):
-        ledger.count("queries unanswered")
-        return False
-    if status != 200:
-        if status not in (429, 503, 504):
-            ledger.fault("wrong answers", "query: %d %s" % (status, text[:200]))
-        ledger.count("queries refused")
-        return False
-    found = [value[1] for stream in json.loads(text)["data"]["result"] for value in stream["values"]]
-    known = set(found)
-    ledger.count("answers")
-    missing = due - known
-    if missing:
-        ledger.fault("missing", "%s: %d of %d lines, such as %s" % (node.name, len(missing), len(due), sorted(missing)[:3]))
-    if len(found) != len(known):
-        ledger.fault("doubled", "%s: %d lines" % (node.name, len(found) - len(known)))
-    with ledger.lock:
-        foreign = known - ledger.maybe
-    if foreign:
-        ledger.fault("foreign", "%s: %s" % (node.name, sorted(foreign)[:3]))
-    return True
-
-
-def query_loop(nodes, ledger, stop, start, seed):
-    chance = random.Random(seed)
-    while not stop.is_set():
-        check(chance.choice(nodes), ledger, start[0])
-        time.sleep(0.1)
-
-
-def check_tail(node, tail, ledger, earlier):
-    """Waits until the tail has what is due by now, or ends."""
-    with ledger.lock:
-        due = ledger.due - earlier
-    end = time.monotonic() + TAIL_SECONDS
-    while len(missing := due - tail.lines().keys()) > tail.dropped and not tail.ended.wait(0.2):
-        if time.monotonic() > end:
-            ledger.fault("missing", "the tail on %s stays open, and lacks %d lines, such as %s" % (node.name, len(missing), sorted(missing)[:3]))
-            break
-    lines = tail.lines()
-    with ledger.lock:
-        doubled = [line for line, count in lines.items() if count > ledger.attempts[line.rpartition("-")[0]]]
-    if doubled:
-        ledger.fault("doubled", "the tail on %s: %s" % (node.name, doubled[:3]))
-    if not missing:
-        ledger.count("tail checks complete")
-
-
-def tail_loop(node, ledger, stop):
-    while not stop.is_set():
-        try:
-            # Every line is older than the history, so only the feed can bring it.
-            tail = Tail(node.port, {"query": '{app="x"}', "start": str(time.time_ns() + 3600 * 10**9)})
-        except OSError:
-            time.sleep(0.2)
-            continue
-        with ledger.lock:
-            earlier = set(ledger.maybe)
-        while not (stop.is_set() or tail.ended.is_set() or ledger.faults):
-            stop.wait(1)
-            check_tail(node, tail, ledger, earlier)
-        if tail.close_frame:
-            code, reason = tail.close_frame
-            ledger.count("tails closed with a reason")
-            if code != 1013 or not reason:
-                ledger.fault("wrong answers", "the tail on %s was closed with %d %s" % (node.name, code, reason))
-        tail.close()
-        if ledger.faults:
-            return
+def disturb(what, node, ways, chance):
+    if what in ("kill", "stop"):
+        node.stop(kill=what == "kill")
+        time.sleep(chance.random())
+        shutil.rmtree(node.data)
+        node.start()
+    elif what == "sleep":
+        with node.suspended():
+            time.sleep(chance.choice([1, 3.5, 12]))
+    else:
+        ways[what].open.clear()
+        time.sleep(1 + 3 * chance.random())
+        ways[what].open.set()
 
 
 def main():
@@ -180,9 +50,8 @@ def main():
     p.add_argument("--seed", type=int, default=random.randrange(1_000_000))
     a = p.parse_args()
     chance = random.Random(a.seed)
-    work = os.path.join(ROOT, ".work", "cluster-crash")
-    os.makedirs(work, exist_ok=True)
-    config = os.path.join(work, "config.yaml")
+    work = work_directory("cluster-crash")
+    config = work / "config.yaml"
     with open(config, "w") as f:
         f.write("storage: {head_max: 64KiB, maintenance_interval: 500ms, merge_segments_min: 4}\n"
                 "limits: {max_entries_limit_per_query: 1000000, discover_service_name: [], discover_log_levels: false}\n"
@@ -193,80 +62,44 @@ def main():
     for name in "abc":
         to_bucket, inner = Way(bucket), free_port()
         to_node = Way(inner)
-        nodes.append(Node(os.path.join(a.binaries, "sigyn"), config, work, "node-" + name, place, SIGYN_CLUSTER_DEAD_AFTER="3s",
-                          SIGYN_CLUSTER_DISTRIBUTE_ABOVE="0",
-                          SIGYN_S3_ENDPOINT="http://127.0.0.1:%d" % to_bucket.port, SIGYN_CLUSTER_LISTEN="127.0.0.1:%d" % inner,
-                          SIGYN_CLUSTER_ADDRESS="127.0.0.1:%d" % to_node.port))
-        ways.append((to_bucket, to_node))
-    ledger, stop = Ledger(), threading.Event()
-    # Rounds ask for what came since a while ago, so that answers do not grow without end; all of it is asked for at the end.
-    begin = time.time_ns()
-    start = [begin]
-    print("seed %d, %d rounds" % (a.seed, a.rounds))
-    sys.stdout.flush()
+        nodes.append(cluster_node(a.binaries, config, work, "node-" + name, place, SIGYN_CLUSTER_DEAD_AFTER="3s",
+                                  SIGYN_CLUSTER_DISTRIBUTE_ABOVE="0",
+                                  SIGYN_S3_ENDPOINT="http://127.0.0.1:%d" % to_bucket.port, SIGYN_CLUSTER_LISTEN="127.0.0.1:%d" % inner,
+                                  SIGYN_CLUSTER_ADDRESS="127.0.0.1:%d" % to_node.port))
+        ways.append({"bucket": to_bucket, "neighbours": to_node})
+    model = Model()
+    clients = Clients(nodes, model)
+
+    def check(node):
+        return clients.check_lines(node, clients.start, time.time_ns() + SECOND)
+
+    def check_all():
+        for node in nodes:
+            until(lambda: check(node), "%s responds" % node.name)
+
+    steps = [(lambda chance: clients.push(chance, LINES_PER_PUSH), 0.025)] * 4 + [(lambda chance: check(chance.choice(nodes)), 0.1)] * 2
+    print("seed %d, %d rounds" % (a.seed, a.rounds), flush=True)
     try:
         for node in nodes:
             node.start()
-        threads = [threading.Thread(target=push_loop, args=(nodes, ledger, stop, i, a.seed + i), daemon=True) for i in range(4)]
-        threads += [threading.Thread(target=query_loop, args=(nodes, ledger, stop, start, a.seed + 100 + i), daemon=True) for i in range(2)]
-        threads += [threading.Thread(target=tail_loop, args=(node, ledger, stop), daemon=True) for node in nodes]
-        for thread in threads:
-            thread.start()
-        for number in range(a.rounds):
-            index = chance.randrange(3)
-            node, (to_bucket, to_node) = nodes[index], ways[index]
-            what = chance.choice(["kill", "kill", "stop", "sleep", "bucket", "neighbours"])
-            ledger.count("rounds: " + what)
-            time.sleep(chance.random() * 0.5)
-            if what in ("kill", "stop"):
-                if what == "kill":
-                    node.kill()
-                else:
-                    node.stop()
-                time.sleep(chance.random())
-                os.system("rm -rf '%s'" % node.data)
-                node.start()
-            elif what == "sleep":
-                node.process.send_signal(signal.SIGSTOP)
-                time.sleep(chance.choice([1, 3.5, 12]))
-                node.process.send_signal(signal.SIGCONT)
-            else:
-                way = to_bucket if what == "bucket" else to_node
-                way.open.clear()
-                time.sleep(1 + 3 * chance.random())
-                way.open.set()
-            if chance.random() < 0.2:
-                try:
-                    send(chance.choice(nodes), "POST", "/flush", timeout=30)
-                except (OSError, http.client.HTTPException):
-                    pass
-            for node in nodes:
-                end = time.monotonic() + 60
-                while not check(node, ledger, start[0]):
-                    if time.monotonic() > end:
-                        ledger.fault("silent", "%s gives no answer a minute after round %d (%s)" % (node.name, number + 1, what))
-                        break
-                    time.sleep(0.2)
-            if ledger.faults:
-                break
-        stop.set()
-        for thread in threads:
-            thread.join(60)
-        for node in nodes:
-            while not check(node, ledger, begin):
-                time.sleep(0.2)
+        with under_load(steps + tails.steps(nodes, model), model, a.seed):
+            for _ in range(a.rounds):
+                index = chance.randrange(3)
+                what = chance.choice(["kill", "kill", "stop", "sleep", "bucket", "neighbours"])
+                model.count("rounds: " + what)
+                time.sleep(chance.random() * 0.5)
+                with model.outage(nodes[index].name):
+                    disturb(what, nodes[index], ways[index], chance)
+                if chance.random() < 0.2:
+                    chance.choice(nodes).send("POST", "/flush")
+                check_all()
+                if model.faults:
+                    break
+        check_all()
     finally:
-        stop.set()
         for node in nodes:
-            if node.process and node.process.poll() is None:
-                node.process.send_signal(signal.SIGCONT)
             node.stop()
-    print(", ".join("%s %d" % item for item in sorted(ledger.counts.items())))
-    print("%d lines due: missing %d, doubled %d, foreign %d, wrong answers %d, silent %d" % (
-        len(ledger.due), *(ledger.counts[name] for name in ("missing", "doubled", "foreign", "wrong answers", "silent"))))
-    for fault in ledger.faults[:10]:
-        print("  " + fault)
-    return 1 if ledger.faults else 0
+    return model.report()
 
 
 if __name__ == "__main__":

@@ -12,11 +12,13 @@ import json
 import os
 import subprocess
 import sys
+from pathlib import Path
 
 from cluster import Pair
 from conformance_differences import has_only_deliberate_failures
+from node import configured_node
 from plain_proxy import PlainProxy
-from server_process import ROOT, Server, free_ports
+from server_process import ROOT, free_ports
 
 
 def check_rules(a):
@@ -31,7 +33,7 @@ def check_rules(a):
     config = os.path.join(a.work, "rules.yaml")
     with open(config, "w") as f:
         f.write(text)
-    server = Server(os.path.join(a.binaries, "sigyn"), config, a.work, "rules")
+    server = configured_node(a.binaries, config, a.work, "rules")
     command = [sys.executable, checker, server.url, "--set", a.set, "--alertmanager-port", str(alerts), "--remote-write-port", str(writes)]
     if a.json:
         command += ["--json", os.path.splitext(a.json)[0] + ".rules.json"]
@@ -59,7 +61,7 @@ def main():
     p.add_argument("--json", help="file for the checker's summary; that of the second run goes to NAME.restart.json")
     p.add_argument("--rules", help="path of the checker for rules; nothing: rules/check_rules.py beside the other")
     p.add_argument("--only-rules", action="store_true", help="leave out everything else")
-    p.add_argument("--work", default=os.path.join(ROOT, ".work", "conformance"), help="folder for data and logs")
+    p.add_argument("--work", type=Path, default=Path(ROOT, ".work", "conformance"), help="folder for data and logs")
     p.add_argument("rest", nargs="*", help="further arguments for the checker, after --")
     a = p.parse_args()
     second_json = os.path.splitext(a.json)[0] + ".restart.json" if a.json else None
@@ -73,11 +75,11 @@ def main():
         sys.exit("conformance: cannot run: there is no checker at %s (set CHECK=path/check.py; see docs/design/testing.md)" % a.check)
 
     def make(name):
-        binary, config = os.path.join(a.binaries, "sigyn"), os.path.join(ROOT, "config", "conformance", name + ".yaml")
+        config = os.path.join(ROOT, "config", "conformance", name + ".yaml")
         if a.cluster:
             # Limits are those of each server.
-            return Pair(binary, config, a.work, name, kills=a.cluster == "killed" and name == "main", plain=a.plain)
-        return Server(binary, config, a.work, name)
+            return Pair(a.binaries, config, a.work, name, kills=a.cluster == "killed" and name == "main", plain=a.plain)
+        return configured_node(a.binaries, config, a.work, name)
 
     servers = [make(name) for name in ("main", "limits", "tenant")]
 
@@ -100,7 +102,7 @@ def main():
                 status = 0 if has_only_deliberate_failures(json.load(summary)) else 1
         for server in servers:
             if server.process.poll() is not None:
-                print("conformance: the %s server ended with status %d while it was asked; see %s" % (server.name, server.process.returncode, server.log_path))
+                print("conformance: the %s server ended with status %d while it was asked; see %s" % (server.name, server.process.returncode, server.log))
                 status = status or 1
         return status
 
@@ -110,10 +112,7 @@ def main():
         status = check([], a.json)
         if a.restart:
             for server in servers:
-                answer = server.request("POST", "/flush")
-                if answer != 204:
-                    print("conformance: POST /flush of the %s server answered %d instead of 204" % (server.name, answer))
-                    status = status or 1
+                server.flush()
                 stopped = server.stop()
                 if stopped != 0:
                     print("conformance: the %s server ended with status %s instead of 0" % (server.name, stopped))

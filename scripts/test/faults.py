@@ -15,7 +15,8 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from server_process import ROOT, Server
+from node import configured_node
+from server_process import ROOT
 
 INTERPRETERS = {".sh": "bash", ".py": sys.executable}
 
@@ -40,8 +41,7 @@ def run_script(script: Path, argument: str, timeout: float) -> tuple[bool, str]:
 
 def check(script: Path, binaries: str, timeout: float) -> bool:
     if script.parent.name == "server":
-        config, work = os.path.join(ROOT, "config", "sigyn.yaml"), os.path.join(ROOT, ".work", "faults")
-        server = Server(os.path.join(binaries, "sigyn"), config, work, script.stem)
+        server = configured_node(binaries, Path(ROOT, "config/sigyn.yaml"), Path(ROOT, ".work/faults"), script.stem)
         try:
             server.start()
             passed, last_line = run_script(script, server.url, timeout)

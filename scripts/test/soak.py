@@ -18,7 +18,6 @@ refused is. Lines are counted for every pusher and every ten seconds; some of th
 line by line. Pushes without an answer may be there or not, whole.
 """
 import argparse
-import base64
 import collections
 import http.client
 import json
@@ -33,9 +32,14 @@ import tempfile
 import threading
 import time
 import urllib.parse
+from pathlib import Path
 
 import soak_routes
-from server_process import ROOT, Server
+from client import LOKI
+from node import configured_node
+from processes import cpu_seconds
+from server_process import ROOT, Connection, until
+from tail_client import HANDSHAKE
 
 SLICE = 10
 NANO = 1_000_000_000
@@ -72,38 +76,22 @@ class Figures:
         return {"statuses": dict(self.statuses), "seconds": dict(self.seconds), "examples": self.examples, "seen": dict(self.seen)}
 
 
-class Client:
-    """One keep-alive connection that is opened again when it is gone."""
+class TimedConnection(Connection):
+    """Records the status and the duration of every request."""
 
     def __init__(self, port, figures, kind, timeout=120):
-        self.port, self.figures, self.kind, self.timeout = port, figures, kind, timeout
-        self.connection = None
+        super().__init__("http://127.0.0.1:%d" % port, timeout)
+        self.figures, self.kind = figures, kind
 
     def send(self, method, path, body=None, headers=None):
         """The status, or 0 when no answer came."""
         start = time.monotonic()
-        try:
-            if self.connection is None:
-                self.connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=self.timeout)
-            self.connection.request(method, path, body, headers or {})
-            answer = self.connection.getresponse()
-            text = answer.read()
-            if answer.getheader("Connection", "").lower() == "close":
-                self.close()
-            self.figures.answered(self.kind, answer.status, time.monotonic() - start, text)
-            return answer.status
-        except (OSError, http.client.HTTPException) as error:
-            self.figures.answered(self.kind, 0, time.monotonic() - start, repr(error).encode())
-            self.close()
-            return 0
+        status, text = self.request(method, path, body, headers)
+        self.figures.answered(self.kind, status, time.monotonic() - start, text)
+        return status
 
     def query(self, path, **parameters):
         return self.send("GET", "/loki/api/v1/%s?%s" % (path, urllib.parse.urlencode(parameters)))
-
-    def close(self):
-        if self.connection is not None:
-            self.connection.close()
-            self.connection = None
 
 
 # ---- the kinds of clients: each runs in a thread until `stop` is set
@@ -118,7 +106,7 @@ def line_of(client, number, row, width):
 
 def pusher(port, figures, stop, client, ledger, first):
     """Pushes of 50 to 2000 lines; 429 is tried again later, as an agent does. The ledger has slice → pushes."""
-    connection = Client(port, figures, "push")
+    connection = TimedConnection(port, figures, "push")
     make = random.Random(client)
     number = first
     while not stop.is_set():
@@ -145,7 +133,7 @@ def pusher(port, figures, stop, client, ledger, first):
 
 
 def dashboard(port, figures, stop, seed):
-    connection = Client(port, figures, "dashboard")
+    connection = TimedConnection(port, figures, "dashboard")
     make = random.Random(seed)
     while not stop.is_set():
         now = time.time_ns()
@@ -180,7 +168,7 @@ HOSTILE = [
 
 
 def hostile(port, figures, stop, seed):
-    connection = Client(port, figures, "hostile")
+    connection = TimedConnection(port, figures, "hostile")
     make = random.Random(seed)
     while not stop.is_set():
         path, query, back, step = make.choice(HOSTILE)
@@ -195,54 +183,39 @@ def hostile(port, figures, stop, seed):
     connection.close()
 
 
+def read_slowly(port, stop, target, headers, seconds, pause):
+    """Takes 4 KB of a response after each pause. Returns its status, or 0, and the error that ended it, if any."""
+    status = 0
+    try:
+        with socket.create_connection(("127.0.0.1", port), timeout=60) as s:
+            s.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+            s.sendall(("GET /loki/api/v1/%s HTTP/1.1\r\n%s" % (target, headers)).encode())
+            head = s.recv(4096)
+            status = int(head.split(b" ", 2)[1]) if head.startswith(b"HTTP/1.1 ") else 0
+            end = time.monotonic() + seconds
+            while status in (101, 200) and not stop.is_set() and time.monotonic() < end and s.recv(4096):
+                stop.wait(pause)
+    except OSError as error:
+        return status, repr(error).encode()
+    return status, b""
+
+
 def drop_reader(port, figures, stop, seed):
     """Asks for a large answer, and takes 20 KB of it a second."""
     make = random.Random(seed)
-    while not stop.is_set():
-        start = time.monotonic()
-        status = 0
-        try:
-            with socket.create_connection(("127.0.0.1", port), timeout=60) as s:
-                s.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
-                now = time.time_ns()
-                query = urllib.parse.urlencode({"query": '{job="soak"}', "start": now - 3600 * NANO, "end": now, "limit": 20000})
-                s.sendall(("GET /loki/api/v1/query_range?%s HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n" % query).encode())
-                head = s.recv(4096)
-                status = int(head.split(b" ", 2)[1]) if head.startswith(b"HTTP/1.1 ") else 0
-                until = time.monotonic() + 20 + make.random() * 20
-                while not stop.is_set() and time.monotonic() < until and s.recv(4096):
-                    stop.wait(0.2)
-        except OSError as error:
-            figures.answered("slow reader", 0 if status == 0 else status, time.monotonic() - start, repr(error).encode())
-            stop.wait(0.5)
-            continue
-        figures.answered("slow reader", status, time.monotonic() - start)
-        stop.wait(0.5)
+    while not stop.wait(0.5):
+        start, now = time.monotonic(), time.time_ns()
+        query = urllib.parse.urlencode({"query": '{job="soak"}', "start": now - 3600 * NANO, "end": now, "limit": 20000})
+        status, error = read_slowly(port, stop, "query_range?" + query, "Host: x\r\nConnection: close\r\n\r\n", make.uniform(20, 40), 0.2)
+        figures.answered("slow reader", status, time.monotonic() - start, error)
 
 
 def tail_reader(port, figures, stop, seed):
-    """A live tail over a websocket whose reader takes 4 KB a second."""
-    make = random.Random(seed)
-    while not stop.is_set():
+    """A live tail over a websocket whose reader takes 4 KB a second. The server may end one that falls behind too far."""
+    while not stop.wait(0.5):
         start = time.monotonic()
-        status = 0
-        try:
-            with socket.create_connection(("127.0.0.1", port), timeout=60) as s:
-                s.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
-                key = base64.b64encode(make.randbytes(16)).decode()
-                query = urllib.parse.urlencode({"query": '{job="soak"}', "limit": 100})
-                s.sendall(("GET /loki/api/v1/tail?%s HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
-                           "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: %s\r\n\r\n" % (query, key)).encode())
-                head = s.recv(4096)
-                status = int(head.split(b" ", 2)[1]) if head.startswith(b"HTTP/1.1 ") else 0
-                until = time.monotonic() + 30
-                while status == 101 and not stop.is_set() and time.monotonic() < until and s.recv(4096):
-                    stop.wait(1)
-        except OSError:
-            # A tail that falls behind too far may be ended by the server.
-            pass
+        status, _ = read_slowly(port, stop, "tail?" + urllib.parse.urlencode({"query": '{job="soak"}', "limit": 100}), HANDSHAKE, 30, 1)
         figures.answered("tail", 200 if status == 101 else status, time.monotonic() - start)
-        stop.wait(0.5)
 
 
 def hanger_up(port, figures, stop, seed):
@@ -278,7 +251,7 @@ def every_route(port, figures, stop, seed):
 def probe(port, figures, stop):
     """/ready on a new connection, as a kubelet asks for it."""
     while not stop.wait(0.1):
-        connection = Client(port, figures, "ready", timeout=3)
+        connection = TimedConnection(port, figures, "ready", timeout=3)
         connection.send("GET", "/ready")
         connection.close()
 
@@ -322,20 +295,14 @@ def worker(port, seconds, plan, seed, out):
 
 def read_json(server, path, **parameters):
     """An answer that must come: tried again while the server says that it has too much to do."""
-    for _ in range(120):
-        connection = http.client.HTTPConnection("127.0.0.1", server.port, timeout=300)
-        try:
-            connection.request("GET", "/loki/api/v1/%s?%s" % (path, urllib.parse.urlencode(parameters)))
-            answer = connection.getresponse()
-            text = answer.read()
-            if answer.status == 200:
-                return json.loads(text)
-            if answer.status not in (429, 504):
-                sys.exit("soak: reading back was answered with %d: %s" % (answer.status, text[:300]))
-        finally:
-            connection.close()
-        time.sleep(1)
-    sys.exit("soak: the server has too much to do two minutes after the load ended")
+    responses = []
+
+    def is_served():
+        responses.append(server.send("GET", LOKI + path, **parameters))
+        return responses[-1].status not in (429, 504)
+
+    until(is_served, "the server accepts queries again")
+    return json.loads(responses[-1].checked("reading back"))
 
 
 def counted(server, first, last):
@@ -395,10 +362,7 @@ def compare(server, ledger, seed):
 
 
 def metrics(server):
-    connection = http.client.HTTPConnection("127.0.0.1", server.port, timeout=60)
-    connection.request("GET", "/metrics")
-    text = connection.getresponse().read().decode()
-    connection.close()
+    text = server.send("GET", "/metrics").checked("the scrape").decode()
     return dict(line.rsplit(" ", 1) for line in text.splitlines() if line and not line.startswith("#"))
 
 
@@ -416,10 +380,10 @@ def main():
     parser.add_argument("--config", default=os.path.join(ROOT, "config", "test", "soak.yaml"))
     args = parser.parse_args()
     work = tempfile.mkdtemp(prefix="sigyn-soak-")
-    server = Server(os.path.abspath(os.path.join(args.binaries, "sigyn")), args.config, work, "data")
+    server = configured_node(args.binaries, args.config, Path(work), "data")
     server.start()
     pid = server.process.pid
-    bound = int(float(metrics(server)["sigyn_memory_max_bytes"]))
+    bound = int(server.metric("sigyn_memory_max_bytes"))
     print("soak: %g minutes, seed %d, memory.max %d MiB, %d cores" % (args.minutes, args.seed, bound >> 20, os.cpu_count()), flush=True)
 
     memory, probes, probing = soak_routes.PeakMemory(pid), Figures(), threading.Event()
@@ -427,9 +391,9 @@ def main():
     wrong, columns = [], {}
 
     def grow(streams):
-        soak_routes.push_streams(server.port, max(columns, default=0), streams)
+        soak_routes.push_streams(server, max(columns, default=0), streams)
         columns[streams] = soak_routes.measure(server.port, memory, streams <= 300_000, wrong)
-        lines = soak_routes.count_lines(server.port, streams)
+        lines = soak_routes.count_lines(server, streams)
         print("soak: %d streams acknowledged, %d counted; peak memory %d MiB" % (streams, lines, memory.overall >> 20), flush=True)
         if lines != streams:
             wrong.append("%d of the lines of %d streams are there" % (lines, streams))
@@ -483,9 +447,9 @@ def main():
         soak_routes.Request("/loki/api/v1/rules/*/*", method="DELETE", names=("soak", "soak")).send(server.port)
         # A merge that the load has left behind is not a client's work.
         for _ in range(60):
-            before = soak_routes.cpu_seconds(pid)
+            before = cpu_seconds([pid])
             time.sleep(1)
-            if float(metrics(server)['sigyn_memory_reserved_bytes{pool="maintenance"}']) == 0 and soak_routes.cpu_seconds(pid) - before < 0.1:
+            if float(metrics(server)['sigyn_memory_reserved_bytes{pool="maintenance"}']) == 0 and cpu_seconds([pid]) - before < 0.1:
                 break
         busy = soak_routes.cpu_after_disconnect(server.port, pid)
         print("soak: %.2f CPU s in the second that begins 1 s after the last client disconnected" % busy)
@@ -500,7 +464,7 @@ def main():
         found, lost = compare(server, ledger, args.seed)
         wrong += lost
         print("soak: lines acknowledged %(due)d, of pushes without an answer %(maybe)d, counted %(counted)d; "
-              "%(compared)d of %(slices)d slices (%(lines)d lines) compared line by line" % figures_or(found))
+              "%(compared)d of %(slices)d slices (%(lines)d lines) compared line by line" % collections.Counter(found))
         grow(10 * args.streams)
         print("soak: %-100s %s" % ("status, time and peak memory with so many streams", " | ".join("%21d" % n for n in columns)))
         for request, *cells in zip(soak_routes.requests(), *columns.values()):
@@ -511,7 +475,7 @@ def main():
             wrong.append("/ready was not always answered with 200")
         memory.read()
         print("soak: peak memory %d MiB of %d MiB (%d under load), %.0f CPU s" % (
-            memory.overall >> 20, bound >> 20, load_peak >> 20, soak_routes.cpu_seconds(pid)))
+            memory.overall >> 20, bound >> 20, load_peak >> 20, cpu_seconds([pid])))
         if memory.overall > 1.15 * bound:
             wrong.append("peak memory %d is above 1.15 times memory.max %d" % (memory.overall, bound))
         status = server.stop()
@@ -523,10 +487,6 @@ def main():
         sys.exit("soak: %d things wrong; data and log are in %s" % (len(wrong), work))
     shutil.rmtree(work, ignore_errors=True)
     print("soak: nothing wrong")
-
-
-def figures_or(found):
-    return {"due": 0, "maybe": 0, "counted": 0, "compared": 0, "slices": 0, "lines": 0, **found}
 
 
 if __name__ == "__main__":

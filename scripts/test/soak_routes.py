@@ -2,11 +2,14 @@
 
 import gzip
 import http.client
-import json
 import re
 import time
 import urllib.parse
 from dataclasses import dataclass, field
+
+from client import LOKI, Client
+from processes import cpu_seconds, memory_bytes
+from server_process import until
 
 NANO = 1_000_000_000
 SHARD = 50_000
@@ -166,9 +169,14 @@ def requests() -> list[Request]:
     return found + [Request(route) for route in plain.split()]
 
 
-def push_streams(port: int, first: int, last: int) -> None:
+def push_streams(server: Client, first: int, last: int) -> None:
     """Pushes one line for each stream of the range, as Kubernetes pods would; retries as an agent does."""
-    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=120)
+    def is_accepted() -> bool:
+        response = server.send("POST", LOKI + "push", body, {**JSON, "Content-Encoding": "gzip"})
+        if response.status not in (429, 503):
+            response.checked("the push of streams")
+        return response.is_success
+
     for start in range(first, last, BATCH):
         now = time.time_ns() - NANO
         streams = ",".join(
@@ -178,32 +186,13 @@ def push_streams(port: int, first: int, last: int) -> None:
             for n in range(start, min(last, start + BATCH))
         )
         body = gzip.compress(f'{{"streams":[{streams}]}}'.encode(), 1)
-        for _ in range(600):
-            connection.request("POST", "/loki/api/v1/push", body, {**JSON, "Content-Encoding": "gzip"})
-            response = connection.getresponse()
-            text = response.read()
-            if response.status not in (429, 503):
-                break
-            time.sleep(0.1)
-        if response.status != 204:
-            raise SystemExit(f"soak: cannot push streams: {response.status} {text[:300]!r}")
-    connection.close()
+        until(is_accepted, "the streams are accepted")
 
 
-def count_lines(port: int, streams: int) -> int:
+def count_lines(server: Client, streams: int) -> int:
     """Returns the number of the fleet's lines, counted shard by shard."""
-    total = 0
-    for shard in range((streams + SHARD - 1) // SHARD):
-        query = urllib.parse.urlencode({"query": f'sum(count_over_time({{job="fleet", shard="{shard}"}}[1d]))'})
-        connection = http.client.HTTPConnection("127.0.0.1", port, timeout=120)
-        connection.request("GET", f"/loki/api/v1/query?{query}")
-        response = connection.getresponse()
-        text = response.read()
-        connection.close()
-        if response.status != 200:
-            raise SystemExit(f"soak: cannot count shard {shard}: {response.status} {text[:300]!r}")
-        total += sum(int(sample["value"][1]) for sample in json.loads(text)["data"]["result"])
-    return total
+    shards = range((streams + SHARD - 1) // SHARD)
+    return sum(int(server.number(f'sum(count_over_time({{job="fleet", shard="{shard}"}}[1d]))')) for shard in shards)
 
 
 class PeakMemory:
@@ -214,8 +203,7 @@ class PeakMemory:
         self.overall = 0
 
     def read(self) -> int:
-        with open(f"/proc/{self.pid}/status") as status:
-            peak = int(re.findall(r"VmHWM:\s+(\d+) kB", status.read())[0]) << 10
+        peak = memory_bytes([self.pid])
         self.overall = max(self.overall, peak)
         return peak
 
@@ -239,11 +227,6 @@ def measure(port: int, memory: PeakMemory, must_fit: bool, wrong: list[str]) -> 
     return cells
 
 
-def cpu_seconds(pid: int) -> float:
-    with open(f"/proc/{pid}/stat") as stat:
-        return sum(map(int, stat.read().rsplit(")", 1)[1].split()[11:13])) / 100
-
-
 def cpu_after_disconnect(port: int, pid: int) -> float:
     """Abandons heavy requests, and returns the CPU seconds that the server uses in the second after the next one."""
     now = time.time_ns()
@@ -258,6 +241,6 @@ def cpu_after_disconnect(port: int, pid: int) -> float:
     for connection in connections:
         connection.close()
     time.sleep(1)
-    before = cpu_seconds(pid)
+    before = cpu_seconds([pid])
     time.sleep(1)
-    return cpu_seconds(pid) - before
+    return cpu_seconds([pid]) - before

@@ -3,23 +3,19 @@
 Fails when a line is missing, when a stream has a file to itself, or when a stream that rests in memory takes more than 1 KB beside its lines.
 """
 import argparse
-import http.client
-import json
 import os
 import sys
 import time
-import urllib.parse
+from pathlib import Path
 
-from server_process import ROOT, Server
+from client import LOKI
+from node import configured_node, work_directory
+from processes import memory_bytes
+from server_process import ROOT, until
 
 LINES = 10
 PER_PUSH = 1000
 BYTES_PER_STREAM_MAX = 1024
-
-
-def memory(server):
-    with open("/proc/%d/status" % server.process.pid) as f:
-        return int(next(line for line in f if line.startswith("VmRSS")).split()[1]) * 1024
 
 
 def push(server, round, first, start):
@@ -30,25 +26,8 @@ def push(server, round, first, start):
         size += sum(map(len, lines))
         streams.append({"stream": {"app": "shop", "pod": "shop-%06d" % number, "zone": "z%d" % (number % 3)},
                         "values": [[str(start + (round * LINES + i) * 1_000_000), line] for i, line in enumerate(lines)]})
-    connection = http.client.HTTPConnection("127.0.0.1", server.port, timeout=300)
-    connection.request("POST", "/loki/api/v1/push", json.dumps({"streams": streams}), {"Content-Type": "application/json"})
-    answer = connection.getresponse()
-    text = answer.read()
-    connection.close()
-    if answer.status != 204:
-        sys.exit("a push got %d %s" % (answer.status, text.decode(errors="replace")))
+    server.send("POST", LOKI + "push", {"streams": streams}).checked("a push")
     return size
-
-
-def ask(server, query):
-    connection = http.client.HTTPConnection("127.0.0.1", server.port, timeout=300)
-    connection.request("GET", "/loki/api/v1/query?query=" + urllib.parse.quote(query))
-    answer = connection.getresponse()
-    text = answer.read()
-    connection.close()
-    if answer.status != 200:
-        sys.exit("%s got %d %s" % (query, answer.status, text.decode(errors="replace")))
-    return {tuple(sorted(row["metric"].items())): int(row["value"][1]) for row in json.loads(text)["data"]["result"]}
 
 
 def main():
@@ -58,42 +37,39 @@ def main():
     a = p.parse_args()
     if a.streams < 1:
         p.error("invalid --streams %d: expected at least 1" % a.streams)
-    work = os.path.join(ROOT, ".work", "streams")
-    server = Server(os.path.join(a.binaries, "sigyn"), os.path.join(ROOT, "config", "test", "streams.yaml"), work, "main")
+    server = configured_node(a.binaries, Path(ROOT, "config/test/streams.yaml"), work_directory("streams"), "main")
     start = time.time_ns() - 600 * 10**9
     problems = []
 
     def check(when, rounds):
-        total = ask(server, 'sum(count_over_time({app="shop"}[1h]))')
-        if list(total.values()) != [a.streams * LINES * rounds]:
-            problems.append("%s: %s lines, not %d" % (when, list(total.values()), a.streams * LINES * rounds))
-        one = ask(server, 'count_over_time({pod="shop-000042"} |= "of stream 42:" [1h])')
-        if list(one.values()) != [LINES * rounds]:
-            problems.append("%s: %s lines of one stream, not %d" % (when, list(one.values()), LINES * rounds))
+        total = server.number('sum(count_over_time({app="shop"}[1h]))')
+        if total != a.streams * LINES * rounds:
+            problems.append("%s: %d lines, not %d" % (when, total, a.streams * LINES * rounds))
+        one = server.number('count_over_time({pod="shop-000042"} |= "of stream 42:" [1h])')
+        if one != LINES * rounds:
+            problems.append("%s: %d lines of one stream, not %d" % (when, one, LINES * rounds))
 
     try:
         server.start()
         # What the first pushes need stays.
         for first in range(a.streams, a.streams + 5 * PER_PUSH, PER_PUSH):
             push(server, 0, first, start - 7200 * 10**9)
-        server.request("POST", "/flush")
-        before = memory(server)
+        server.flush()
+        before = memory_bytes([server.process.pid], "VmRSS")
         size = sum(push(server, 0, first, start) for first in range(0, a.streams, PER_PUSH))
-        held = (memory(server) - before - size) / a.streams
+        held = (memory_bytes([server.process.pid], "VmRSS") - before - size) / a.streams
         print("%d streams with %d lines each in memory: %.0f bytes a stream beside its lines" % (a.streams, LINES, held))
         if held > BYTES_PER_STREAM_MAX:
             problems.append("a stream takes %.0f bytes, more than %d" % (held, BYTES_PER_STREAM_MAX))
         check("from memory", 1)
-        server.request("POST", "/flush")
+        server.flush()
         check("from segments", 1)
         for round in (1, 2):
             for first in range(0, a.streams, PER_PUSH):
                 push(server, round, first, start)
-            server.request("POST", "/flush")
+            server.flush()
         # Merging takes two segments already here.
-        deadline = time.monotonic() + 120
-        while len(os.listdir(os.path.join(server.data, "segments"))) > 2 and time.monotonic() < deadline:
-            time.sleep(0.2)
+        until(lambda: len(os.listdir(server.data / "segments")) <= 2, "the segments are merged")
         check("merged", 3)
         server.stop()
         server.start()

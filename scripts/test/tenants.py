@@ -4,14 +4,15 @@ Fails when a line is missing, or when a flush makes an object for each tenant.
 """
 import argparse
 import concurrent.futures
-import http.client
 import json
 import os
 import sys
 import time
-import urllib.parse
+from pathlib import Path
 
-from server_process import ROOT, Server
+from client import LOKI
+from node import configured_node, work_directory
+from server_process import ROOT, Connection, wait_for
 
 LINES = 5
 # Merging takes so many segments of a tenant.
@@ -25,25 +26,15 @@ def name(number):
 
 
 def push(server, round, numbers, start):
-    connection = http.client.HTTPConnection("127.0.0.1", server.port, timeout=300)
-    for number in numbers:
-        lines = [[str(start + (round * LINES + i) * 1_000_000), "line %d of %s" % (round * LINES + i, name(number))] for i in range(LINES)]
-        body = json.dumps({"streams": [{"stream": {"app": "shop"}, "values": lines}]})
-        connection.request("POST", "/loki/api/v1/push", body, {"Content-Type": "application/json", "X-Scope-OrgID": name(number)})
-        answer = connection.getresponse()
-        text = answer.read()
-        if answer.status != 204:
-            sys.exit("a push got %d %s" % (answer.status, text.decode(errors="replace")))
-    connection.close()
+    with Connection(server.url) as connection:
+        for number in numbers:
+            lines = [[str(start + (round * LINES + i) * 1_000_000), "line %d of %s" % (round * LINES + i, name(number))] for i in range(LINES)]
+            body = json.dumps({"streams": [{"stream": {"app": "shop"}, "values": lines}]})
+            connection.request("POST", LOKI + "push", body, {"Content-Type": "application/json", "X-Scope-OrgID": name(number)}).checked("a push")
 
 
 def count(server, number):
-    connection = http.client.HTTPConnection("127.0.0.1", server.port, timeout=300)
-    query = urllib.parse.quote('sum(count_over_time({app="shop"} |= "of %s" [1h]))' % name(number))
-    connection.request("GET", "/loki/api/v1/query?query=" + query, headers={"X-Scope-OrgID": name(number)})
-    result = json.loads(connection.getresponse().read())["data"]["result"]
-    connection.close()
-    return int(result[0]["value"][1]) if result else 0
+    return server.number('sum(count_over_time({app="shop"} |= "of %s" [1h]))' % name(number), {"X-Scope-OrgID": name(number)})
 
 
 def objects(server):
@@ -57,7 +48,7 @@ def main():
     a = p.parse_args()
     if a.tenants < 1:
         p.error("invalid --tenants %d: expected at least 1" % a.tenants)
-    server = Server(os.path.join(a.binaries, "sigyn"), os.path.join(ROOT, "config", "test", "tenants.yaml"), os.path.join(ROOT, ".work", "tenants"), "main")
+    server = configured_node(a.binaries, Path(ROOT, "config/test/tenants.yaml"), work_directory("tenants"), "main")
     start = time.time_ns() - 600 * 10**9
     problems = []
 
@@ -72,7 +63,7 @@ def main():
             with concurrent.futures.ThreadPoolExecutor(THREADS) as pool:
                 list(pool.map(lambda part: push(server, round, range(part, a.tenants, THREADS), start), range(THREADS)))
             before, begun = objects(server), time.monotonic()
-            server.request("POST", "/flush")
+            server.flush()
             took, made = time.monotonic() - begun, objects(server) - before
             if round == 0:
                 print("%d tenants with %d lines each: a flush takes %.1f s and makes %d objects" % (a.tenants, LINES, took, made))
@@ -80,8 +71,7 @@ def main():
                 if made > OBJECTS_MAX:
                     problems.append("a flush made %d objects" % made)
         begun = time.monotonic()
-        while objects(server) > OBJECTS_MAX // 2 and time.monotonic() - begun < 300:
-            time.sleep(0.5)
+        wait_for(lambda: objects(server) <= OBJECTS_MAX // 2)
         print("after %d flushes merging leaves %d objects, %.0f s later" % (ROUNDS, objects(server), time.monotonic() - begun))
         check("merged", ROUNDS * LINES)
         server.stop()

@@ -11,10 +11,11 @@ from random import Random
 from accidents.deployment import Deployment, Layout
 from accidents.failure import DataFailure, Failure
 from accidents.ledger import State
-from accidents.node import Node, Program
+from accidents.member import Member, Program
 from accidents.objects import Directory
 from accidents.round import AGES, Round
-from accidents.runner import load_program, work_directory
+from accidents.runner import load_program
+from node import work_directory
 
 # The release deletes any object that its catalog has not named for this long, including a slow flush of another node.
 ORPHAN_GRACE_SECONDS = 8
@@ -53,9 +54,9 @@ def merge_everywhere(round: Round, chance: Random) -> None:
     round.workload.wait(problem)
 
 
-def upgrade(round: Round, node: Node, new: Program, kill: bool) -> None:
+def upgrade(round: Round, node: Member, new: Program, kill: bool) -> None:
     round.note(f"upgrade {node.name}")
-    node.program = new
+    node.binary = new.path
     round.restart(node, kill)
     round.verify()
 
@@ -98,17 +99,17 @@ def changed_names(before: dict[str, object], after: dict[str, object]) -> list[s
 
 
 def reject_old_node(round: Round, chance: Random, old: Program) -> None:
-    node, new = round.nodes[-1], round.nodes[-1].program
+    node, new = round.nodes[-1], round.nodes[-1].binary
     round.push(chance)
     round.stop(kill=round.deployment.layout.is_cluster)
     before = stored_state(round)
-    node.program = old
+    node.binary = old.path
     if node.try_start():
         raise Failure("the old program starts on the upgraded store")
     if changed := changed_names(before, stored_state(round)):
         raise DataFailure(f"the old program has changed {changed}")
-    print(f"    an old node stops and changes nothing: {node.last_log_line()}")
-    node.program = new
+    print(f"    an old node stops and changes nothing: {node.last_message()}")
+    node.binary = new
     round.start()
     round.verify()
     round.run("check --deep")
@@ -118,17 +119,17 @@ def describe_old_stray(round: Round, old: Program) -> None:
     """The release does not know `owner.json`, so this is reported and not judged. It may damage the store, and therefore comes last."""
     round.stop()
     stray = round.deployment.create_node("stray")
-    stray.program, stray.settings["catalog.store"] = old, None
+    stray.binary, stray.settings["catalog.store"] = old.path, None
     before = stored_state(round)
     has_started = stray.try_start()
     if has_started:
         time.sleep(ORPHAN_GRACE_SECONDS + 3)
         stray.stop()
     after = stored_state(round)
-    outcome = "starts" if has_started else f"stops ({stray.last_log_line()})"
+    outcome = "starts" if has_started else f"stops ({stray.last_message()})"
     counts = f"writes {len(after.keys() - before.keys())} objects and deletes {len(before.keys() - after.keys())}"
     try:
-        problems = [node.last_log_line() for node in round.deployment.try_start()] + round.workload.observe()
+        problems = [node.last_message() for node in round.deployment.try_start()] + round.workload.observe()
     except DataFailure as failure:
         problems = [str(failure)]
     print(f"    note: an old node without catalog.store {outcome}, {counts}; afterwards: {problems[0] if problems else 'all lines'}")

@@ -25,11 +25,12 @@ import upgrade_state
 from accidents.deployment import Deployment, Layout
 from accidents.failure import DataFailure, Failure
 from accidents.ledger import SECOND, Batch, State
-from accidents.node import Program
+from accidents.member import Program
 from accidents.objects import Directory
-from accidents.runner import DEFAULT_JOBS, load_program, work_directory
+from accidents.runner import DEFAULT_JOBS, load_program
 from accidents.workload import DELETE, RULES, Erasure, Workload
 from fake_aws import item_key
+from node import work_directory
 
 FIXTURES = {
     "data-directory": Layout.LOCAL, "single-node-bucket": Layout.BUCKET, "catalog-in-bucket": Layout.S3,
@@ -88,7 +89,7 @@ def fill(workload: Workload, job: Job) -> None:
         if group is not GROUPS[-1]:
             workload.flush(node)
     workload.observe()
-    node.kill()
+    node.stop(kill=True)
     segments = deployment.segment_store.segments()
     if len({part.name for part in segments}) == len(segments) or not deployment.wal_store.wal_records():
         raise Failure("the store lacks a shared object or an unflushed WAL")
@@ -105,8 +106,7 @@ def write(workload: Workload, job: Job) -> None:
     members = ["bucket/", "tables.json"] if deployment.layout.is_cluster else ["bucket/", "node1/"]
     if archive.name.startswith("backup"):
         members = ["backup/"]
-        if (output := node.command("backup", str(deployment.directory / "backup"))).status != 0:
-            raise Failure(f"`sigyn backup` failed with {output}")
+        node.command("backup", str(deployment.directory / "backup"), status=0)
     pack(deployment.directory, members, archive)
 
 
@@ -130,8 +130,8 @@ def unpack(deployment: Deployment, archive: Path) -> None:
     if (directory / "tables.json").exists():
         for name, items in json.loads((directory / "tables.json").read_text()).items():
             deployment.aws.table(name).update({item_key(item): item for item in items})
-    if (directory / "backup").exists() and (output := deployment.nodes[0].command("restore", str(directory / "backup"))).status != 0:
-        raise Failure(f"`sigyn restore` failed with {output}")
+    if (directory / "backup").exists():
+        deployment.nodes[0].command("restore", str(directory / "backup"), status=0)
 
 
 def check(workload: Workload, job: Job) -> None:
@@ -142,15 +142,13 @@ def check(workload: Workload, job: Job) -> None:
         return
     for layout in (Layout.BUCKET, Layout.DYNAMODB) if job.moves else ():
         deployment.configure(layout)
-        if (output := node.command("move")).status != 0:
-            raise Failure(f"`sigyn move` failed with {output}")
+        node.command("move", status=0)
     batches = [ledger.create(tenant, workload.day_start(age)) for group in GROUPS for tenant, age in group]
     hidden = batches[HIDDEN]
     ledger.mark(batches, State.DUE)
     ledger.mark([hidden], State.ERASED)
-    for step in ("before the first start", "after a restart"):
-        if (output := node.command("check", "--deep")).status != 0:
-            raise Failure(f"`sigyn check --deep` {step} failed with {output}")
+    for _ in ("before the first start", "after a restart"):
+        node.command("check", "--deep", status=0)
         node.start()
         workload.verify()
         if not job.is_early:

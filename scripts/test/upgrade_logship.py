@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from accidents.failure import DataFailure, Failure
 from accidents.ledger import SECOND
 from accidents.workload import PUSH, Workload
-from listener import Listener
-from server_process import LOOPBACK, ServerProcess, free_port, request
-from shipping.harness import Handler, timestamp
+from client import timestamp
+from listener import Handler, Listener
+from server_process import LOOPBACK, PATIENCE, ServerProcess, free_port, request
 from shipping.test_docker import Engine
 
 TENANT = "shipped"
@@ -29,7 +29,7 @@ def _api(events: list[tuple[int, str]], pods: list[object]) -> Listener:
             self.send_response_only(code, message)
 
         def do_POST(self) -> None:
-            call = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+            call = json.loads(self.body())
             found = [{"eventId": line, "logStreamName": "s", "timestamp": at, "ingestionTime": at, "message": f"cloudwatch {line}"}
                      for at, line in ((at // 10**6, line) for at, line in events) if call["startTime"] <= at <= call.get("endTime", at)]
             self.reply(200, json.dumps({"events": found}).encode())
@@ -64,21 +64,19 @@ def _agent(workload: Workload, is_upgraded: bool) -> Iterator[str]:
         {"type": "firehose", "listen": firehose}]
     (directory / "logship.yaml").write_text(json.dumps({
         "state_dir": str(directory / "state"), "server": {"listen": status}, "batch": {"age": "30ms"},
-        "targets": [{"url": f"http://{node.settings['server.listen']}{PUSH}", "tenant": TENANT}],
+        "targets": [{"url": node.url + PUSH, "tenant": TENANT}],
         "sources": [source | {"labels": {"fixture": "yes"}} for source in sources]}))
     node.start()
-    agent = ServerProcess([str(node.program.path.with_name("logship")), "run", "--config", "logship.yaml"], f"http://{status}",
-                          directory / "logship.log", node.environment(), directory)
+    agent = ServerProcess([node.binary.with_name("logship"), "run", "--config", "logship.yaml"], f"http://{status}",
+                          directory / "logship.log", node.environment, directory)
     try:
-        if problem := agent.startup_problem(60, "/metrics"):
+        if problem := agent.startup_problem(PATIENCE, "/metrics"):
             raise Failure(f"logship does not start: {problem}")
         yield f"http://{firehose}"
     finally:
         agent.stop()
         api.close()
-        engine.cut_connections()
-        engine.shutdown()
-        engine.server_close()
+        engine.close()
         sockets.cleanup()
 
 

@@ -4,10 +4,12 @@ import random
 import sys
 from collections import Counter
 
+from node import work_directory
+
 from .deployment import CATALOGS
 from .plan import Plan, kinds_for
 from .runbook import Runbook
-from .runner import DEFAULT_JOBS, load_program, run_rounds, work_directory
+from .runner import DEFAULT_JOBS, load_program, run_rounds
 
 
 def main() -> int:

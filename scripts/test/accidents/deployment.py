@@ -5,10 +5,11 @@ from enum import Enum
 from pathlib import Path
 
 from fake_aws import FakeAWS, Item, ItemKey
+from node import Settings
 from server_process import LOOPBACK
 
 from .failure import Failure
-from .node import Node, Program, Settings
+from .member import Member, Program
 from .objects import Directory, Objects, Part, Prefix
 
 
@@ -54,7 +55,7 @@ class Deployment:
         self.prefix = Prefix(self.aws, "logs/store")
         self.settings: Settings = SETTINGS | {"s3.endpoint": self.aws.endpoint, "catalog.endpoint": self.aws.endpoint}
         self._table_name = ""
-        self._all_nodes: list[Node] = []
+        self._all_nodes: list[Member] = []
         self.configure(layout)
         self.nodes = [self.create_node(f"node{number + 1}") for number in range(node_count)]
 
@@ -63,9 +64,9 @@ class Deployment:
         self.settings["storage.store"] = None if layout is Layout.LOCAL else self.prefix.url
         self.settings["catalog.store"] = {Layout.S3: "s3", Layout.DYNAMODB: f"dynamodb://{table}/main"}.get(layout)
 
-    def create_node(self, name: str) -> Node:
+    def create_node(self, name: str) -> Member:
         """Returns a node with the shared settings that is not yet one of `nodes`."""
-        self._all_nodes.append(Node(name, self.program, self.directory, self.settings))
+        self._all_nodes.append(Member(name, self.program, self.directory, self.settings))
         return self._all_nodes[-1]
 
     @property
@@ -88,7 +89,7 @@ class Deployment:
     def parts(self) -> list[Part]:
         return self.wal_store.wal_records() + self.segment_store.segments()
 
-    def try_start(self) -> list[Node]:
+    def try_start(self) -> list[Member]:
         """Starts all nodes at once, and returns those that have refused."""
         for node in self.nodes:
             node.launch()
@@ -96,14 +97,11 @@ class Deployment:
 
     def start(self) -> None:
         if refused := self.try_start():
-            raise Failure(f"{refused[0].name} does not start: {refused[0].last_log_line()}")
+            raise Failure(f"{refused[0].name} does not start: {refused[0].last_message()}")
 
     def stop(self, kill: bool = False) -> None:
         for node in self.nodes:
-            if kill:
-                node.kill()
-            else:
-                node.stop()
+            node.stop(kill)
 
     def save_remote_state(self, directory: Path) -> None:
         """Writes the buckets to `bucket/` and the tables to `tables.json`."""
@@ -115,5 +113,5 @@ class Deployment:
     def close(self) -> None:
         for node in self._all_nodes:
             with contextlib.suppress(Failure):
-                node.kill()
+                node.stop(kill=True)
         self.aws.close()

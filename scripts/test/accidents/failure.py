@@ -1,8 +1,8 @@
 """The ways in which a test fails."""
+from server_process import ServerError
 
-
-class Failure(Exception):
-    """Sigyn did not behave as documented."""
+# Sigyn did not behave as documented.
+Failure = ServerError
 
 
 class DataFailure(Failure):

@@ -8,7 +8,7 @@ from random import Random
 from .deployment import Deployment
 from .failure import Failure
 from .ledger import Batch, State
-from .node import Node, Output
+from .member import Member, Output
 from .runbook import Runbook
 from .workload import Workload
 
@@ -62,7 +62,7 @@ class Round:
 
     # The runbook
 
-    def attempt(self, command: str, backup: str = "", name: str = "", node: Node | None = None) -> Output:
+    def attempt(self, command: str, backup: str = "", name: str = "", node: Member | None = None) -> Output:
         output = self.runbook.run(command, node or self.nodes[0], backup, name)
         description = "sigyn " + command.replace("BACKUP", backup).replace("OBJECT", name)
         self.note(f"{description}: exit status {output.status}")
@@ -92,23 +92,20 @@ class Round:
         self.note(f"{'kill' if kill else 'stop'} all nodes")
         self.deployment.stop(kill)
 
-    def restart(self, node: Node, kill: bool) -> None:
+    def restart(self, node: Member, kill: bool) -> None:
         self.note(f"{'kill' if kill else 'stop'} and start {node.name}")
-        if kill:
-            node.kill()
-        else:
-            node.stop()
+        node.stop(kill)
         node.start()
 
     def await_failover(self) -> None:
         self.workload.wait(lambda: [f"{node.name} counts {count} nodes" for node in self.nodes
                                     if (count := node.metric("sigyn_nodes")) != len(self.nodes)])
 
-    def push(self, chance: Random, node: Node | None = None, once: bool = False) -> list[Batch]:
+    def push(self, chance: Random, node: Member | None = None, once: bool = False) -> list[Batch]:
         tenant = chance.choice(list(AGES))
         return self.push_to(node or chance.choice(self.nodes), tenant, chance.choices(AGES[tenant], k=chance.choice((1, 1, 2))), once)
 
-    def push_to(self, node: Node, tenant: str, ages: list[int], once: bool = False) -> list[Batch]:
+    def push_to(self, node: Member, tenant: str, ages: list[int], once: bool = False) -> list[Batch]:
         batches = self.workload.push(node, tenant, ages, once)
         outcome = "" if batches[0].state is State.DUE else ", not acknowledged"
         self.note(f"push {' '.join(batch.name for batch in batches)} of {tenant}, {ages} days old, to {node.name}{outcome}")
@@ -123,7 +120,7 @@ class Round:
         for node in self.nodes:
             node.request("POST", "/flush")
 
-    def provoke_merge(self, node: Node, tenant: str, age: int) -> list[Batch]:
+    def provoke_merge(self, node: Member, tenant: str, age: int) -> list[Batch]:
         batches = []
         for _ in range(self.deployment.settings["storage.merge_segments_min"]):
             batches += self.push_to(node, tenant, [age])

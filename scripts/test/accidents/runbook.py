@@ -6,7 +6,7 @@ from pathlib import Path
 from server_process import ROOT
 
 from .failure import Failure
-from .node import Node, Output
+from .member import Member, Output
 
 PATH = Path(ROOT, "docs/how-to/recovery.md")
 
@@ -29,9 +29,9 @@ class Runbook:
                     key = " ".join(word for word in words if word not in ("sigyn", "--config", "CONFIG", "--data", "DATA"))
                     self.commands[key] = words[1:]
 
-    def run(self, key: str, node: Node, backup: str = "", name: str = "") -> Output:
+    def run(self, key: str, node: Member, backup: str = "", name: str = "") -> Output:
         if key not in self.commands:
             raise Failure(f"{PATH.name} has no command `sigyn {key}`")
-        values = {"CONFIG": str(node.config), "DATA": str(node.data), "BACKUP": backup, "OBJECT": name}
+        values = {"CONFIG": str(node.config_file), "DATA": str(node.data), "BACKUP": backup, "OBJECT": name}
         self.used.add(key)
         return node.run(*(values.get(word, word) for word in self.commands[key]))

@@ -11,12 +11,10 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
-from server_process import ROOT
-
 from . import shim
 from .deployment import Deployment
 from .failure import Failure
-from .node import Program
+from .member import Program
 from .plan import Plan
 from .round import Round
 
@@ -38,14 +36,6 @@ class Result:
         catalog = f" CATALOG={self.plan.catalog}" if self.plan.catalog else ""
         return "\n".join([f"FAILED seed {self.plan.seed}, {self.plan}", *(f"    {step}" for step in self.steps), f"  {self.error}",
                           f"  logs and data: {self.directory}", f"  repeat: make accidents ROUNDS=1 SEED={self.plan.seed}{catalog}"])
-
-
-def work_directory(name: str) -> Path:
-    """Returns an empty directory below `.work`."""
-    directory = Path(ROOT, ".work", name).resolve()
-    shutil.rmtree(directory, ignore_errors=True)
-    directory.mkdir(parents=True)
-    return directory
 
 
 def load_program(binaries: str, work: Path, disabled_safeguard: str = "") -> Program:

@@ -6,12 +6,13 @@ import re
 import sys
 from pathlib import Path
 
+from node import work_directory
 from server_process import ROOT
 
 from .failure import DataFailure, Failure
 from .kinds import KINDS
 from .plan import Plan
-from .runner import DEFAULT_JOBS, Result, load_program, run_rounds, work_directory
+from .runner import DEFAULT_JOBS, Result, load_program, run_rounds
 
 SOURCE = Path(ROOT, "Sources", "LogModel", "Safeguard.swift")
 # After so many failures of other checks, the search for a failure of the data oracle ends.

@@ -9,12 +9,12 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from typing import Any, Literal, NamedTuple
 
-from server_process import Response
+from server_process import PATIENCE, Response, wait_for
 
 from .deployment import Deployment
 from .failure import DataFailure, Failure
 from .ledger import DAY, LINES_PER_BATCH, SECOND, Batch, Ledger, State
-from .node import PATIENCE, Node
+from .member import Member
 
 PUSH, DELETE, RULES = "/loki/api/v1/push", "/loki/api/v1/delete", "/loki/api/v1/rules/test"
 SELECTOR = '{app="test"}'
@@ -75,16 +75,18 @@ class Workload:
 
     def wait(self, problem: Callable[[], object], failure: type[Failure] = Failure) -> None:
         """Waits until `problem` returns something false. Anything else describes what is still wrong."""
-        start = time.monotonic()
-        while current := problem():
-            self.check_background()
-            elapsed = time.monotonic() - start
-            if elapsed > PATIENCE:
-                raise failure(f"after {PATIENCE} s: {current}")
-            time.sleep(min(0.5, 0.05 + elapsed / 20))
-        self.check_background()
+        current = None
 
-    def retry(self, node: Node, method: str, path: str, tenant: str = "", body: object = None, **query: object) -> Response:
+        def is_solved() -> bool:
+            nonlocal current
+            current = problem()
+            self.check_background()
+            return not current
+
+        if not wait_for(is_solved):
+            raise failure(f"after {PATIENCE} s: {current}")
+
+    def retry(self, node: Member, method: str, path: str, tenant: str = "", body: object = None, **query: object) -> Response:
         """Repeats a request until it succeeds, as agents do."""
         response = Response(0, b"")
 
@@ -95,7 +97,7 @@ class Workload:
             if 400 <= response.status < 500 and response.status != 429:
                 raise Failure(description)
             if not node.is_running:
-                raise Failure(f"{node.name} has exited: {node.last_log_line()}")
+                raise Failure(f"{node.name} has exited: {node.last_message()}")
             return None if 200 <= response.status < 300 else description
         self.wait(problem)
         return response
@@ -103,7 +105,7 @@ class Workload:
     def day_start(self, age: int) -> int:
         return self.today - age * DAY
 
-    def push(self, node: Node, tenant: str, ages: Sequence[int], once: bool = False) -> list[Batch]:
+    def push(self, node: Member, tenant: str, ages: Sequence[int], once: bool = False) -> list[Batch]:
         """Pushes one batch for each age in days. With `once`, the push may fail."""
         batches = [self.ledger.create(tenant, self.day_start(age)) for age in ages]
         body = {"streams": [batch.stream for batch in batches]}
@@ -112,10 +114,10 @@ class Workload:
             self.ledger.mark(batches, State.DUE)
         return batches
 
-    def flush(self, node: Node) -> None:
+    def flush(self, node: Member) -> None:
         self.retry(node, "POST", "/flush")
 
-    def _send_query(self, node: Node, tenant: str, kind: QueryKind) -> tuple[Response, range]:
+    def _send_query(self, node: Member, tenant: str, kind: QueryKind) -> tuple[Response, range]:
         if kind == "metric":
             # Its cost grows with the range, so it covers the first hour of one day: the hour of all that day's batches.
             batches = [batch for batch in self.ledger.batches() if batch.tenant == tenant]
@@ -137,7 +139,7 @@ class Workload:
         entries = [(stream["stream"]["id"], (value[0], value[1])) for stream in data["result"] for value in stream["values"]]
         return self.ledger.count_entries(tenant, entries)
 
-    def query(self, node: Node, tenant: str, kind: QueryKind = "log") -> str | None:
+    def query(self, node: Member, tenant: str, kind: QueryKind = "log") -> str | None:
         """Judges the response to a query for a tenant's lines, their counts or their streams. Returns its error or warning, if any."""
         version, description = self.ledger.version, f"{kind} query of {tenant} on {node.name}"
         response, times = self._send_query(node, tenant, kind)
@@ -166,20 +168,20 @@ class Workload:
                 self.wait(functools.partial(self.query, node, tenant, "log"), DataFailure)
                 self.wait(functools.partial(self.query, node, tenant, "metric"), DataFailure)
 
-    def set_rule_group(self, node: Node, tenant: str, threshold: int) -> None:
+    def set_rule_group(self, node: Member, tenant: str, threshold: int) -> None:
         rule = {"alert": "ManyLines", "expr": f"sum(count_over_time({SELECTOR}[1m])) > {threshold}"}
         self.retry(node, "POST", RULES, tenant, {"name": "volume", "interval": "1h", "rules": [rule]})
 
-    def request_erasure(self, node: Node, batch: Batch, all_days: bool) -> None:
+    def request_erasure(self, node: Member, batch: Batch, all_days: bool) -> None:
         first, last = (self.day_start(QUERIED_DAYS), self.today - SECOND) if all_days else (batch.time, batch.time + SECOND)
         self.ledger.mark([batch], State.OPTIONAL)
         self.pending.append(Erasure(batch, first // SECOND, last // SECOND))
         self._submit(node, self.pending[-1])
 
-    def _submit(self, node: Node, erasure: Erasure) -> None:
+    def _submit(self, node: Member, erasure: Erasure) -> None:
         self.retry(node, "POST", DELETE, erasure.batch.tenant, query=erasure.query, start=erasure.first, end=erasure.last)
 
-    def delete_requests(self, node: Node, erasure: Erasure) -> list[dict[str, str]]:
+    def delete_requests(self, node: Member, erasure: Erasure) -> list[dict[str, str]]:
         listed = json.loads(self.retry(node, "GET", DELETE, erasure.batch.tenant).text)
         return [request for request in listed if request["query"] == erasure.query]
 

@@ -9,8 +9,9 @@ from functools import partial
 from pathlib import Path
 
 from accidents.deployment import Deployment
-from accidents.node import Program
-from accidents.runner import DEFAULT_JOBS, load_program, work_directory
+from accidents.member import Program
+from accidents.runner import DEFAULT_JOBS, load_program
+from node import work_directory
 
 from . import backups, catalog_damage, catalogs, damage, login, moving, settings, sources  # noqa: F401 - importing registers the scenarios
 from .case import SCENARIOS, Case, Scenario

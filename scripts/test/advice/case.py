@@ -9,11 +9,11 @@ from dataclasses import dataclass
 from accidents.deployment import Deployment, Layout
 from accidents.failure import Failure
 from accidents.ledger import Batch, State
-from accidents.node import PATIENCE, Node
+from accidents.member import Member
 from accidents.objects import SEGMENT_HEADER_BYTES
 from accidents.workload import Workload
 from fake_aws import Reply
-from server_process import isolated_environment
+from server_process import PATIENCE, isolated_environment
 
 from .sources import command_pattern
 
@@ -90,10 +90,8 @@ class Case:
         yield
         self.node.settings = former
 
-    def command(self, *arguments: str, status: int = 0, node: Node | None = None) -> str:
-        output = (node or self.node).command(*arguments)
-        expect(output.status == status, f"`sigyn {' '.join(arguments)}` ended with {output}")
-        return output.text
+    def command(self, *arguments: str, status: int = 0, node: Member | None = None) -> str:
+        return (node or self.node).command(*arguments, status=status).text
 
     def refusal(self, reason: str = "") -> str:
         expect(not self.node.try_start(), "the server has started")
@@ -123,7 +121,7 @@ class Case:
         self.followed.append((message, commands[0]))
         return commands[0]
 
-    def follow(self, message: str, start: str, *more: str, status: int = 0, node: Node | None = None) -> str:
+    def follow(self, message: str, start: str, *more: str, status: int = 0, node: Member | None = None) -> str:
         """Runs a recommended `sigyn` command with the node's configuration."""
         words = shlex.split(self.advice(message, start).replace("BACKUP", self.backups))
         return self.command(*words[1:], *more, status=status, node=node)
@@ -135,7 +133,7 @@ class Case:
         return self.command(*arguments)
 
     def shell(self, command: str, status: int = 0, stdin: str = "") -> str:
-        environment = isolated_environment(self.deployment.directory) | {"PATH": f"{self.node.program.path.parent}:/usr/bin:/bin"}
+        environment = isolated_environment(self.deployment.directory) | {"PATH": f"{self.node.binary.parent}:/usr/bin:/bin"}
         result = subprocess.run(["bash", "-c", command], env=environment, cwd=self.deployment.directory, input=stdin, text=True,
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=PATIENCE, check=False)
         expect(result.returncode == status, f"`{command}` ended with {result.returncode}: {result.stdout}")

@@ -19,7 +19,7 @@ def rebuild_after(case: Case, reason: str, damage: Callable[[], None]) -> None:
     case.push(1, flush=True)
     case.push(2, flush=True)
     case.push(3)
-    case.node.kill()
+    case.node.stop(kill=True)
     damage()
     case.follow(case.refusal(reason), REBUILD)
     case.node.start()
@@ -76,7 +76,7 @@ def table_restored_under_a_running_node(case: Case) -> None:
         table.clear()
         table.update(old)
     message = case.logged(REBUILD)
-    case.node.kill()
+    case.node.stop(kill=True)
     case.follow(message, REBUILD)
 
 

@@ -72,7 +72,7 @@ def shared_catalog_old_emptied_or_lost(case: Case) -> None:
     case.node.start()
     case.push(4, flush=True)
     case.push(5)
-    case.node.kill()
+    case.node.stop(kill=True)
     for items in (old, {}):
         table.clear()
         table.update(items)
@@ -105,7 +105,7 @@ def wal_that_the_catalog_does_not_know(case: Case) -> None:
     case.node.start()
     case.push(3)
     case.push(4)
-    case.node.kill()
+    case.node.stop(kill=True)
     wal = prefix.read("wal/")
     prefix.replace("wal/", {})
     # The rebuild skips node numbers. Under one of them, the WAL looks like that of an earlier release's node.
@@ -140,7 +140,7 @@ def node_with_its_wal_on_a_lost_disk(case: Case) -> None:
         case.workload.push(lost, "alpha", [1])
         case.workload.flush(lost)
         case.give_up(*case.workload.push(lost, "alpha", [2]))
-        lost.kill()
+        lost.stop(kill=True)
         if asks_a_peer:
             case.node.start()
             case.follow(case.query_problem("does not respond"), "sigyn catalog forget")

@@ -44,7 +44,7 @@ def missing_and_unknown_objects(case: Case) -> None:
 def corrupt_wal(case: Case) -> None:
     case.node.start()
     lost, _ = case.push(), case.push()
-    case.node.kill()
+    case.node.stop(kill=True)
     record = next(part for part in case.deployment.wal_store.wal_records() if lost.name in part.batches)
     case.deployment.wal_store.flip(record.name, record.span.start + RECORD_HEADER_BYTES + 8, 0)
     case.give_up(lost)

@@ -4,7 +4,7 @@ import time
 
 from accidents.deployment import Layout
 from fake_oidc import FakeProvider, Key
-from server_process import wait_for
+from server_process import until
 
 from .case import Case, scenario
 
@@ -17,14 +17,16 @@ def missing_or_expired_login(case: Case) -> None:
     settings = {"oidc.issuer": provider.url, "oidc.client_id": "sigyn", "oidc.roles_file": str(directory / "roles.yaml")}
     with case.configured(settings):
         case.node.start()
-        address = f" --addr http://{case.node.settings['server.listen']}"
+        address = f" --addr {case.node.url}"
         query = "logq instant-query 'vector(1)'" + address
         provider.lifetime = 3
-        case.shell(case.advice(case.shell(query, status=2), "logq login") + address)
+        login = case.advice(case.shell(query, status=2), "logq login") + address
+        # On a busy machine, the token can expire during the login.
+        case.shell(f"until {login}; do sleep 1; done")
         expiry = time.time() + provider.lifetime
         provider.grants.clear()
         provider.lifetime = 300
-        wait_for(lambda: time.time() > expiry, provider.lifetime, 0.1)
+        until(lambda: time.time() > expiry, "the token has expired")
         case.shell(case.advice(case.shell(query, status=2), "logq login") + address)
         case.shell(query)
         case.deployment.stop(False)

@@ -44,7 +44,7 @@ def move_despite_kills(case: Case, target: Layout) -> None:
             case.workload.verify()
             case.workload.set_rule_group(case.node, "alpha", threshold := len(steps))
             case.push()
-            case.node.kill()
+            case.node.stop(kill=True)
         deployment.configure(target)
     expect(len(steps) >= 6 and not deployment.disk.read("segments/"), steps)
     case.command("move")
@@ -74,7 +74,7 @@ def disk_to_bucket_to_cluster(case: Case) -> None:
     expect("verified 2 of 2 objects" in report and not case.deployment.disk.read("segments/"), report)
     case.finish()
     expect("in use" in case.command("move", status=1), "a running server is ignored")
-    case.node.kill()
+    case.node.stop(kill=True)
     case.deployment.configure(Layout.DYNAMODB)
     case.follow(expect_rejection(case, "has a local catalog", TAKE_OVER), "sigyn move")
 
@@ -245,7 +245,7 @@ def cluster_to_single_node_and_back(case: Case) -> None:
     with case.configured({"catalog.store": None}):
         case.finish()
         case.push(4)
-        case.node.kill()
+        case.node.stop(kill=True)
     owner = case.deployment.prefix.read("owner.json")
     # A cluster of an earlier release has no owner, so only its catalog shows the export.
     case.deployment.prefix.remove("owner.json")

@@ -9,21 +9,21 @@ import botocore.session
 from botocore.validate import validate_parameters
 
 from aws_stack.cloud import REGION, Cloud
-from listener import Listener
-from migration.harness import ENVIRONMENT, ProgramTest, get
-from server_process import LOOPBACK, ROOT, ServerProcess, wait_for
-from shipping.harness import BINARIES, Handler
+from client import CATEGORIZED, SECOND
+from harness import ProcessTest
+from listener import Handler, Listener
+from server_process import LOOPBACK, ROOT
 
 MODEL = botocore.session.get_session().get_service_model("cloudwatch")
 
 
-def stored(url):
+def stored(server):
     """Labels, seconds and value of each sample."""
-    result = get(url, "query_range", query='{__metric__=~".+"}', since="15d", limit=5000)["result"]
-    return [(stream["stream"], int(at) / 1e9, float(line[len("value="):])) for stream in result for at, line, *_ in stream["values"]]
+    entries = server.entries('{__metric__=~".+"}', CATEGORIZED, since="15d")
+    return [(labels, at / SECOND, float(line.removeprefix("value="))) for at, labels, line in entries]
 
 
-class MetricsTest(ProgramTest):
+class MetricsTest(ProcessTest):
     def setUp(self):
         super().setUp()
         self.server, self.minute = self.serve(), int(time.time()) // 60 * 60
@@ -33,17 +33,10 @@ class MetricsTest(ProgramTest):
         source = {"type": "cloudwatch_metrics", "poll": "1s", "start_from": "30m", "aws": aws} | source
         path = self.write("logship.yaml", {"state_dir": "state", "targets": [{"url": self.server.url}], "sources": [source]})
         keys = {"AWS_ACCESS_KEY_ID": "administrator", "AWS_SECRET_ACCESS_KEY": "secret", "AWS_ENDPOINT_URL": endpoint}
-        command = [BINARIES / "logship", "run", "-c", path]
-        agent = ServerProcess(command, "", self.directory / "logship.log", ENVIRONMENT | keys, self.directory)
-        self.addCleanup(agent.stop, kill=True)
-        return agent
-
-    def eventually(self, probe, expected):
-        wait_for(lambda: probe() == expected, 60, 0.2)
-        self.assertEqual(probe(), expected, (self.directory / "logship.log").read_text())
+        return self.spawn("logship", "logship", "run", "-c", path, **keys)
 
     def points(self):
-        return sorted((round((self.minute - at) / 60), value) for _, at, value in stored(self.server.url))
+        return sorted((round((self.minute - at) / 60), value) for _, at, value in stored(self.server))
 
     def test_late_and_revised_points_across_a_crash(self):
         cloud = Cloud()
@@ -58,21 +51,21 @@ class MetricsTest(ProgramTest):
         put(10, 1)
         put(10, 50, {"Name": "Resource", "Value": "checkout:live"})
         agent = self.ship(cloud.url, services=["lambda"])
-        self.eventually(self.points, [(10, 1)])
-        self.assertEqual(stored(self.server.url)[0][0],
+        self.until(self.points, equals=[(10, 1)])
+        self.assertEqual(stored(self.server)[0][0],
                          {"__metric__": "aws_lambda_errors_sum", "function_name": "checkout", "region": REGION})
         put(20, 4)
         put(10, 2)
-        self.eventually(self.points, [(10, 3), (20, 4)])
+        self.until(self.points, equals=[(10, 3), (20, 4)])
         put(10, -2)
-        self.eventually(self.points, [(10, 1), (20, 4)])
+        self.until(self.points, equals=[(10, 1), (20, 4)])
         put(20, 1)
-        self.eventually(self.points, [(10, 1), (20, 5)])
+        self.until(self.points, equals=[(10, 1), (20, 5)])
         agent.stop(kill=True)
         put(25, 6)
         put(20, -1)
         self.ship(cloud.url, services=["lambda"], start_from="1m")
-        self.eventually(self.points, [(10, 1), (20, 4), (25, 6)])
+        self.until(self.points, equals=[(10, 1), (20, 4), (25, 6)])
 
     def test_paging_throttling_and_the_default_metrics(self):
         panels = json.loads(Path(ROOT, "dashboards/cloudwatch.json").read_text())["panels"]
@@ -104,7 +97,7 @@ class MetricsTest(ProgramTest):
         class CloudWatch(Handler):
             def do_POST(self):
                 # The body is empty if logship is killed meanwhile.
-                request = json.loads(self.rfile.read(int(self.headers["Content-Length"])) or "{}")
+                request = json.loads(self.body() or "{}")
                 prefix, name = self.headers["X-Amz-Target"].split(".")
                 operation = MODEL.operation_model(name)
                 if len(mishaps) == 2:
@@ -122,10 +115,9 @@ class MetricsTest(ProgramTest):
                     return self.reply(400)
                 return self.reply(200, json.dumps(response).encode())
 
-        service = Listener(LOOPBACK, CloudWatch)
-        self.addCleanup(service.close)
+        service = self.closing(Listener(LOOPBACK, CloudWatch))
         self.ship(f"http://{service.address}", look_back="5m")
-        self.eventually(lambda: errors or len(stored(self.server.url)), len(targets) * 30 * 2)
+        self.until(lambda: errors or len(stored(self.server)), equals=len(targets) * 30 * 2)
         self.assertEqual((max(batches), mishaps), (500, []))
         self.assertIn("InternalError", (self.directory / "logship.log").read_text())
         self.assertEqual(queried, {(target["namespace"], target["metricName"], target["statistic"]) for target in targets})
@@ -133,7 +125,7 @@ class MetricsTest(ProgramTest):
         for prefix, label, charts in re.findall(r'chartsOf\("\w+", "(\w+)", "(\w+)", (.*?)\]\),', Path(
                 ROOT, "Sources/WebPage/page/dashboards/metrics.js").read_text(), re.DOTALL):
             charted |= {(f"aws_{prefix}_{name}", label) for name in re.findall(r'(\w+): "', charts)}
-        found = {(labels["__metric__"], *set(labels) - {"__metric__", "region"}) for labels, *_ in stored(self.server.url)}
+        found = {(labels["__metric__"], *set(labels) - {"__metric__", "region"}) for labels, *_ in stored(self.server)}
         self.assertEqual(found, charted)
 
     def test_invalid_settings(self):

@@ -1,10 +1,8 @@
 """The commands of docs/how-to/aws-stack.md, then what ECS and Lambda would do with the stack: from an ALB log file to a notification."""
 import gzip
 import json
-import os
 import queue
 import re
-import subprocess
 import sys
 import time
 import zipfile
@@ -14,10 +12,10 @@ from moto.cloudformation.models import cloudformation_backends
 from moto.sqs.models import sqs_backends
 
 from aws_stack.cloud import ACCOUNT, REGION, Cloud
-from listener import Listener
-from migration.harness import ProgramTest
-from server_process import LOOPBACK, ROOT, ServerProcess, free_port, request, wait_for
-from shipping.harness import BINARIES, Handler, timestamp
+from client import timestamp
+from harness import ProcessTest
+from listener import Handler, Listener
+from server_process import LOOPBACK, PATIENCE, ROOT, free_port, request
 
 TOOLS = Path(sys.executable).parent
 ALB_LINE = ('https {time} app/shop/50dc6c495c0c9188 203.0.113.10:{port} - -1 -1 -1 503 - 512 2048 '
@@ -25,15 +23,12 @@ ALB_LINE = ('https {time} app/shop/50dc6c495c0c9188 203.0.113.10:{port} - -1 -1 
             '"curl" - - - "Root=1-66828a40-0123456789abcdef01234567" "-" "-" 1 {time} "forward" "-" "-" "-" "-" "-" "-"\n')
 
 
-class StackTest(ProgramTest):
+class StackTest(ProcessTest):
     def shell(self, script, **variables):
-        environment = self.cloud.environment() | {"PATH": f"{TOOLS}:{BINARIES}:{os.environ['PATH']}", "AWS_DEFAULT_REGION": REGION}
+        variables |= self.cloud.environment() | {"PATH": f"{TOOLS}:{self.environment['PATH']}", "AWS_DEFAULT_REGION": REGION}
         # Version 1 of the CLI ignores AWS_ENDPOINT_URL for some services.
         script = 'aws() { command aws --endpoint-url "${AWS_ENDPOINT_URL:?}" "$@"; }\n' + script
-        done = subprocess.run(["bash", "-eo", "pipefail", "-c", script], cwd=self.directory, env=environment | variables,
-                              capture_output=True, text=True, timeout=300, check=False)
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        return done.stdout
+        return self.run_program("bash", "-eo", "pipefail", "-c", script, status=0, **variables).stdout
 
     def create_stack(self):
         self.cloud = Cloud()
@@ -71,13 +66,11 @@ class StackTest(ProgramTest):
             "Timestamp": time.time() - 120}])
         container, variables = self.container("MetricsTask")
         variables |= {variable["name"]: variable["value"] for variable in container["environment"]}
-        variables |= {"PATH": f"{BINARIES}:{os.environ['PATH']}", "STATE_DIR": str(self.directory), "SIGYN_URL": node.url}
+        variables |= {"STATE_DIR": str(self.directory), "SIGYN_URL": node.url}
         variables |= self.cloud.environment(self.resources["MetricsRole"])
-        agent = ServerProcess(container["command"], "", self.directory / "metrics.log", variables)
-        self.addCleanup(agent.stop, kill=True)
+        self.spawn("metrics", *container["command"], **variables)
         path = "/prometheus/api/v1/query?query=aws_ec2_cpu_utilization_average"
-        is_stored = wait_for(lambda: '"42"' in request(node.url, "GET", path, None, node.tokens["read"]).text, 60, 0.2)
-        self.assertTrue(is_stored, agent.log.read_text())
+        self.until(lambda: '"42"' in request(node.url, "GET", path, None, node.tokens["read"]).text)
 
     def start_node(self, name):
         """Only paths and ports differ from the task definition and the image."""
@@ -88,11 +81,10 @@ class StackTest(ProgramTest):
             variables[variable["name"]] = (variable["value"].replace("/var/lib/sigyn", str(data))
                                            .replace("/usr/share/sigyn", f"{ROOT}/config")
                                            .replace("0.0.0.0:3101", f"{LOOPBACK}:{free_port()}"))
-        variables |= {"PATH": f"{BINARIES}:{os.environ['PATH']}", "SIGYN_SERVER_LISTEN": address, "SIGYN_STORAGE_DIRECTORY": str(data)}
-        node = ServerProcess(container["command"], f"http://{address}", self.directory / f"{name}.log",
-                             variables | self.cloud.environment(self.resources["NodeRole"]))
-        self.addCleanup(node.stop, kill=True)
-        node.await_ready(60)
+        variables |= {"SIGYN_SERVER_LISTEN": address, "SIGYN_STORAGE_DIRECTORY": str(data)}
+        variables |= self.cloud.environment(self.resources["NodeRole"])
+        node = self.spawn(name, *container["command"], url=f"http://{address}", **variables)
+        node.await_ready()
         node.tokens = {name: {"Authorization": f"Bearer {variables[name.upper() + '_TOKEN']}"} for name in ("push", "read", "admin")}
         return node
 
@@ -112,26 +104,23 @@ class StackTest(ProgramTest):
                 self.wfile.write(body)
 
             def do_POST(self):
-                responses.put(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
+                responses.put(json.loads(self.body()))
                 self.reply(202)
 
-        runtime = Listener(LOOPBACK, RuntimeAPI)
-        self.addCleanup(runtime.close)
+        runtime = self.closing(Listener(LOOPBACK, RuntimeAPI))
         configuration = self.cloud.client("lambda").get_function_configuration(FunctionName=self.resources["Function"])
         variables = configuration["Environment"]["Variables"]
         variables["WRITE_ADDRESS"] = re.sub("^http://[^/]*", url, variables["WRITE_ADDRESS"])
         variables |= self.cloud.environment(self.resources["FunctionRole"])
         variables |= {"AWS_REGION": REGION, "AWS_LAMBDA_RUNTIME_API": runtime.address}
-        function = ServerProcess([BINARIES / "logship", "lambda"], "", self.directory / "function.log", variables, self.directory)
-        self.addCleanup(function.stop, kill=True)
-        response = responses.get(timeout=60)
+        self.spawn("function", "logship", "lambda", **variables)
+        response = responses.get(timeout=PATIENCE)
         for message in messages:
             sqs.delete_message(QueueUrl=self.resources["Queue"], ReceiptHandle=message["ReceiptHandle"])
         return response
 
     def test_templates_pass_cfn_lint(self):
-        done = subprocess.run([TOOLS / "cfn-lint", *Path(ROOT, "config/aws").glob("*.yaml")], capture_output=True, text=True, check=False)
-        self.assertEqual(done.returncode, 0, done.stdout)
+        self.run_program(TOOLS / "cfn-lint", *Path(ROOT, "config/aws").glob("*.yaml"), status=0)
 
     def test_from_a_log_file_to_a_notification(self):
         self.create_stack()
@@ -169,7 +158,7 @@ class StackTest(ProgramTest):
         self.check_metrics_task(second)
 
         notifications = []
-        wait_for(lambda: notifications.extend(sqs.receive_message(QueueUrl=inbox).get("Messages", [])) or notifications, 150, 0.5)
+        self.until(lambda: notifications.extend(sqs.receive_message(QueueUrl=inbox).get("Messages", [])) or notifications)
         self.assertIn("has no healthy target", "".join(message["Body"] for message in notifications), second.log.read_text())
 
         request(second.url, "POST", "/flush", None, second.tokens["admin"]).checked("the flush")

@@ -8,27 +8,25 @@ import argparse
 import os
 import random
 import shutil
-import signal
 import sys
-import threading
 import time
-import traceback
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from cluster import Node
+from cluster import cluster_node
+from node import Node
 from server_process import LOOPBACK, ROOT, free_port, wait_for
 
 from . import tails
 from .clients import WINDOW, Clients
 from .incidents import Incidents
+from .load import Step, under_load
 from .model import Model
 from .resources import Resources
 
 WORK = Path(ROOT, ".work", "cluster-soak")
 DEAD_AFTER_SECONDS = 15
-SETTLE_SECONDS = 300
 # The caches are small, so that they fill in the first half of the run.
 CONFIG = f"""
 storage: {{head_max: 512KiB, head_age_max: 1m, maintenance_interval: 5s, block_cache: 4MiB, directory_cache: 4MiB}}
@@ -36,7 +34,7 @@ query: {{parts_cache: 1MiB}}
 s3: {{cache_size: 64MiB, orphan_grace: 70s}}
 cluster: {{dead_after: {DEAD_AFTER_SECONDS}s, distribute_above: 4MiB}}
 deletes: {{cancel_period: 20s}}
-limits: {{max_entries_limit_per_query: 100000}}
+limits: {{max_entries_limit_per_query: 1000000}}
 ruler: {{receivers_file: "{WORK / "receivers.yaml"}"}}
 """
 
@@ -54,16 +52,11 @@ def disturb(nodes: Sequence[Node], model: Model, chance: random.Random) -> None:
 
 
 def carry_out(what: str, node: Node, chance: random.Random) -> None:
-    assert node.process is not None
     if what.startswith("pauses"):
-        node.process.send_signal(signal.SIGSTOP)
-        time.sleep(chance.uniform(1, 4) if what == "pauses" else DEAD_AFTER_SECONDS + 10)
-        node.process.send_signal(signal.SIGCONT)
+        with node.suspended():
+            time.sleep(chance.uniform(1, 4) if what == "pauses" else DEAD_AFTER_SECONDS + 10)
         return
-    if what == "kills":
-        node.kill()
-    else:
-        node.stop()
+    node.stop(kill=what == "kills")
     time.sleep(chance.uniform(0, 3))
     if chance.random() < 0.5:
         shutil.rmtree(node.data)
@@ -71,40 +64,13 @@ def carry_out(what: str, node: Node, chance: random.Random) -> None:
     node.start()
 
 
-def run_load(steps: Sequence[tuple[Callable[[random.Random], None], float]], model: Model, seconds: float, seed: int) -> None:
-    """Repeats each step on a thread of its own, with a random pause of the given mean, until the time is over or a check fails."""
-    stop = threading.Event()
-
-    def repeat(step: Callable[[random.Random], None], pause: float, chance: random.Random) -> None:
-        try:
-            while not stop.wait(chance.uniform(0, 2 * pause)):
-                step(chance)
-        except (Exception, SystemExit):  # noqa: BLE001 - any error of a client fails the run
-            model.fault(traceback.format_exc())
-
-    # A node dies with the thread that started it, so the threads stay until the script ends.
-    finished = threading.Semaphore(0)
-
-    def work(number: int) -> None:
-        repeat(*steps[number], random.Random(f"{seed}/{number}"))
-        finished.release()
-        threading.Event().wait()
-
-    for number in range(len(steps)):
-        threading.Thread(target=work, args=(number,), daemon=True).start()
-    wait_for(lambda: model.faults, seconds, 1)
-    stop.set()
-    if not all(finished.acquire(timeout=SETTLE_SECONDS) for _ in steps):
-        model.fault(f"a client was still retrying {SETTLE_SECONDS} s after the load had ended")
-
-
 def check_at_rest(clients: Clients, incidents: Incidents) -> None:
     """Waits for the background work, then reads every line from every node."""
     model = clients.model
     print("the load has ended; waiting for deletes and alerts", flush=True)
-    if not wait_for(clients.are_deletes_processed, SETTLE_SECONDS, 2):
+    if not wait_for(clients.are_deletes_processed, interval=2):
         model.fault("delete requests were not processed")
-    wait_for(lambda: not incidents.problems(), SETTLE_SECONDS, 2)
+    wait_for(lambda: not incidents.problems(), interval=2)
     for problem in incidents.problems():
         model.fault(problem)
     for node in clients.nodes:
@@ -115,14 +81,10 @@ def check_at_rest(clients: Clients, incidents: Incidents) -> None:
 
 def soak(nodes: Sequence[Node], clients: Clients, incidents: Incidents, seconds: float, seed: int) -> None:
     model = clients.model
-    assert nodes[0].process is not None
     resources = Resources(nodes[0].process.pid, urlsplit(os.environ["SIGYN_S3_ENDPOINT"]).port or 0)
     incidents.load_rules(random.Random(seed))
 
-    def follow(node: Node) -> Callable[[random.Random], None]:
-        return lambda _: tails.follow(node, model)
-
-    steps: list[tuple[Callable[[random.Random], None], float]] = [
+    steps: list[Step] = [
         (clients.push, 0.5),
         (clients.push, 0.5),
         (clients.query, 1),
@@ -130,9 +92,10 @@ def soak(nodes: Sequence[Node], clients: Clients, incidents: Incidents, seconds:
         (incidents.raise_one, 45),
         (lambda chance: disturb(nodes, model, chance), 20),
         (lambda _: resources.sample(), 1),
-        *((follow(node), 0.5) for node in nodes),
+        *tails.steps(nodes, model),
     ]
-    run_load(steps, model, seconds, seed)
+    with under_load(steps, model, seed):
+        wait_for(lambda: model.faults, seconds, 1)
     if model.faults:
         return
     check_at_rest(clients, incidents)
@@ -151,13 +114,12 @@ def main() -> int:
     print(f"seed {arguments.seed}, {arguments.minutes:g} minutes; logs in {WORK}", flush=True)
 
     config = WORK / "config.yaml"
-    program = os.path.join(arguments.binaries, "sigyn")
-    nodes = [Node(program, str(config), str(WORK), f"node-{name}", f"soak-{os.getpid()}") for name in "abc"]
+    nodes = [cluster_node(arguments.binaries, config, WORK, f"node-{name}", f"soak-{os.getpid()}") for name in "abc"]
     model = Model()
     clients = Clients(nodes, model)
     incidents = Incidents(clients)
     config.write_text(CONFIG)
-    (WORK / "receivers.yaml").write_text(f"chats: [{{url: 'http://{incidents.webhook.address}/', form: json, send_resolved: true}}]\n")
+    (WORK / "receivers.yaml").write_text(f"chats: [{{url: '{incidents.webhook.url}', form: json, send_resolved: true}}]\n")
     try:
         for node in nodes:
             node.start()
@@ -165,10 +127,7 @@ def main() -> int:
     finally:
         for node in nodes:
             node.stop()
-    for name, count in sorted(model.counts.items()):
-        print(f"{name}: {count}")
-    print(f"faults: {len(model.faults)}")
-    return 1 if model.faults else 0
+    return model.report()
 
 
 if __name__ == "__main__":

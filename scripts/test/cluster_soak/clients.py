@@ -6,12 +6,12 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 from urllib.parse import urlencode
 
-from cluster import Node
+from client import LOKI, SECOND
+from node import Node
 from server_process import Response, request
 
-from .model import NEVER, SECOND, Line, Model
+from .model import NEVER, Line, Model
 
-API = "/loki/api/v1/"
 SELECTOR = '{app="soak"}'
 CUSTOMERS = 50
 STREAMS = 20
@@ -30,8 +30,8 @@ class Clients:
         self.start = time.time_ns()
 
     def send(self, node: Node, method: str, path: str, body: bytes | None = None, content_type: str = "application/json") -> Response:
-        response = request(node.url, method, API + path, body, {"Content-Type": content_type} if body else {}, timeout=60)
-        if response.status in RETRYABLE:
+        response = request(node.url, method, LOKI + path, body, {"Content-Type": content_type} if body else {}, timeout=60)
+        if response.status in RETRYABLE and (path, response.status) != ("push", 504):
             self.model.count("requests that failed and were retryable")
         elif not response.is_success:
             self.model.fault(f"{node.name}: {method} {path[:200]}: {response}")
@@ -52,8 +52,8 @@ class Clients:
         stream = {"stream": labels, "values": [[str(line.timestamp), line.text] for line in lines]}
         return self.deliver(chance, "push", json.dumps({"streams": [stream]}).encode(), lines=lines)
 
-    def push(self, chance: random.Random) -> None:
-        lines = self.model.add([chance.randrange(CUSTOMERS) for _ in range(LINES_PER_PUSH)])
+    def push(self, chance: random.Random, count: int = LINES_PER_PUSH) -> None:
+        lines = self.model.add([chance.randrange(CUSTOMERS) for _ in range(count)])
         labels = {"app": "soak", "pod": f"pod-{chance.randrange(STREAMS)}"}
         if not self.push_lines(chance, labels, lines):
             return
@@ -82,7 +82,7 @@ class Clients:
     def check_lines(self, node: Node, start: int, end: int) -> bool:
         """Returns whether the node responded."""
         sent = time.time_ns()
-        streams = self._result(node, "query_range", {"query": SELECTOR, "start": start, "end": end, "limit": 100_000})
+        streams = self._result(node, "query_range", {"query": SELECTOR, "start": start, "end": end, "limit": 1_000_000})
         if streams is None:
             return False
         entries = [(int(value[0]), value[1]) for stream in streams for value in stream["values"]]

@@ -1,10 +1,8 @@
 """Incidents that alerting rules must report: each has to fire and then resolve at a webhook."""
-import http.server
-import json
 import random
 import time
 
-from listener import Listener
+from listener import Receiver
 
 from .clients import Clients
 from .model import Line
@@ -22,21 +20,7 @@ class Incidents:
     def __init__(self, clients: Clients) -> None:
         self._clients = clients
         self._raised: set[str] = set()
-        self._notified: dict[str, set[str]] = {"firing": set(), "resolved": set()}
-        notified = self._notified
-
-        class Webhook(http.server.BaseHTTPRequestHandler):
-            def do_POST(self) -> None:
-                for alert in json.loads(self.rfile.read(int(self.headers["Content-Length"])))["alerts"]:
-                    if alert["labels"]["alertname"] == "Incident":
-                        notified[alert["status"]].add(alert["labels"]["incident"])
-                self.send_response(204)
-                self.end_headers()
-
-            def log_message(self, *_: object) -> None:
-                pass
-
-        self.webhook = Listener("127.0.0.1", Webhook)
+        self.webhook = Receiver()
 
     def load_rules(self, chance: random.Random) -> None:
         """Several groups, so that each node evaluates some."""
@@ -51,8 +35,12 @@ class Incidents:
         self._clients.model.count("incidents")
 
     def problems(self) -> list[str]:
+        notified: dict[str, set[str]] = {"firing": set(), "resolved": set()}
+        for alert in self.webhook.alerts():
+            if alert["labels"]["alertname"] == "Incident":
+                notified[alert["status"]].add(alert["labels"]["incident"])
         return [
             f"{status} notifications differ from the incidents: {sorted(names ^ self._raised)}"
-            for status, names in self._notified.items()
+            for status, names in notified.items()
             if names != self._raised
         ]

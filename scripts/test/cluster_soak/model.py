@@ -7,7 +7,6 @@ import time
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-SECOND = 10**9
 NEVER = 2**63
 
 
@@ -59,6 +58,13 @@ class Model:
         with self._lock:
             self.faults.append(text)
         print(f"{time.strftime('%T')} FAULT {text}", flush=True)
+
+    def report(self) -> int:
+        """Prints the counts, and returns the exit status."""
+        for name, count in sorted(self.counts.items()):
+            print(f"{name}: {count}")
+        print(f"faults: {len(self.faults)}")
+        return 1 if self.faults else 0
 
     def add(self, customers: list[int]) -> list[Line]:
         """Creates a line for each customer, with a text and timestamp of its own."""

@@ -1,38 +1,52 @@
 """A tail on one node, checked against the model."""
+import functools
+import random
 import time
+from collections.abc import Sequence
 
-from cluster import Node
+from client import SECOND
+from node import Node
 from server_process import wait_for
 from tail_client import Tail
 
 from .clients import SELECTOR
-from .model import NEVER, SECOND, Model
+from .load import Step
+from .model import NEVER, Model
 
 LINES_MAY_BE_MISSING = 1013
 # Each tail is replaced after this time, which also exercises opening and closing.
 LIFETIME_SECONDS = 40
-# Longer than a pause and the outage after which a tail closes, together.
-DELIVERY_SECONDS = 60
 # A node that was declared dead during a pause restarts within this time after it.
 FENCING_SECONDS = 15
 
 
-def follow(node: Node, model: Model) -> None:
+def steps(nodes: Sequence[Node], model: Model) -> list[Step]:
+    return [(functools.partial(follow, node, model), 0.2) for node in nodes]
+
+
+def check_delivery(node: Node, model: Model, tail: Tail, opened: int) -> None:
+    """Waits until the tail has what is due by now, or ends."""
+    lines = model.between(opened, NEVER)
+    due = {line.text for line in lines if line.acknowledged != NEVER and line.delete_sent == NEVER}
+    if not wait_for(lambda: tail.ended.is_set() or len(due - tail.lines().keys()) <= tail.dropped):
+        model.fault(f"the tail on {node.name} stays open, and lacks {len(due - tail.lines().keys())} lines")
+    received = tail.lines()
+    # An attempt that got no response may have been stored, and a tail shows each stored copy.
+    if doubled := [line.text for line in lines if received[line.text] > line.attempts]:
+        model.fault(f"the tail on {node.name} doubled {len(doubled)} lines, such as {doubled[0]}")
+    model.count("tail checks")
+
+
+def follow(node: Node, model: Model, _: random.Random) -> None:
     """Opens a tail. It must deliver or count every line that is pushed meanwhile, or end with a reason or with its node."""
     try:
         tail = Tail(node.port, {"query": SELECTOR, "start": str(time.time_ns() + 3600 * SECOND)})
     except OSError:
         return
     opened = time.time_ns()
-    tail.ended.wait(LIFETIME_SECONDS)
-    lines = model.between(opened, NEVER)
-    due = {line.text for line in lines if line.acknowledged != NEVER and line.delete_sent == NEVER}
-    if not wait_for(lambda: tail.ended.is_set() or len(due - tail.lines().keys()) <= tail.dropped, DELIVERY_SECONDS, 0.5):
-        model.fault(f"the tail on {node.name} stays open, and lacks {len(due - tail.lines().keys())} lines")
-    received = tail.lines()
-    # An attempt that got no response may have been stored, and a tail shows each stored copy.
-    if doubled := [line.text for line in lines if received[line.text] > line.attempts]:
-        model.fault(f"the tail on {node.name} doubled {len(doubled)} lines, such as {doubled[0]}")
+    while not tail.ended.is_set() and not model.faults and time.time_ns() < opened + LIFETIME_SECONDS * SECOND:
+        tail.ended.wait(1)
+        check_delivery(node, model, tail, opened)
     if tail.close_frame:
         model.count("tails closed with a reason")
         if tail.close_frame[0] != LINES_MAY_BE_MISSING or not tail.close_frame[1]:

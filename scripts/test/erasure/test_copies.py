@@ -2,23 +2,21 @@
 import shutil
 import time
 
+from client import HOUR, LOKI, SECOND
 from erasure.search import files_below, holders
 from fake_aws import FakeAWS, s3_error
-from migration.harness import ProgramTest, get, push
-from server_process import LOOPBACK, request, wait_for
+from harness import ProcessTest
+from node import variables_of
+from server_process import LOOPBACK
 
 # Letters alone, so that no column encodes them as numbers. Each is in another part of an entry.
 IN_LINE, IN_METADATA, IN_LABEL = SECRETS = "zqxjkvwpyh", "wvkjxqzhyp", "kxzqwjhvyp"
-SECOND = 10**9
-HOUR = 3600 * SECOND
-PATIENCE = 60
 
 
-class CopiesTest(ProgramTest):
+class CopiesTest(ProcessTest):
     def setUp(self):
         super().setUp()
-        self.cloud = FakeAWS(LOOPBACK)
-        self.addCleanup(self.cloud.close)
+        self.cloud = self.closing(FakeAWS(LOOPBACK))
         self.past = time.time_ns() - 2 * HOUR
 
     def node(self, name="node", prefix=None, cluster=False, **settings):
@@ -33,8 +31,7 @@ class CopiesTest(ProgramTest):
         if cluster:
             variables |= {"catalog.store": "dynamodb://catalog/" + prefix, "catalog.endpoint": self.cloud.endpoint,
                           "cluster.listen": f"{LOOPBACK}:0"}
-        variables = {"SIGYN_" + key.upper().replace(".", "_"): value for key, value in (variables | settings).items()}
-        return variables | {"AWS_ACCESS_KEY_ID": "node", "AWS_SECRET_ACCESS_KEY": "secret"}
+        return variables_of(variables | settings) | {"AWS_ACCESS_KEY_ID": "node", "AWS_SECRET_ACCESS_KEY": "secret"}
 
     def places(self, text):
         with self.cloud.lock:
@@ -56,25 +53,19 @@ class CopiesTest(ProgramTest):
         at, filler = self.past + offset, "padding " * 200
         entries = [(at, {"app": "shop"}, f"card {IN_LINE} {filler}", {"customer": IN_METADATA}),
                    (at, {"app": "shop", "user": IN_LABEL}, "card of a user", {}), (at + 1, {"app": "shop"}, f"kept {filler}", {})]
-        push(node.url, entries).checked("push")
-
-    def flush(self, node):
-        request(node.url, "POST", "/flush").checked("flush")
+        node.push(entries).checked("push")
 
     def lines(self, node):
-        result = get(node.url, "query_range", query='{app="shop"}', since="3h")["result"]
-        return sorted(value[1].split()[0] for stream in result for value in stream["values"])
+        return sorted(line.split()[0] for line in node.lines('{app="shop"}', since="3h"))
 
     def erase(self, node, text="card"):
-        result = self.run_program("logq", "delete", "create", f'{{app="shop"}} |= "{text}"', "--all-time", "--addr", node.url)
-        self.assertEqual(result.returncode, 0, result.stderr)
-        processed = wait_for(lambda: "processed" in request(node.url, "GET", "/loki/api/v1/delete").text, PATIENCE, 0.05)
-        self.assertTrue(processed, node.log.read_text()[-2000:])
+        self.run_program("logq", "delete", "create", f'{{app="shop"}} |= "{text}"', "--all-time", "--addr", node.url, status=0)
+        self.until(lambda: "processed" in node.send("GET", LOKI + "delete").text)
 
     def test_single_node_on_a_disk(self):
         node = self.node()
         self.push_secrets(node)
-        self.flush(node)
+        node.flush()
         self.push_secrets(node, SECOND)
         self.assert_found_in("node/segments/", "node/wal/")
         self.assertEqual(self.lines(node), ["card"] * 4 + ["kept"] * 2)
@@ -86,8 +77,8 @@ class CopiesTest(ProgramTest):
         nodes = [self.node(name, "a", cluster=True) for name in ("one", "two", "down")]
         self.push_secrets(nodes[0])
         # Shares an object with the first segment.
-        push(nodes[0].url, [(self.past - 24 * HOUR, {"app": "other"}, "another day", {})]).checked("push")
-        self.flush(nodes[0])
+        nodes[0].push([(self.past - 24 * HOUR, {"app": "other"}, "another day", {})]).checked("push")
+        nodes[0].flush()
         self.push_secrets(nodes[1], SECOND)
         for node in nodes:
             self.assertEqual(self.lines(node), ["card"] * 4 + ["kept"] * 2)
@@ -104,26 +95,25 @@ class CopiesTest(ProgramTest):
         self.push_secrets(nodes[0])
         for node in nodes:
             entry = (self.past + 100 * HOUR, {"app": "shop", "user": IN_LABEL}, "from the future", {})
-            self.assertEqual(push(node.url, [entry]).status, 400)
-            self.assertIn(IN_LABEL, request(node.url, "GET", "/sigyn/api/v1/rejections").text)
-        created = self.run_program("logq", "delete", "create", '{app="shop"} |= "card"', "--all-time", "--addr", nodes[0].url)
-        self.assertEqual(created.returncode, 0, created.stderr)
+            self.assertEqual(node.push([entry]).status, 400)
+            self.assertIn(IN_LABEL, node.send("GET", "/sigyn/api/v1/rejections").text)
+        self.run_program("logq", "delete", "create", '{app="shop"} |= "card"', "--all-time", "--addr", nodes[0].url, status=0)
         late = []
 
         def push_until_processed():
             node = nodes[len(late) % 2]
             line = f"late{len(late)}"
-            push(node.url, [(self.past + len(late), {"app": "shop"}, f"{line} card", {})]).checked("push")
-            is_processed = "processed" in request(node.url, "GET", "/loki/api/v1/delete").text
+            node.push([(self.past + len(late), {"app": "shop"}, f"{line} card", {})]).checked("push")
+            is_processed = "processed" in node.send("GET", "/loki/api/v1/delete").text
             if not is_processed:
                 late.append(line)
             return is_processed
 
-        self.assertTrue(wait_for(push_until_processed, PATIENCE, 0.05))
+        self.until(push_until_processed)
         self.assertGreater(len(late), 0)
         for node in nodes:
             self.assertEqual(set(self.lines(node)) & {"card", "kept", *late}, {"kept"})
-            rejections = request(node.url, "GET", "/sigyn/api/v1/rejections").text
+            rejections = node.send("GET", "/sigyn/api/v1/rejections").text
             self.assertIn('"requests":2', rejections)
             self.assertNotIn(IN_LABEL, rejections)
 
@@ -135,13 +125,12 @@ class CopiesTest(ProgramTest):
     def test_an_archived_object_makes_the_request_overdue_until_it_is_restored(self):
         node = self.node("node", "a", **{"s3.cache_size": "0"})
         self.push_secrets(node)
-        self.flush(node)
+        node.flush()
         archived = {name for name in self.cloud.objects if "/segments/" in name}
         self.refuse(lambda call: call.operation == "GET" and call.name in archived and s3_error(403, "InvalidObjectState"))
-        request(node.url, "POST", '/loki/api/v1/delete?start=1000000000&query={app="shop"}').checked("delete")
+        node.send("POST", '/loki/api/v1/delete?start=1000000000&query={app="shop"}').checked("delete")
         for count in (1, 0):
-            gauge = f"\nsigyn_delete_requests_overdue {count}\n"
-            self.assertTrue(wait_for(lambda gauge=gauge: gauge in request(node.url, "GET", "/metrics").text, PATIENCE, 0.05), gauge)
+            self.until(lambda: node.metric("sigyn_delete_requests_overdue"), equals=count)
             archived.clear()
         self.assertIn("aws s3api restore-object", node.log.read_text())
 
@@ -155,7 +144,7 @@ class CopiesTest(ProgramTest):
     def cache_secrets(self):
         node = self.node("node", "a")
         self.push_secrets(node)
-        self.flush(node)
+        node.flush()
         self.assertEqual(len(self.lines(node)), 3)
         self.assert_found_in("node/cache/")
         node.stop()
@@ -166,7 +155,7 @@ class CopiesTest(ProgramTest):
     def test_expired_segments_leave_the_cache(self):
         self.cache_secrets()
         self.node("node", "a", **{"retention.period": "1h"})
-        self.assertTrue(wait_for(lambda: not self.cached(), PATIENCE, 0.05), self.cached())
+        self.until(self.cached, equals=[])
 
     def test_a_cache_that_is_disabled_or_moved_is_emptied(self):
         self.cache_secrets()
@@ -185,7 +174,7 @@ class CopiesTest(ProgramTest):
     def write_and_read(self, word, prefix, earlier=()):
         """The segment exists before the caching node joins. Returns the names and sizes of the store's segments."""
         writer = self.node("writer-" + word, prefix, cluster=True)
-        push(writer.url, [(self.past, {"app": "shop"}, word, {})]).checked("push")
+        writer.push([(self.past, {"app": "shop"}, word, {})]).checked("push")
         writer.stop()
         reader = self.node("reader", prefix, cluster=True)
         self.assertEqual(self.lines(reader), sorted([word, *earlier]))
@@ -202,8 +191,7 @@ class CopiesTest(ProgramTest):
 
     def test_a_restored_cluster_gets_none_of_the_lines_that_were_written_after_its_backup(self):
         def run(command):
-            result = self.run_program("sigyn", command, "backups", "--data", "admin", **self.variables("a", cluster=True))
-            self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
+            self.run_program("sigyn", command, "backups", "--data", "admin", status=0, **self.variables("a", cluster=True))
 
         self.write_and_read("saved", "a")
         run("backup")

@@ -2,24 +2,17 @@
 import re
 import time
 
-from migration.harness import ProgramTest, push
-from server_process import request
-
-SECOND = 10**9
-DAY = 86400 * SECOND
+from client import DAY, SECOND, timestamp
+from harness import ProcessTest
 
 
-def rfc3339(at):
-    return time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(at // SECOND)) + f".{at % SECOND:09}Z"
-
-
-class SelectionTest(ProgramTest):
+class SelectionTest(ProcessTest):
     def start(self, entries, **limits):
         self.server = self.serve({"limits": {"reject_old_samples": False, **limits}})
         entries = [(at, {"app": "a"}, line, {}) for at, line in entries]
-        push(self.server.url, entries[::2]).checked("push")
-        request(self.server.url, "POST", "/flush").checked("flush")
-        push(self.server.url, entries[1::2]).checked("push")
+        self.server.push(entries[::2]).checked("push")
+        self.server.flush()
+        self.server.push(entries[1::2]).checked("push")
 
     def logq(self, *arguments):
         return self.run_program("logq", *arguments, "--addr", self.server.url)
@@ -50,14 +43,14 @@ class SelectionTest(ProgramTest):
         for start, end, count in [(edge, edge + SECOND, 4), (edge + 1, edge + 2, 1), (edge - 1, edge, 1), (edge + 2, edge + SECOND + 1, 3),
                                   (SECOND, 2 * SECOND, 1), (edge + SECOND, now + DAY, 3), (edge + 3, edge + 4, 0)]:
             with self.subTest(start=start - edge, end=end - edge):
-                flags = "--from", rfc3339(start), "--to", rfc3339(end)
+                flags = "--from", timestamp(start), "--to", timestamp(end)
                 shown = self.shown('{app="a"}', *flags)
                 self.assertEqual((self.erased('{app="a"}', *flags)[0], len(shown)), (shown, count))
         hidden, said = self.erased('{app="a"}')
         self.assertEqual(hidden, {"line 8"})
         self.assertIn("the default range is one hour", said)
         self.assertEqual(len(self.erased('{app="a"}', "--all-time")[0]), len(times))
-        self.assertEqual(self.erased('{app="a"}', "--all-time", "--to", rfc3339(edge))[0], {"line 0", "line 1", "line 2"})
+        self.assertEqual(self.erased('{app="a"}', "--all-time", "--to", timestamp(edge))[0], {"line 0", "line 1", "line 2"})
 
     def test_no_query_limit_applies(self):
         now = time.time_ns()

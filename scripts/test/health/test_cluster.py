@@ -2,18 +2,22 @@
 import time
 
 from accidents import shim
+from client import LOKI
+from health.faulty_aws import BUCKET, BUCKET_READS, BUCKET_WRITES, TABLE_READS, HealthTest
 from server_process import LOOPBACK, free_port
 
-from .harness import BUCKET, BUCKET_READS, BUCKET_WRITES, TABLE_READS, HealthTest
-
 GROUPS = 24
+
+
+def alert_names(node):
+    return [labels["alertname"] for labels in node.alerts()]
 
 
 class HandoverTests(HealthTest):
     def add_rules(self, node):
         for number in range(GROUPS):
             rule = {"alert": f"Alert{number}", "expr": 'sum(count_over_time({job="test"} |= "boom" [10m])) > 0'}
-            node.call("POST", "/loki/api/v1/rules/test", {"name": f"group{number}", "interval": "1s", "rules": [rule]}).checked("rules")
+            node.send("POST", "/loki/api/v1/rules/test", {"name": f"group{number}", "interval": "1s", "rules": [rule]}).checked("rules")
 
     def test_idle_nodes_hand_over_their_work_and_take_it_back(self):
         self.settings |= {"deletes.cancel_period": "0s", "storage.maintenance_interval": "200ms", "s3.orphan_grace": "1s",
@@ -24,81 +28,80 @@ class HandoverTests(HealthTest):
         healthy = self.start("healthy")
         self.add_rules(healthy)
         self.aws.denied = faults
-        self.until(lambda: not any(node.is_ready for node in impaired), "the impaired nodes are not ready")
+        self.until(lambda: not any(node.is_ready() for node in impaired), "the impaired nodes are not ready")
         self.assertEqual([node.metric("sigyn_ready") for node in impaired], [0, 0, 0])
-        healthy.push("boom").checked("push")
-        healthy.push("secret").checked("push")
-        healthy.call("POST", "/loki/api/v1/delete", query='{job="test"} |= "secret"', start=int(time.time()) - 60).checked("delete")
-        self.until(lambda: len(healthy.alerts()) == GROUPS, "all alerts fire")
-        self.assertTrue(healthy.is_ready)
+        healthy.push_line("boom").checked("push")
+        healthy.push_line("secret").checked("push")
+        healthy.send("POST", "/loki/api/v1/delete", query='{job="test"} |= "secret"', start=int(time.time()) - 60).checked("delete")
+        self.until(lambda: len(alert_names(healthy)) == GROUPS, "all alerts fire")
+        self.assertTrue(healthy.is_ready())
         self.assertRegex(self.doctor().stdout, r"wrong +node 2 at \S+ is unhealthy \(cannot-write\)")
         evaluations = [node.metric("sigyn_rule_evaluations_total") for node in impaired]
 
         self.aws.denied = {"reads": BUCKET_READS, "writes": BUCKET_WRITES}
-        self.until(lambda: "processed" in healthy.call("GET", "/loki/api/v1/delete").text, "the delete request is processed")
+        self.until(lambda: "processed" in healthy.send("GET", "/loki/api/v1/delete").text, "the delete request is processed")
         self.assertEqual([node.metric("sigyn_rule_evaluations_total") for node in impaired[:2]], evaluations[:2])
         self.aws.denied = {}
-        self.until(lambda: all(node.is_ready for node in impaired), "all nodes are ready")
+        self.until(lambda: all(node.is_ready() for node in impaired), "all nodes are ready")
         self.until(lambda: sum(node.metric("sigyn_rule_evaluations_total") for node in impaired[:2]) > sum(evaluations[:2]),
                    "the recovered nodes evaluate rules")
 
     def test_an_outage_of_all_nodes_stops_no_rules_and_raises_a_self_alert(self):
-        messages = self.receive_alerts()
+        self.settings["ruler.chat_url"] = self.chat.url
         nodes = [self.start("first"), self.start("second")]
-        nodes[0].push("boom").checked("push")
-        nodes[0].call("POST", "/flush").checked("flush")
+        nodes[0].push_line("boom").checked("push")
+        nodes[0].flush()
         self.aws.denied = {"first": BUCKET, "second": BUCKET}
         self.add_rules(nodes[0])
-        self.until(lambda: not any(node.is_ready for node in nodes), "no node is ready")
+        self.until(lambda: not any(node.is_ready() for node in nodes), "no node is ready")
         evaluations = [node.metric("sigyn_rule_evaluations_total") for node in nodes]
         self.until(lambda: all(node.metric("sigyn_rule_evaluations_total") > count for node, count in zip(nodes, evaluations, strict=True)),
                    "both nodes evaluate rules")
-        self.until(lambda: any("SigynRuleFailing" in message for message in messages), "a self-alert arrives")
+        self.until(lambda: self.chat.count("SigynRuleFailing"), "a self-alert arrives")
 
     def test_a_node_with_a_wrong_clock_hands_over_its_rules_and_raises_a_self_alert(self):
-        messages = self.receive_alerts()
+        self.settings["ruler.chat_url"] = self.chat.url
         clock = shim.Shim(shim.build(self.directory), self.directory / "control", self.directory / "wrong")
-        right, wrong = self.start("right"), self.start("wrong", variables=clock.environment)
+        right, wrong = self.start("right"), self.start("wrong", **clock.environment)
         clock.shift_clock(1200)
         self.add_rules(right)
-        self.until(lambda: "cannot trust its clock" in wrong.call("GET", "/ready").text, "the node is not ready")
-        right.push("boom").checked("push")
-        self.until(lambda: sum(name.startswith("Alert") for name in right.alerts()) == GROUPS, "every alert fires")
-        self.until(lambda: any("SigynClockSkew" in message for message in messages), "a self-alert arrives")
-        self.assertTrue(right.is_ready)
+        self.until(lambda: "cannot trust its clock" in wrong.send("GET", "/ready").text, "the node is not ready")
+        right.push_line("boom").checked("push")
+        self.until(lambda: sum(name.startswith("Alert") for name in alert_names(right)) == GROUPS, "every alert fires")
+        self.until(lambda: self.chat.count("SigynClockSkew"), "a self-alert arrives")
+        self.assertTrue(right.is_ready())
         self.assertEqual(right.metric("sigyn_peer_clocks_differing"), 1)
         self.assertIn("the clock of node 2 differs", self.doctor().stdout)
         clock.shift_clock(0)
-        self.until(lambda: wrong.is_ready and "SigynClockSkew" not in right.alerts(), "the node is ready, and the alert resolved")
+        self.until(lambda: wrong.is_ready() and "SigynClockSkew" not in alert_names(right), "the node is ready, and the alert resolved")
 
     def test_a_node_that_cannot_read_only_segments_hands_over_its_rules(self):
         healthy, denied = self.start("healthy"), self.start("denied")
-        healthy.push("boom").checked("push")
-        healthy.call("POST", "/flush").checked("flush")
+        healthy.push_line("boom").checked("push")
+        healthy.flush()
         self.aws.denied = {"denied": {"GET segments"}, "doctor": {"GET segments"}}
         self.add_rules(healthy)
-        self.until(lambda: not denied.is_ready, "the node is not ready")
-        self.until(lambda: sum(name.startswith("Alert") for name in healthy.alerts()) == GROUPS, "every alert fires")
+        self.until(lambda: not denied.is_ready(), "the node is not ready")
+        self.until(lambda: sum(name.startswith("Alert") for name in alert_names(healthy)) == GROUPS, "every alert fires")
         self.assertIn("cannot read segments", self.doctor().stdout)
         self.aws.denied = {}
-        self.until(lambda: denied.is_ready, "the node is ready again")
+        self.until(denied.is_ready, "the node is ready again")
 
     def test_an_idle_node_whose_wal_disk_is_full_is_not_ready(self):
         node = self.start("full", {"wal.ack": "disk", "storage.disk_reserve": "1000000GB"})
-        self.until(lambda: "cannot write its WAL" in node.call("GET", "/ready").text, "the node is not ready")
+        self.until(lambda: "cannot write its WAL" in node.send("GET", "/ready").text, "the node is not ready")
 
 
 class HangTests(HealthTest):
     def test_a_query_does_not_wait_for_the_retries_of_a_bucket_that_hangs(self):
         node = self.start("node", {"s3.stall_timeout": "1s", "s3.attempts_max": "20"})
-        node.push("line").checked("push")
-        node.call("POST", "/flush").checked("flush")
+        node.push_line("line").checked("push")
+        node.flush()
         self.aws.held = {"node": BUCKET}
-        response = node.query()
-        self.assertEqual(response.status, 503)
-        self.assertIn("the service does not respond", response.text)
+        response = node.send("GET", LOKI + "query_range", query='{job="test"}')
+        self.assert_response(response, 503, "the service does not respond")
         self.aws.released.set()
-        self.assertIn('"line"', node.query().text)
+        self.assertEqual(node.lines('{job="test"}'), ["line"])
 
 
 class DoctorTests(HealthTest):
@@ -113,7 +116,7 @@ class DoctorTests(HealthTest):
         self.start("twin", {"cluster.address": shared})
         self.start("hidden", {"cluster.address": closed})
         # It needs a flush of the unreachable nodes.
-        first.call("POST", "/loki/api/v1/delete", query='{job="test"}', start=int(time.time()) - 60).checked("delete")
+        first.send("POST", "/loki/api/v1/delete", query='{job="test"}', start=int(time.time()) - 60).checked("delete")
         self.aws.denied = {"doctor": {"DELETE", "BatchWriteItem"}}
         expected = [
             f"the nodes 1, 2 have the same cluster.address, {shared}", f"node 3 is unreachable at {closed}", "although it runs",

@@ -3,13 +3,11 @@ import contextlib
 import json
 import os
 import subprocess
-import tempfile
-import unittest
-from pathlib import Path
 
-from server_process import LOOPBACK, die_with_parent, free_port, isolated_environment, request, wait_for
-
-from .harness import BINARIES, PATIENCE
+from client import Client
+from harness import ProcessTest
+from node import BINARIES
+from server_process import LOOPBACK, PATIENCE, die_with_parent, free_port
 
 # Lets `[::]` fail as on such a kernel, and moves `0.0.0.0` to loopback, so that the test opens no port to the network.
 WITHOUT_IPV6 = """
@@ -30,11 +28,11 @@ int bind(int descriptor, const struct sockaddr *address, socklen_t length) {
 """
 
 
-class ProcessTests(unittest.TestCase):
+class DaemonTests(ProcessTest):
     def setUp(self):
-        self.directory = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.environment = isolated_environment(self.directory)
+        super().setUp()
         self.port = free_port()
+        self.client = Client(f"http://{LOOPBACK}:{self.port}")
 
     def commands(self, host):
         """Returns the command line of each daemon."""
@@ -51,12 +49,9 @@ class ProcessTests(unittest.TestCase):
         self.addCleanup(process.kill)
         return process
 
-    def get(self, path):
-        return request(f"http://{LOOPBACK}:{self.port}", "GET", path, timeout=PATIENCE)
-
     def serve_and_stop(self, command, stderr, check=lambda: True):
         process = self.start(command, stderr)
-        self.assertTrue(wait_for(lambda: process.poll() is not None or (self.get("/ready").status == 200 and check()), PATIENCE, 0.05))
+        self.until(lambda: process.poll() is not None or (self.client.send("GET", "/ready").status == 200 and check()))
         self.assertIsNone(process.poll())
         process.terminate()
         self.assertEqual(process.wait(PATIENCE), 0)
@@ -81,7 +76,7 @@ class ProcessTests(unittest.TestCase):
         for name, command in self.commands(LOOPBACK).items():
             with self.subTest(name):
                 failing = [*command[:2], "--config", self.directory / "missing.yaml"]
-                result = subprocess.run(failing, env=self.environment, capture_output=True, text=True, timeout=PATIENCE, check=False)
+                result = self.run_program(*failing)
                 self.assertEqual((result.returncode, result.stderr.count("\n")), (1, 1), result.stderr)
                 self.assertIn("missing.yaml", result.stderr)
                 self.assertEqual(self.start(failing, self.full_pipe()).wait(PATIENCE), 1)
@@ -92,8 +87,7 @@ class ProcessTests(unittest.TestCase):
         self.addCleanup(os.close, writer)
         for name, command in self.commands(LOOPBACK).items():
             with self.subTest(name):
-                metric = f"\n{name}_log_messages_dropped_total "
-                self.serve_and_stop(command, writer, lambda metric=metric: float(self.get("/metrics").text.split(metric)[1].split()[0]) > 0)
+                self.serve_and_stop(command, writer, lambda name=name: self.client.metric(f"{name}_log_messages_dropped_total") > 0)
 
     def test_every_address_means_ipv4_on_a_kernel_without_ipv6(self):
         library = self.directory / "without_ipv6.so"

@@ -2,14 +2,12 @@
 
 import time
 
+from client import DAY
 from manual import test_tasks
 from manual.pages import block
-from migration.harness import push
-from server_process import request, wait_for
 
 GUIDE = "how-to/erase-a-customer.md"
 ALL_LINES = "logq query '{service_name=~\".+\"}' --since 7d"
-DAY = 86_400 * 10**9
 
 
 class DeletionTests(test_tasks.ManualTest):
@@ -30,7 +28,7 @@ class DeletionTests(test_tasks.ManualTest):
 
         server.stop()
         self.start("{deletes: {cancel_period: 1ms}, storage: {maintenance_interval: 100ms}}")
-        self.assertTrue(wait_for(lambda: self.step("delete list").count("processed") == 2, 60, 0.2))
+        self.until(lambda: self.step("delete list").count("processed") == 2)
         self.assertEqual(self.shell(ALL_LINES), "order 2 paid by c-10427\n")
 
     def test_retention_by_stream_needs_no_tenants(self):
@@ -38,8 +36,8 @@ class DeletionTests(test_tasks.ManualTest):
         self.write("overrides.yaml", block(reference, "yaml", "overrides:"))
         self.start(block(reference, "yaml", "per_tenant_override_config"))
         old = time.time_ns() - 2 * DAY
-        push(self.url, [(old, {"app": "shop", "env": env}, env, {}) for env in ("dev", "prod")]).checked("the push")
-        request(self.url, "POST", "/flush").checked("the flush")
+        self.client.push([(old, {"app": "shop", "env": env}, env, {}) for env in ("dev", "prod")]).checked("the push")
+        self.client.flush()
         lines = self.shell(ALL_LINES).splitlines()
         self.assertIn("prod", lines)
         self.assertNotIn("dev", lines)

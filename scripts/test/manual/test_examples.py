@@ -10,11 +10,11 @@ import time
 
 import cramjam
 
+from harness import ProcessTest
 from manual.pages import FENCE, ROOT, block
 from manual.test_tasks import ManualTest
-from migration.harness import push
-from server_process import LOOPBACK, free_port, request
-from shipping.harness import BINARIES
+from node import BINARIES
+from server_process import LOOPBACK, PATIENCE, free_port, request
 
 COOKBOOK, STAGES = "how-to/query-cookbook.md", "how-to/process-lines.md"
 
@@ -27,8 +27,7 @@ def sections(page):
 
 class CookbookTests(ManualTest):
     def results(self, command, query):
-        result = self.run_program("logq", command, query, "--addr", self.url, "--output", "jsonl")
-        self.assertEqual(result.returncode, 0, result.stderr)
+        result = self.run_program("logq", command, query, "--addr", self.url, "--output", "jsonl", status=0)
         return [json.loads(line) for line in result.stdout.splitlines()]
 
     def test_every_query_finds_something_in_the_demo(self):
@@ -104,7 +103,7 @@ class LocalFileTests(ManualTest):
         self.assertRegex(maxima, r"/pay\S* +3100\n|\b3100 .*/pay")
 
     def test_browse_with_a_server(self):
-        self.background("env " + block(self.PAGE, "sh", "sigyn serve")).await_ready(60)
+        self.background("env " + block(self.PAGE, "sh", "sigyn serve")).await_ready()
         self.shell(block(self.PAGE, "sh", "logship once"))
         self.assertIn('"status":502', self.shell(block(self.PAGE, "sh", "--since")))
 
@@ -132,7 +131,7 @@ class LocalFileTests(ManualTest):
         with subprocess.Popen([BINARIES / "logq", "query", "--stdin", '|= "a"'], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                               env=self.environment, bufsize=0) as process:
             process.stdin.write(b"a\n")
-            self.assertTrue(select.select([process.stdout], [], [], 60)[0])
+            self.assertTrue(select.select([process.stdout], [], [], PATIENCE)[0])
             self.assertEqual(process.stdout.readline(), b"a\n")
 
 
@@ -155,10 +154,10 @@ class GrafanaTests(ManualTest):
         for expected in ["payments", "duration_ms", "request completed"]:
             self.assertIn(expected, output)
         name, value = (re.search(rf"httpHeader{key}1: (.*)}}", block(self.PAGE, "yaml", "datasources"))[1] for key in ["Name", "Value"])
-        request(self.url, "GET", "/loki/api/v1/drilldown-limits", None, {name: value.replace("$LOGS_TOKEN", token)}).checked("the limits")
+        self.client.send("GET", "/loki/api/v1/drilldown-limits", None, {name: value.replace("$LOGS_TOKEN", token)}).checked("the limits")
 
 
-class StatementTests(ManualTest):
+class RejectionTests(ProcessTest):
     def test_each_400_is_mapped_to_the_setting_that_causes_it(self):
         now, app = time.time_ns(), {"app": "shop"}
         cases = {"reject_old_samples_max_age": ("30d", (now - 10**15, app, "x", {})),
@@ -175,18 +174,20 @@ class StatementTests(ManualTest):
         default = self.serve()
         raised = self.serve({"limits": {setting: value for setting, (value, _) in cases.items()}}, "raised")
         for setting, (_, entry) in cases.items():
-            self.assertIn(texts[setting], push(default.url, [entry]).text)
-            push(raised.url, [entry]).checked(setting)
+            self.assertIn(texts[setting], default.push([entry]).text)
+            raised.push([entry]).checked(setting)
         strict = self.serve({"limits": {"allow_structured_metadata": False}}, "strict")
-        self.assertIn(texts["allow_structured_metadata"], push(strict.url, [(now, app, "x", {"n": "x"})]).text)
+        self.assertIn(texts["allow_structured_metadata"], strict.push([(now, app, "x", {"n": "x"})]).text)
 
+
+class StatementTests(ManualTest):
     def test_a_host_name_of_a_proxy_is_allowed_as_the_page_says(self):
         headers = {"Host": "logs.example", "User-Agent": "Mozilla/5.0 (X11)"}
         server = self.start()
-        self.assertIn("unknown host", request(self.url, "GET", "/", None, headers).text)
+        self.assertIn("unknown host", self.client.send("GET", "/", None, headers).text)
         server.stop()
         self.start(block("reference/security.md", "yaml", "hosts_allowed"))
-        self.assertEqual(request(self.url, "GET", "/", None, headers).status, 200)
+        self.assertEqual(self.client.send("GET", "/", None, headers).status, 200)
 
     def test_the_memory_example(self):
         self.write("sigyn.yaml", block("reference/operating.md", "yaml", "memory:"))
@@ -195,4 +196,4 @@ class StatementTests(ManualTest):
         settings = re.findall("`(.*?)`", table)
         self.assertGreater(len(settings), 5)
         self.assertEqual([setting for setting in settings if f" {setting} " not in output], [])
-        self.assertIn("1024MiB storage.head_max", self.attempt("SIGYN_STORAGE_HEAD_MAX=256MiB sigyn check --config sigyn.yaml").stdout)
+        self.assertIn("1024MiB storage.head_max", self.shell("SIGYN_STORAGE_HEAD_MAX=256MiB sigyn check --config sigyn.yaml", status=None))

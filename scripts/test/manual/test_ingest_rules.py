@@ -7,8 +7,6 @@ import time
 
 from manual.pages import block, blocks
 from manual.test_tasks import ManualTest
-from migration.harness import push
-from server_process import wait_for
 
 CARDS, VOLUME = "how-to/mask-card-numbers.md", "how-to/reduce-volume.md"
 
@@ -30,7 +28,7 @@ class IngestRuleTests(ManualTest):
         self.shell(block(CARDS, "sh", "openssl rand"))
         self.write("overrides.yaml", self.local(hashed))
         server.process.send_signal(signal.SIGHUP)
-        self.assertTrue(wait_for(lambda: "overrides loaded" in server.log.read_text(), 60, 0.05))
+        self.until(lambda: "overrides loaded" in server.log.read_text())
         self.shell(block(CARDS, "sh", "api/v1/push"))
         self.assertRegex(self.shell(block(CARDS, "sh", "openssl dgst")), r"paid with \[hash:[0-9a-f]{16}\]")
 
@@ -38,7 +36,7 @@ class IngestRuleTests(ManualTest):
         def push_logs():
             lines = [f"GET /healthz 200 probe={index}" for index in range(300)] + [f"level=debug trace_id=t{index}" for index in range(200)]
             start = time.time_ns() - 5 * 10**9
-            push(self.url, [(start + index, {"app": "shop"}, line, {}) for index, line in enumerate(lines)]).checked("the push")
+            self.client.push([(start + index, {"app": "shop"}, line, {}) for index, line in enumerate(lines)]).checked("the push")
 
         server = self.start()
         push_logs()
@@ -68,7 +66,7 @@ class IngestRuleTests(ManualTest):
         self.start(block(CARDS, "yaml", "per_tenant_override_config"))
         lines = [f"trace=t{index} pw=secret{index} to=user{index}@example.com" for index in range(40)]
         start = time.time_ns() - 5 * 10**9
-        push(self.url, [(start + index, {"app": "server"}, line, {}) for index, line in enumerate(lines)]).checked("the push")
+        self.client.push([(start + index, {"app": "server"}, line, {}) for index, line in enumerate(lines)]).checked("the push")
         stored = self.shell("logq query '{app=\"server\"}' --output raw").splitlines()
         self.assertTrue(10 < len(stored) < 30)
 

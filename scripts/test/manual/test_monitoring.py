@@ -1,13 +1,12 @@
 """The Prometheus rules: they pass their tests, agree with docs/reference/monitoring.md, and work against a real server."""
-import json
 import re
 import shutil
 import subprocess
-import urllib.parse
 
+from client import Client
+from harness import ProcessTest
 from manual.pages import ROOT, block
-from migration.harness import ENVIRONMENT, ProgramTest
-from server_process import LOOPBACK, ServerProcess, free_port, request, wait_for
+from server_process import LOOPBACK, free_port
 
 PROGRAMS = ROOT / ".clients/prometheus/usr/bin"
 RULES = ROOT / "config/prometheus/sigyn.rules.yaml"
@@ -37,14 +36,13 @@ def rules():
     return {name: (severity, expression) for name, expression, severity in found}
 
 
-class MonitoringTests(ProgramTest):
+class MonitoringTests(ProcessTest):
     @classmethod
     def setUpClass(cls):
         subprocess.run([ROOT / "scripts/test/clients/install"], check=True)
 
     def promtool(self, *arguments):
-        done = subprocess.run([PROGRAMS / "promtool", *arguments], cwd=self.directory, capture_output=True, text=True, check=False)
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.run_program(PROGRAMS / "promtool", *arguments, status=0)
 
     def test_every_rule_is_tested_firing_and_quiet(self):
         self.promtool("test", "rules", *TESTS)
@@ -79,24 +77,15 @@ class MonitoringTests(ProgramTest):
         server = self.serve(SIGYN_STORAGE_DISK_RESERVE=str(size))
         shutil.copy(RULES, self.directory)
         self.write("prometheus.yml", "global: {scrape_interval: 200ms, evaluation_interval: 200ms}\n"
-                   + block(HOW_TO, "yaml").replace("127.0.0.1:3100", server.url.removeprefix("http://")))
+                   + block(HOW_TO, "yaml").replace("127.0.0.1:3100", server.address))
         self.promtool(*block(HOW_TO, "sh").split()[1:])
         address = f"{LOOPBACK}:{free_port()}"
-        prometheus = ServerProcess([PROGRAMS / "prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=metrics",
-                                    f"--web.listen-address={address}"], f"http://{address}", self.directory / "prometheus.log",
-                                   ENVIRONMENT, self.directory)
-        self.addCleanup(prometheus.stop, kill=True)
+        prometheus = self.spawn("prometheus", PROGRAMS / "prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=metrics",
+                                f"--web.listen-address={address}", url=f"http://{address}")
+        prometheus.await_ready(path="/-/ready")
 
         def query(text):
-            try:
-                body = request(prometheus.url, "GET", "/api/v1/query?" + urllib.parse.urlencode({"query": text}))
-            except OSError:
-                return []
-            return json.loads(body.body)["data"]["result"] if body.status == 200 else []
+            return Client(prometheus.url).get("/api/v1/query", query=text)["data"]["result"]
 
-        def alerts():
-            return {series["metric"]["alertname"] for series in query("ALERTS")}
-
-        wait_for(lambda: alerts() == {"SigynDiskLow", "SigynDiskFull"}, 60, 0.2)
-        self.assertEqual(alerts(), {"SigynDiskLow", "SigynDiskFull"}, prometheus.log.read_text())
+        self.until(lambda: {series["metric"]["alertname"] for series in query("ALERTS")}, equals={"SigynDiskLow", "SigynDiskFull"})
         self.assertEqual([float(series["value"][1]) for series in query("sigyn_disk_size_bytes")], [size])

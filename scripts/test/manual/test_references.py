@@ -3,10 +3,9 @@ import re
 import sys
 from collections import Counter
 
+from harness import ProcessTest
 from manual.pages import FENCE, PAGES, ROOT, anchors
-from migration.harness import ProgramTest
-from server_process import request
-from shipping.harness import BINARIES
+from node import BINARIES
 
 sys.path.append(str(ROOT / "scripts/generate"))
 import references
@@ -16,7 +15,7 @@ def reference(name):
     return (ROOT / "docs/reference" / name).read_text()
 
 
-class ReferenceTests(ProgramTest):
+class ReferenceTests(ProcessTest):
     def test_generated_files_are_current(self):
         stale = [path for path, content in references.generate(BINARIES).items() if (ROOT / path).read_text() != content]
         self.assertEqual(stale, [], "run `make references`")
@@ -28,7 +27,7 @@ class ReferenceTests(ProgramTest):
             self.assertEqual([row for row, count in rows.items() if count > 1 or row.endswith("|  |")], [], name)
 
     def test_a_scrape_has_only_documented_metrics_and_labels(self):
-        text = request(self.serve().url, "GET", "/metrics").checked("the scrape").decode()
+        text = self.serve().send("GET", "/metrics").checked("the scrape").decode()
         families = re.findall(r"# TYPE (\w+) (\w+)\n([^#]*)", text)
         self.assertGreater(len(families), 50)
         for name, kind, samples in families:

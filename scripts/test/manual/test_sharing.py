@@ -1,13 +1,11 @@
 """The how-to pages for a shared server, run from their own code blocks."""
 
-import json
 import re
 
-from listener import Listener
+from client import SIGYN
+from listener import Receiver
 from manual import test_tasks
 from manual.pages import block, blocks
-from server_process import LOOPBACK, request, wait_for
-from shipping.harness import Handler
 
 AUTHENTICATION = block("how-to/contractor-access.md", "yaml", "credentials_file") + "server: {reload_interval: 100ms}\n"
 
@@ -41,7 +39,7 @@ class SharingTests(test_tasks.ManualTest):
     def test_find_out_who_deleted_or_read_something(self):
         contractor = f"LOKI_BEARER_TOKEN={self.start_with_contractor()} "
         self.shell(contractor + 'logq query \'{app="shop"} |= "error"\'')
-        self.assertNotEqual(self.attempt(contractor + "logq delete list").returncode, 0)
+        self.assertIn("403", self.shell(contractor + "logq delete list", 2))
         self.shell("logq delete create '{app=\"billing\"}'")
         self.background("logq tail '{app=\"shop\"}'")
         expected = [
@@ -57,29 +55,21 @@ class SharingTests(test_tasks.ManualTest):
             self.shell(command)
 
     def test_cap_the_cost(self):
-        page, messages = "how-to/cap-the-cost.md", []
-
-        class Chat(Handler):
-            def do_POST(self):
-                messages.append(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["text"])
-                self.reply(200)
-
-        chat = Listener(LOOPBACK, Chat)
-        self.addCleanup(chat.close)
+        page, chat = "how-to/cap-the-cost.md", self.closing(Receiver())
         second_team = block("reference/limits.md", "yaml").replace("overrides:", "").replace("-a", "-b")
         self.write("overrides.yaml", block(page, "yaml", "overrides") + second_team)
         limits = block(page, "yaml", "limits").replace("10GB", "1000")
         self.start(
             limits
             + "  per_tenant_override_config: /etc/sigyn/overrides.yaml\n  per_tenant_override_period: 100ms\n"
-            + f"  discover_log_levels: false\nruler: {{chat_url: 'http://{chat.address}/hook'}}"
+            + f"  discover_log_levels: false\nruler: {{chat_url: '{chat.url}'}}"
         )
         self.push_lines(line="order paid " * 8).checked("the push")
         self.assertEqual(self.shell(block(page, "sh", "patterns")).count("shop"), 3)
         self.assertRegex(self.shell(block(page, "sh", "quotas")), r"fake .* 92(\.0)? ?%")
         self.assertEqual(self.push_lines().status, 429)
-        request(self.url, "POST", "/flush").checked("the flush")
-        stored = json.loads(request(self.url, "GET", "/sigyn/api/v1/usage").body)["total"]["storedBytes"]
+        self.client.flush()
+        stored = self.client.get(SIGYN + "usage")["total"]["storedBytes"]
         self.write("overrides.yaml", f"overrides: {{fake: {{max_stored_bytes: {stored + 1}}}}}")
         for alert in ("SigynTenantNearQuota", "SigynTenantNearSizeLimit"):
-            self.assertTrue(wait_for(lambda alert=alert: any(alert in text for text in messages), 60, 0.2), messages)
+            self.until(lambda alert=alert: chat.count(alert))

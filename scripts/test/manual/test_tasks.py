@@ -1,45 +1,33 @@
 """The manual's tasks, run from its own code blocks. Only paths, addresses and secrets are replaced."""
-import json
 import re
 import shutil
-import subprocess
 import time
 
-from fake_aws import FakeAWS
-from listener import Listener
+from client import Client
+from harness import ProcessTest, make_certificate
+from listener import Receiver
 from manual.pages import ROOT, block, blocks
-from migration.harness import ENVIRONMENT, ProgramTest, push
-from server_process import LOOPBACK, ServerProcess, free_port, request, wait_for
-from shipping.harness import BINARIES, Handler
+from server_process import LOOPBACK, free_port
 from shipping.test_docker import Engine
 
 
-class ManualTest(ProgramTest):
+class ManualTest(ProcessTest):
     def setUp(self):
         super().setUp()
         address = f"{LOOPBACK}:{free_port()}"
         self.url, self.data = f"http://{address}", self.directory / "var/lib/sigyn"
-        self.environment = ENVIRONMENT | {"PATH": f"{BINARIES}:{ENVIRONMENT['PATH']}", "LOKI_ADDR": self.url,
-                                          "SIGYN_SERVER_LISTEN": address}
+        self.client = Client(self.url)
+        self.environment |= {"LOKI_ADDR": self.url, "SIGYN_SERVER_LISTEN": address}
 
     def local(self, text):
         text = re.sub(r"/(var|mnt)/", rf"{self.directory}/\1/", text)
         return text.replace("/etc/sigyn", str(self.directory)).replace("http://127.0.0.1:3100", self.url)
 
-    def attempt(self, commands):
-        return subprocess.run(["bash", "-ec", self.local(commands)], env=self.environment, cwd=self.directory, stdin=subprocess.DEVNULL,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=120, check=False)
-
-    def shell(self, commands, status=0):
-        result = self.attempt(commands)
-        self.assertEqual(result.returncode, status, result.stdout)
-        return result.stdout
+    def shell(self, script, status=0):
+        return super().shell(self.local(script), status)
 
     def background(self, command):
-        process = ServerProcess(["bash", "-c", "exec " + self.local(command)], self.url, self.directory / f"{command.split()[0]}.log",
-                                self.environment, self.directory)
-        self.addCleanup(process.stop, kill=True)
-        return process
+        return self.spawn(command.split()[0], "bash", "-c", "exec " + self.local(command), url=self.url)
 
     def start(self, config="{}", is_plain_http=True):
         self.write("sigyn.yaml", self.local(config))
@@ -47,16 +35,15 @@ class ManualTest(ProgramTest):
         self.shell(check)
         server = self.background(serve)
         if is_plain_http:
-            server.await_ready(60)
+            server.await_ready()
         return server
 
     def push_lines(self, count=10, line="level=warn method=GET error", **labels):
         now = time.time_ns() - 5 * 10**9
-        return push(self.url, [(now + index, labels or {"app": "shop"}, f"{line} n={index}", {}) for index in range(count)])
+        return self.client.push([(now + index, labels or {"app": "shop"}, f"{line} n={index}", {}) for index in range(count)])
 
     def expect_output(self, command, text):
-        wait_for(lambda: text in self.attempt(command).stdout, 60, 0.2)
-        self.assertIn(text, self.attempt(command).stdout)
+        self.until(lambda: text if text in (output := self.shell(command, status=None)) else output, equals=text)
 
     def ship(self, config):
         self.write("logship.yaml", self.local(config))
@@ -93,9 +80,7 @@ class TaskTests(ManualTest):
     def test_ship_docker_logs(self):
         self.start()
         self.shell("mkdir -p /var/run")
-        engine = Engine(self.local("/var/run/docker.sock"))
-        for cleanup in [engine.server_close, engine.shutdown, engine.cut_connections]:
-            self.addCleanup(cleanup)
+        engine = self.closing(Engine(self.local("/var/run/docker.sock")))
         engine.run("web", labels={"team": "shop"}).log("paid")
         self.ship(block("how-to/containers.md", "yaml", "unix:///var/run/docker.sock"))
         self.expect_output("logq query '{job=\"containers\", container=\"web\", team=\"shop\"}'", "paid")
@@ -112,26 +97,18 @@ class TaskTests(ManualTest):
         password, token = self.shell("echo secret | sigyn hash-password"), self.shell("sigyn hash-password --new-token")
         self.write("credentials.yaml", block("reference/security.md", "yaml").replace("password_bcrypt: $2y$10$…", password.strip())
                    .replace("token_sha256: 9f86d081…", re.search("token_sha256: .*", token)[0]))
-        self.shell("openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -subj /CN=test"
-                   f" -addext subjectAltName=IP:{LOOPBACK}")
+        certificate, key = make_certificate(self.directory, "cert", is_rsa=True)
+        shutil.copy(key, self.directory / "key.pem")
         self.start(block("reference/security.md", "yaml", "tls:"), is_plain_http=False)
-        query = f"logq instant-query 'vector(42)' --addr {self.url.replace('http', 'https')} --ca-cert cert.pem"
+        query = f"logq instant-query 'vector(42)' --addr {self.url.replace('http', 'https')} --ca-cert {certificate}"
         self.expect_output(query, "returned 401")
         self.assertIn("42", self.shell(f"LOKI_BEARER_TOKEN={re.search('client: (.*)', token)[1]} {query} --retries 5"))
         self.assertIn("`read` permission", self.shell(f"{query} --username shipper --password secret", 2))
 
     def test_send_an_alert_to_a_chat(self):
-        messages = []
-
-        class Chat(Handler):
-            def do_POST(self):
-                messages.append(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["text"])
-                self.reply(200)
-
-        chat = Listener(LOOPBACK, Chat)
-        self.addCleanup(chat.close)
+        chat = self.closing(Receiver())
         self.environment["SIGYN_RULER_EVALUATION_INTERVAL"] = "1s"
-        self.start(block("how-to/alerting.md", "yaml").replace("https://hooks.example/…", f"http://{chat.address}/hook"))
+        self.start(block("how-to/alerting.md", "yaml").replace("https://hooks.example/…", chat.url))
         rules = block("how-to/alerting.md", "yaml", "groups:")
         self.write("orders.yaml", rules)
         self.write("orders.test.yaml", block("how-to/alerting.md", "yaml", "tests:"))
@@ -139,7 +116,7 @@ class TaskTests(ManualTest):
         self.write("orders.yaml", rules.replace("for: 2m", "for: 1s"))
         self.push_lines(app="orders", shop="north").checked("the push")
         self.shell("logq rules load orders.yaml")
-        self.assertTrue(wait_for(lambda: any("north: 10 errors" in text for text in messages), 60, 0.2), messages)
+        self.until(lambda: chat.count("north: 10 errors"))
 
     def test_explain_a_429(self):
         self.start("limits: {ingestion_rate_mb: 0.001, ingestion_burst_size_mb: 0.001}")
@@ -151,7 +128,7 @@ class TaskTests(ManualTest):
     def test_explain_a_query(self):
         self.start()
         self.push_lines(1500).checked("the push")
-        request(self.url, "POST", "/flush").checked("the flush")
+        self.client.flush()
         plan = self.shell(block("how-to/query-tuning.md", "sh"))
         for line in block("how-to/query-tuning.md", "text").splitlines():
             self.assertIn(line.split(":")[0].strip(), plan)
@@ -159,7 +136,7 @@ class TaskTests(ManualTest):
     def test_repair_a_segment_and_restore_a_backup(self):
         server, query = self.start(), "logq query '{app=\"shop\"}'"
         self.push_lines().checked("the push")
-        request(self.url, "POST", "/flush").checked("the flush")
+        self.client.flush()
         lines = self.shell(query)
         backup, _, restore = block("how-to/backup.md", "sh").splitlines()
         self.assertIn("hard links", self.shell(backup))
@@ -172,7 +149,7 @@ class TaskTests(ManualTest):
         server.stop()
         server = self.start()
         self.assertIn("--repair", self.shell(query, 2))
-        self.assertTrue(wait_for(lambda: "request failed" in server.log.read_text(), 10, 0.1))
+        self.until(lambda: "request failed" in server.log.read_text())
         check = block("how-to/recovery.md", "sh", "--deep")
         self.assertIn(segment.name, self.shell(check, 1))
         self.shell(block("how-to/backup.md", "sh", "--repair") + check)
@@ -184,24 +161,21 @@ class TaskTests(ManualTest):
         self.assertEqual(self.shell(query), lines)
 
     def test_use_a_bucket_and_convert_to_a_cluster(self):
-        aws = FakeAWS(LOOPBACK)
-        self.addCleanup(aws.close)
-        self.environment |= {"AWS_ENDPOINT_URL": f"http://{aws.address}", "AWS_ACCESS_KEY_ID": "k", "AWS_SECRET_ACCESS_KEY": "s",
-                             "SIGYN_CLUSTER_LISTEN": f"{LOOPBACK}:{free_port()}"}
+        self.fake_aws()
+        self.environment["SIGYN_CLUSTER_LISTEN"] = f"{LOOPBACK}:{free_port()}"
         server = self.background(block("reference/object-storage.md", "sh"))
-        server.await_ready(60)
+        server.await_ready()
         self.push_lines().checked("the push")
         server.stop()
         shutil.copy(ROOT / "config/sigyn.cluster.yaml", self.directory)
         self.shell("sigyn move --config sigyn.cluster.yaml --data /var/lib/sigyn")
-        self.background("sigyn serve --config sigyn.cluster.yaml").await_ready(60)
+        self.background("sigyn serve --config sigyn.cluster.yaml").await_ready()
         self.assertEqual(len(self.shell("logq query '{app=\"shop\"}'").splitlines()), 10)
 
     def test_move_to_s3_to_a_cluster_and_back(self):
-        page, aws = "how-to/move-to-s3.md", FakeAWS(LOOPBACK)
-        self.addCleanup(aws.close)
-        self.environment |= {"AWS_ENDPOINT_URL": f"http://{aws.address}", "AWS_ACCESS_KEY_ID": "k", "AWS_SECRET_ACCESS_KEY": "s",
-                             "SIGYN_CLUSTER_LISTEN": f"{LOOPBACK}:{free_port()}"}
+        page = "how-to/move-to-s3.md"
+        self.fake_aws()
+        self.environment["SIGYN_CLUSTER_LISTEN"] = f"{LOOPBACK}:{free_port()}"
         server, pushed = self.start(), 0
         bucket, cluster = blocks(page, "yaml")
         # The configuration during the commands, and after them.

@@ -4,9 +4,8 @@ import json
 import re
 import urllib.parse
 
-from listener import Listener
+from listener import Handler, Listener
 from server_process import LOOPBACK
-from shipping.harness import Handler
 
 STRING = r'"(?:[^"\\]|\\.)*"'
 ENTRIES_MAX, RANGE_MAX, RESPONSE_MAX = 5000, 721 * 3600 * 10**9, 4 << 20
@@ -60,7 +59,7 @@ class MockLoki:
         class API(Handler):
             def do_GET(self):
                 url = urllib.parse.urlsplit(self.path)
-                form = url.query or self.rfile.read(int(self.headers.get("Content-Length", "0"))).decode()
+                form = url.query or self.body().decode()
                 if status := mock.interfere():
                     return self.reply(status, b"too many outstanding requests")
                 if url.path == "/loki/api/v1/rules":

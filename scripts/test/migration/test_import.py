@@ -1,19 +1,18 @@
 """`sigyn import` from a mock of Loki, and Loki's files. SEED and ROUNDS choose the random cases."""
+import functools
 import json
 import os
 import random
 import shlex
-import subprocess
 import time
 import unittest.mock
 from collections import Counter
 
-from migration.harness import ENVIRONMENT, ProgramTest, get, push
+from client import CATEGORIZED, DAY, LOKI, timestamp
+from harness import ProcessTest
 from migration.mock_loki import MockLoki, RejectedError
-from server_process import die_with_parent, request
-from shipping.harness import BINARIES, timestamp
+from server_process import PATIENCE, wait_for
 
-DAY = 86400 * 10**9
 ANY_AGE = {"limits": {"reject_old_samples": False, "max_entries_limit_per_query": 100000, "max_query_length": "0s",
                       "ingestion_rate_mb": 100, "ingestion_burst_size_mb": 100}}
 RULES = """\
@@ -55,7 +54,7 @@ def normalized(entries):
                    for time_, labels, line, metadata in entries)
 
 
-class ImportTest(ProgramTest):
+class ImportTest(ProcessTest):
     def loki(self, rng=None):
         loki = MockLoki(rng or random.Random(0))
         self.addCleanup(loki.listener.close)
@@ -63,10 +62,10 @@ class ImportTest(ProgramTest):
 
     def expect_entries(self, server, wanted):
         now = time.time_ns()
-        result = get(server.url, "query_range", query='{service_name=~".+"}', start=now - 100 * DAY, end=now, limit=100000)["result"]
+        response = server.get(LOKI + "query_range", CATEGORIZED, query='{service_name=~".+"}', start=now - 100 * DAY, end=now, limit=100000)
         stored = normalized((int(value[0]), stream["stream"], value[1],
                              value[2].get("structuredMetadata", {}) | value[2].get("parsed", {}))
-                            for stream in result for value in stream["values"])
+                            for stream in response["data"]["result"] for value in stream["values"])
         wanted = normalized(wanted)
         self.assertEqual({"missing": list(wanted - stored)[:3], "unexpected": list(stored - wanted)[:3]}, {"missing": [], "unexpected": []})
 
@@ -81,12 +80,16 @@ class ImportTest(ProgramTest):
         loki, server, entries = self.loki(random.Random(seed)), self.serve(ANY_AGE, f"sigyn-{seed}"), history(rng, now)
         loki.push([*entries, (now - DAY, {"__aggregated_metric__": "busy", "job": "cron"}, "count=1", {})])
         # The agents began to write to both at different times.
-        push(server.url, [entry for entry in entries if now - entry[0] < (45 if "job" in entry[1] else 1) * DAY]).checked("the push")
-        command = [BINARIES / "sigyn", "import", "--from", loki.url, "--to", server.url, "--since", "90d", "--rate", "0", "--batch", "9000"]
+        server.push([entry for entry in entries if now - entry[0] < (45 if "job" in entry[1] else 1) * DAY]).checked("the push")
+        command = ["sigyn", "import", "--from", loki.url, "--to", server.url, "--since", "90d", "--rate", "0", "--batch", "9000"]
+
+        def is_due(process, remaining):
+            return remaining[0] <= 0 or process.poll() is not None
+
         for attempt in range(9):
             remaining = [rng.randrange(1, 12) if attempt < 8 else -1]
-            process = subprocess.Popen(command, cwd=self.directory, env=ENVIRONMENT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                                       text=True, preexec_fn=die_with_parent)
+            (self.directory / "import.log").write_text("")
+            importer = self.spawn("import", *command)
 
             def interfere(remaining=remaining):
                 remaining[0] -= 1
@@ -94,18 +97,18 @@ class ImportTest(ProgramTest):
 
             loki.interfere = interfere
             if attempt < 8:
-                while remaining[0] > 0 and process.poll() is None:
-                    time.sleep(0.001)
+                wait_for(functools.partial(is_due, importer.process, remaining), interval=0.001)
                 time.sleep(rng.random() * 0.05)
-                process.kill()
-            output = process.communicate(timeout=300)[0]
+                importer.process.kill()
+            status = importer.process.wait(PATIENCE)
             live = [(time.time_ns(), {"app": "busy"}, f"live {attempt}", {})]
             entries += live
             loki.push(live)
-            push(server.url, live).checked("the push")
+            server.push(live).checked("the push")
             if attempt % 3 == 0:
-                request(server.url, "POST", "/flush").checked("the flush")
-        self.assertEqual(process.returncode, 0, output)
+                server.flush()
+        output = importer.log.read_text()
+        self.assertEqual(status, 0, output)
         self.assertIn("continuing the import", output)
         self.assertRegex(output, r"the source has (\d+) lines in the range, and the target \1\n")
         self.expect_entries(server, entries)
@@ -118,8 +121,7 @@ class ImportTest(ProgramTest):
         loki.push(entries)
         arguments = ["import", "--from", loki.url, "--to", server.url, "--since", "5d", "--until", timestamp(end)]
         for pushed, copied in (500, 2), (0, 0):
-            done = self.run_program("sigyn", *arguments)
-            self.assertEqual(done.returncode, 0, done.stderr)
+            done = self.run_program("sigyn", *arguments, status=0)
             self.assertIn(f"pushed {pushed} lines", done.stdout)
             self.assertIn(f"copied {copied} of 2 rule groups", done.stdout)
             self.expect_entries(server, entries[:500])
@@ -127,8 +129,7 @@ class ImportTest(ProgramTest):
         listing = self.run_program("logq", "rules", "list", "--yaml", "--addr", server.url).stdout
         self.assertIn("lines:rate1m", listing)
         other = self.serve(name="other")
-        loaded = self.run_program("logq", "rules", "load", self.write("listing.yaml", listing), "--addr", other.url)
-        self.assertEqual(loaded.returncode, 0, loaded.stderr)
+        self.run_program("logq", "rules", "load", self.write("listing.yaml", listing), "--addr", other.url, status=0)
         self.assertEqual(self.run_program("logq", "rules", "list", "--yaml", "--addr", other.url).stdout, listing)
 
     def test_lines_that_loki_has_changed_are_not_doubled(self):
@@ -137,7 +138,7 @@ class ImportTest(ProgramTest):
         sent = [(start, labels, f"line {number}", {}) for number in range(20)] + [(start + 10**9, labels, '{"b":"&","a":1.5e-7}', {})]
         # The target has one of each pair.
         pairs = [(start + 2 * 10**9 + offset, labels, line, {}) for offset, line in [(0, "same"), (1, "same"), (9, "[1]"), (9, "[1.0]")]]
-        push(server.url, sent + pairs[::2]).checked("the push")
+        server.push(sent + pairs[::2]).checked("the push")
         loki.push([(start + number, labels, f"line {number}", {}) for number in range(20)] + pairs)
         loki.push([(start + 10**9, labels, '{"a":0.00000015,"b":"\\u0026"}', {})])
         done = self.run_program("sigyn", "import", "--from", loki.url, "--to", server.url)
@@ -147,9 +148,8 @@ class ImportTest(ProgramTest):
     def expect_import(self, source, target, pushed):
         loki, server = self.loki(), self.serve(ANY_AGE)
         loki.push(source)
-        push(server.url, target).checked("the push")
-        done = self.run_program("sigyn", "import", "--from", loki.url, "--to", server.url, "--since", "2d", "--rate", "0")
-        self.assertEqual(done.returncode, 0, done.stderr)
+        server.push(target).checked("the push")
+        self.run_program("sigyn", "import", "--from", loki.url, "--to", server.url, "--since", "2d", "--rate", "0", status=0)
         self.expect_entries(server, target + pushed)
 
     def test_a_silently_truncated_response_behind_a_surplus(self):
@@ -185,8 +185,7 @@ class ImportTest(ProgramTest):
         loki.rules = RULES.replace("severity", "a.b")
         loki.push([(time.time_ns() - 3 * DAY, {"app": "shop"}, "old", {})])
         arguments = ["import", "--from", loki.url, "--to", server.url, "--since"]
-        failed = self.run_program("sigyn", *arguments, "1d")
-        self.assertEqual(failed.returncode, 1)
+        failed = self.run_program("sigyn", *arguments, "1d", status=1)
         self.assertRegex(failed.stderr, "copied 1 of 2 rule groups.*\n  shop: invalid label name: a.b")
         self.assertIn("a.b", self.run_program("logq", "rules", "list", "--yaml", "--addr", loki.url).stdout)
         done = self.run_program("sigyn", *arguments, "5d", "--no-rules")
@@ -196,16 +195,15 @@ class ImportTest(ProgramTest):
     def test_lines_that_the_source_counts_but_withholds_fail_the_import(self):
         loki, server = self.loki(), self.serve(ANY_AGE)
         loki.push([(time.time_ns() - DAY // 2 + number, {"app": "shop"}, f"line {number}", {}) for number in range(10)])
-        push(server.url, [(time.time_ns() - DAY // 2, {"app": "only here"}, str(number), {}) for number in range(50)]).checked("the push")
+        server.push([(time.time_ns() - DAY // 2, {"app": "only here"}, str(number), {}) for number in range(50)]).checked("the push")
         complete = loki.query_range
         loki.query_range = lambda query, **parameters: complete(query + ' != "line 3"', **parameters)
-        done = self.run_program("sigyn", "import", "--from", loki.url, "--to", server.url, "--since", "3d")
-        self.assertEqual(done.returncode, 1, done.stdout)
+        done = self.run_program("sigyn", "import", "--from", loki.url, "--to", server.url, "--since", "3d", status=1)
         self.assertIn("the source counts 10 lines, but returns only 9", done.stderr)
 
     def run_import(self, loki, server, *flags, status=0):
-        done = self.run_program("sigyn", "import", "--from", loki.url, "--to", server.url, "--since", "3d", "--rate", "0", *flags)
-        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+        arguments = ["--from", loki.url, "--to", server.url, "--since", "3d", "--rate", "0", *flags]
+        done = self.run_program("sigyn", "import", *arguments, status=status)
         return done.stdout + done.stderr
 
     def test_the_first_pass_is_complete_and_reads_each_stream_a_few_times(self):
@@ -263,7 +261,7 @@ class ImportTest(ProgramTest):
 
     def test_delete_requests_that_the_target_lacks_are_named(self):
         loki, server, second = self.loki(), self.serve(ANY_AGE), int(time.time()) - 600
-        push(server.url, [(second * 10**9, {"app": "shop"}, line, {}) for line in ("it's", "erased", "kept")]).checked("the push")
+        server.push([(second * 10**9, {"app": "shop"}, line, {}) for line in ("it's", "erased", "kept")]).checked("the push")
         loki.deletes = [{"query": f'{{app="shop"}} |= "{text}"', "start_time": second - 60, "end_time": second + 0.5, "status": status}
                         for text, status in (("it's", "received"), ("erased", "processed"), ("nowhere", "processed"))]
         commands = [line for line in self.run_import(loki, server).splitlines() if line.startswith("  logq ")]
@@ -285,9 +283,8 @@ class ImportTest(ProgramTest):
         server = self.serve(config)
         self.assertIn("max_query_parallelism,multi_kv_config,otlp_config.index_label_outside_resource_attributes,"
                       "per_tenant_override_config,shard_streams", server.log.read_text())
-        self.assertEqual(push(server.url, [(time.time_ns(), {"app": "a"}, "more than ten bytes", {})]).status, 400)
+        self.assertEqual(server.push([(time.time_ns(), {"app": "a"}, "more than ten bytes", {})]).status, 400)
         self.assertEqual(self.run_program("sigyn", "check", SIGYN_SERVER_LOG_LEVEL="warn").returncode, 0)
         self.write("overrides.yaml", {"overrides": {"fake": {"retention": "90d"}}})
-        checked = self.run_program("sigyn", "check", "--config", "sigyn.yaml")
-        self.assertEqual(checked.returncode, 1)
+        checked = self.run_program("sigyn", "check", "--config", "sigyn.yaml", status=1)
         self.assertIn("did you mean `retention_period`?", checked.stderr)

@@ -4,26 +4,18 @@ import random
 import signal
 import socket
 import ssl
-import subprocess
 import time
-import urllib.parse
-from pathlib import Path
 
-from listener import Listener
-from migration.harness import ProgramTest, push
-from server_process import LOOPBACK, request, wait_for
-from shipping.harness import Handler
+from harness import ProcessTest, make_certificate
+from listener import Handler, Listener
+from server_process import LOOPBACK, PATIENCE
 
 KEYS = {"AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "AWS_REGION": "us-east-1"}
 
 
-class ServiceTest(ProgramTest):
-    def certificate(self, name, signer=None):
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", f"/CN={name}", "-addext",
-                        f"subjectAltName=IP:{LOOPBACK}", "-keyout", f"{name}.key", "-out", f"{name}.pem",
-                        *(["-CA", f"{signer}.pem", "-CAkey", f"{signer}.key"] if signer else [])],
-                       cwd=self.directory, check=True, capture_output=True)
-        return str(self.directory / f"{name}.pem"), str(self.directory / f"{name}.key")
+class ServiceTest(ProcessTest):
+    def certificate(self, name, signer=""):
+        return make_certificate(self.directory, name, signer, is_rsa=True)
 
     def recorder(self, context=None):
         """Returns the address of a server that denies everything, and the list of its requests."""
@@ -40,9 +32,8 @@ class ServiceTest(ProgramTest):
 
             do_CONNECT = do_GET
 
-        listener = Listener(LOOPBACK, Recorder)
+        listener = self.closing(Listener(LOOPBACK, Recorder))
         listener.handle_error = lambda *_: None
-        self.addCleanup(listener.close)
         return listener.address, seen
 
     def test_check_rejects_what_serve_does(self):
@@ -66,15 +57,14 @@ class ServiceTest(ProgramTest):
         for number, mistake in enumerate(mistakes):
             with self.subTest(mistake):
                 server = self.launch(mistake, f"case-{number}", **KEYS)
-                self.assertNotEqual(server.process.wait(30), 0)
+                self.assertNotEqual(server.process.wait(PATIENCE), 0)
                 checked = self.run_program("sigyn", "check", "--config", str(self.directory / f"case-{number}.yaml"), **KEYS)
                 self.assertEqual(checked.returncode, server.process.returncode)
                 self.assertEqual(checked.stderr.splitlines()[-1], server.log.read_text().splitlines()[-1])
 
     def test_check_passes_beside_a_running_server(self):
         self.serve()
-        checked = self.run_program("sigyn", "check", "--config", "sigyn.yaml")
-        self.assertEqual(checked.returncode, 0, checked.stderr)
+        self.run_program("sigyn", "check", "--config", "sigyn.yaml", status=0)
 
     def test_sighup(self):
         overrides = self.write("overrides.yaml", {"overrides": {}})
@@ -82,10 +72,10 @@ class ServiceTest(ProgramTest):
 
         def reload(expected):
             server.process.send_signal(signal.SIGHUP)
-            self.assertTrue(wait_for(lambda: expected in server.log.read_text(), 30, 0.05), server.log.read_text())
+            self.until(lambda: expected in server.log.read_text())
 
         def status():
-            return push(server.url, [(time.time_ns(), {"app": "a"}, "more than ten bytes", {})]).status
+            return server.push([(time.time_ns(), {"app": "a"}, "more than ten bytes", {})]).status
 
         self.assertEqual(status(), 204)
         self.write("overrides.yaml", {"overrides": {"fake": {"max_line_size": "10B"}}})
@@ -99,22 +89,22 @@ class ServiceTest(ProgramTest):
 
     def test_sigterm_finishes_responses(self):
         server, rng = self.serve(), random.Random(1)
-        push(server.url, [(time.time_ns() - 10**9 + n, {"app": "a"}, rng.randbytes(1000).hex(), {}) for n in range(2500)]).checked("push")
+        server.push([(time.time_ns() - 10**9 + n, {"app": "a"}, rng.randbytes(1000).hex(), {}) for n in range(2500)]).checked("push")
         links = [self.enterContext(socket.socket()) for _ in range(3)]
         for link in links:
             link.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 16384)
             link.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 1400)
-            link.settimeout(30)
-            link.connect((LOOPBACK, urllib.parse.urlsplit(server.url).port))
+            link.settimeout(PATIENCE)
+            link.connect((LOOPBACK, server.port))
             link.sendall(b"GET /loki/api/v1/query_range?limit=5000&query=%7Bapp%3D%22a%22%7D HTTP/1.1\r\nHost: a\r\n\r\n")
             link.recv(1, socket.MSG_PEEK)
         server.process.terminate()
-        time.sleep(0.3)
+        self.until(lambda: not server.is_ready(), "the shutdown has begun")
         for link in links:
             response = http.client.HTTPResponse(link)
             response.begin()
             self.assertGreater(len(response.read()), 5_000_000)
-        self.assertEqual(server.process.wait(30), 0)
+        self.assertEqual(server.process.wait(PATIENCE), 0)
 
     def test_variables_of_kubernetes_services(self):
         variables = {}
@@ -145,21 +135,21 @@ class ServiceTest(ProgramTest):
         context.load_cert_chain(certificate, key)
         address, seen = self.recorder(context)
         config = {"storage": {"store": "s3://logs/a", "directory": "data"}}
-        server = self.launch(config, AWS_ENDPOINT_URL=f"https://{address}", AWS_CA_BUNDLE=certificate, **KEYS)
-        self.assertTrue(wait_for(lambda: any(line.startswith("GET /logs") for line in seen), 30, 0.05), server.log.read_text())
+        self.launch(config, AWS_ENDPOINT_URL=f"https://{address}", AWS_CA_BUNDLE=certificate, **KEYS)
+        self.until(lambda: any(line.startswith("GET /logs") for line in seen))
 
     def test_tls_with_an_issuing_authority_and_forward_secrecy(self):
         self.certificate("root")
         issuing, own, client = self.certificate("issuing", "root"), self.certificate("own"), self.certificate("client", "issuing")
         server = self.launch({"tls": {"certificate_file": own[0], "key_file": own[1], "client_ca_file": issuing[0]}})
-        self.assertTrue(wait_for(lambda: " port=" in Path(server.log).read_text(), 60, 0.05))
+        self.until(lambda: " port=" in server.log.read_text())
 
         def status(certificate, ciphers):
             context = ssl.create_default_context(cafile=own[0])
             context.load_cert_chain(*certificate)
             context.maximum_version = ssl.TLSVersion.TLSv1_2
             context.set_ciphers(ciphers)
-            link = http.client.HTTPSConnection(server.url.removeprefix("http://"), timeout=30, context=context)
+            link = http.client.HTTPSConnection(server.address, timeout=PATIENCE, context=context)
             self.addCleanup(link.close)
             link.request("GET", "/ready")
             return link.getresponse().status
@@ -167,4 +157,4 @@ class ServiceTest(ProgramTest):
         self.assertEqual(status(client, "ECDHE+AESGCM"), 200)
         self.assertRaises(OSError, status, self.certificate("sibling", "root"), "ECDHE+AESGCM")
         self.assertRaises(OSError, status, client, "kRSA:ECDHE-RSA-AES128-SHA256")
-        self.assertEqual(request(server.url, "GET", "/ready").is_success, False)
+        self.assertFalse(server.is_ready())

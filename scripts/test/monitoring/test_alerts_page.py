@@ -1,13 +1,12 @@
 """The routes of the Alerts page, and `logq alerts`."""
 
-import http.server
 import json
 from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import parse_qs, urlsplit
 
-from listener import Listener
-from server_process import LOOPBACK, request
-from sharing.harness import LOKI, SIGYN, TOKEN_PREFIX, Client, SharingTest
+from client import LOKI, SIGYN
+from listener import Receiver
+from sharing.users import TOKEN_PREFIX, SharingTest, User
 
 SHOP = 'sum(count_over_time({app="shop"}[1h])) > 0'
 
@@ -34,19 +33,10 @@ def edit(client, action, rule, definition=None, **more):
 
 class AlertsPageTest(SharingTest):
     def webhook(self):
-        """Returns the settings of a webhook, and the list of the alerts that it gets."""
-        alerts = []
-
-        class Receiver(http.server.BaseHTTPRequestHandler):
-            def do_POST(self):
-                alerts.extend(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["alerts"])
-                self.send_response_only(204)
-                self.end_headers()
-
-        listener = Listener(LOOPBACK, Receiver)
-        self.addCleanup(listener.close)
-        receivers = {"chats": [{"name": "hook", "url": f"http://{listener.address}/", "form": "json"}]}
-        return {"ruler__receivers_file": self.write("receivers.yaml", receivers)}, alerts
+        """Returns the settings of a webhook, and a function that returns its alerts."""
+        receiver = self.closing(Receiver())
+        receivers = {"chats": [{"name": "hook", "url": receiver.url, "form": "json"}]}
+        return {"ruler__receivers_file": self.write("receivers.yaml", receivers)}, receiver.alerts
 
     def logq(self, server, *arguments):
         result = self.run_program(
@@ -58,18 +48,18 @@ class AlertsPageTest(SharingTest):
     def test_a_pause_resolves_alerts_and_survives_a_restart(self):
         settings, received = self.webhook()
         server = self.node(**settings)
-        client = Client(server, tenant="a")
+        client = User(server, tenant="a")
         load(client, {"alert": "A", "expr": "vector(1)"}, {"alert": "B", "expr": "vector(2)"}, {"record": "c", "expr": "vector(3)"})
-        self.eventually(lambda: len(received), 2)
+        self.until(lambda: len(received()), equals=2)
         for name in "Ac":
             self.assert_response(edit(client, "pause", rules(client)[name]), 204)
-        self.eventually(lambda: [(alert["labels"]["alertname"], alert["status"]) for alert in received[2:]], [("A", "resolved")])
-        self.assertIn("the rule was paused", received[2]["annotations"].values())
-        self.eventually(lambda: [row["state"] for row in self.logq(server, "--history") if row["name"] == "A"], ["resolved", "firing"])
+        self.until(lambda: [(alert["labels"]["alertname"], alert["status"]) for alert in received()[2:]], equals=[("A", "resolved")])
+        self.assertIn("the rule was paused", received()[2]["annotations"].values())
+        self.until(lambda: [row["state"] for row in self.logq(server, "--history") if row["name"] == "A"], equals=["resolved", "firing"])
 
         server.stop()
-        client = Client(self.node(**settings), tenant="a")
-        self.eventually(lambda: states(client), {"A": "paused", "B": "firing", "c": "paused"})
+        client = User(self.node(**settings), tenant="a")
+        self.until(lambda: states(client), equals={"A": "paused", "B": "firing", "c": "paused"})
         self.assertEqual(client.alerts(), [{"alertname": "B"}])
         stored = client.send("GET", LOKI + "rules/n/g").text
         self.assertIn('- alert: A\n      expr: vector(1)\n      labels:\n        sigyn_paused: "true"\n', stored)
@@ -77,7 +67,7 @@ class AlertsPageTest(SharingTest):
         self.assertEqual([(rule["name"], rule.get("state")) for rule in group["rules"]], [("A", "inactive"), ("B", "firing"), ("c", None)])
 
         self.assert_response(edit(client, "resume", rules(client)["A"]), 204)
-        self.eventually(client.alerts, [{"alertname": "A"}, {"alertname": "B"}])
+        self.until(client.alerts, equals=[{"alertname": "A"}, {"alertname": "B"}])
 
     def test_the_history_ends_an_alert_whose_rule_was_removed_while_the_server_was_down(self):
         (self.directory / "rules" / "a").mkdir(parents=True)
@@ -94,16 +84,16 @@ class AlertsPageTest(SharingTest):
         for names, ended in [("AB", []), ("B", [("A", "resolved")]), ("", [("B", "resolved")])]:
             server = start(*names)
             expected += ended
-            self.eventually(history, sorted(expected))
+            self.until(history, equals=sorted(expected))
             server.stop()
 
     def test_a_notification_links_to_a_silence_that_covers_its_alert(self):
         settings, received = self.webhook()
         server = self.node(**settings)
-        client = Client(server, tenant="a")
+        client = User(server, tenant="a")
         load(client, {"alert": "A", "expr": "vector(1)", "labels": {"note": 'a&b="c" #+\\ ü'}, "annotations": {"summary": "two\nlines"}})
-        self.eventually(lambda: len(received), 1)
-        link = parse_qs(urlsplit(received[0]["silenceURL"]).fragment)
+        self.until(lambda: len(received()), equals=1)
+        link = parse_qs(urlsplit(received()[0]["silenceURL"]).fragment)
         self.assertEqual((link["page"], link["org"]), (["alerts"], ["a"]))
         self.assertEqual(client.get(SIGYN + "alerts/count")["firing"], 1)
         client.send("POST", SIGYN + "silences", {"matchers": link["silence"][0], "duration": "1h", "comment": "known"}).checked(
@@ -116,7 +106,7 @@ class AlertsPageTest(SharingTest):
         self.assertEqual([row["state"] for row in self.logq(server, "--rules")], ["silenced"])
 
     def test_concurrent_edits_on_two_nodes_lose_nothing(self):
-        clients = [Client(server, tenant="a") for server in self.cluster(2)]
+        clients = [User(server, tenant="a") for server in self.cluster(2)]
         load(clients[0], *({"alert": f"R{index}", "expr": "vector(0) > 1"} for index in range(4)), limit=7)
         with ThreadPoolExecutor(4) as pool:
             for value in range(1, 6):
@@ -138,13 +128,13 @@ class AlertsPageTest(SharingTest):
         for client, name in zip(clients, ("R0", "R1"), strict=True):
             self.assert_response(edit(client, "pause", rules(client)[name]), 204)
         for client in clients:
-            self.eventually(lambda client=client: [labels["alertname"] for labels in client.alerts()], ["R2", "R3"])
+            self.until(lambda client=client: [labels["alertname"] for labels in client.alerts()], equals=["R2", "R3"])
         for rule in rules(clients[0]).values():
             self.assert_response(edit(clients[1], "delete", rule), 204)
         self.assert_response(clients[0].send("GET", LOKI + "rules"), 404)
 
     def test_the_typed_search_is_dropped_when_the_query_is_edited_elsewhere(self):
-        client = Client(self.node(), tenant="a")
+        client = User(self.node(), tenant="a")
         place, source = {"namespace": "n", "group": "g"}, {"search": 'shop "{{ x\n#ü"'}
         self.assert_response(edit(client, "add", place, {"alert": "A", "expr": SHOP}, source=json.dumps(source)), 204)
         self.assertEqual((rules(client)["A"]["source"], rules(client)["A"]["expr"]), (source, SHOP))
@@ -153,8 +143,7 @@ class AlertsPageTest(SharingTest):
         self.assert_response(edit(client, "rename", place), 400, "invalid action")
         stored = client.send("GET", LOKI + "rules/n/g").text
         for text, expected in [(stored, source), (stored.replace("> 0", "> 1"), None)]:
-            headers = client.headers | {"Content-Type": "application/yaml"}
-            self.assert_response(request(client.url, "POST", LOKI + "rules/n", text.encode(), headers), 202)
+            self.assert_response(client.send("POST", LOKI + "rules/n", text.encode(), {"Content-Type": "application/yaml"}), 202)
             self.assertEqual(rules(client)["A"].get("source"), expected)
 
     def test_files_permissions_and_tenants_limit_what_is_seen_and_changed(self):
@@ -163,14 +152,14 @@ class AlertsPageTest(SharingTest):
         self.write("rules/a/fixed.yaml", {"groups": [{"name": "g", "rules": [{"alert": "Fixed", "expr": "vector(0) > 1"}]}]})
         server = self.node(ruler__directory=self.directory / "rules")
         admin, reader, shop, other = (
-            Client(server, tenant="a"),
-            Client(server, "reader"),
-            Client(server, "shop"),
-            Client(server, tenant="b"),
+            User(server, tenant="a"),
+            User(server, "reader"),
+            User(server, "shop"),
+            User(server, tenant="b"),
         )
         load(admin, {"alert": "Hidden", "expr": "vector(1)"}, name="hidden")
         load(admin, {"alert": "Shop", "expr": SHOP})
-        self.eventually(lambda: admin.get(SIGYN + "alerts/count")["firing"], 1)
+        self.until(lambda: admin.get(SIGYN + "alerts/count")["firing"], equals=1)
         known = rules(admin)
         self.assertIn("the file fixed.yaml in ruler.directory", known["Fixed"]["readOnly"])
         self.assert_response(edit(admin, "pause", known["Fixed"]), 400, "is a file of ruler.directory")

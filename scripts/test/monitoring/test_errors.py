@@ -4,16 +4,16 @@ errors/tracebacks.jsonl has the output of small programs with real runtimes and 
 directory, all line numbers and the data changed. errors/messages.txt is composed. errors/fingerprints.txt pins what both result in.
 """
 
-import http.server
 import json
 import random
 import string
 import time
 from pathlib import Path
 
-from listener import Listener
-from server_process import LOOPBACK, ROOT
-from sharing.harness import DAY, LOKI, MINUTE, SECOND, SIGYN, TOKEN_PREFIX, Client, SharingTest
+from client import DAY, LOKI, MINUTE, SECOND, SIGYN
+from listener import Receiver
+from server_process import ROOT
+from sharing.users import TOKEN_PREFIX, SharingTest, User
 
 SAMPLES = Path(__file__).parent / "errors"
 RULES = (Path(ROOT) / "config/rules/errors.yaml").read_text()
@@ -39,7 +39,7 @@ class ErrorsTest(SharingTest):
     def start(self, **settings):
         self.has_tenants = False
         self.set_credentials()
-        self.client = Client(self.node(**settings))
+        self.client = User(self.node(**settings))
 
     def push(self, *batches):
         self.client.push([entry for batch in batches for entry in batch]).checked("the push")
@@ -49,9 +49,7 @@ class ErrorsTest(SharingTest):
         name = str(time.time_ns())
         self.push(entries(lines, MINUTE, {"service_name": name}))
         query = f'{{service_name="{name}"}} {stages} | fingerprint'
-        streams = self.client.get(LOKI + "query_range", query=query, limit=5000)["data"]["result"]
-        found = [(value[0], stream["stream"]) for stream in streams for value in stream["values"]]
-        return [f"{labels['error_fingerprint']} {labels['error_title']}" for _, labels in sorted(found, key=lambda pair: pair[0])]
+        return [f"{labels['error_fingerprint']} {labels['error_title']}" for _, labels, _ in self.client.entries(query)]
 
     def new_errors(self, at):
         result = self.client.get(LOKI + "query", query=EXPRESSION, time=at)["data"]["result"]
@@ -106,17 +104,8 @@ class ErrorsTest(SharingTest):
         self.assertIn(ERROR_LINES.replace("\\", "\\\\"), (Path(ROOT) / "Sources/WebPage/page/errors/groups.js").read_text())
 
     def test_a_deployment_notifies_only_of_its_new_error(self):
-        alerts = []
-
-        class Receiver(http.server.BaseHTTPRequestHandler):
-            def do_POST(self):
-                alerts.extend(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["alerts"])
-                self.send_response_only(204)
-                self.end_headers()
-
-        listener = Listener(LOOPBACK, Receiver)
-        self.addCleanup(listener.close)
-        receivers = {"chats": [{"url": f"http://{listener.address}/", "form": "json"}]}
+        receiver = self.closing(Receiver())
+        receivers = {"chats": [{"url": receiver.url, "form": "json"}]}
         self.start(ruler__receivers_file=self.write("receivers.yaml", receivers))
         muted = "ERROR the cache is cold"
         matchers = f'{{service_name="shop", error_fingerprint="{self.identify([muted])[0].split()[0]}"}}'
@@ -126,15 +115,14 @@ class ErrorsTest(SharingTest):
         self.push(entries(known, 6 * DAY), entries([*release(2), muted], SECOND))
         self.push(entries([new] * 9, SECOND, {"service_name": "fresh"}))
         rules = self.write("errors.yaml", RULES.replace("interval: 1m", "interval: 1s"))
-        loaded = self.run_program("logq", "rules", "load", rules, "--addr", self.client.url, "--bearer-token", TOKEN_PREFIX + "admin")
-        self.assertEqual(loaded.returncode, 0, loaded.stderr)
-        self.eventually(lambda: len(alerts) > 0)
-        self.assertEqual([(alert["annotations"]["summary"], alert["line"]) for alert in alerts],
+        self.run_program("logq", "rules", "load", rules, "--addr", self.client.url, "--bearer-token", TOKEN_PREFIX + "admin", status=0)
+        self.until(receiver.alerts)
+        self.assertEqual([(alert["annotations"]["summary"], alert["line"]) for alert in receiver.alerts()],
                          [("shop logs a new error: sqlite3.OperationalError in query (shop.py)", new)])
 
         self.push(entries([new, "ERROR the disk is full"], 0))
-        self.eventually(lambda: len(alerts) > 1)
-        self.assertEqual([alert["labels"]["error_title"] for alert in alerts if "line" in alert][1:], ["the disk is full"])
+        self.until(lambda: len(receiver.alerts()) > 1)
+        self.assertEqual([alert["labels"]["error_title"] for alert in receiver.alerts() if "line" in alert][1:], ["the disk is full"])
 
     def test_a_late_error_is_new(self):
         self.start()

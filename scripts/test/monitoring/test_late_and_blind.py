@@ -1,14 +1,14 @@
 """Rules that are evaluated again for late lines, and rules that have lost a field."""
 
-import http.server
 import json
 import time
 from datetime import datetime
 from pathlib import Path
 
-from listener import Listener
-from server_process import LOOPBACK, ROOT, request
-from sharing.harness import HOUR, LOKI, MINUTE, SECOND, SIGYN, TOKEN_PREFIX, Client, SharingTest
+from client import HOUR, LOKI, MINUTE, SECOND, SIGYN
+from listener import Receiver
+from server_process import ROOT
+from sharing.users import TOKEN_PREFIX, SharingTest, User
 
 LATE = {
     "name": "late",
@@ -25,40 +25,32 @@ def nanoseconds(text):
 class LateAndBlindTest(SharingTest):
     def setUp(self):
         super().setUp()
-        self.received = received = []
-
-        class Receiver(http.server.BaseHTTPRequestHandler):
-            def do_POST(self):
-                received.extend(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["alerts"])
-                self.send_response_only(204)
-                self.end_headers()
-
-        listener = Listener(LOOPBACK, Receiver)
-        self.addCleanup(listener.close)
-        receivers = self.write("receivers.yaml", {"chats": [{"url": f"http://{listener.address}/", "form": "json"}]})
+        receiver = self.closing(Receiver())
+        self.received = receiver.alerts
+        receivers = self.write("receivers.yaml", {"chats": [{"url": receiver.url, "form": "json"}]})
         self.settings = {"ruler__receivers_file": receivers, "ruler__catch_up_delay": "0s"}
 
     def firings(self, label="app"):
         """A webhook also lists the rule's unchanged alerts, which keep their start."""
-        distinct = dict.fromkeys((alert["labels"].get(label), alert["startsAt"]) for alert in self.received if alert["status"] == "firing")
+        firing = [alert for alert in self.received() if alert["status"] == "firing"]
+        distinct = dict.fromkeys((alert["labels"].get(label), alert["startsAt"]) for alert in firing)
         return [value for value, _ in distinct if value]
 
     def push_error(self, client, app):
         """Pushes an error that is a minute late, and waits for its notification."""
         client.push_line("error", age=MINUTE, job="late", app=app).checked("the push")
-        self.eventually(lambda: app in self.firings())
+        self.until(lambda: app in self.firings())
 
     def test_the_shipped_rules_name_a_period_that_arrives_hours_late(self):
-        client = Client(self.node(**self.settings), tenant="a")
+        client = User(self.node(**self.settings), tenant="a")
         groups = Path(ROOT, "config/rules/aws.yaml").read_text().split("\n  - ")
         group = next("    " + text for text in groups if text.startswith("name: load balancers")).replace("interval: 1m", "interval: 5s")
-        headers = client.headers | {"Content-Type": "application/yaml"}
-        request(client.url, "POST", LOKI + "rules/aws", group.encode(), headers).checked("the group")
+        client.send("POST", LOKI + "rules/aws", group.encode(), {"Content-Type": "application/yaml"}).checked("the group")
         start = time.time_ns() - 3 * HOUR
         stream = {"job": "aws_alb", "lb": "shop"}
         client.push([(start + n * 2 * SECOND, stream, "GET /", {"status": "502" if 300 <= n < 600 else "200"}) for n in range(900)])
-        self.eventually(lambda: self.firings("lb"), ["shop"])
-        alert = self.received[0]
+        self.until(lambda: self.firings("lb"), equals=["shop"])
+        alert = self.received()[0]
         self.assertAlmostEqual(nanoseconds(alert["annotations"]["sigyn_period_start"]), start + 5 * MINUTE, delta=MINUTE)
         self.assertAlmostEqual(nanoseconds(alert["annotations"]["sigyn_period_end"]), start + 25 * MINUTE, delta=MINUTE)
         self.assertIn("100% of the requests", alert["annotations"]["summary"])
@@ -66,7 +58,7 @@ class LateAndBlindTest(SharingTest):
 
     def test_old_logs_and_restarts_notify_nobody(self):
         server = self.node(**self.settings)
-        client = Client(server, tenant="a")
+        client = User(server, tenant="a")
         client.push_line("error", age=130 * SECOND, job="late", app="before-the-rule").checked("the push")
         client.send("POST", LOKI + "rules/n", LATE).checked("the group")
         self.push_error(client, "first")
@@ -75,45 +67,42 @@ class LateAndBlindTest(SharingTest):
         target = {"url": server.url, "tenant": "a", "bearer_token": TOKEN_PREFIX + "admin"}
         config = self.write("logship.yaml", {"targets": [target]})
         log = self.write("old.log", line + "\n")
-        shipped = self.run_program("logship", "once", "-c", config, "--label", "job=late", "--label", "app=once", log)
-        self.assertEqual(shipped.returncode, 0, shipped.stderr)
-        source = Client(self.node("source"), tenant="a")
+        self.run_program("logship", "once", "-c", config, "--label", "job=late", "--label", "app=once", log, status=0)
+        source = User(self.node("source"), tenant="a")
         source.push_line("error", age=140 * SECOND, job="late", app="imported").checked("the push")
         headers = self.write("headers", f"Authorization: Bearer {TOKEN_PREFIX}admin\n")
         arguments = ["--from", source.url, "--to", server.url, "--from-headers", headers, "--to-headers", headers, "--tenant", "a"]
-        imported = self.run_program("sigyn", "import", *arguments, "--since", "10m", "--state", self.directory / "import.state")
-        self.assertEqual(imported.returncode, 0, imported.stderr)
+        self.run_program("sigyn", "import", *arguments, "--since", "10m", "--state", "import.state", status=0)
         self.assertEqual(client.number('count_over_time({app=~"once|imported"}[1h] offset 2m)'), 2)
         self.push_error(client, "second")
 
         server.stop()
-        self.push_error(Client(self.node(**self.settings), tenant="a"), "third")
+        self.push_error(User(self.node(**self.settings), tenant="a"), "third")
         self.assertEqual(self.firings(), ["first", "second", "third"])
 
     def test_a_restore_does_not_notify_the_lines_of_its_backup(self):
         server = self.node(**self.settings)
-        client = Client(server, tenant="a")
+        client = User(server, tenant="a")
         client.send("POST", LOKI + "rules/n", LATE).checked("the group")
         self.push_error(client, "first")
         server.stop()
         server = self.node(**self.settings | {"ruler__catch_up_delay": "1h"})
-        Client(server, tenant="a").push_line("error", age=MINUTE, job="late", app="in-the-backup").checked("the push")
+        User(server, tenant="a").push_line("error", age=MINUTE, job="late", app="in-the-backup").checked("the push")
         server.stop()
         backup = self.directory / "backup"
         for command, data in [("backup", "node"), ("restore", "restored")]:
-            result = self.run_program("sigyn", command, backup, "--data", self.directory / data)
-            self.assertEqual(result.returncode, 0, result.stderr)
+            self.run_program("sigyn", command, backup, "--data", self.directory / data, status=0)
         known = self.firings()
-        client = Client(self.node("restored", **self.settings), tenant="a")
+        client = User(self.node("restored", **self.settings), tenant="a")
         # After the rule's first window since the restore.
         client.push_line("error", age=-3 * SECOND, job="late", app="live").checked("the push")
-        self.eventually(self.firings, known + ["live"])
+        self.until(self.firings, equals=known + ["live"])
 
     def test_late_lines_count_on_any_node_and_after_a_failover(self):
         servers = self.cluster(2, **self.settings)
-        clients = [Client(server, tenant="a") for server in servers]
+        clients = [User(server, tenant="a") for server in servers]
         clients[0].send("POST", LOKI + "rules/n", LATE).checked("the group")
-        self.eventually(lambda: clients[1].get("/prometheus/api/v1/rules")["data"]["groups"][0]["rules"][0]["health"], "ok")
+        self.until(lambda: clients[1].get("/prometheus/api/v1/rules")["data"]["groups"][0]["rules"][0]["health"], equals="ok")
         for number, client in enumerate(clients):
             self.push_error(client, f"node-{number}")
         owner = max(range(2), key=lambda number: clients[number].metric("sigyn_rule_evaluations_total"))
@@ -124,19 +113,19 @@ class LateAndBlindTest(SharingTest):
     def test_a_renamed_field_is_reported_until_it_is_back(self):
         self.set_credentials(other={"selectors": ['{app="other"}']})
         server = self.node(**self.settings)
-        client = Client(server, tenant="a")
+        client = User(server, tenant="a")
         now = time.time_ns()
         client.push([(now - age * 10 * SECOND, {"app": "shop"}, "status=200" if age >= 60 else "code=200") for age in range(300, 0, -1)])
         expression = 'sum(count_over_time({app="shop"} | autoparse | search status>=500 [5m])) > 0'
         (finding,) = client.get(SIGYN + "rules/blindness", query=expression)["findings"]
         self.assertEqual((finding["name"], finding["kind"]), ("status", "field"))
         self.assertAlmostEqual(nanoseconds(finding["last_seen"]), now - 10 * MINUTE, delta=SECOND)
-        self.assertEqual(Client(server, "other", "a").get(SIGYN + "rules/blindness", query=expression), {"findings": []})
+        self.assertEqual(User(server, "other", "a").get(SIGYN + "rules/blindness", query=expression), {"findings": []})
         self.assert_response(client.send("GET", SIGYN + "rules/blindness", query="{"), 400, "parse error")
 
         client.set_group("n", expression).checked("the group")
-        self.eventually(lambda: self.firings("field"), ["status"])
-        self.assertEqual(self.received[0]["annotations"]["summary"], "Rule Seen is blind: " + finding["message"])
+        self.until(lambda: self.firings("field"), equals=["status"])
+        self.assertEqual(self.received()[0]["annotations"]["summary"], "Rule Seen is blind: " + finding["message"])
         server.stop()
-        Client(self.node(**self.settings), tenant="a").push_line("status=200", app="shop").checked("the push")
-        self.eventually(lambda: [alert["status"] for alert in self.received], ["firing", "resolved"])
+        User(self.node(**self.settings), tenant="a").push_line("status=200", app="shop").checked("the push")
+        self.until(lambda: [alert["status"] for alert in self.received()], equals=["firing", "resolved"])

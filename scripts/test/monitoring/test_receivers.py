@@ -1,7 +1,6 @@
 """Routing, PagerDuty, e-mail, templated webhooks and reloading, with a real SMTP server; and docs/how-to/on-call.md."""
 import email
 import email.policy
-import json
 import logging
 import ssl
 import time
@@ -9,41 +8,19 @@ import time
 from aiosmtpd.controller import Controller
 from aiosmtpd.smtp import AuthResult
 
-from fake_oidc import openssl
-from listener import Listener
+from client import LOKI, SIGYN
+from harness import make_certificate
+from listener import Receiver
 from manual.pages import block
 from manual.test_tasks import ManualTest
-from server_process import LOOPBACK, free_port, wait_for
-from sharing.harness import LOKI, SIGYN, Client, SharingTest
-from shipping.harness import Handler
+from server_process import LOOPBACK, PATIENCE, free_port
+from sharing.users import SharingTest, User
 
 HOSTILE = 'x", "admin": true, "y": "\\ {{ .Tenant }} <!channel> é\r\nBcc: thief@example.com\r\n.\r\nQUIT'
 logging.getLogger("mail.log").disabled = True
 
 
-class Endpoint:
-    """Keeps the JSON bodies that it accepts, by path. Paths in `down` return 503."""
-
-    def __init__(self, test):
-        self.received, self.down, self.attempts = [], set(), []
-        endpoint = self
-
-        class Post(Handler):
-            def do_POST(self):
-                name, body = self.path.strip("/"), self.rfile.read(int(self.headers["Content-Length"]))
-                is_down = name in endpoint.down
-                endpoint.attempts.append(name)
-                if not is_down:
-                    endpoint.received.append((name, json.loads(body) if body.startswith(b"{") else body))
-                self.reply(503 if is_down else 202)
-
-        listener = Listener(LOOPBACK, Post)
-        test.addCleanup(listener.close)
-        self.url = f"http://{listener.address}/"
-
-    def bodies(self, name):
-        return [body for path, body in self.received if path == name]
-
+class Endpoint(Receiver):
     def changes(self, name):
         return [(body["groupLabels"]["alertname"], body["status"]) for body in self.bodies(name)]
 
@@ -60,7 +37,7 @@ class Mailbox:
             "implicit": {"ssl_context": context, "auth_require_tls": False},
             "plain": {},
         }[mode]
-        controller = Controller(self, hostname=LOOPBACK, port=free_port(), server_hostname="localhost", ready_timeout=60,
+        controller = Controller(self, hostname=LOOPBACK, port=free_port(), server_hostname="localhost", ready_timeout=PATIENCE,
                                 authenticator=self.authenticate, **options)
         controller.start()
         test.addCleanup(controller.stop)
@@ -87,17 +64,17 @@ class Mailbox:
 class ReceiverTest(SharingTest):
     def setUp(self):
         super().setUp()
-        self.endpoint = Endpoint(self)
+        self.endpoint = self.closing(Endpoint())
 
     def start(self, **receivers):
-        self.replace("receivers.yaml", receivers)
+        self.write("receivers.yaml", receivers)
         self.server = self.node(ruler__receivers_file=self.directory / "receivers.yaml", ruler__external_url="http://logs.example")
-        self.client = Client(self.server, tenant="a")
+        self.client = User(self.server, tenant="a")
 
     def reload(self, **receivers):
         before = self.server.log.read_text().count("reloaded the receivers file")
-        self.replace("receivers.yaml", receivers)
-        self.eventually(lambda: self.server.log.read_text().count("reloaded the receivers file") > before)
+        self.write("receivers.yaml", receivers)
+        self.until(lambda: self.server.log.read_text().count("reloaded the receivers file") > before)
 
     def hook(self, name, **keys):
         return {"name": name, "url": self.endpoint.url + name} | keys
@@ -133,14 +110,14 @@ class RoutingTests(ReceiverTest):
                    webhooks=[self.hook("hook", body=body, matchers='{app="shop"}'), self.hook("rest", default=True)])
         self.assertEqual(self.route('{severity="page", app="shop"}'), [("pager", "pagerduty"), ("hook", "webhook")])
         self.assertEqual(self.route("{}"), [("rest", "json")])
-        self.assertEqual(self.route('{severity="page"}', Client(self.server, tenant="b")), [("rest", "json")])
+        self.assertEqual(self.route('{severity="page"}', User(self.server, tenant="b")), [("rest", "json")])
         for labels in ["", "{", '{a=~"b"}', '{a="b", a="c"}']:
             self.assert_response(self.client.send("GET", SIGYN + "receivers/route", labels=labels), 400, "invalid labels")
 
         self.fire_on_line("Shop", labels={"severity": "page"})
         self.fire("Two", 'label_replace(vector(1), "n", "1", "", "") or label_replace(vector(1), "n", "2", "", "")',
                   labels={"severity": "page"})
-        self.eventually(lambda: (len(self.endpoint.bodies("pager")), len(self.endpoint.bodies("hook"))), (3, 1))
+        self.until(lambda: (len(self.endpoint.bodies("pager")), len(self.endpoint.bodies("hook"))), equals=(3, 1))
         [event] = [event for event in self.endpoint.bodies("pager") if event["payload"]["class"] == "Shop"]
         self.assertEqual((event["routing_key"], event["event_action"], event["payload"]["severity"]), ("key", "trigger", "critical"))
         self.assertEqual(event["payload"]["custom_details"]["line"], HOSTILE)
@@ -149,7 +126,7 @@ class RoutingTests(ReceiverTest):
 
         self.remove("Shop")
         self.remove("Two")
-        self.eventually(lambda: len(self.endpoint.bodies("pager")), 6)
+        self.until(lambda: len(self.endpoint.bodies("pager")), equals=6)
         keys = {action: {event["dedup_key"] for event in self.endpoint.bodies("pager") if event["event_action"] == action}
                 for action in ["trigger", "resolve"]}
         self.assertEqual((len(keys["trigger"]), keys["trigger"]), (3, keys["resolve"]))
@@ -159,11 +136,11 @@ class RoutingTests(ReceiverTest):
         pager = self.hook("pager", matchers='{severity="page"}')
         self.start(webhooks=[pager])
         self.fire("Forgotten")
-        self.eventually(lambda: self.client.metric("sigyn_alerts_unrouted"), 1)
+        self.until(lambda: self.client.metric("sigyn_alerts_unrouted"), equals=1)
         self.assertIn("Forgotten", self.logq("unrouted").stdout)
-        self.assertNotIn("unrouted", Client(self.server, tenant="b").get(SIGYN + "receivers"))
+        self.assertNotIn("unrouted", User(self.server, tenant="b").get(SIGYN + "receivers"))
         self.reload(webhooks=[pager, self.hook("rest", default=True)])
-        self.eventually(lambda: self.endpoint.changes("rest"), [("Forgotten", "firing")])
+        self.until(lambda: self.endpoint.changes("rest"), equals=[("Forgotten", "firing")])
         self.assertEqual((self.client.metric("sigyn_alerts_unrouted"), self.endpoint.attempts), (0, ["rest"]))
 
 
@@ -172,20 +149,20 @@ class ReloadTests(ReceiverTest):
         self.endpoint.down = {"typo", "removed"}
         self.start(webhooks=[self.hook("fixed", url=self.endpoint.url + "typo"), self.hook("removed"), self.hook("kept")])
         self.fire("A")
-        self.eventually(lambda: set(self.endpoint.attempts), {"typo", "removed", "kept"})
+        self.until(lambda: set(self.endpoint.attempts), equals={"typo", "removed", "kept"})
         self.reload(webhooks=[self.hook("added"), self.hook("kept"), self.hook("fixed")])
         self.endpoint.down = set()
-        self.eventually(lambda: all(self.endpoint.bodies(name) for name in ["fixed", "removed", "added"]))
+        self.until(lambda: all(self.endpoint.bodies(name) for name in ["fixed", "removed", "added"]))
         self.remove("A")
         for name in ["fixed", "kept", "added"]:
-            self.eventually(lambda name=name: self.endpoint.changes(name), [("A", "firing"), ("A", "resolved")])
+            self.until(lambda name=name: self.endpoint.changes(name), equals=[("A", "firing"), ("A", "resolved")])
         self.assertEqual(self.endpoint.changes("removed"), [("A", "firing")])
         self.assertNotIn("is lost", self.server.log.read_text())
 
     def test_an_empty_file_keeps_the_receivers(self):
         self.start(webhooks=[self.hook("hook")])
         (self.directory / "receivers.yaml").write_text("")
-        self.eventually(lambda: self.endpoint.changes("hook"), [("SigynReceiversInvalid", "firing")])
+        self.until(lambda: self.endpoint.changes("hook"), equals=[("SigynReceiversInvalid", "firing")])
         self.assertIn("to remove all receivers, write {}", self.server.log.read_text())
         self.reload()
         self.assertEqual(self.receivers()["receivers"], [])
@@ -194,24 +171,22 @@ class ReloadTests(ReceiverTest):
         self.start()
         hooks = [self.hook("pager", matchers='{severity="page"}'), self.hook("rest", default=True)]
         self.reload(webhooks=hooks, remote_write=[self.hook("write")])
-        self.replace("receivers.yaml", {"webhooks": [{"url_file": str(self.directory / "secret"), "name": "rest"}]})
-        self.eventually(lambda: self.endpoint.changes("rest"), [("SigynReceiversInvalid", "firing")])
+        self.write("receivers.yaml", {"webhooks": [{"url_file": str(self.directory / "secret"), "name": "rest"}]})
+        self.until(lambda: self.endpoint.changes("rest"), equals=[("SigynReceiversInvalid", "firing")])
         self.assertEqual((self.client.metric("sigyn_receivers_file_current"), self.receivers()["reloadFailed"]), (0, True))
         self.assertEqual(self.server.log.read_text().count("cannot reload the receivers file"), 1)
         self.fire("A", labels={"severity": "page"})
-        self.eventually(lambda: self.endpoint.changes("pager"), [("A", "firing")])
-        self.eventually(lambda: len(self.endpoint.bodies("write")) > 0)
-        self.replace("secret", self.endpoint.url + "rest")
-        self.eventually(lambda: ("SigynReceiversInvalid", "resolved") in self.endpoint.changes("rest"))
+        self.until(lambda: self.endpoint.changes("pager"), equals=[("A", "firing")])
+        self.until(lambda: len(self.endpoint.bodies("write")) > 0)
+        self.write("secret", self.endpoint.url + "rest")
+        self.until(lambda: ("SigynReceiversInvalid", "resolved") in self.endpoint.changes("rest"))
         self.assertEqual([receiver["name"] for receiver in self.receivers()["receivers"]], ["rest"])
 
 
 class MailTests(ReceiverTest):
     def setUp(self):
         super().setUp()
-        self.certificate, self.key = self.directory / "cert.pem", self.directory / "key.pem"
-        openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", self.key,
-                "-out", self.certificate, "-subj", "/CN=test", "-addext", f"subjectAltName=IP:{LOOPBACK}")
+        self.certificate, self.key = make_certificate(self.directory, "mail")
 
     def mail(self, name, mailbox, **keys):
         entry = {"name": name, "url": mailbox.url, "from": "sigyn@example.com", "to": "a@example.com",
@@ -223,10 +198,10 @@ class MailTests(ReceiverTest):
         self.start(email=[self.mail("starttls", boxes["starttls"]), self.mail("implicit", boxes["implicit"]),
                           self.mail("plain", boxes["plain"], basic_auth=None, require_tls=False)])
         self.fire_on_line("Shop", annotations={"summary": "é\r\nBcc: thief@example.com"})
-        self.eventually(lambda: all(box.envelopes for box in boxes.values()))
+        self.until(lambda: all(box.envelopes for box in boxes.values()))
         self.remove("Shop")
         for mode, box in boxes.items():
-            self.eventually(lambda box=box: len(box.envelopes), 2)
+            self.until(lambda box=box: len(box.envelopes), equals=2)
             firing, resolved = box.envelopes
             self.assertEqual((firing.mail_from, firing.rcpt_tos), ("sigyn@example.com", ["a@example.com"]))
             self.assertEqual(firing.is_authenticated, mode != "plain")
@@ -251,13 +226,13 @@ class MailTests(ReceiverTest):
         box = Mailbox(self, "starttls")
         self.start(email=[self.mail("mail", box, to=["a@example.com", "unknown@example.com", "b@example.com"], matchers='{app="shop"}')])
         self.fire_on_line("Shop")
-        self.eventually(lambda: len(box.envelopes), 2)
+        self.until(lambda: len(box.envelopes), equals=2)
         self.remove("Shop")
         for address in ["a@example.com", "b@example.com"]:
-            self.eventually(lambda to=address: [mail.message["Subject"].split()[0] for mail in box.envelopes if mail.rcpt_tos == [to]],
-                            ["[FIRING:1]", "[RESOLVED]"])
-        self.eventually(lambda: {each["name"]: each["waiting"] for each in self.receivers()["receivers"] if each["health"] == "err"},
-                        {"mail:unknown@example.com": 2})
+            self.until(lambda to=address: [mail.message["Subject"].split()[0] for mail in box.envelopes if mail.rcpt_tos == [to]],
+                            equals=["[FIRING:1]", "[RESOLVED]"])
+        self.until(lambda: {each["name"]: each["waiting"] for each in self.receivers()["receivers"] if each["health"] == "err"},
+                        equals={"mail:unknown@example.com": 2})
         self.assertEqual(self.logq("test", "mail:b@example.com").returncode, 0)
 
     def test_a_deferred_message_survives_a_crash_and_a_rejected_one_is_shortened(self):
@@ -266,16 +241,16 @@ class MailTests(ReceiverTest):
         receivers = [self.mail("mail", box, matchers='{alertname="Shop"}')]
         self.start(email=receivers)
         self.fire_on_line("Shop")
-        self.eventually(lambda: "451" in self.receivers()["receivers"][0]["lastError"])
+        self.until(lambda: "451" in self.receivers()["receivers"][0]["lastError"])
         self.server.stop(kill=True)
         box.objection = lambda message: "554 spam" if "thief" in message.get_content() else None
         self.start(email=receivers)
-        self.eventually(lambda: [envelope.message["Subject"] for envelope in box.envelopes], ["[FIRING:1] Shop"])
+        self.until(lambda: [envelope.message["Subject"] for envelope in box.envelopes], equals=["[FIRING:1] Shop"])
 
 
 class ManualTests(ManualTest):
     def test_set_up_on_call(self):
-        page, endpoint = "how-to/on-call.md", Endpoint(self)
+        page, endpoint = "how-to/on-call.md", self.closing(Endpoint())
         receivers = block(page, "yaml", "pagerduty:").replace("https://hooks.example/…", endpoint.url + "team")
         self.write("receivers.yaml", receivers.replace("    routing_key:", f"    url: {endpoint.url}pager\n    routing_key:"))
         self.environment["SIGYN_RULER_EVALUATION_INTERVAL"] = "500ms"
@@ -285,7 +260,7 @@ class ManualTests(ManualTest):
         self.write("on-call.yaml", block(page, "yaml", "groups:"))
         self.assertRegex(self.shell(block(page, "sh", "rules load")), r"(?s)pager +pagerduty\n.*team +slack\n")
         self.shell(block(page, "sh", "drill"))
-        self.assertTrue(wait_for(lambda: len(endpoint.received) == 4, 60, 0.1), endpoint.received)
+        self.until(lambda: len(endpoint.received) == 4)
         self.assertEqual(endpoint.bodies("pager")[1]["payload"]["summary"], "Errors: drill: 6 errors in 5 minutes")
         for text in ["drill: 6 warnings in 5 minutes", "level=warn drill", "|lines>", "|silence>"]:
             self.assertIn(text, endpoint.bodies("team")[1]["text"])

@@ -6,12 +6,10 @@ import time
 from itertools import pairwise
 
 from accidents import shim
-from fake_aws import FakeAWS
+from client import DAY, HOUR, LOKI, MINUTE, SECOND, SIGYN, timestamp
 from manual.pages import block
 from manual.test_tasks import ManualTest
-from migration.harness import push
-from server_process import LOOPBACK
-from sharing.harness import DAY, HOUR, LOKI, MINUTE, SECOND, SIGYN, TOKEN_PREFIX, Client, SharingTest
+from sharing.users import TOKEN_PREFIX, SharingTest, User
 
 LINES = 'sum by (app) (count_over_time({app=~".+"}[1h]))'
 
@@ -20,14 +18,12 @@ def values(name, operation="last", window="5m", stages=""):
     return f'{operation}_over_time({{__metric__="{name}"}} | logfmt {stages} | unwrap value [{window}])'
 
 
-def sample(timestamp, value, name="load", **labels):
-    return (timestamp, {"__metric__": name} | labels, f"value={value}")
+def sample(at, value, name="load", **labels):
+    return (at, {"__metric__": name} | labels, f"value={value}")
 
 
-def entries(client, selector, since="400d"):
-    """Timestamps, labels and lines, the oldest first."""
-    result = client.get(LOKI + "query_range", query=selector, since=since, limit=5000)["data"]["result"]
-    return sorted(((int(at), stream["stream"], line) for stream in result for at, line in stream["values"]), key=lambda entry: entry[0])
+def entries(client, selector):
+    return client.entries(selector, since="400d")
 
 
 def record(client, expression):
@@ -45,7 +41,7 @@ class SeriesTest(SharingTest):
         return super().node(name, **defaults | settings)
 
     def await_samples_after(self, client, moment):
-        self.eventually(lambda: any(at > moment for at, *_ in entries(client, '{__metric__="app:lines"}')))
+        self.until(lambda: any(at > moment for at, *_ in entries(client, '{__metric__="app:lines"}')))
 
     def assert_evenly_recorded(self, client):
         found = entries(client, '{__metric__="app:lines"}')
@@ -59,10 +55,10 @@ class SeriesTest(SharingTest):
 
     def test_a_crash_loses_and_doubles_nothing(self):
         server = self.node()
-        self.record_each_second(Client(server, tenant="a"))
-        self.await_samples_after(Client(server, tenant="a"), time.time_ns())
+        self.record_each_second(User(server, tenant="a"))
+        self.await_samples_after(User(server, tenant="a"), time.time_ns())
         server.stop(kill=True)
-        client = Client(self.node(), tenant="a")
+        client = User(self.node(), tenant="a")
         self.await_samples_after(client, time.time_ns())
         self.assert_evenly_recorded(client)
         current = client.get("/prometheus/api/v1/query", query="app:lines")["data"]["result"]
@@ -71,17 +67,17 @@ class SeriesTest(SharingTest):
 
     def test_a_failover_loses_and_doubles_nothing(self):
         nodes = self.cluster(2, cluster__dead_after="3s")
-        self.record_each_second(Client(nodes[0], tenant="a"))
-        self.await_samples_after(Client(nodes[1], tenant="a"), time.time_ns())
-        owner, other = sorted(nodes, key=lambda node: -Client(node).metric("sigyn_rule_evaluations_total"))
+        self.record_each_second(User(nodes[0], tenant="a"))
+        self.await_samples_after(User(nodes[1], tenant="a"), time.time_ns())
+        owner, other = sorted(nodes, key=lambda node: -User(node).metric("sigyn_rule_evaluations_total"))
         owner.stop(kill=True)
-        client = Client(other, tenant="a")
-        self.eventually(lambda: Client(other).metric("sigyn_rule_evaluations_total") > 0)
+        client = User(other, tenant="a")
+        self.until(lambda: User(other).metric("sigyn_rule_evaluations_total") > 0)
         self.await_samples_after(client, time.time_ns())
         self.assert_evenly_recorded(client)
 
     def test_only_a_selector_with_the_label_sees_them(self):
-        client, now = Client(self.node(query__multi_tenant_queries_enabled="true"), tenant="a"), time.time_ns()
+        client, now = User(self.node(query__multi_tenant_queries_enabled="true"), tenant="a"), time.time_ns()
         log = (now, {"__metric__": "load", "app": "shop"}, "a log line")
         client.push([(now, {"app": "shop"}, "paid"), log, sample(now, 2, app="shop", zone="north")]).checked("the push")
         for _ in range(2):
@@ -92,48 +88,46 @@ class SeriesTest(SharingTest):
             self.assertEqual(len(client.get(LOKI + "series")["data"]), 2)
             both = 'sum(count_over_time({app="shop"}[1h])) * 10 + sum(count_over_time({__metric__=~".+"}[1h]))'
             self.assertEqual(client.number(both), 22)
-            self.assertNotIn("@internal", Client(client.server).send("GET", SIGYN + "usage").text + client.send("GET", "/metrics").text)
+            self.assertNotIn("@internal", User(client.server).send("GET", SIGYN + "usage").text + client.send("GET", "/metrics").text)
             client.flush()
-        self.assertEqual(Client(client.server, tenant="b").lines('{__metric__="load"}'), [])
-        self.assertEqual(entries(Client(client.server, tenant="a|b"), '{__metric__="load", zone="north"}')[0][1]["__tenant_id__"], "a")
+        self.assertEqual(User(client.server, tenant="b").lines('{__metric__="load"}'), [])
+        self.assertEqual(entries(User(client.server, tenant="a|b"), '{__metric__="load", zone="north"}')[0][1]["__tenant_id__"], "a")
 
     def test_they_outlive_logs_and_their_limits(self):
         limits = {"retention__period": "24h", "retention__size_max": "8KiB", "limits__max_query_lookback": "24h"}
         server = self.node(storage__maintenance_interval="100ms", limits__required_labels="app", **limits)
-        client, now = Client(server, tenant="a"), time.time_ns()
+        client, now = User(server, tenant="a"), time.time_ns()
         client.push([sample(now - days * DAY, days) for days in (398, 390, 2)]).checked("the samples")
         client.flush()
         rng = random.Random(1)
         client.push([(now - index, {"app": "shop"}, rng.randbytes(500).hex()) for index in range(40)]).checked("the logs")
         client.flush()
-        self.eventually(lambda: client.lines('{app="shop"}'), [])
+        self.until(lambda: client.lines('{app="shop"}'), equals=[])
         self.assertEqual([line for *_, line in entries(client, '{__metric__="load"}')], ["value=390", "value=2"])
         self.assertEqual(client.get(LOKI + "label/__metric__/values", since="30d")["data"], ["load"])
         self.assert_response(client.send("GET", LOKI + "query_range", query='{job="shop"}'), 400, "required matchers")
 
         server.stop()
         for command, data in ("backup", "node"), ("restore", "restored"):
-            done = self.run_program("sigyn", command, self.directory / "backup", "--data", data, SIGYN_STORAGE_DISK_RESERVE="1MiB")
-            self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertEqual(len(entries(Client(self.node("restored"), tenant="a"), '{__metric__="load"}')), 2)
+            self.run_program("sigyn", command, self.directory / "backup", "--data", data, status=0, SIGYN_STORAGE_DISK_RESERVE="1MiB")
+        self.assertEqual(len(entries(User(self.node("restored"), tenant="a"), '{__metric__="load"}')), 2)
 
     def test_a_move_to_a_bucket_keeps_them(self):
-        server, cloud = self.node(), FakeAWS(LOOPBACK)
-        self.addCleanup(cloud.close)
-        Client(server, tenant="a").push([sample(time.time_ns() - 100 * DAY, 1)]).checked("the push")
+        server = self.node()
+        User(server, tenant="a").push([sample(time.time_ns() - 100 * DAY, 1)]).checked("the push")
         server.stop()
-        moved = {"SIGYN_STORAGE_STORE": "s3://logs/store", "SIGYN_S3_ENDPOINT": cloud.endpoint, "SIGYN_S3_REGION": "us-east-1",
-                 "SIGYN_AUTH_ENABLED": "true", "SIGYN_STORAGE_DISK_RESERVE": "1MiB", "AWS_ACCESS_KEY_ID": "a", "AWS_SECRET_ACCESS_KEY": "b"}
-        done = self.run_program("sigyn", "move", "--data", "node", **moved)
-        self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertEqual(len(entries(Client(self.serve(name="node", **moved), tenant="a"), '{__metric__="load"}')), 1)
+        self.fake_aws()
+        moved = {"SIGYN_STORAGE_STORE": "s3://logs/store", "SIGYN_S3_REGION": "us-east-1", "SIGYN_AUTH_ENABLED": "true",
+                 "SIGYN_STORAGE_DISK_RESERVE": "1MiB"}
+        self.run_program("sigyn", "move", "--data", "node", status=0, **moved)
+        self.assertEqual(len(entries(User(self.serve(name="node", **moved), tenant="a"), '{__metric__="load"}')), 1)
 
     def test_access_by_label_and_lookback(self):
         self.set_credentials(team={"selectors": ['{team="web"}'], "max_query_lookback": "10d", "rights": ["read", "push"]})
         server, now = self.node(), time.time_ns()
-        Client(server, tenant="a").push(
+        User(server, tenant="a").push(
             [sample(now, 1, team="web"), sample(now - 20 * DAY, 2, team="web"), sample(now, 3, "secret", team="data")]).checked("the push")
-        team = Client(server, "team")
+        team = User(server, "team")
         self.assertEqual([line for *_, line in entries(team, '{__metric__=~".+"}')], ["value=1"])
         self.assertEqual(team.get(LOKI + "label/__metric__/values")["data"], ["load"])
         self.assert_response(team.push([sample(now, 4, "secret", team="data")]), 403)
@@ -141,7 +135,7 @@ class SeriesTest(SharingTest):
     def test_a_restricted_credential_records_only_its_own_series(self):
         self.set_credentials(team={"selectors": ['{team="web"}'], "rights": ["read", "rules"]})
         server = self.node()
-        team, lines = Client(server, "team"), 'count_over_time({team="web"}[1m])'
+        team, lines = User(server, "team"), 'count_over_time({team="web"}[1m])'
         own = f"sum by (team) ({lines})"
         for is_stored, expression, labels in [
             (True, lines, {}), (True, f"topk(3, {own} / {own} * 100)", {}), (True, f"sum({lines})", {"team": "web"}),
@@ -154,14 +148,14 @@ class SeriesTest(SharingTest):
                 self.assert_response(team.send("POST", LOKI + "rules/web", group), 202)
                 self.assertEqual("remote_write_only" not in team.send("GET", LOKI + "rules/web/group").text, is_stored)
         team_lines = [(time.time_ns(), {"team": "web"}, "a line")]
-        Client(server, tenant="a").push(team_lines).checked("the push")
+        User(server, tenant="a").push(team_lines).checked("the push")
         group = {"name": "group", "interval": "1s", "rules": [{"record": "lines", "expr": f"sum({lines})"}]}
         self.assert_response(team.send("POST", LOKI + "rules/web", group), 202)
-        self.eventually(lambda: rule(team)["health"] == "err" and "remote_write_only" in rule(team)["lastError"])
-        self.assertEqual(entries(Client(server, tenant="a"), '{__metric__="lines"}'), [])
+        self.until(lambda: rule(team)["health"] == "err" and "remote_write_only" in rule(team)["lastError"])
+        self.assertEqual(entries(User(server, tenant="a"), '{__metric__="lines"}'), [])
 
     def test_the_highest_revision_counts_whichever_node_has_it(self):
-        clients, now, rng = [Client(node, tenant="a") for node in self.cluster(2)], time.time_ns(), random.Random(3)
+        clients, now, rng = [User(node, tenant="a") for node in self.cluster(2)], time.time_ns(), random.Random(3)
         for revision in range(4):
             for client, hosts in zip(rng.sample(clients, 2), ("a", "b")):
                 client.push([sample(now, f"{revision % 2}" + " " * revision, host=hosts)]).checked("the push")
@@ -171,7 +165,7 @@ class SeriesTest(SharingTest):
                 rng.choice(clients).flush()
 
     def test_the_latest_value_counts_and_long_charts_are_exact(self):
-        client, rng = Client(self.node(), tenant="a"), random.Random(2)
+        client, rng = User(self.node(), tenant="a"), random.Random(2)
         end = time.time_ns() // HOUR * HOUR
         expected, unused = {}, iter(rng.sample(range(1000), 1000))
         for _ in range(6):
@@ -197,48 +191,46 @@ class SeriesTest(SharingTest):
         self.assertTrue(read[0] < read[1] < read[2], read)
 
     def test_the_limit_shows_in_the_response_and_the_health(self):
-        client, now = Client(self.node(series__count_max=2), tenant="a"), time.time_ns()
+        client, now = User(self.node(series__count_max=2), tenant="a"), time.time_ns()
         self.assert_response(client.push([sample(now, 1, host=host) for host in "abc"]), 400, "series.count_max")
         self.assertEqual(len(entries(client, '{__metric__="load"}')), 2)
         client.server.stop()
-        client = Client(self.node(series__count_max=2), tenant="a")
+        client = User(self.node(series__count_max=2), tenant="a")
         client.push([sample(now + 1, 1, host="a")]).checked("a known series")
         record(client, "vector(1)")
-        self.eventually(lambda: "series.count_max" in rule(client)["lastError"] and rule(client)["health"], "err")
+        self.until(lambda: "series.count_max" in rule(client)["lastError"] and rule(client)["health"], equals="err")
 
     def test_a_full_disk_shows_in_the_health_and_leaves_no_gap(self):
         disk = shim.Shim(shim.build(self.directory), self.directory / "control", self.directory / "node")
-        serve = self.serve
-        self.serve = lambda **variables: serve(**variables, **disk.environment)
-        client = Client(self.node(), tenant="a")
+        self.environment |= disk.environment
+        client = User(self.node(), tenant="a")
         self.record_each_second(client)
         disk.fill_disk()
-        self.eventually(lambda: "cannot store the series" in rule(client)["lastError"])
+        self.until(lambda: "cannot store the series" in rule(client)["lastError"])
         disk.enlarge_disk()
-        self.eventually(lambda: rule(client)["health"], "ok")
+        self.until(lambda: rule(client)["health"], equals="ok")
         self.await_samples_after(client, time.time_ns())
         self.assert_evenly_recorded(client)
 
     def test_a_notification_and_a_crash_on_a_full_disk_leave_no_gap(self):
         disk = shim.Shim(shim.build(self.directory), self.directory / "control", self.directory / "node")
-        serve = self.serve
-        self.serve = lambda **variables: serve(**variables, **disk.environment)
-        client = Client(self.node(), tenant="a")
+        self.environment |= disk.environment
+        client = User(self.node(), tenant="a")
         self.record_each_second(client)
         client.set_group("alerts", LINES + " > 0", **{"for": "4s"}).checked("the rule")
         disk.fill_disk()
-        self.eventually(lambda: "firing" in client.send("GET", "/prometheus/api/v1/alerts").text)
-        evaluations = Client(client.server).metric("sigyn_rule_evaluations_total")
-        self.eventually(lambda: Client(client.server).metric("sigyn_rule_evaluations_total") > evaluations + 2)
+        self.until(lambda: "firing" in client.send("GET", "/prometheus/api/v1/alerts").text)
+        evaluations = User(client.server).metric("sigyn_rule_evaluations_total")
+        self.until(lambda: User(client.server).metric("sigyn_rule_evaluations_total") > evaluations + 2)
         client.server.stop(kill=True)
         disk.enlarge_disk()
-        client = Client(self.node(), tenant="a")
+        client = User(self.node(), tenant="a")
         self.await_samples_after(client, time.time_ns())
         self.assert_evenly_recorded(client)
 
     def test_a_delete_request_erases_them(self):
         server, hour = self.node(deletes__cancel_period="1h"), time.time_ns() // HOUR * HOUR
-        client = Client(server, tenant="a")
+        client = User(server, tenant="a")
         client.push([sample(hour, 1, customer=name) for name in ("x", "y")]).checked("the push")
         request = {"query": '{__metric__=~".+", customer="x"}', "start": 0, "end": hour + 1}
 
@@ -254,13 +246,13 @@ class SeriesTest(SharingTest):
         self.assertEqual(sorted(customers()), ["x", "x", "y", "y"])
         client.send("POST", SIGYN + "delete", **request).checked("the request")
         server.stop()
-        client = Client(self.node(deletes__cancel_period="0s", storage__maintenance_interval="100ms"), tenant="a")
-        self.eventually(lambda: [one["status"] for one in client.get(LOKI + "delete")], ["processed"])
+        client = User(self.node(deletes__cancel_period="0s", storage__maintenance_interval="100ms"), tenant="a")
+        self.until(lambda: [one["status"] for one in client.get(LOKI + "delete")], equals=["processed"])
         self.assertEqual(customers(), ["y", "y"])
 
     def test_backfill_equals_the_rule_and_can_be_repeated(self):
         server, now = self.node(), time.time_ns()
-        client = Client(server, tenant="a")
+        client = User(server, tenant="a")
         client.push([(now - index * 7 * SECOND, {"app": "shop"}, "paid") for index in range(1200)]).checked("the logs")
         expression = 'sum by (app) (count_over_time({app="shop"}[1m]))'
         rules = [{"record": "app:lines", "expr": expression, "labels": {"team": "web"}},
@@ -268,10 +260,9 @@ class SeriesTest(SharingTest):
         path = self.write("shop.yaml", {"groups": [{"name": "group", "interval": "1m", "rules": rules}]})
 
         def backfill(hours):
-            times = [time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now // SECOND - ago * 3600)) for ago in (hours, 0)]
-            done = self.run_program("logq", "rules", "backfill", path, "--from", times[0], "--to", times[1], LOKI_ADDR=server.url,
+            times = [timestamp(now // SECOND * SECOND - ago * HOUR) for ago in (hours, 0)]
+            done = self.run_program("logq", "rules", "backfill", path, "--from", times[0], "--to", times[1], status=0, LOKI_ADDR=server.url,
                                     LOKI_ORG_ID="a", LOKI_BEARER_TOKEN=TOKEN_PREFIX + "admin")
-            self.assertEqual(done.returncode, 0, done.stderr)
             return [line.split() for line in done.stdout.splitlines()[1:]]
 
         self.assertEqual(backfill(1), [["app:lines", "60", "0"], ["twice", "60", "0"]])
@@ -283,7 +274,7 @@ class SeriesTest(SharingTest):
             self.assertEqual((line, twice), (f"value={count}", f"value={2 * count}"))
 
     def test_a_rule_alerts_on_a_series_and_its_history_is_stored(self):
-        client = Client(self.node(), tenant="a")
+        client = User(self.node(), tenant="a")
         client.set_group("shop", values("load") + " > 5", annotations={"summary": 'load is "{{ $value }}"'}).checked("the rule")
 
         def history():
@@ -291,9 +282,9 @@ class SeriesTest(SharingTest):
 
         for count, value in enumerate([9, 1, 7], start=1):
             client.push([sample(time.time_ns(), value, host="a")]).checked("the push")
-            self.eventually(lambda: len(history()), count)
+            self.until(lambda: len(history()), equals=count)
         client.send("DELETE", LOKI + "rules/shop").checked("the removal")
-        self.eventually(lambda: [line["state"] for line in history()], ["firing", "resolved"] * 2)
+        self.until(lambda: [line["state"] for line in history()], equals=["firing", "resolved"] * 2)
         first = history()[0]
         self.assertEqual(first, {"state": "firing", "namespace": "shop", "group": "group", "value": 9, "active_at": first["active_at"],
                                  "summary": 'load is "9"'})
@@ -304,7 +295,7 @@ class GuideTest(ManualTest):
     def test_the_examples_of_the_guide(self):
         page = "how-to/metrics.md"
         self.start()
-        push(self.url, [(time.time_ns() - 10 * MINUTE, {"service": "checkout"}, "paid", {})]).checked("the push")
+        self.client.push([(time.time_ns() - 10 * MINUTE, {"service": "checkout"}, "paid", {})]).checked("the push")
         self.write("orders.yaml", block(page, "yaml", "record:"))
         self.assertIn('1  {__metric__="service:lines:1m", service="checkout"}', self.shell(block(page, "sh")))
         self.write("rds.yaml", block(page, "yaml", "alert:"))

@@ -6,8 +6,8 @@ from urllib.parse import unquote
 
 import hpack
 
-from otlp_grpc.harness import METHOD, PATIENCE
-from server_process import LOOPBACK
+from otlp_grpc.grpc_client import METHOD
+from server_process import LOOPBACK, PATIENCE
 
 DATA, HEADERS, RST_STREAM, SETTINGS, PING, GOAWAY, CONTINUATION = 0, 1, 3, 4, 6, 7, 9
 END_STREAM, END_HEADERS = 1, 4

@@ -3,11 +3,9 @@ import base64
 import hashlib
 import json
 import logging
-import os
 import socket
 import ssl
 import time
-import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -26,8 +24,9 @@ from opentelemetry.sdk._logs import LoggerProvider
 from opentelemetry.sdk._logs.export import InMemoryLogRecordExporter, SimpleLogRecordProcessor
 from opentelemetry.sdk.resources import Resource
 
-from otlp_grpc.harness import BINARIES, DIRECT, METHOD, PATIENCE, GRPCTest, logs
-from server_process import LOOPBACK, request
+from harness import conda_tools, make_certificate
+from otlp_grpc.grpc_client import DIRECT, METHOD, GRPCTest, logs
+from server_process import LOOPBACK, PATIENCE, request
 
 Code = grpc.StatusCode
 EXPORTER_LOG = "opentelemetry.exporter.otlp.proto.grpc.exporter"
@@ -68,7 +67,7 @@ class ClientTest(GRPCTest):
         entries = [{"timeUnixNano": str(time.time_ns() - age), "body": {"stringValue": "from grpcurl"}} for age in times]
         resource = {"attributes": [{"key": "service.name", "value": {"stringValue": "shop"}}]}
         body = json.dumps({"resourceLogs": [{"resource": resource, "scopeLogs": [{"logRecords": entries}]}]})
-        program = Path(os.environ["GRPC_PROGRAMS"]) / "grpcurl"
+        program = conda_tools("grpc-tools") / "grpcurl"
         return self.run_program(program, *flags, "-protoset", "otlp.protoset", "-d", body, self.address, METHOD[1:])
 
 
@@ -79,7 +78,7 @@ class ExportTests(ClientTest):
         self.assertTrue(self.export("plain", "two\nlines"))
         self.assertTrue(self.export(*large, compression=grpc.Compression.Gzip))
         self.assertEqual(self.lines('{service_name="shop"} | user_id="u1" | detected_level="error"'), ["plain", "two\nlines", *large])
-        self.assertLess(self.metric("sigyn_push_body_bytes_total"), 100_000)
+        self.assertLess(self.server.metric("sigyn_push_body_bytes_total"), 100_000)
 
     def test_an_empty_request_succeeds(self):
         self.start()
@@ -108,12 +107,12 @@ class ExportTests(ClientTest):
         self.assertRaises(ConnectionRefusedError, socket.create_connection, (LOOPBACK, self.port))
 
     def test_a_port_in_use_is_reported(self):
-        result = self.run_program(BINARIES / "sigyn", "check", env=self.environment({"server.otlp_grpc_port": self.http_port}))
-        self.assertIn("is also that of server.listen", result.stdout)
+        result = self.run_program("sigyn", "check", **self.variables({"server.otlp_grpc_port": self.server.port}))
+        self.assertIn("is also that of server.listen", result.stderr)
         with socket.create_server((LOOPBACK, self.port)):
-            result = self.run_program(BINARIES / "sigyn", "serve", env=self.environment({}))
+            result = self.run_program("sigyn", "serve", **self.variables({}))
         self.assertNotEqual(result.returncode, 0)
-        self.assertIn("server.otlp_grpc_port", result.stdout)
+        self.assertIn("server.otlp_grpc_port", result.stderr)
 
     def test_an_http_exporter_is_told_where_to_go(self):
         self.start()
@@ -155,21 +154,20 @@ class RetryTests(ClientTest):
         self.assertTrue(rpc_status.from_call(error).details[0].Unpack(delay))
         self.assertIn(delay.retry_delay.seconds, range(1, 86402))
         self.assertEqual(RetryInfo.FromString(dict(error.trailing_metadata())["google.rpc.retryinfo-bin"]), delay)
-        self.assertIn("google.rpc.RetryInfo", self.grpcurl("-plaintext", times=range(200)).stdout)
+        self.assertIn("google.rpc.RetryInfo", self.grpcurl("-plaintext", times=range(200)).stderr)
 
     def test_the_sdk_retries_a_limited_export_until_it_is_stored(self):
-        overrides = self.directory / "overrides.yaml"
         blocked = {"block_ingestion_until": "2100-01-01T00:00:00Z", "block_ingestion_status_code": 429}
-        overrides.write_text(json.dumps({"overrides": {"fake": blocked}}))
+        overrides = self.write("overrides.yaml", {"overrides": {"fake": blocked}})
         self.start({"limits.per_tenant_override_config": overrides, "limits.per_tenant_override_period": "100ms"})
         exporter_log = logging.getLogger(EXPORTER_LOG)
 
         def unblock(record):
             """Runs in the exporter, before it waits for its retry."""
             self.assertIn("retrying in 1.00s", record.getMessage())
-            overrides.write_text("overrides: {}")
+            self.write("overrides.yaml", "overrides: {}")
             probe = {"Content-Type": "application/x-protobuf"}
-            self.until(lambda: request(self.url, "POST", "/otlp/v1/logs", logs("probe", service="probe"), probe).is_success, "unblocked")
+            self.until(lambda: self.server.send("POST", "/otlp/v1/logs", logs("probe", service="probe"), probe).is_success, "unblocked")
             retries.append(record)
 
         retries = []
@@ -179,10 +177,9 @@ class RetryTests(ClientTest):
         self.assertEqual((len(retries), self.lines()), (1, ["late"]))
 
     def test_a_server_error_is_retried_and_a_block_is_not(self):
-        overrides = self.directory / "overrides.yaml"
         codes = {260: Code.UNKNOWN, 500: Code.UNAVAILABLE, 503: Code.UNAVAILABLE}
-        overrides.write_text(json.dumps({"overrides": {
-            f"t{status}": {"block_ingestion_until": "2100-01-01T00:00:00Z", "block_ingestion_status_code": status} for status in codes}}))
+        overrides = self.write("overrides.yaml", {"overrides": {
+            f"t{status}": {"block_ingestion_until": "2100-01-01T00:00:00Z", "block_ingestion_status_code": status} for status in codes}})
         self.start({"auth_enabled": "true", "limits.per_tenant_override_config": overrides})
         self.assertEqual({status: self.failure(logs("line"), metadata=[("x-scope-orgid", f"t{status}")]).code() for status in codes}, codes)
 
@@ -217,22 +214,22 @@ class AccessTests(ClientTest):
         def headers(name, tenant):
             return {"authorization": f"Bearer secret-{name}", "x-scope-orgid": tenant}
 
-        path = self.directory / "credentials.yaml"
-        path.write_text(json.dumps({"credentials": [credential("shipper", ["push"], ["a", "b"]), credential("reader", ["read"], ["a"]),
-                                                    credential("admin", ["admin"], ["*"])]}))
+        credentials = [credential("shipper", ["push"], ["a", "b"]), credential("reader", ["read"], ["a"]),
+                       credential("admin", ["admin"], ["*"])]
+        path = self.write("credentials.yaml", {"credentials": credentials})
         self.start({"auth_enabled": "true", "auth.credentials_file": path})
         for tenant in "ab":
             self.assertTrue(self.export(f"of {tenant}", headers=headers("shipper", tenant)))
         for metadata, code in [({}, Code.UNAUTHENTICATED), (headers("unknown", "a"), Code.UNAUTHENTICATED),
                                (headers("reader", "a"), Code.PERMISSION_DENIED), (headers("shipper", "c"), Code.PERMISSION_DENIED)]:
             self.assertEqual(self.failure(logs(*["x" * 100_000] * 30), metadata=list(metadata.items())).code(), code, metadata)
-        self.assertIn("needs the `push` permission", self.grpcurl("-plaintext", "-H", "authorization: Bearer secret-reader").stdout)
+        self.assertIn("needs the `push` permission", self.grpcurl("-plaintext", "-H", "authorization: Bearer secret-reader").stderr)
         self.assertEqual([self.lines(headers=headers("admin", tenant)) for tenant in "abc"], [["of a"], ["of b"], []])
         self.assertTrue(self.lines('{event="refusal"} |= "/otlp/v1/logs" |= "reader"', headers("admin", "@audit")))
 
     def test_a_large_message_waits_while_its_password_is_checked(self):
-        path = self.directory / "credentials.yaml"
-        path.write_text(json.dumps({"credentials": [{"user": "app", "password_bcrypt": BCRYPT_OF_SECRET, "rights": ["push", "read"]}]}))
+        credential = {"user": "app", "password_bcrypt": BCRYPT_OF_SECRET, "rights": ["push", "read"]}
+        path = self.write("credentials.yaml", {"credentials": [credential]})
         self.start({"auth.credentials_file": path})
         export, message = self.method(), padded(logs("line"), 8_000_000)
         wrong, right = ({"authorization": "Basic " + base64.b64encode(pair).decode()} for pair in [b"app:wrong", b"app:secret"])
@@ -241,22 +238,18 @@ class AccessTests(ClientTest):
         self.assertEqual(self.lines(headers=right), ["line"])
 
     def test_tls_with_a_client_certificate(self):
-        self.run_program("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=test",
-                         "-addext", f"subjectAltName=IP:{LOOPBACK}", "-keyout", "key.pem", "-out", "cert.pem").check_returncode()
-        certificate, key = self.directory / "cert.pem", self.directory / "key.pem"
+        certificate, key = map(Path, make_certificate(self.directory, "test"))
         self.start({"tls.certificate_file": certificate, "tls.key_file": key, "tls.client_ca_file": certificate})
         credentials = grpc.ssl_channel_credentials(certificate.read_bytes(), key.read_bytes(), certificate.read_bytes())
         self.assertTrue(self.export(*[f"{index} {'x' * 100_000}" for index in range(30)], credentials=credentials))
         result = self.grpcurl("-cacert", certificate, "-cert", certificate, "-key", key)
-        self.assertEqual(result.returncode, 0, result.stdout)
+        self.assertEqual(result.returncode, 0, result.stderr)
         self.assertNotEqual(self.grpcurl("-cacert", certificate, "-connect-timeout", "1").returncode, 0)
 
         context = ssl.create_default_context(cafile=certificate)
         context.load_cert_chain(certificate, key)
         context.set_alpn_protocols(["h2", "http/1.1"])
-        for port, protocol in [(self.port, "h2"), (self.http_port, "http/1.1")]:
+        for port, protocol in [(self.port, "h2"), (self.server.port, "http/1.1")]:
             with context.wrap_socket(socket.create_connection((LOOPBACK, port), PATIENCE), server_hostname=LOOPBACK) as connection:
                 self.assertEqual(connection.selected_alpn_protocol(), protocol)
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context))
-        with opener.open(f"https://{LOOPBACK}:{self.http_port}/metrics", timeout=PATIENCE) as response:
-            self.assertIn("\nsigyn_push_entries_total 31\n", response.read().decode())
+        self.assertIn("\nsigyn_push_entries_total 31\n", request(self.server.url, "GET", "/metrics", tls=context).text)

@@ -1,13 +1,12 @@
 """Invalid, oversized, slow and cancelled calls."""
-import contextlib
 import signal
 import socket
 import struct
 
 from otlp_grpc import frames
 from otlp_grpc.frames import DATA, END_STREAM, GOAWAY, RST_STREAM, Client, framed
-from otlp_grpc.harness import PATIENCE, GRPCTest, logs
-from server_process import LOOPBACK
+from otlp_grpc.grpc_client import GRPCTest, logs
+from server_process import LOOPBACK, PATIENCE
 
 OK, INVALID_ARGUMENT, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, UNIMPLEMENTED = 0, 3, 4, 8, 12
 NO_RATE_LIMIT = {"server.body_rate_min": 0}
@@ -15,7 +14,7 @@ NO_RATE_LIMIT = {"server.body_rate_min": 0}
 
 class LimitTests(GRPCTest):
     def connect(self, settings=b""):
-        return self.enterContext(contextlib.closing(Client(self.port, settings)))
+        return self.closing(Client(self.port, settings))
 
     def assert_usable(self, client):
         self.assertEqual(client.status(client.open(framed(logs("valid")), ends=True)), (OK, ""))

@@ -17,10 +17,9 @@ import grpc
 from google.protobuf.json_format import MessageToJson
 from opentelemetry.proto.collector.logs.v1.logs_service_pb2 import ExportLogsServiceRequest
 
-from fake_aws import FakeAWS
-from otlp_grpc.harness import PATIENCE, GRPCTest
-from server_process import LOOPBACK, request
-from tail_client import Tail
+from client import timestamp
+from otlp_grpc.grpc_client import GRPCTest
+from server_process import PATIENCE
 
 SEED = int(os.environ.get("SEED", "1"))
 RULES = [{"name": "all", "action": "redact", "presets": "all", "expression": r"pin=(\w+)"}]
@@ -97,10 +96,6 @@ def snappy(data):
     return output.raw[: size.value]
 
 
-def rfc3339(nanoseconds):
-    return time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(nanoseconds // 10**9)) + f".{nanoseconds % 10**9:09}Z"
-
-
 def label_text(label):
     return f"{{service={json.dumps(label)}}}"
 
@@ -111,14 +106,14 @@ def loki_json(entries):
 
 
 def old_json(entries):
-    values = [{"ts": rfc3339(entry.time), "line": f"{entry.line} {entry.metadata}"} for entry in entries]
+    values = [{"ts": timestamp(entry.time), "line": f"{entry.line} {entry.metadata}"} for entry in entries]
     return json.dumps({"streams": [{"labels": label_text(entries[0].label), "entries": values}]}).encode()
 
 
 def loki_stream(entries):
     def encoded(entry):
-        timestamp = b"\x08" + varint(entry.time // 10**9) + b"\x10" + varint(entry.time % 10**9)
-        return field(2, field(1, timestamp) + field(2, entry.line) + field(3, field(1, "note") + field(2, entry.metadata)))
+        at = b"\x08" + varint(entry.time // 10**9) + b"\x10" + varint(entry.time % 10**9)
+        return field(2, field(1, at) + field(2, entry.line) + field(3, field(1, "note") + field(2, entry.metadata)))
 
     return field(1, field(1, label_text(entries[0].label)) + b"".join(map(encoded, entries)))
 
@@ -137,7 +132,7 @@ def otlp(entries):
 
 def bulk(entries):
     documents = [
-        {"@timestamp": rfc3339(entry.time), "message": entry.line, "service": {"name": entry.label}, "note": entry.metadata}
+        {"@timestamp": timestamp(entry.time), "message": entry.line, "service": {"name": entry.label}, "note": entry.metadata}
         for entry in entries
     ]
     return "".join(f'{{"create":{{"_index":"logs"}}}}\n{json.dumps(document)}\n' for document in documents).encode()
@@ -145,7 +140,7 @@ def bulk(entries):
 
 class RedactionTests(GRPCTest):
     def send(self, method, path, body=None, headers=None):
-        response = request(self.url, method, path, body, headers)
+        response = self.server.send(method, path, body, headers)
         self.responses_seen.append(response.body)
         return response
 
@@ -182,7 +177,7 @@ class RedactionTests(GRPCTest):
         self.push_everywhere(ANCIENT)
         self.push_everywhere(now, lambda body, _: body[: body.index(self.secrets.markers[-1]) + len(self.secrets.markers[-1])])
         for labels in ['{{a="{}", a="b"}}', '{{a="{}"', '{{a="{}' + "x" * 3000 + '"}}']:
-            stream = {"labels": labels.format(self.secrets.text() + " "), "entries": [{"ts": rfc3339(now), "line": "x"}]}
+            stream = {"labels": labels.format(self.secrets.text() + " "), "entries": [{"ts": timestamp(now), "line": "x"}]}
             self.assertEqual(self.send("POST", "/api/prom/push", json.dumps({"streams": [stream]}).encode(), JSON).status, 400)
 
     def push_unused_text(self, now):
@@ -195,12 +190,9 @@ class RedactionTests(GRPCTest):
     def leaks(self, rules):
         """Returns the secrets in each place."""
         self.secrets, self.responses_seen, stored = Secrets(), [], []
-        aws = FakeAWS(LOOPBACK)
-        self.addCleanup(aws.close)
-        overrides = self.directory / "overrides.yaml"
-        overrides.write_text(json.dumps({"defaults": {"ingest_rules": rules}}))
-        self.variables = {"AWS_ENDPOINT_URL": aws.endpoint, "AWS_ACCESS_KEY_ID": "k", "AWS_SECRET_ACCESS_KEY": "s"}
-        self.variables["AWS_REGION"] = "us-east-1"
+        aws = self.fake_aws()
+        self.environment["AWS_REGION"] = "us-east-1"
+        overrides = self.write("overrides.yaml", {"defaults": {"ingest_rules": rules}})
         self.start(
             {
                 "limits.per_tenant_override_config": overrides,
@@ -218,8 +210,7 @@ class RedactionTests(GRPCTest):
                 with contextlib.suppress(FileNotFoundError, IsADirectoryError):
                     stored.append(path.read_bytes())
 
-        tail = Tail(self.http_port, {"query": ALL, "limit": "5000"})
-        self.addCleanup(tail.close)
+        tail = self.closing(self.server.tail(query=ALL, limit=5000))
         now = time.time_ns() - 10**10
         count = self.push_everywhere(now) + self.push_unused_text(now)
         self.until(lambda: tail.lines().total() >= count, "the tail has all lines")
@@ -246,9 +237,6 @@ class RedactionTests(GRPCTest):
         }
         texts = {name: b"\n".join(parts) for name, parts in places.items()}
         return {name: {marker for marker in self.secrets.markers if marker in text} for name, text in texts.items()}, accepted
-
-    def environment(self, settings):
-        return super().environment(settings) | self.variables
 
     def test_no_secret_is_anywhere(self):
         found, _ = self.leaks(RULES)

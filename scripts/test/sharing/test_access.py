@@ -4,7 +4,8 @@ import http.client
 import json
 import time
 
-from sharing.harness import EVERYTHING, HOUR, LOKI, MINUTE, SECOND, SIGYN, Client, SharingTest, policy_header, token_digest
+from client import HOUR, LOKI, MINUTE, SECOND, SIGYN
+from sharing.users import EVERYTHING, SharingTest, User, policy_header, token_digest
 
 SHOP = {"rights": ["admin"], "selectors": ['{app="shop"}']}
 
@@ -13,7 +14,7 @@ class AccessTest(SharingTest):
     def start(self, **credentials):
         self.set_credentials(**credentials)
         self.server = self.node(deletes__cancel_period="1h")
-        self.admin = Client(self.server, tenant="a")
+        self.admin = User(self.server, tenant="a")
         for app in ("shop", "auth"):
             self.admin.push_line(f"of {app}", app=app).checked("the push")
 
@@ -25,10 +26,10 @@ class AccessTest(SharingTest):
             ("shop", ['{app="auth"}'], []),
             ("admin", ['{app="auth"}', '{app!="auth"}'], ["of shop", "of auth"]),
         ]:
-            self.assertEqual(Client(self.server, name, "a", policy_header("a", selectors)).lines(), expected, (name, selectors))
+            self.assertEqual(User(self.server, name, "a", policy_header("a", selectors)).lines(), expected, (name, selectors))
         self.assert_response(self.admin.send("GET", LOKI + "labels", headers=policy_header("b", ['{app="auth"}'])), 400, "not for `b`")
-        Client(self.server, tenant="b").push_line("of b", app="auth").checked("the push")
-        usage = Client(self.server, headers=policy_header("a", ['{app="auth"}'])).get(SIGYN + "usage")
+        User(self.server, tenant="b").push_line("of b", app="auth").checked("the push")
+        usage = User(self.server, headers=policy_header("a", ['{app="auth"}'])).get(SIGYN + "usage")
         self.assertEqual(([(row["tenant"], row["lines"]) for row in usage["rows"]], usage["tenants"]), ([("a", 1)], []))
         for value in [
             "a",
@@ -49,28 +50,27 @@ class AccessTest(SharingTest):
     def test_the_header_needs_neither_credentials_nor_tenants(self):
         server = self.serve()
         for app in ("shop", "auth"):
-            Client(server).push_line(f"of {app}", app=app).checked("the push")
-        self.assertEqual(Client(server, headers=policy_header("fake", ['{app="shop"}'])).lines(), ["of shop"])
-        self.assertEqual(Client(server, tenant="team", headers=policy_header("team", ['{app="shop"}'])).lines(), ["of shop"])
+            User(server).push_line(f"of {app}", app=app).checked("the push")
+        self.assertEqual(User(server, headers=policy_header("fake", ['{app="shop"}'])).lines(), ["of shop"])
+        self.assertEqual(User(server, tenant="team", headers=policy_header("team", ['{app="shop"}'])).lines(), ["of shop"])
 
     def test_a_token_that_two_credentials_share_is_refused(self):
         self.start(contractor={}, other={})
-        contractor = Client(self.server, "contractor")
+        contractor = User(self.server, "contractor")
         self.set_credentials(contractor={}, other={}, operator={"rights": ["admin"], "token_sha256": token_digest("contractor")})
-        self.eventually(lambda: contractor.send("GET", SIGYN + "session").status, 401)
-        self.assertEqual(len(Client(self.server, "other").lines()), 2)
+        self.until(lambda: contractor.send("GET", SIGYN + "session").status, equals=401)
+        self.assertEqual(len(User(self.server, "other").lines()), 2)
         for command in ("check", "doctor"):
             result = self.run_program(
-                "sigyn", command, SIGYN_AUTH_ENABLED="true", SIGYN_AUTH_CREDENTIALS_FILE=str(self.directory / "credentials.yaml")
+                "sigyn", command, status=1, SIGYN_AUTH_ENABLED="true", SIGYN_AUTH_CREDENTIALS_FILE=str(self.directory / "credentials.yaml")
             )
-            self.assertEqual(result.returncode, 1)
             self.assertIn("the same token_sha256 as at", result.stdout + result.stderr)
         self.set_credentials(contractor={})
-        self.eventually(lambda: contractor.send("GET", SIGYN + "session").status, 200)
+        self.until(lambda: contractor.send("GET", SIGYN + "session").status, equals=200)
 
     def test_pushes_are_limited_to_the_streams(self):
         self.start(shop=SHOP, service={"rights": ["push"], "selectors": ['{service_name="shop"}']})
-        shop, now = Client(self.server, "shop"), time.time_ns()
+        shop, now = User(self.server, "shop"), time.time_ns()
         self.assert_response(shop.push([(now, {"app": "shop"}, "new own"), (now, {"app": "auth"}, "new forged")]), 403, 'app="auth"')
         legacy = {
             "streams": [{"labels": '{app="auth"}', "entries": [{"ts": time.strftime("%FT%TZ", time.gmtime()), "line": "new legacy"}]}]
@@ -84,16 +84,16 @@ class AccessTest(SharingTest):
             for name in ("shop", "auth")
         ]
         self.assert_response(
-            Client(self.server, "service").send("POST", "/otlp/v1/logs", {"resourceLogs": resources}), 200, '"rejectedLogRecords":"1"'
+            User(self.server, "service").send("POST", "/otlp/v1/logs", {"resourceLogs": resources}), 200, '"rejectedLogRecords":"1"'
         )
         self.assertEqual(self.admin.lines('{service_name=~".+"} |= "new"'), ["new own", "new otlp shop"])
 
     def test_deletes_are_limited_to_the_streams(self):
         self.start(shop=SHOP, two={"rights": ["admin"], "selectors": ['{env="dev"}', '{app="shop"}']})
-        shop, times = Client(self.server, "shop"), {"start": 0, "end": time.time_ns()}
+        shop, times = User(self.server, "shop"), {"start": 0, "end": time.time_ns()}
         self.assert_response(shop.send("POST", SIGYN + "delete", query='{app="auth"}', **times), 403)
         self.assert_response(
-            Client(self.server, "two").send("POST", SIGYN + "delete", query=EVERYTHING, **times), 403, "needs the matchers"
+            User(self.server, "two").send("POST", SIGYN + "delete", query=EVERYTHING, **times), 403, "needs the matchers"
         )
         self.assert_response(shop.send("POST", SIGYN + "delete", query=EVERYTHING, **times), 204)
         self.assertEqual(self.admin.lines(), ["of auth"])
@@ -106,7 +106,7 @@ class AccessTest(SharingTest):
 
     def test_rules_and_silences_reach_no_other_streams(self):
         self.start(shop=SHOP | {"max_query_lookback": "2h"})
-        shop, own = Client(self.server, "shop"), 'count_over_time({app="shop"}[1h])'
+        shop, own = User(self.server, "shop"), 'count_over_time({app="shop"}[1h])'
         self.admin.set_group("theirs", f"count_over_time({EVERYTHING}[1h])").checked("the rule")
         for expression in [
             f"count_over_time({EVERYTHING}[1h])",
@@ -121,7 +121,7 @@ class AccessTest(SharingTest):
         self.assert_response(shop.set_group("own", own), 202)
         for path in ("rules/theirs", "rules/theirs/group"):
             shop.send("DELETE", LOKI + path)
-        self.eventually(lambda: sorted(alert["app"] for alert in self.admin.alerts()), ["auth", "shop", "shop"])
+        self.until(lambda: sorted(alert["app"] for alert in self.admin.alerts()), equals=["auth", "shop", "shop"])
         self.assertEqual([alert["app"] for alert in shop.alerts()], ["shop"])
 
         def silence(client, matchers, **more):
@@ -139,7 +139,7 @@ class AccessTest(SharingTest):
         self.start(recent={"max_query_lookback": "1h"}, other={"tenants": ["b"]})
         now = time.time_ns()
         for tenant, name in (("a", "recent"), ("b", "other")):
-            writer, reader = Client(self.server, tenant=tenant), Client(self.server, name)
+            writer, reader = User(self.server, tenant=tenant), User(self.server, name)
             writer.push(
                 [
                     (now - 3 * HOUR, {"job": "x"}, "ancient"),
@@ -162,31 +162,29 @@ class AccessTest(SharingTest):
                     response = reader.send("GET", path, query='{job=~".+"}', since="6h", group=group, by="job", base_query='{job=~".*x.*"}')
                     self.assertEqual(response.status, 200, f"{path}: {response}")
                     self.assertNotIn("ancient", response.text, path)
-                tail = reader.tail(query='{job=~".+"}', start=now - 6 * HOUR)
-                self.addCleanup(tail.close)
-                self.eventually(lambda tail=tail: list(tail.lines()), ["new"])
+                tail = self.closing(reader.tail(query='{job=~".+"}', start=now - 6 * HOUR))
+                self.until(lambda tail=tail: list(tail.lines()), equals=["new"])
 
     def test_a_tail_hides_late_lines_beyond_the_lookback(self):
         self.start(recent={"max_query_lookback": "1h"})
-        tail = Client(self.server, "recent").tail(query='{app="late"}')
-        self.addCleanup(tail.close)
+        tail = self.closing(User(self.server, "recent").tail(query='{app="late"}'))
         for line, age in (("ancient", 3 * HOUR), ("new", 0)):
             self.admin.push_line(line, age, app="late").checked("the push")
-        self.eventually(lambda: list(tail.lines()), ["new"])
+        self.until(lambda: list(tail.lines()), equals=["new"])
 
     def test_an_export_ends_with_its_credential(self):
         self.start(reader={})
         now, count = time.time_ns(), 30_000
         for start in range(0, count, 5000):
             self.admin.push([(now - index, {"app": "bulk"}, "x" * 800) for index in range(start, start + 5000)]).checked("the push")
-        reader = Client(self.server, "reader")
+        reader = User(self.server, "reader")
         connection = http.client.HTTPConnection(reader.url.removeprefix("http://"))
         self.addCleanup(connection.close)
         connection.request("GET", SIGYN + "export?query=%7Bapp%3D%22bulk%22%7D", headers=reader.headers)
         # The server waits, because nothing reads the body.
         response = connection.getresponse()
         self.set_credentials()
-        self.eventually(lambda: reader.send("GET", LOKI + "labels").status, 401)
+        self.until(lambda: reader.send("GET", LOKI + "labels").status, equals=401)
         with self.assertRaises(http.client.IncompleteRead) as raised:
             response.read()
         lines = raised.exception.partial.splitlines()
@@ -195,21 +193,21 @@ class AccessTest(SharingTest):
 
     def test_a_tail_ends_with_its_credential(self):
         self.start(revoked={}, narrowed={}, demoted={}, kept={})
-        tails = {name: Client(self.server, name).tail(query=EVERYTHING) for name in ("revoked", "narrowed", "demoted", "kept")}
+        tails = {name: User(self.server, name).tail(query=EVERYTHING) for name in ("revoked", "narrowed", "demoted", "kept")}
         self.set_credentials(narrowed={"selectors": ['{app="shop"}']}, demoted={"rights": ["push"]}, kept={})
-        self.eventually(lambda: Client(self.server, "revoked").send("GET", LOKI + "labels").status, 401)
+        self.until(lambda: User(self.server, "revoked").send("GET", LOKI + "labels").status, equals=401)
         self.admin.push_line("afterwards", age=-SECOND, app="auth").checked("the push")
         kept = tails.pop("kept")
         self.addCleanup(kept.close)
-        self.eventually(lambda: kept.lines()["afterwards"], 1)
+        self.until(lambda: kept.lines()["afterwards"], equals=1)
         for name, tail in tails.items():
             self.addCleanup(tail.close)
-            self.eventually(tail.ended.is_set)
+            self.until(tail.ended.is_set)
             self.assertEqual((tail.close_frame[0], tail.lines()["afterwards"]), (1008, 0), name)
 
     def test_the_session_describes_the_credential(self):
         self.start(shop={"selectors": ['{app="shop"}'], "max_query_lookback": "1h"})
-        session = Client(self.server, "shop").get(SIGYN + "session")
+        session = User(self.server, "shop").get(SIGYN + "session")
         self.assertEqual(
             session,
             {

@@ -3,7 +3,8 @@
 import time
 
 from accidents import shim
-from sharing.harness import EVERYTHING, LOKI, SIGYN, Client, SharingTest
+from client import LOKI, SIGYN
+from sharing.users import EVERYTHING, SharingTest, User
 
 
 class FullDiskTest(SharingTest):
@@ -18,10 +19,10 @@ class FullDiskTest(SharingTest):
 
     def expect_audited(self, server):
         for event in ("silence", "rule", "delete"):
-            self.assertTrue(Client(server).audit(f'| event="{event}" | json | stage="finished"'), event)
+            self.assertTrue(User(server).audit(f'| event="{event}" | json | stage="finished"'), event)
 
     def prepare(self, server):
-        admin = Client(server, tenant="a")
+        admin = User(server, tenant="a")
         admin.push_line("noise", app="noisy").checked("the push")
         admin.set_group("space", f"count_over_time({EVERYTHING}[1m])").checked("the rule")
         admin.flush()
@@ -32,15 +33,14 @@ class FullDiskTest(SharingTest):
         self.prepare(server)
         server.stop()
         server = self.node(storage__disk_reserve="1000000GB", deletes__cancel_period="0s", storage__maintenance_interval="100ms")
-        admin = Client(server, tenant="a")
+        admin = User(server, tenant="a")
         self.expect_remedies(admin)
-        self.eventually(lambda: [request["status"] for request in admin.get(LOKI + "delete")], ["processed"])
+        self.until(lambda: [request["status"] for request in admin.get(LOKI + "delete")], equals=["processed"])
         self.expect_audited(server)
 
     def test_without_a_free_block(self):
         disk = shim.Shim(shim.build(self.directory), self.directory / "control", self.directory / "node")
-        serve = self.serve
-        self.serve = lambda **variables: serve(**variables, **disk.environment)
+        self.environment |= disk.environment
         server = self.node()
         admin = self.prepare(server)
         disk.fill_disk()

@@ -9,8 +9,9 @@ import random
 import time
 
 import soak_routes
+from client import HOUR, LOKI, MINUTE, SECOND, SIGYN
 from sharing import random_logs
-from sharing.harness import EVERYTHING, HOUR, LOKI, MINUTE, SECOND, SIGYN, Client, SharingTest, policy_header
+from sharing.users import EVERYTHING, SharingTest, User, policy_header
 
 SEED = int(os.environ.get("SIGYN_TEST_SEED", "1"))
 SPAN = 3 * HOUR
@@ -159,7 +160,7 @@ class Reader:
         return {"rights": ["admin"], "tenants": ["all"]} | ({"selectors": list(map(random_logs.text, self.own))} if self.own else {})
 
     def client(self, node):
-        return Client(node, self.name, "all", policy_header("all", map(random_logs.text, self.header)) if self.header else {})
+        return User(node, self.name, "all", policy_header("all", map(random_logs.text, self.header)) if self.header else {})
 
 
 class PropertyTest(SharingTest):
@@ -179,7 +180,7 @@ class PropertyTest(SharingTest):
 
     def start_references(self):
         for reader in self.readers:
-            reader.reference = Client(self.node(reader.name, storage__maintenance_interval="1h"), tenant="all")
+            reader.reference = User(self.node(reader.name, storage__maintenance_interval="1h"), tenant="all")
 
     def test_one_node(self):
         self.start_references()
@@ -189,14 +190,14 @@ class PropertyTest(SharingTest):
         self.start_references()
         nodes = self.cluster(3, storage__maintenance_interval="1h")
         self.check(nodes)
-        self.assertGreater(sum(Client(node).metric('sigyn_query_shares_total{result="on_peer"}') for node in nodes), 0)
+        self.assertGreater(sum(User(node).metric('sigyn_query_shares_total{result="on_peer"}') for node in nodes), 0)
 
     def check(self, nodes):
         for part in range(4):
             for node in nodes:
                 self.push(node, self.end - SPAN + part * SPAN // 4, SPAN // 4, 450 // len(nodes))
             if part < 3:
-                for client in [Client(nodes[0]), *(reader.reference for reader in self.readers)]:
+                for client in [User(nodes[0]), *(reader.reference for reader in self.readers)]:
                     client.flush()
         # Later, the other readers will have queried streams that a reference has not.
         for reader in self.readers:
@@ -216,13 +217,13 @@ class PropertyTest(SharingTest):
 
     def push(self, node, start, span, count):
         entries = [random_logs.entry(self.rng, self.rng.choice(self.streams), start + self.rng.randrange(span)) for _ in range(count)]
-        Client(node, tenant="all").push(entries).checked("the push")
+        User(node, tenant="all").push(entries).checked("the push")
         for reader in self.readers:
             if visible := [entry for entry in entries if reader.sees(entry[1])]:
                 reader.reference.push(visible).checked("the push")
 
     def delete_some_lines(self, node):
-        for client in [Client(node, tenant="all"), *(reader.reference for reader in self.readers)]:
+        for client in [User(node, tenant="all"), *(reader.reference for reader in self.readers)]:
             response = client.send("POST", SIGYN + "delete", query=EVERYTHING + ' |= "u3"', start=0, end=self.end - HOUR)
             response.checked("the delete request")
 
@@ -266,7 +267,7 @@ class PropertyTest(SharingTest):
         path, parameters = self.request(route, reader)
         headers = self.rng.choice([{}, {}, {"X-Sigyn-Explain": "1"}, {"X-Sigyn-Plain": "1"}])
         context = f"seed {SEED}: {path} {parameters} {headers} with {reader.own} and the header {reader.header}"
-        unrestricted = Client(node, tenant="all")
+        unrestricted = User(node, tenant="all")
         # The caches are filled with everything before, and must be as complete afterwards.
         before = unrestricted.send("GET", path, headers=headers, **parameters)
         expected = content(reader.reference.send("GET", path, headers=headers, **parameters))
@@ -290,16 +291,16 @@ class PropertyTest(SharingTest):
             pairs.append([client.tail(path, **parameters) for client in (reader.client(node), reader.reference)])
             for tail in pairs[-1]:
                 self.addCleanup(tail.close)
-                self.eventually(lambda tail=tail: tail.lines().total(), 25)
+                self.until(lambda tail=tail: tail.lines().total(), equals=25)
         for node in nodes:
             self.push(node, time.time_ns() - SECOND, SECOND, 60)
         for reader, (restricted, reference) in zip(self.readers, pairs, strict=True):
             live = reader.reference.lines(EVERYTHING + ' != "u1"', since=f"{(time.time_ns() - self.end) // 10**6}ms")
-            self.eventually(lambda tail=reference: tail.lines().total(), 25 + len(live))
-            self.eventually(restricted.lines, reference.lines())
+            self.until(lambda tail=reference: tail.lines().total(), equals=25 + len(live))
+            self.until(restricted.lines, equals=reference.lines())
 
     def check_other_routes(self, node):
-        admin = Client(node, tenant="all")
+        admin = User(node, tenant="all")
         admin.set_group("x", f"sum by (pod) (count_over_time({EVERYTHING}[4h]))").checked("the rule")
         for pod in {reader.hidden_pods[0] for reader in self.readers}:
             selector = f'{{pod="{pod}"}}'
@@ -307,7 +308,7 @@ class PropertyTest(SharingTest):
             admin.send("POST", SIGYN + "silences", {"matchers": selector, "duration": "1h", "comment": "c"}).checked("the silence")
             admin.send("POST", SIGYN + "searches", {"name": selector, "query": selector}).checked("the saved search")
             admin.send("POST", SIGYN + "delete", query=selector, start=0, end=1).checked("the delete request")
-        self.eventually(lambda: {alert.get("pod") for alert in admin.alerts()} >= {labels["pod"] for labels in self.streams})
+        self.until(lambda: {alert.get("pod") for alert in admin.alerts()} >= {labels["pod"] for labels in self.streams})
         for reader in self.readers:
             for route in SEARCHED:
                 path = route.replace("*", reader.hidden_pods[0], 1).replace("*", "group")

@@ -2,9 +2,10 @@
 
 import json
 
+from client import SIGYN
 from fake_aws import FakeAWS
 from server_process import LOOPBACK
-from sharing.harness import SIGYN, Client, SharingTest
+from sharing.users import SharingTest, User
 
 SEARCHES = SIGYN + "searches"
 DASHBOARDS = SIGYN + "dashboards"
@@ -31,33 +32,33 @@ class SavedSearchTest(SharingTest):
     def test_changes_need_a_permission_and_are_recorded(self):
         self.set_credentials(reader={}, ann={"rights": ["read", "rules"]}, shop={"selectors": ['{app="shop"}']})
         server = self.node()
-        ann, reader = Client(server, "ann"), Client(server, "reader")
+        ann, reader = User(server, "ann"), User(server, "reader")
         self.assert_response(save(reader, "mine"), 403)
         saved = json.loads(save(ann, "errors").checked("the search"))
         self.assertEqual(reader.get(SEARCHES)["searches"], [saved | {"author": "ann", "editable": False}])
-        self.assertEqual(names(Client(server, "shop")), [])
+        self.assertEqual(names(User(server, "shop")), [])
         self.assert_response(reader.send("DELETE", f"{SEARCHES}/{saved['id']}"), 403)
         self.assert_response(ann.send("DELETE", f"{SEARCHES}/{saved['id']}"), 204)
-        added, removed = Client(server).audit('| event="saved_search" | json | status!=""')
+        added, removed = User(server).audit('| event="saved_search" | json | status!=""')
         self.assertEqual([added[key] for key in ("identity", "object", "query")], ["ann", saved["id"], "level=error"])
         self.assertEqual([removed[key] for key in ("identity", "path")], ["ann", f"{SEARCHES}/{saved['id']}"])
 
     def test_changes_of_dashboards_need_a_permission_and_are_recorded(self):
         self.set_credentials(reader={}, ann={"rights": ["read", "rules"]}, shop={"selectors": ['{app="shop"}']})
         server = self.node()
-        ann, reader = Client(server, "ann"), Client(server, "reader")
+        ann, reader = User(server, "ann"), User(server, "reader")
         self.assert_response(save_dashboard(reader), 403)
         saved = json.loads(save_dashboard(ann).checked("the dashboard"))
-        self.assertEqual([panels(reader), panels(Client(server, "shop"))], [[PANELS], []])
+        self.assertEqual([panels(reader), panels(User(server, "shop"))], [[PANELS], []])
         self.assert_response(ann.send("DELETE", f"{DASHBOARDS}/{saved['id']}"), 204)
-        added, removed = Client(server).audit('| event="saved_search" | json | status!=""')
+        added, removed = User(server).audit('| event="saved_search" | json | status!=""')
         self.assertEqual([added[key] for key in ("identity", "object", "route")], ["ann", saved["id"], DASHBOARDS])
         for panel in PANELS:
             self.assertIn(panel["query"], json.dumps(added))
         self.assertEqual([removed[key] for key in ("identity", "path")], ["ann", f"{DASHBOARDS}/{saved['id']}"])
 
     def test_the_nodes_of_a_cluster_share_them(self):
-        first, second = (Client(node, tenant="a") for node in self.cluster(2))
+        first, second = (User(node, tenant="a") for node in self.cluster(2))
         saved = json.loads(save(first, "gone").checked("the search"))
         save(first, "kept").checked("the search")
         self.assertEqual(names(second), ["gone", "kept"])
@@ -71,18 +72,14 @@ class SavedSearchTest(SharingTest):
         self.assertEqual(panels(first), [PANELS[:1]])
 
     def test_a_backup_and_a_move_to_a_cluster_keep_them(self):
-        def run(*arguments, **variables):
-            result = self.run_program("sigyn", *arguments, SIGYN_STORAGE_DISK_RESERVE="1MiB", **variables)
-            self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
-
         server = self.node()
-        save(Client(server, tenant="a"), "kept").checked("the search")
-        save_dashboard(Client(server, tenant="a")).checked("the dashboard")
+        save(User(server, tenant="a"), "kept").checked("the search")
+        save_dashboard(User(server, tenant="a")).checked("the dashboard")
         server.stop(kill=True)
-        run("backup", "backups", "--data", "node")
-        run("restore", "backups", "--data", "restored")
-        self.cloud = FakeAWS(LOOPBACK)
-        self.addCleanup(self.cloud.close)
+        self.environment["SIGYN_STORAGE_DISK_RESERVE"] = "1MiB"
+        self.run_program("sigyn", "backup", "backups", "--data", "node", status=0)
+        self.run_program("sigyn", "restore", "backups", "--data", "restored", status=0)
+        self.cloud = self.closing(FakeAWS(LOOPBACK))
         cluster = {
             "SIGYN_STORAGE_STORE": "s3://logs/store",
             "SIGYN_S3_ENDPOINT": self.cloud.endpoint,
@@ -92,6 +89,6 @@ class SavedSearchTest(SharingTest):
             "AWS_ACCESS_KEY_ID": "mover",
             "AWS_SECRET_ACCESS_KEY": "secret",
         }
-        run("move", "--data", "restored", **cluster)
-        moved = Client(self.node("other"), tenant="a")
+        self.run_program("sigyn", "move", "--data", "restored", status=0, **cluster)
+        moved = User(self.node("other"), tenant="a")
         self.assertEqual([names(moved), panels(moved)], [["kept"], [PANELS]])

@@ -9,7 +9,9 @@ import urllib.parse
 from dataclasses import dataclass, field
 from decimal import Decimal
 
-from shipping.harness import Handler, ShippingTest, timestamp
+from client import timestamp
+from listener import Handler
+from shipping.agent import ShippingTest
 
 PART = 16384
 
@@ -44,6 +46,11 @@ class Engine(socketserver.ThreadingUnixStreamServer):
 
     def cut_connections(self):
         self.generation += 1
+
+    def close(self):
+        self.cut_connections()
+        self.shutdown()
+        self.server_close()
 
 
 class EngineHandler(Handler):
@@ -96,9 +103,8 @@ class EngineHandler(Handler):
 class DockerTests(ShippingTest):
     def setUp(self):
         super().setUp()
-        self.host, self.engine = f"unix://{self.directory}/engine.sock", Engine(self.directory / "engine.sock")
-        for cleanup in [self.engine.server_close, self.engine.shutdown, self.engine.cut_connections]:
-            self.addCleanup(cleanup)
+        self.host = f"unix://{self.directory}/engine.sock"
+        self.engine = self.closing(Engine(self.directory / "engine.sock"))
 
     def test_the_usual_compose_configuration_gives_promtails_streams(self):
         web = self.engine.run("shop-web-1", labels={"logging": "promtail", "com.docker.compose.service": "web"})

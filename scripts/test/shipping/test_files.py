@@ -7,8 +7,9 @@ import signal
 import time
 from random import Random
 
-from shipping.harness import ShippingTest
+from shipping.agent import ShippingTest
 
+MARKER = "marker"
 STYLES = ["rename", "compress", "dated", "copytruncate", "copytruncate-compress", "kubelet", "olddir", "infix", "lumberjack",
           "logback", "renamecopy"]
 
@@ -70,8 +71,28 @@ class Writer:
 
 class FileTests(ShippingTest):
     def follow(self, glob, **settings):
-        source = {"type": "file", "paths": [str(self.directory / glob)], "poll": "20ms", "rescan": "50ms", "rotate_wait": "300ms"}
+        (self.directory / "markers").mkdir(exist_ok=True)
+        paths = [str(self.directory / glob), str(self.directory / "markers/*")]
+        source = {"type": "file", "paths": paths, "poll": "20ms", "rescan": "50ms", "rotate_wait": "300ms"}
         self.configure([source | settings], {"memory": "4KiB"}, batch={"age": "30ms", "bytes": "4KiB"}, shutdown_timeout="300ms")
+
+    def await_decisions(self):
+        """Returns when the agent has decided about every file that exists now, and read those that it ships.
+
+        It defers a possible copy for a second after it first sees it, and a compressed file for a second after its last change.
+        The first marker shows that it has seen the files, the second that both delays are over, and the third that it has read on.
+        """
+        for suffix, encode in [("", bytes), (".gz", gzip.compress), ("", bytes)]:
+            name = f"{MARKER}{time.time_ns()}"
+            (self.directory / ".marker").write_bytes(encode(f"{name}\n".encode()))
+            (self.directory / ".marker").rename(self.directory / "markers" / (name + suffix))
+            self.until(lambda name=name: self.server.lines(f'{{service_name=~".+"}} |= "{name}"'), f"{name}{suffix} is shipped")
+
+    def await_age(self, path, seconds):
+        self.until(lambda: time.time() - path.stat().st_mtime > seconds)
+
+    def entries(self):
+        return [entry for entry in super().entries() if not entry[0].startswith(MARKER)]
 
     def run_seed(self, seed):
         chance = Random(seed)
@@ -105,12 +126,12 @@ class FileTests(ShippingTest):
             self.start_agent()
         lines = [line for writer in writers for line in writer.lines]
         self.expect_lines(lines)
-        # Compressed files are examined after a second, and a restart examines all files again.
-        time.sleep(1.5)
+        self.await_decisions()
+        # A restart examines all files again.
         self.stop_agent()
         self.start_agent()
         writers[0].write()
-        time.sleep(1.5)
+        self.await_decisions()
         self.expect_lines([line for writer in writers for line in writer.lines])
 
     def test_files_rotated_before_the_first_start_are_not_shipped_when_compressed_later(self):
@@ -118,13 +139,13 @@ class FileTests(ShippingTest):
         writer.write()
         writer.rotate()
         writer.lines = []
-        time.sleep(0.05)
+        self.await_age(writer.path, 0.05)
         self.follow("kubelet/*.log")
         self.start_agent()
         writer.write()
         self.expect_lines(writer.lines)
         writer.rotate()
-        time.sleep(1.5)
+        self.await_decisions()
         writer.write()
         self.expect_lines(writer.lines)
 
@@ -141,11 +162,11 @@ class FileTests(ShippingTest):
             with (self.directory / name).open("a") as file:
                 file.write(f"{name} after the copy\n")
             lines.append(f"{name} after the copy")
-        time.sleep(1.5)
+        self.await_decisions()
         for name in ["a.log", "b.log"]:
             (self.directory / name).write_text(f"{name} new\n")
             lines.append(f"{name} new")
-        time.sleep(1.5)
+        self.await_decisions()
         self.expect_lines(lines)
 
     def test_excluded_files_and_copies_made_by_hand_are_not_shipped(self):
@@ -154,12 +175,12 @@ class FileTests(ShippingTest):
         self.follow("a*.log", exclude=["audit.log"])
         self.start_agent()
         self.expect_lines(["app.log"])
-        time.sleep(1.1)
+        self.await_decisions()
         (self.directory / "audit.1.log.gz").write_bytes(gzip.compress(b"rotated, but excluded\n"))
         (self.directory / "app.log.gz").write_bytes(gzip.compress(b"app.log\n"))
         for name in ["app.log.bak", "absent.log.1"]:
             (self.directory / name).write_text("written by hand\n")
-        time.sleep(1.5)
+        self.await_decisions()
         self.expect_lines(["app.log"])
 
     def test_files_rotated_while_no_descriptor_is_free_are_reported_and_shipped_later(self):
@@ -173,7 +194,7 @@ class FileTests(ShippingTest):
             writer.rotate()
             writer.write()
         # A directory that has not changed for two seconds is examined only once.
-        time.sleep(2.5)
+        self.await_age(writer.path.parent, 2.5)
         limits = resource.prlimit(self.agent.pid, resource.RLIMIT_NOFILE)
         resource.prlimit(self.agent.pid, resource.RLIMIT_NOFILE, (3, limits[1]))
         self.agent.send_signal(signal.SIGCONT)
@@ -200,7 +221,7 @@ class FileTests(ShippingTest):
             with (self.directory / "old.txt").open("a") as file:
                 file.write(lines[-1] + "\r")
             return self.entries()
-        self.until(write, "lines arrive without a pause", 20)
+        self.until(write, "lines arrive without a pause")
         self.expect_lines(lines)
 
 

@@ -2,11 +2,10 @@
 import base64
 import json
 import socket
-import subprocess
 import time
 
 from server_process import LOOPBACK, Connection, free_port, request
-from shipping.harness import BINARIES, ShippingTest
+from shipping.agent import ShippingTest
 
 
 def firehose(identifier, milliseconds, records):
@@ -80,9 +79,7 @@ class ReloadTests(ShippingTest):
         self.configure([{"type": "stdin"}])
         self.start_agent()
         self.reload()
-        second = subprocess.run([BINARIES / "logship", "run", "--config", self.directory / "logship.yaml"], check=False,
-                                capture_output=True, stdin=subprocess.DEVNULL, text=True, timeout=60)
-        self.assertEqual(second.returncode, 1)
+        second = self.run_program("logship", "run", "--config", "logship.yaml", status=1)
         self.assertIn("is in use by another logship", second.stderr)
 
     def test_firehose_retries_are_deduplicated_and_a_corrupt_record_blocks_no_other(self):

@@ -7,28 +7,19 @@ import os
 import signal
 import socket
 import ssl
-import subprocess
 import time
 from random import Random
 
-from listener import Listener
-from server_process import LOOPBACK, NO_INSTANCE_METADATA, free_port
-from shipping.harness import BINARIES, Handler, ShippingTest, timestamp
+from client import timestamp
+from harness import make_certificate
+from listener import Handler, Listener
+from server_process import LOOPBACK, free_port
+from shipping.agent import ShippingTest
 
 
 class SyslogTLSTests(ShippingTest):
-    def certificate(self, name):
-        certificate, key = str(self.directory / f"{name}.pem"), str(self.directory / f"{name}.key")
-        command = f"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN={name}"
-        subprocess.run(
-            [*command.split(), "-addext", f"subjectAltName=IP:{LOOPBACK}", "-keyout", key, "-out", certificate],
-            check=True,
-            capture_output=True,
-        )
-        return certificate, key
-
     def test_only_senders_with_a_trusted_certificate_are_read(self):
-        (certificate, key), sender, stranger = map(self.certificate, ["server", "sender", "stranger"])
+        (certificate, key), sender, stranger = (make_certificate(self.directory, name) for name in ["server", "sender", "stranger"])
         port = free_port()
         tls = {"cert_file": certificate, "key_file": key, "client_ca_file": sender[0]}
         self.configure([{"type": "syslog", "tcp": f"{LOOPBACK}:{port}", "tls": tls}])
@@ -74,8 +65,7 @@ class PodWatchTests(ShippingTest):
                 response = body if is_watch else {"metadata": {"resourceVersion": "7"}, "items": []}
                 self.reply(status if is_watch else 200, json.dumps(response).encode())
 
-        cluster = Listener(LOOPBACK, Cluster)
-        self.addCleanup(cluster.close)
+        cluster = self.closing(Listener(LOOPBACK, Cluster))
         self.configure([{"type": "kubernetes", "node": "one", "api_server": f"http://{cluster.address}", "pods_dir": str(self.directory)}])
         self.start_agent()
         self.until(lambda: len(watched) >= watches, "the watch is retried")
@@ -126,11 +116,5 @@ class OnceTests(ShippingTest):
             for name, line in logs.items():
                 (self.directory / name).write_text(line * 2 * run)
                 os.utime(self.directory / name, (time.time() - 100 + run,) * 2)
-            subprocess.run(
-                [BINARIES / "logship", "once", "--target", self.server.url, *logs],
-                cwd=self.directory,
-                env=NO_INSTANCE_METADATA | {"XDG_STATE_HOME": str(self.directory)},
-                check=True,
-                capture_output=True,
-            )
+            self.run_program("logship", "once", "--target", self.server.url, *logs, status=0)
             self.assertEqual(len(self.entries()), 4 * run)

@@ -1,15 +1,16 @@
 """The sign-in routes, `logq login`, and the how-to."""
 import json
 import re
+import shlex
 import stat
-import subprocess
 import time
 from urllib.parse import parse_qsl, urlsplit
 
 import fake_oidc
 from manual.pages import block, blocks
-from server_process import ServerProcess, isolated_environment, request
-from sign_on.harness import BINARIES, PATIENCE, ROLES, STATIC, SignOnTest, bearer
+from node import variables_of
+from server_process import PATIENCE, request
+from sign_on.with_provider import ROLES, STATIC, SignOnTest, bearer
 
 API = "/sigyn/api/v1/sign-on"
 QUERY = ["query", '{app=~".+"}']
@@ -18,7 +19,7 @@ QUERY = ["query", '{app=~".+"}']
 class SignInTest(SignOnTest):
     def setUp(self):
         super().setUp()
-        self.user_environment = isolated_environment(self.directory) | {"LOKI_ADDR": self.url}
+        self.environment["LOKI_ADDR"] = self.server.url
 
     def authorize(self, client="web"):
         """Returns the form that redeems the code."""
@@ -31,15 +32,7 @@ class SignInTest(SignOnTest):
         return json.loads(self.post(API + "/token", **form).checked("the token request"))
 
     def logq(self, *arguments, status=0):
-        result = subprocess.run([BINARIES / "logq", *arguments], env=self.user_environment, stdout=subprocess.PIPE,
-                                stderr=subprocess.STDOUT, text=True, timeout=PATIENCE, check=False)
-        self.assertEqual(result.returncode, status, result.stdout)
-        return result.stdout
-
-    def background(self, name, *arguments):
-        process = ServerProcess([BINARIES / "logq", *arguments], self.url, self.directory / f"{name}.log", self.user_environment)
-        self.addCleanup(process.stop, kill=True)
-        return process
+        return self.shell(shlex.join(["logq", *arguments]), status)
 
 
 class RouteTests(SignInTest):
@@ -123,7 +116,7 @@ class ProviderChecks:
         if by_code:
             self.assertIn("WDJB-MJHT", self.logq("login"))
         else:
-            login = self.background("login", "login", "--redirect-url", "http://127.0.0.1:0/done")
+            login = self.spawn("login", "logq", "login", "--redirect-url", "http://127.0.0.1:0/done")
             self.until(lambda: re.search(r"open \S+\n", login.log.read_text()), "the URL is printed")
             redirect = urlsplit(self.provider.visit(login.log.read_text().split()[-1]))
             request(f"http://{redirect.netloc}", "GET", f"/done?{redirect.query}").checked("the redirect")
@@ -195,6 +188,11 @@ class LoginTests(SignInTest):
     def logins(self):
         return list(self.directory.glob(".local/state/logq/*.login"))
 
+    def log_in_briefly(self, seconds):
+        """On a busy machine, the token can expire during the login."""
+        self.provider.lifetime = seconds
+        self.until(lambda: self.run_program("logq", "login").returncode, "logq logs in", equals=0)
+
     def test_device_flow_and_logout(self):
         self.start()
         self.push("shop").checked("the push")
@@ -206,7 +204,7 @@ class LoginTests(SignInTest):
         self.assertEqual([stat.S_IMODE(path.stat().st_mode) for path in (login, login.parent)], [0o600, 0o700])
         # Neither another credential nor another address uses it.
         self.assertIn("unknown token", self.logq(*QUERY, "--bearer-token", "wrong", status=2))
-        self.assertIn("authentication required", self.logq(*QUERY, "--addr", f"http://localhost:{self.port}", status=2))
+        self.assertIn("authentication required", self.logq(*QUERY, "--addr", f"http://localhost:{self.server.port}", status=2))
         self.logq("logout")
         self.assertEqual((self.logins(), self.provider.grants), ([], {}))
         self.logq("logout", status=1)
@@ -224,7 +222,7 @@ class LoginTests(SignInTest):
         self.start()
         self.assertIn("no device_authorization_endpoint", self.logq("login", "--flow", "device", status=2))
         self.assertIn("invalid --redirect-url", self.logq("login", "--redirect-url", "http://logs.example:80/", status=2))
-        login = self.background("login", "login", "--redirect-url", "http://127.0.0.1:0/done")
+        login = self.spawn("login", "logq", "login", "--redirect-url", "http://127.0.0.1:0/done")
         self.until(lambda: re.search(r"open \S+\n", login.log.read_text()), "the URL is printed")
         redirect = urlsplit(self.provider.visit(login.log.read_text().split()[-1]))
         self.assertEqual(request(f"http://{redirect.netloc}", "GET", "/done?code=forged&state=other").status, 404)
@@ -234,14 +232,14 @@ class LoginTests(SignInTest):
 
     def test_commands_and_a_tail_outlive_their_token(self):
         self.start()
-        self.provider.lifetime = 4
-        self.logq("login")
+        self.log_in_briefly(seconds=4)
         self.push("shop", line="first").checked("the push")
-        tail = self.background("tail", "tail", '{app="shop"}')
+        tail = self.spawn("tail", "logq", "tail", '{app="shop"}')
+        self.until(lambda: "first of shop" in tail.log.read_text(), "the tail runs with a short-lived token")
         self.provider.lifetime = 300
         self.until(lambda: "expired" in tail.log.read_text(), "the server ends the tail")
         # Each finds the token expired, and the refresh token works once.
-        queries = [self.background(f"query-{index}", *QUERY) for index in range(3)]
+        queries = [self.spawn(f"query-{index}", "logq", *QUERY) for index in range(3)]
         self.assertEqual([query.process.wait(PATIENCE) for query in queries], [0, 0, 0])
         self.push("shop", line="second").checked("the push")
         self.until(lambda: "second of shop" in tail.log.read_text(), "the tail resumes")
@@ -249,8 +247,7 @@ class LoginTests(SignInTest):
 
     def test_an_outage_keeps_the_login_and_a_revocation_ends_it(self):
         self.start()
-        self.provider.lifetime = 2
-        self.logq("login")
+        self.log_in_briefly(seconds=2)
         expiry = time.time() + self.provider.lifetime
         self.provider.outage = 503, "down"
         self.until(lambda: time.time() > expiry, "the token has expired")
@@ -268,13 +265,11 @@ class LoginTests(SignInTest):
         page = "how-to/single-sign-on.md"
 
         def local(text):
-            text = text.replace("https://id.example/realms/main", self.provider.url).replace("https://logs.example", self.url)
+            text = text.replace("https://id.example/realms/main", self.provider.url).replace("https://logs.example", self.server.url)
             return text.replace("/etc/sigyn", str(self.directory))
 
         def shell(commands):
-            environment = self.environment() | {"PATH": f"{BINARIES}:{self.user_environment['PATH']}"}
-            return subprocess.run(["bash", "-ec", local(commands)], env=environment, cwd=self.directory, stdout=subprocess.PIPE,
-                                  stderr=subprocess.STDOUT, text=True, timeout=PATIENCE, check=True).stdout
+            return self.shell(local(commands), **variables_of(self.settings))
 
         self.settings = {name: value for name, value in self.settings.items() if not name.startswith("oidc.")}
         self.write("roles.yaml", block(page, "yaml", "roles:"))

@@ -1,9 +1,11 @@
 """What the claims of a valid token allow."""
 import json
 import random
+import signal
 import time
 
-from sign_on.harness import ROLES, STATIC, SignOnTest, bearer
+from client import LOKI
+from sign_on.with_provider import ROLES, SignOnTest, bearer
 
 APPS, TENANTS = ["shop", "billing", "search"], ["a", "b", "c"]
 
@@ -52,7 +54,7 @@ class RoleTests(SignOnTest):
         now = int(time.time())
         self.until(lambda: time.time() > now + 1, "the lines are in the past")
         self.post("/loki/api/v1/delete", user, query='{app=~".+"}', start=now - 60, end=now + 1).checked("the delete")
-        left = self.get("/loki/api/v1/query_range", bearer(STATIC), query='{app=~".+"}').text
+        left = self.admin.send("GET", LOKI + "query_range", query='{app=~".+"}').text
         self.assertEqual([app for app in APPS if f"line of {app}" in left], ["billing", "search"])
 
     def test_a_longer_lookback_counts_only_if_its_role_covers_the_others(self):
@@ -68,23 +70,23 @@ class RoleTests(SignOnTest):
         self.push(*APPS).checked("the push")
         user = bearer(self.provider.token(groups=["shop"], email="r@example.org", email_verified=False))
         self.write("roles.yaml", "roles: [{rights: [admin]}]")
-        self.reload()
-        self.until(lambda: self.metric("sigyn_oidc_roles_file_failures_total") == 1, "the reload has failed")
+        self.server.process.send_signal(signal.SIGHUP)
+        self.until(lambda: self.admin.metric("sigyn_oidc_roles_file_failures_total") == 1, "the reload has failed")
         self.assertEqual(self.apps(user), ["shop"])
         self.write("roles.yaml", {"roles": [{"claims": {"email": "r@example.org"}, "rights": ["read"]}]})
-        self.reload()
+        self.server.process.send_signal(signal.SIGHUP)
         self.until(lambda: self.read(user).status == 403, "the role is gone, and an unverified address grants nothing")
         self.assertEqual(self.apps(bearer(self.provider.token(email="r@example.org", email_verified=True))), sorted(APPS))
 
     def test_the_audit_log_names_the_user_and_holds_no_token(self):
         self.start()
         token = self.provider.token()
-        self.get("/loki/api/v1/query_range", bearer("opaque-secret") | {"X-ID-Token": token}, query='{app="shop"}').checked("the query")
+        self.server.get(LOKI + "query_range", bearer("opaque-secret") | {"X-ID-Token": token}, query='{app="shop"}')
         self.post("/sigyn/api/v1/sign-on/token", refresh_token="refresh-secret")
         self.assertEqual(self.read(bearer(self.provider.token(groups=[], preferred_username="outsider"))).status, 403)
 
         def audit():
-            return self.get("/loki/api/v1/query_range", bearer(STATIC) | {"X-Scope-OrgID": "@audit"}, query='{event=~".+"}').text
+            return self.admin.send("GET", LOKI + "query_range", None, {"X-Scope-OrgID": "@audit"}, query='{event=~".+"}').text
 
         self.until(lambda: all(word in audit() for word in ("reader", "1001", "outsider")), "the requests are recorded")
         for secret in (token[-40:], "opaque-secret", "refresh-secret"):
@@ -97,15 +99,11 @@ class RoleTests(SignOnTest):
             ({"oidc.alb_signers": "logs"}, "invalid oidc.alb_signers"), ({"oidc.client_secret_file": "/missing"}, "/missing"),
             ({"auth_enabled": "true"}, "tenants is missing"),
         ]:
-            result = self.sigyn("check", settings)
-            self.assertNotEqual(result.returncode, 0, settings)
-            self.assertIn(problem, result.stdout)
+            self.assertIn(problem, self.sigyn("check", settings, status=1))
         for role, problem in [
             ("{claims: , rights: [read]}", "invalid claims"), ("{claims: {groups: []}, rights: [read]}", "invalid claim"),
             ("{claims: {groups: }, rights: [read]}", "invalid claim"), ("{claims: {}, rights: [read], selector: x}", "unknown key"),
             ("{claims: {}, rights: [read], selectors: [shop]}", "selector"),
         ]:
             self.write("roles.yaml", f"roles:\n  - {role}\n")
-            result = self.sigyn("check")
-            self.assertNotEqual(result.returncode, 0, role)
-            self.assertRegex(result.stdout, f"roles.yaml:2.*{problem}")
+            self.assertRegex(self.sigyn("check", status=1), f"roles.yaml:2.*{problem}")

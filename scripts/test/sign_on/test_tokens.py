@@ -5,7 +5,7 @@ import random
 import time
 
 from fake_oidc import encoded
-from sign_on.harness import ROLES, STATIC, SignOnTest, bearer, key
+from sign_on.with_provider import ROLES, STATIC, SignOnTest, bearer, key
 
 SIGNER = "arn:aws:elasticloadbalancing:eu-central-1:123456789012:loadbalancer/app/logs/50dc6c495c0c9188"
 KEY_ID = "12345678-1234-1234-1234-123456789012"
@@ -201,18 +201,17 @@ class ClaimSourceTests(SignOnTest):
             self.provider.user_info_outage = outage
             self.assertEqual([self.apps(user), self.apps(signed_in(site="north"))], [["shop", "site"], ["site"]])
             self.assert_rejected(signed_in(), "UserInfo is unavailable", 503)
-            self.assertEqual(self.metric("sigyn_oidc_userinfo_failures_total"), 2 * failures + 2)
+            self.assertEqual(self.admin.metric("sigyn_oidc_userinfo_failures_total"), 2 * failures + 2)
 
     def test_a_role_for_every_account_of_a_public_provider_is_rejected(self):
         # `sigyn check` sends no request.
         for claims, is_valid in [({}, False), ({"aud": "sigyn", "email_verified": "true"}, False), ({"hd": "example.org"}, True)]:
             self.write("roles.yaml", {"roles": [{"claims": claims, "rights": ["read"]}]})
-            result = self.sigyn("check", {"oidc.issuer": "https://accounts.google.com/"})
-            self.assertEqual(result.returncode == 0, is_valid, result.stdout)
-            self.assertEqual("anyone can get an account" in result.stdout, not is_valid)
+            output = self.sigyn("check", {"oidc.issuer": "https://accounts.google.com/"}, status=0 if is_valid else 1)
+            self.assertEqual("anyone can get an account" in output, not is_valid)
         self.write("roles.yaml", {"roles": [{"claims": {}, "rights": ["push"]}]})
         for issuer in ("https://token.actions.githubusercontent.com", "https://appleid.apple.com"):
-            self.assertIn("anyone can get an account", self.sigyn("check", {"oidc.issuer": issuer}).stdout)
+            self.assertIn("anyone can get an account", self.sigyn("check", {"oidc.issuer": issuer}))
 
     def test_a_token_with_too_many_groups_is_rejected_with_the_cause(self):
         self.start_with_roles(shop={"groups": "shop"})
@@ -252,13 +251,13 @@ class KeyTests(SignOnTest):
         user = bearer(self.provider.token())
         self.until((self.directory / "data/oidc-keys.json").exists, "the keys are stored")
         self.provider.outage = 200, "<html>maintenance</html>"
-        self.until(lambda: self.metric("sigyn_oidc_key_failures_total") > 0, "a refresh has failed")
+        self.until(lambda: self.admin.metric("sigyn_oidc_key_failures_total") > 0, "a refresh has failed")
         self.assertEqual(self.read(user).status, 200)
         self.provider.close()
         self.start()
         self.assertEqual([self.read(headers).status for headers in (user, bearer(STATIC))], [200, 200])
         self.assert_rejected(bearer(key("stranger").sign(self.provider.claims())), "cannot be fetched")
-        self.assertIn("cannot reach", self.sigyn("doctor").stdout)
+        self.assertIn("cannot reach", self.sigyn("doctor"))
         # The stored keys belong to one issuer.
         other = self.provider.url + "/other"
         self.start({"oidc.issuer": other})
@@ -277,7 +276,7 @@ class KeyTests(SignOnTest):
 
     def test_discovery_must_name_the_issuer(self):
         self.provider.metadata = {"issuer": "https://other.example"}
-        self.assertIn("differs from oidc.issuer", self.sigyn("doctor").stdout)
+        self.assertIn("differs from oidc.issuer", self.sigyn("doctor"))
 
 
 class LoadBalancerTests(SignOnTest):

@@ -6,7 +6,7 @@ from random import Random
 from ..deployment import Layout
 from ..failure import Failure
 from ..ledger import State
-from ..node import Output
+from ..member import Output
 from ..objects import Directory, Objects, Prefix
 from ..round import Round
 from ..workload import PUSH

@@ -16,7 +16,7 @@ def recover(round: Round) -> None:
     """Starts the stopped nodes, and rebuilds the catalog if they ask for it."""
     round.note("try to start all nodes")
     refused = round.deployment.try_start()
-    problems = [node.last_log_line() for node in refused] + round.workload.observe()
+    problems = [node.last_message() for node in refused] + round.workload.observe()
     if refused or any("catalog rebuild" in problem for problem in problems):
         round.expect(any("catalog rebuild" in problem for problem in problems), f"the refusal does not name the remedy: {problems[0]}")
         round.stop()

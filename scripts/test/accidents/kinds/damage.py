@@ -6,7 +6,7 @@ from random import Random
 
 from ..failure import Failure
 from ..ledger import DAY, Batch, State
-from ..node import Output
+from ..member import Output
 from ..objects import SEGMENT_HEADER_BYTES, Objects, Part
 from ..round import AGES, Round
 from .backup import Destination
@@ -107,7 +107,7 @@ def wal(round: Round, chance: Random, is_lost: bool) -> None:
                 destroyed |= _damage(round, deployment.wal_store, part, is_lost, position)
     round.note(f"kill {' '.join(each.name for each in killed)}")
     for each in killed:
-        each.kill()
+        each.stop(kill=True)
     round.start()
     round.workload.observe()
     round.await_failover()

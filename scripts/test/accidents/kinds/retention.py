@@ -2,7 +2,7 @@
 from random import Random
 
 from ..ledger import DAY, SECOND, State
-from ..node import Node
+from ..member import Member
 from ..round import AGES, Round
 
 HELD_BYTES = "sigyn_retention_held_bytes"
@@ -35,7 +35,7 @@ def _endure(round: Round, chance: Random, is_held: bool, can_erase: bool = True)
         round.run("retention status")
 
 
-def _some_nodes(round: Round, chance: Random) -> list[Node]:
+def _some_nodes(round: Round, chance: Random) -> list[Member]:
     """Returns all nodes, or the first few, as in an unfinished rollout."""
     return round.nodes[:chance.randint(1, len(round.nodes))] if chance.random() < 0.4 else round.nodes
 

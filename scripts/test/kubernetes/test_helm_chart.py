@@ -10,14 +10,15 @@ import time
 import urllib.parse
 from pathlib import Path
 
+from client import Client, timestamp
 from fake_aws import FakeAWS
-from listener import Listener
+from harness import ProcessTest
+from kubernetes.api_server import ADMIN, Cluster
+from kubernetes.kubelet import NODE, Kubelet, Pod
+from listener import Handler, Listener
 from manual.pages import ROOT, block
-from migration.harness import ENVIRONMENT, ProgramTest, push
-from server_process import LOOPBACK, request, wait_for
-from shipping.harness import BINARIES, Handler, timestamp
-from shipping.kubelet import NODE, Kubelet, Pod
-from shipping.kubernetes import ADMIN, Cluster
+from node import BINARIES
+from server_process import LOOPBACK, PATIENCE, request
 
 PAGE = "how-to/kubernetes.md"
 CHART = "config/helm/sigyn"
@@ -33,7 +34,7 @@ COLLECTIONS = {"statefulset": "/apis/apps/v1", "deployment": "/apis/apps/v1", "d
                "job": "/apis/batch/v1", "poddisruptionbudget": "/apis/policy/v1", "podmonitor": "/apis/monitoring.coreos.com/v1"}
 
 
-class ChartTests(ProgramTest):
+class ChartTests(ProcessTest):
     @classmethod
     def setUpClass(cls):
         home = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
@@ -45,9 +46,9 @@ class ChartTests(ProgramTest):
             "apiVersion": "v1", "kind": "Config", "current-context": "test", "users": [{"name": "test", "user": {"token": ADMIN}}],
             "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}],
             "clusters": [{"name": "test", "cluster": {"server": cls.cluster.url, "certificate-authority": str(home / "cert.pem")}}]}))
-        cls.environment = ENVIRONMENT | {"HOME": str(home), "KUBECONFIG": str(home / "kubeconfig"),
-                                         "PATH": f"{BINARIES}:{cls.cluster.programs}:{os.environ['PATH']}"}
-        subprocess.run(["bash", "-ec", block(PAGE, "sh", "create namespace")], env=cls.environment, check=True, stdout=subprocess.DEVNULL)
+        cls.tools = {"HOME": str(home), "KUBECONFIG": str(home / "kubeconfig"),
+                     "PATH": f"{BINARIES}:{cls.cluster.programs}:{os.environ['PATH']}"}
+        subprocess.run(["bash", "-ec", block(PAGE, "sh", "create namespace")], env=cls.tools, check=True, stdout=subprocess.DEVNULL)
         cls.cluster.call("POST", "/api/v1/namespaces",
                          {"metadata": {"name": "strict", "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}})
 
@@ -58,17 +59,11 @@ class ChartTests(ProgramTest):
         self.url = f"http://{LOOPBACK}:{self.kubelet.port}"
         self.addCleanup(self.shell, "helm uninstall sigyn --namespace sigyn --ignore-not-found")
 
-    def attempt(self, commands):
-        return subprocess.run(["bash", "-ec", commands], env=self.environment | {"LOKI_ADDR": self.url}, cwd=self.directory, text=True,
-                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=120, check=False)
-
-    def shell(self, commands, status=0):
-        result = self.attempt(commands)
-        self.assertEqual(result.returncode, status, result.stdout)
-        return result.stdout
+    def shell(self, script, status=0):
+        return super().shell(script, status, LOKI_ADDR=self.url, **self.tools)
 
     def expect_lines(self, lines, command=QUERY):
-        wait_for(lambda: sorted(self.attempt(command).stdout.splitlines()) == sorted(lines), 40, 0.2)
+        self.until(lambda: sorted(self.shell(command, status=None).splitlines()), equals=sorted(lines))
         self.assertCountEqual(self.shell(command).splitlines(), lines)
 
     def install(self, values, *more, status=0):
@@ -204,13 +199,12 @@ class ChartTests(ProgramTest):
             self.assertNotIn("size_max", objects["ConfigMap/sigyn"]["data"]["sigyn.yaml"])
 
     def test_a_job_moves_one_node_into_a_cluster(self):
-        aws = FakeAWS(LOOPBACK)
-        self.addCleanup(aws.close)
+        aws = self.closing(FakeAWS(LOOPBACK))
         variables = {"AWS_ENDPOINT_URL": aws.endpoint, "AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": "secret"}
         is_open = "auth: {enabled: false}\n"
         self.install(SINGLE_NODE + is_open)
         server = self.start("statefulset/sigyn", self.kubelet.port)
-        push(self.url, [(time.time_ns(), {"app": "moved"}, "before", {})]).checked("the push")
+        Client(self.url).push([(time.time_ns(), {"app": "moved"}, "before", {})]).checked("the push")
         server.process.stop()
         values = CLUSTER.replace("replicas: 3", "volume: {size: 100Gi}") + is_open
         self.write("values.yaml", values)
@@ -219,7 +213,7 @@ class ChartTests(ProgramTest):
         self.assertIn("has succeeded", self.install(values, status=1))
         job = Pod(self.kubelet, "job/sigyn-move", **variables)
         self.addCleanup(job.process.stop, kill=True)
-        self.assertEqual(job.process.process.wait(60), 0, job.process.log.read_text())
+        self.assertEqual(job.process.process.wait(PATIENCE), 0, job.process.log.read_text())
         self.assertFalse(self.get("service/sigyn")["spec"]["selector"].items() <= job.labels.items())
         self.cluster.call("PATCH", "/apis/batch/v1/namespaces/sigyn/jobs/sigyn-move/status", {"status": {"succeeded": 1}})
         self.install(values)
@@ -247,7 +241,7 @@ class ChartTests(ProgramTest):
             self.assertEqual(server.get(path)[0], 401)
             self.assertEqual({right: server.get(path, token=token)[0] for right, token in tokens.items()},
                              {right: 200 if right in [allowed, "admin"] else 403 for right in tokens})
-        self.assertEqual(push(self.url, [(time.time_ns(), {"app": "stranger"}, "line", {})]).status, 401)
+        self.assertEqual(Client(self.url).push([(time.time_ns(), {"app": "stranger"}, "line", {})]).status, 401)
 
         self.assertIn("cannot shrink", self.install(SINGLE_NODE.replace("100Gi", "50Gi"), status=1))
         self.assertIn("cannot switch", self.install(CLUSTER, status=1))
@@ -272,22 +266,20 @@ class ChartTests(ProgramTest):
         self.expect_lines(["paid", "shipped"])
 
     def test_a_cluster_with_an_iam_role_and_tls(self):
-        aws, assumed = FakeAWS(LOOPBACK), []
-        self.addCleanup(aws.close)
+        aws, assumed = self.closing(FakeAWS(LOOPBACK)), []
 
         class TokenService(Handler):
             def do_POST(self):
-                assumed.append(dict(urllib.parse.parse_qsl(self.rfile.read(int(self.headers["Content-Length"])).decode()))["RoleArn"])
+                assumed.append(dict(urllib.parse.parse_qsl(self.body().decode()))["RoleArn"])
                 self.reply(200, b"<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>"
                                 b"<AccessKeyId>role</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>"
                                 b"<Expiration>2100-01-01T00:00:00Z</Expiration>"
                                 b"</Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>")
 
-        sts = Listener(LOOPBACK, TokenService)
-        self.addCleanup(sts.close)
+        sts = self.closing(Listener(LOOPBACK, TokenService))
         certificate = self.cluster.directory / "cert.pem"
         self.shell(f"kubectl -n sigyn create secret generic sigyn-tls --from-file=tls.crt={certificate} --from-file=ca.crt={certificate}"
-                   f" --from-file=tls.key={self.cluster.directory}/key.pem")
+                   f" --from-file=tls.key={self.cluster.key}")
         self.install(CLUSTER, block(PAGE, "yaml", "secretName"))
         deployment = self.get("deployment/sigyn")["spec"]
         account = deployment["template"]["spec"]["serviceAccountName"]
@@ -324,7 +316,7 @@ class ChartTests(ProgramTest):
         claim, = self.get("statefulset/sigyn")["spec"]["volumeClaimTemplates"]
         self.cluster.call("POST", "/api/v1/namespaces/sigyn/persistentvolumeclaims", claim | {"metadata": {"name": "data-sigyn-0"}})
         server = self.start("statefulset/sigyn", self.kubelet.port)
-        push(self.url, [(time.time_ns(), {"namespace": "shop"}, "before", {})]).checked("the push")
+        Client(self.url).push([(time.time_ns(), {"namespace": "shop"}, "before", {})]).checked("the push")
         server.process.stop()
         self.write("values.yaml", block(PAGE, "yaml", "existingClaim"))
         self.shell(block(PAGE, "sh", "delete statefulset"))

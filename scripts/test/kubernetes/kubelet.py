@@ -4,13 +4,11 @@ import json
 import re
 import ssl
 import tempfile
-import urllib.error
-import urllib.request
 from pathlib import Path
 
 from manual.pages import ROOT
-from server_process import LOOPBACK, NO_INSTANCE_METADATA, ServerProcess, free_port, wait_for
-from shipping.harness import BINARIES
+from node import BINARIES
+from server_process import LOOPBACK, NO_INSTANCE_METADATA, ServerProcess, free_port, request, until
 
 NODE = "node-1"
 FIELDS = {"spec.nodeName": NODE, "status.podIP": LOOPBACK}
@@ -98,21 +96,14 @@ class Pod:
 
     def get(self, path, port="http", scheme="http", token=None):
         """Returns the status and the body. Like a kubelet, it does not verify certificates."""
-        request = urllib.request.Request(f"{scheme.lower()}://{LOOPBACK}:{self.ports[port][1]}{path}",
-                                         headers={"Authorization": f"Bearer {token}"} if token else {})
         context = ssl.create_default_context()
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context))
-        try:
-            with opener.open(request, timeout=30) as response:
-                return response.status, response.read().decode()
-        except urllib.error.HTTPError as error:
-            with error:
-                return error.code, error.read().decode()
-        except OSError as error:
-            return 0, str(error)
+        headers = {"Authorization": f"Bearer {token}"} if token else {}
+        response = request(f"http://{LOOPBACK}:{self.ports[port][1]}", "GET", path, None, headers,
+                           tls=context if scheme.lower() == "https" else None)
+        return response.status, response.text
 
     def await_ready(self):
         probe = self.container["readinessProbe"]["httpGet"]
-        wait_for(lambda: self.process.process.poll() is not None or self.get(**probe)[0] == 200, 60, 0.05)
+        until(lambda: self.process.process.poll() is not None or self.get(**probe)[0] == 200)
         assert self.get(**probe)[0] == 200, self.process.log.read_text()[-2000:]

@@ -3,17 +3,15 @@ import json
 import os
 import shutil
 import signal
-import ssl
-import subprocess
 import tempfile
 import time
-import urllib.request
 from pathlib import Path
 
-from server_process import LOOPBACK, ServerProcess, free_ports, wait_for
-from shipping.harness import ShippingTest, timestamp
+from client import timestamp
+from kubernetes.api_server import Cluster
+from server_process import until
+from shipping.agent import ShippingTest
 
-ADMIN = "admin-token"
 # Rules that mean the same as those of the Promtail Helm chart's default configuration.
 CHART_RULES = [
     {"source_labels": ["__meta_kubernetes_pod_controller_name"], "regex": "(.+?)(-[0-9a-f]{8,10})?", "target_label": "__tmp_controller"},
@@ -30,65 +28,6 @@ CHART_RULES = [
                        "__meta_kubernetes_pod_annotation_kubernetes_io_config_hash", "__meta_kubernetes_pod_container_name"],
      "separator": "/", "regex": "true/(.*)", "replacement": "/var/log/pods/*$1/*.log", "target_label": "__path__"},
 ]
-
-
-class Cluster:
-    def __init__(self, directory):
-        self.directory, self.programs = directory, Path(os.environ["KUBERNETES_PROGRAMS"])
-        client, peer, self.port = free_ports(3)
-        self.url, self.etcd_url, peer_url = f"https://{LOOPBACK}:{self.port}", f"http://{LOOPBACK}:{client}", f"http://{LOOPBACK}:{peer}"
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=test",
-                        "-addext", f"subjectAltName=IP:{LOOPBACK}", "-keyout", directory / "key.pem", "-out", directory / "cert.pem"],
-                       check=True, capture_output=True)
-        (directory / "tokens.csv").write_text(f"{ADMIN},admin,admin,system:masters\n")
-        self.etcd = ServerProcess([self.programs / "etcd", f"--data-dir={directory}/etcd", f"--listen-client-urls={self.etcd_url}",
-                                   f"--advertise-client-urls={self.etcd_url}", f"--listen-peer-urls={peer_url}"], self.etcd_url,
-                                  directory / "etcd.log")
-        self.etcd.await_ready(60, "/health")
-        self.start()
-
-    def stop(self):
-        self.api.stop(kill=True)
-        self.etcd.stop(kill=True)
-
-    def allow_discovery(self):
-        rbac = "/apis/rbac.authorization.k8s.io/v1"
-        self.call("POST", f"{rbac}/clusterroles",
-                  {"metadata": {"name": "logship"}, "rules": [{"apiGroups": [""], "resources": ["pods"], "verbs": ["list", "watch"]}]})
-        self.call("POST", f"{rbac}/clusterrolebindings", {
-            "metadata": {"name": "logship"}, "roleRef": {"kind": "ClusterRole", "name": "logship"},
-            "subjects": [{"kind": "Group", "name": "system:serviceaccounts"}]})
-        self.call("POST", "/api/v1/namespaces", {"metadata": {"name": "shop"}})
-
-    def start(self):
-        key, certificate = self.directory / "key.pem", self.directory / "cert.pem"
-        self.api = ServerProcess([
-            self.programs / "kube-apiserver", f"--etcd-servers={self.etcd_url}", f"--bind-address={LOOPBACK}",
-            f"--secure-port={self.port}", f"--advertise-address={LOOPBACK}", "--endpoint-reconciler-type=none",
-            f"--tls-cert-file={certificate}", f"--tls-private-key-file={key}", f"--token-auth-file={self.directory}/tokens.csv",
-            "--authorization-mode=RBAC",
-            f"--service-account-key-file={certificate}", f"--service-account-signing-key-file={key}",
-            f"--service-account-issuer={self.url}",
-            "--service-cluster-ip-range=10.0.0.0/24", "--disable-admission-plugins=ServiceAccount"], self.url, self.directory / "api.log")
-
-        def is_ready():
-            try:
-                return self.call("GET", "/readyz") is not None
-            except OSError:
-                return False
-        assert wait_for(is_ready, 120, 0.2), (self.directory / "api.log").read_text()[-2000:]
-
-    def call(self, method, path, body=None):
-        kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
-        request = urllib.request.Request(self.url + path, body and json.dumps(body).encode(),
-                                         {"Authorization": f"Bearer {ADMIN}", "Content-Type": kind}, method=method)
-        trust = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=self.directory / "cert.pem"))
-        with urllib.request.build_opener(urllib.request.ProxyHandler({}), trust).open(request, timeout=30) as response:
-            return response.read()
-
-    def token(self, account):
-        self.call("POST", "/api/v1/namespaces/shop/serviceaccounts", {"metadata": {"name": account}})
-        return json.loads(self.call("POST", f"/api/v1/namespaces/shop/serviceaccounts/{account}/token", {"spec": {}}))["status"]["token"]
 
 
 class KubernetesTests(ShippingTest):
@@ -168,7 +107,7 @@ class KubernetesTests(ShippingTest):
         def is_open():
             return any(os.path.realpath(link).startswith(str(directory.resolve())) for link in descriptors.iterdir())
         descriptors = Path(f"/proc/{self.agent.pid}/fd")
-        self.until(is_open, f"the log in {directory.name} is open", 20)
+        until(is_open, f"the log in {directory.name} is open", seconds=50)
 
     def test_a_new_log_is_opened_without_a_rescan_and_shipped_after_its_removal(self):
         self.follow(rescan="10m")

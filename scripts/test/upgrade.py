@@ -1,11 +1,14 @@
-"""Upgrades stores of a released program under load, then shows that the release can no longer change them.
+"""Upgrades stores of a released program under load, then starts the release on them again.
 
+If the format level has risen, it must refuse and change nothing. Otherwise it must return every line.
 A cluster is upgraded node by node, with merges, kills and a delete request while both programs run.
 """
 import argparse
+import contextlib
 import json
 import sys
 import time
+from pathlib import Path
 from random import Random
 
 from accidents.deployment import Deployment, Layout
@@ -43,6 +46,13 @@ def format_level(deployment: Deployment) -> int:
     return max(int(json.loads(entry)["v"]) for entry in entries)
 
 
+def level_of(program: Program, directory: Path) -> int:
+    """Returns the format level with which the program begins a catalog."""
+    with contextlib.closing(Deployment(program, directory, Layout.S3, 1)) as deployment:
+        deployment.start()
+        return format_level(deployment)
+
+
 def merge_everywhere(round: Round, chance: Random) -> None:
     before = round.total("sigyn_merges_total")
 
@@ -61,7 +71,7 @@ def upgrade(round: Round, node: Member, new: Program, kill: bool) -> None:
     round.verify()
 
 
-def roll_cluster(round: Round, chance: Random, new: Program) -> None:
+def roll_cluster(round: Round, chance: Random, new: Program, level: int) -> None:
     first, second, last = round.nodes
     old_level = format_level(round.deployment)
     upgrade(round, first, new, kill=False)
@@ -82,8 +92,7 @@ def roll_cluster(round: Round, chance: Random, new: Program) -> None:
     if format_level(round.deployment) != old_level:
         raise Failure("the format level has risen while an old node is running")
     upgrade(round, last, new, kill=False)
-    round.workload.wait(lambda: None if format_level(round.deployment) > old_level else f"the format level stays at {old_level}")
-    round.note(f"the format level has risen from {old_level} to {format_level(round.deployment)}")
+    round.workload.wait(lambda: None if format_level(round.deployment) == level else f"the format level is not {level}")
 
 
 def stored_state(round: Round) -> dict[str, object]:
@@ -115,6 +124,16 @@ def reject_old_node(round: Round, chance: Random, old: Program) -> None:
     round.run("check --deep")
 
 
+def roll_back(round: Round, chance: Random, old: Program) -> None:
+    round.push(chance)
+    for node in round.nodes:
+        node.binary = old.path
+        round.restart(node, kill=True)
+        round.verify()
+    round.run("check --deep")
+    print("    the format level is unchanged, and the old program returns every line")
+
+
 def describe_old_stray(round: Round, old: Program) -> None:
     """The release does not know `owner.json`, so this is reported and not judged. It may damage the store, and therefore comes last."""
     round.stop()
@@ -135,7 +154,7 @@ def describe_old_stray(round: Round, old: Program) -> None:
     print(f"    note: an old node without catalog.store {outcome}, {counts}; afterwards: {problems[0] if problems else 'all lines'}")
 
 
-def test(round: Round, seed: int, old: Program, new: Program) -> None:
+def test(round: Round, seed: int, old: Program, new: Program, old_level: int, new_level: int) -> None:
     chance, workload = Random(seed), round.workload
     # One after the other: nodes of 0.2.0 that create a catalog together may take it for damaged.
     for node in round.nodes:
@@ -143,7 +162,7 @@ def test(round: Round, seed: int, old: Program, new: Program) -> None:
     start_load(round, seed)
     merge_everywhere(round, chance)
     if round.deployment.layout.is_cluster:
-        roll_cluster(round, chance, new)
+        roll_cluster(round, chance, new, new_level)
     else:
         round.erase(chance)
         upgrade(round, round.nodes[0], new, kill=True)
@@ -154,6 +173,9 @@ def test(round: Round, seed: int, old: Program, new: Program) -> None:
     round.verify()
     responses = ", ".join(f"{count} {kind}" for kind, count in sorted(workload.responses.items()))
     print(f"    {len(round.ledger.batches(State.DUE))} acknowledged pushes are there once; responses: {responses}")
+    if new_level == old_level:
+        roll_back(round, chance, old)
+        return
     reject_old_node(round, chance, old)
     if round.deployment.layout.is_cluster:
         describe_old_stray(round, old)
@@ -168,6 +190,7 @@ def main() -> int:
     work = work_directory("upgrade")
     new = load_program(arguments.binaries, work)
     old, failures = load_program(arguments.old, work), 0
+    levels = level_of(old, work / "old-level"), level_of(new, work / "new-level")
     for layout in Layout:
         print(f"{layout.value}:", flush=True)
         deployment = Deployment(old, work / layout.name.lower(), layout, 3 if layout.is_cluster else 1)
@@ -176,7 +199,7 @@ def main() -> int:
         # Version 0.2.0 may apply the global period before the overrides when it starts, which no later release can prevent.
         deployment.settings["retention.period"] = "365d"
         try:
-            test(round, arguments.seed, old, new)
+            test(round, arguments.seed, old, new, *levels)
         except Failure as failure:
             failures += 1
             deployment.save_remote_state(deployment.directory)

@@ -43,7 +43,7 @@ from tail_client import HANDSHAKE
 
 SLICE = 10
 NANO = 1_000_000_000
-ALLOWED = {200, 204, 400, 429, 504}
+ALLOWED = {200, 201, 204, 400, 429, 504}
 WORDS = "checkout payment timeout retry upstream user session cache miss commit order shard replica".split()
 
 

@@ -222,7 +222,7 @@ def measure(port: int, memory: PeakMemory, must_fit: bool, wrong: list[str]) -> 
         status, text = request.send(port)
         cells.append(f"{status} {time.monotonic() - start:6.2f} s {memory.read() >> 20:4} MiB")
         names_limit = status in (400, 429, 504) and re.search(rb"memory|timeout|maximum number", text)
-        if status not in (200, 204, *request.statuses) and (must_fit and request.must_fit or not names_limit):
+        if status not in (200, 201, 204, *request.statuses) and (must_fit and request.must_fit or not names_limit):
             wrong.append(f"{request.title}: {status} {text.decode(errors='replace')}")
     return cells
 

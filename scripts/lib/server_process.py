@@ -3,12 +3,10 @@ import contextlib
 import ctypes
 import http.client
 import os
-import shutil
 import signal
 import socket
 import ssl
 import subprocess
-import sys
 import time
 from collections.abc import Callable, Container, Mapping, Sequence
 from pathlib import Path
@@ -181,48 +179,3 @@ class ServerProcess:
             self.process.kill()
             self.process.wait()
         return children_cpu_seconds() - before
-
-
-class Server:
-    """The benchmarks' `sigyn serve`. It keeps its data directory, log file and port across restarts."""
-
-    def __init__(self, binary: str, config: str, work: str, name: str) -> None:
-        self.binary = binary
-        self.config = config
-        self.name = name
-        self.data = os.path.join(work, name)
-        self.log_path = os.path.join(work, name + ".log")
-        self.port = free_port()
-        self.url = f"http://{LOOPBACK}:{self.port}"
-        # Below scripts/lib/with-s3, each server has a prefix of its own in the bucket.
-        bucket = os.environ.get("SIGYN_TEST_STORE")
-        self.store = ["--store", f"{bucket}/{name}-{os.getpid()}-{self.port}"] if bucket else []
-        self.environment = dict(NO_INSTANCE_METADATA)
-        self._started: ServerProcess | None = None
-        shutil.rmtree(self.data, ignore_errors=True)
-        os.makedirs(work, exist_ok=True)
-        Path(self.log_path).write_text("")
-
-    @property
-    def process(self) -> subprocess.Popen[bytes] | None:
-        return self._started.process if self._started else None
-
-    def start(self, seconds: float = 60) -> None:
-        """Ends the script if the server does not become ready."""
-        command = [self.binary, "serve", "--config", self.config, "--listen", f"{LOOPBACK}:{self.port}", "--data", self.data]
-        self._started = ServerProcess(command + self.store, self.url, Path(self.log_path), os.environ | self.environment)
-        try:
-            self._started.await_ready(seconds)
-        except ServerError as error:
-            sys.exit(str(error))
-
-    def request(self, method: str, path: str) -> int:
-        """Returns the status of the response, or 0 without one."""
-        return request(self.url, method, path).status
-
-    def stop(self, seconds: float = 30) -> int | None:
-        """Returns the exit status, or None if the server was never started."""
-        if self._started is None:
-            return None
-        self._started.stop(seconds=seconds)
-        return self._started.process.returncode

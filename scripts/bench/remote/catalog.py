@@ -42,7 +42,7 @@ def catalog(options: Options) -> Figures:
             checkpoint = long_checkpoint(records)
             install_checkpoint(lab, checkpoint)
             lab.aws.latency = options.latency
-            writer, reader = lab.start(seconds=300), lab.start(seconds=300)
+            writer, reader = lab.start(), lab.start()
             start_cpu = reader.cpu_seconds()
             time.sleep(6)
             before = reader.cpu_seconds()
@@ -77,7 +77,7 @@ def idle(options: Options) -> Figures:
                 writer.write_segment(f"line {number}")
             lab.start()
             lab.aws.latency, start = options.latency, time.monotonic()
-            node = lab.start(seconds=120)
+            node = lab.start()
             seconds = time.monotonic() - start
             requests = [r for r in lab.aws.requests_since(start) if r.client == node.name]
             figures[f"{name}_start"] = {**traffic(requests), "seconds": seconds}

@@ -12,7 +12,7 @@ from push_encoding import SECOND
 from server_process import LOOPBACK, ServerError, free_port
 
 from .figures import Figures, Options, dollars_a_month, read_mb, written_mb
-from .lab import CLUSTER, NO_MERGES, Lab, Node
+from .lab import CLUSTER, NO_MERGES, Lab, MeasuredNode
 from .lines import ALL, LINES_PER_MB, Lines
 
 DASHBOARD = ('sum(count_over_time({app="app-1"}[1m]))', 'sum by (status) (count_over_time({app="app-1"} | json [1m]))')
@@ -48,16 +48,16 @@ class _Forwarding(socketserver.BaseRequestHandler):
                     other[side].sendall(data)
 
 
-def load(nodes: Sequence[Node], lines: Lines, seconds: int) -> Figures:
+def load(nodes: Sequence[MeasuredNode], lines: Lines, seconds: int) -> Figures:
     """Every 2 s each node receives 4 MB, then two queries over a twentieth of the streams. A slow machine does the same work."""
     pushes: list[float] = []
     panels: list[float] = []
     statuses: list[int] = []
 
-    def feed(node: Node, bodies: Sequence[bytes]) -> None:
-        pushes.extend([node.push(body) for body in bodies])
+    def feed(node: MeasuredNode, bodies: Sequence[bytes]) -> None:
+        pushes.extend([node.timed_push(body) for body in bodies])
 
-    def watch(node: Node) -> None:
+    def watch(node: MeasuredNode) -> None:
         for query in DASHBOARD:
             start = time.monotonic()
             response = node.call("query_range", query=query, since="5m", step=15)
@@ -82,7 +82,7 @@ def load(nodes: Sequence[Node], lines: Lines, seconds: int) -> Figures:
     }
 
 
-def heavy_query(nodes: Sequence[Node], expected: int) -> Figures:
+def heavy_query(nodes: Sequence[MeasuredNode], expected: int) -> Figures:
     before = [node.cpu_seconds() for node in nodes]
     query = rf'sum(count_over_time({ALL} | regexp "user-(?P<n>\\d+)" | n >= 0[1h]))'
     nodes[0].query("query", expected, {"query": query, "time": time.time_ns()})
@@ -123,7 +123,7 @@ def push(options: Options) -> Figures:
             node, lines = lab.start(), Lines()
             bodies = [lines.body(count, time.time_ns() - SECOND, SECOND) for _ in range(30)]
             lab.aws.latency, start = options.latency, time.monotonic()
-            waits = [node.push(body) for body in bodies]
+            waits = [node.timed_push(body) for body in bodies]
             figures[name] = {
                 "median_seconds": statistics.median(waits),
                 "mb_a_second": lines.count / LINES_PER_MB / sum(waits),

@@ -44,7 +44,7 @@ def cold(options: Options) -> Figures:
             writer, lines, traces = lab.start(NO_MERGES | NO_WAIT), Lines(), []
             end, span = midnight(), 30 * DAY // segments
             for number in range(segments):
-                writer.push(lines.body(1000, end - 30 * DAY + number * span + 1, span))
+                writer.timed_push(lines.body(1000, end - 30 * DAY + number * span + 1, span))
                 writer.flush()
                 traces.append(lines.last_trace)
             writer.stop()
@@ -77,7 +77,7 @@ def large(options: Options) -> Figures:
         hour = DAY // 24
         end, span = midnight(), hour // options.large_mb
         for number in range(options.large_mb):
-            writer.push(lines.body(LINES_PER_MB, end - hour + number * span + 1, span))
+            writer.timed_push(lines.body(LINES_PER_MB, end - hour + number * span + 1, span))
             traces.append(lines.last_trace)
         writer.flush()
         ingest: Figures = {

@@ -4,7 +4,6 @@ The test is here because it needs the gRPC client. The same run without rules sh
 """
 
 import contextlib
-import ctypes
 import json
 import os
 import random
@@ -19,6 +18,7 @@ from opentelemetry.proto.collector.logs.v1.logs_service_pb2 import ExportLogsSer
 
 from client import timestamp
 from otlp_grpc.grpc_client import GRPCTest
+from push_encoding import field, snappy, varint
 from server_process import PATIENCE
 
 SEED = int(os.environ.get("SEED", "1"))
@@ -78,22 +78,6 @@ class Secrets:
     def entries(self, start):
         label = self.text()
         return [Entry(start + index, label, self.line(index % KINDS, index // KINDS), self.text()) for index in range(KINDS * FORMS)]
-
-
-def varint(number):
-    return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + varint(number >> 7)
-
-
-def field(number, content):
-    data = content.encode() if isinstance(content, str) else content
-    return varint(number << 3 | 2) + varint(len(data)) + data
-
-
-def snappy(data):
-    size = ctypes.c_size_t(32 + len(data) * 7 // 6)
-    output = ctypes.create_string_buffer(size.value)
-    assert ctypes.CDLL("libsnappy.so.1").snappy_compress(data, ctypes.c_size_t(len(data)), output, ctypes.byref(size)) == 0
-    return output.raw[: size.value]
 
 
 def label_text(label):

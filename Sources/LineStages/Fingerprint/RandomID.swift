@@ -4,7 +4,7 @@ import LogModel
 enum RandomID {
     private static let tokenLettersMin = 8
     /// Nine in ten random tokens of 16 letters reach it, and about one in a thousand names from source code.
-    private static let randomnessMin = 5
+    private static let randomnessMin = 6
     private static let podSuffixLetters = 5
     /// These look like a pod's suffix, as in `use-https`.
     private static let abbreviations = Vocabulary(

@@ -21,7 +21,7 @@ struct FingerprintIDTests {
     ])
     func `a name is kept`(name: String) { #expect(Self.title(name) == "cannot use \(name) now") }
 
-    @Test(arguments: [(12, 800), (20, 950), (32, 985)]) func `most random tokens are variables`(length: Int, ofThousand: Int) {
+    @Test(arguments: [(12, 750), (20, 920), (32, 980)]) func `most random tokens are variables`(length: Int, ofThousand: Int) {
         var random = SeededRandom(seed: 1)
         let letters = Array("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")
         let tokens = (0..<1000).map { _ in String((0..<length).map { _ in letters[Int.random(in: letters.indices, using: &random)] }) }

@@ -1,11 +1,12 @@
 import Glibc
 import LogModel
+import TestSupport
 import Testing
 
 @testable import Delivery
 
 @Suite struct LogOutputTests {
-    private static let patience: Int64 = 60 * .nanosecondsPerSecond
+    private static let patience: Int64 = Int64(Loopback.patienceSeconds) * .nanosecondsPerSecond
 
     /// Returns a queued output into a socket that no child process of another test inherits.
     private func connect(isBlocking: Bool = true) throws -> (output: LogOutput, reader: Int32, writer: Int32) {

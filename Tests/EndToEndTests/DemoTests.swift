@@ -15,7 +15,7 @@ extension EndToEnd {
             let server = ServerProcess(in: folder)
             try server.start()
             let child = try demo(["--addr", server.url, "--once", "--seed", "5", "--rate", "5"])
-            #expect(child.wait(seconds: 60) == .status(0))
+            #expect(child.wait() == .status(0))
             let told = child.output.split(separator: " ").compactMap { Double($0) }.first
 
             func count(_ selector: String) throws -> Double {
@@ -38,7 +38,7 @@ extension EndToEnd {
 
         @Test func `the demo without a server's address is a sentence`() throws {
             let child = try demo(["--addr", "ftp://127.0.0.1"])
-            #expect(child.wait(seconds: 20) == .status(64))
+            #expect(child.wait() == .status(64))
             #expect(child.error.contains("ftp://127.0.0.1") && child.error.split(separator: "\n").count == 1, "\(child.error)")
         }
     }

@@ -76,7 +76,7 @@ extension EndToEnd {
             let strict = ServerProcess(in: folder, data: "strict", configuration: plain + "reject_old_samples_max_age: 1d}")
             try strict.start()
             let refused = try run(strict)
-            #expect(refused.wait(seconds: 60) == .status(1))
+            #expect(refused.wait() == .status(1))
             #expect(refused.error.contains("reject_old_samples: false"), "\(refused.error)")
             let known = try #require(textOfFile("\(folder.path)/state"))
             #expect(known.contains("labels job pod") && !known.contains("planted"), "\(known)")
@@ -85,12 +85,12 @@ extension EndToEnd {
             try new.start()
             // The state belongs to the way it was made for.
             let foreign = try run(new)
-            #expect(foreign.wait(seconds: 60) == .status(1))
+            #expect(foreign.wait() == .status(1))
             #expect(foreign.error.contains("another import"), "\(foreign.error)")
-            // As af7b7e8 wrote it, with the password.
+            // As 0.2.0 wrote it, with the password.
             _ = folder.write("state", known.replacing("********@127.0.0.1:\(strict.port)", with: "planted@127.0.0.1:\(new.port)"))
             let done = try run(new)
-            #expect(done.wait(seconds: 120) == .status(0), "\(done.error)")
+            #expect(done.wait() == .status(0), "\(done.error)")
             #expect(done.output.hasPrefix("pushed "), "\(done.output)")
             #expect(textOfFile("\(folder.path)/state") == nil)
             #expect(try Self.stored(new, TimeRange(start: start, end: start + 20 * 86_400 * Self.second)) == Self.rows(streams))

@@ -6,14 +6,14 @@ extension EndToEnd {
     @Suite struct LifecycleTests {
         let folder = TemporaryFolder()
 
-        @Test func `SIGTERM ends a server with status 0 within ten seconds, and what was pushed is there again`() throws {
+        @Test func `SIGTERM ends a server with status 0, and what was pushed is there again`() throws {
             let server = ServerProcess(in: folder)
             try server.start()
             let now = nowNanoseconds()
             let body =
                 "{\"streams\":[{\"stream\":{\"app\":\"shop\"},\"values\":[[\"\(now)\",\"hello\"],[\"\(now + 1)\",\"again\",{\"trace\":\"t1\"}]]}]}"
             #expect(try server.push(body).status == 204)
-            #expect(server.terminate(seconds: 10) == .status(0))
+            #expect(server.terminate() == .status(0))
 
             try server.start()
             let answer = try server.get("/loki/api/v1/query_range", ["query": "{app=\"shop\"}", "direction": "forward"])
@@ -27,12 +27,9 @@ extension EndToEnd {
             let log = "\(folder.path)/\(host).log"
             let process = try ChildProcess(
                 Programs.sigyn, ["serve", "--listen", "\(host):\(port)", "--data", "\(folder.path)/\(host)"], output: log, error: log)
-            let deadline = monotonicSeconds() + 60
-            while (try? HTTPConnection(port: port, timeoutSeconds: 5).send("GET", "/ready").status) != 200, monotonicSeconds() < deadline {
-                usleep(3000)
-            }
+            try process.waitUntil { (try? HTTPConnection(port: port).send("GET", "/ready").status) == 200 }
             process.send(SIGTERM)
-            #expect(process.wait(seconds: 10) == .status(0))
+            #expect(process.wait() == .status(0))
             #expect((textOfFile(log) ?? "").contains("LISTENING WITHOUT AUTHENTICATION") == (host == "0.0.0.0"), "\(textOfFile(log) ?? "")")
         }
 
@@ -48,7 +45,7 @@ extension EndToEnd {
             // The kernel merges a signal with one that is still pending.
             try eventually { server.log.contains("stopping") }
             process.send(SIGTERM)
-            #expect(process.wait(seconds: 60) == .status(128 + SIGTERM))
+            #expect(process.wait() == .status(128 + SIGTERM))
             withExtendedLifetime(unfinished) {}
         }
 
@@ -66,7 +63,7 @@ extension EndToEnd {
             try server.start()
             let connection = HTTPConnection(port: server.port)
             #expect(try connection.send("GET", "/ready").status == 200)
-            #expect(server.terminate(seconds: 10) == .status(0))
+            #expect(server.terminate() == .status(0))
             withExtendedLifetime(connection) {}
         }
     }

@@ -43,34 +43,35 @@ final class ServerProcess {
     }
 
     /// Starts it and waits until `/ready` answers 200.
-    func start(seconds: Double = 60) throws {
+    func start() throws {
         try launch()
-        let deadline = monotonicSeconds() + seconds
-        while !isReady {
-            if let exit = process?.poll() { throw Failure(description: "the server ended before it was ready: \(exit)\n\(log)") }
-            if monotonicSeconds() > deadline { throw Failure(description: "the server was not ready within \(seconds) s\n\(log)") }
-            usleep(3000)
-        }
+        try waitUntil { isReady }
+    }
+
+    /// Waits for a condition; throws with the log if the server ends first.
+    func waitUntil(file: String = #fileID, line: Int = #line, _ isDone: () throws -> Bool) throws {
+        guard let process else { throw Failure(description: "the server was not launched") }
+        try process.waitUntil(file: file, line: line, isDone)
     }
 
     var isReady: Bool {
-        (try? HTTPConnection(port: port, timeoutSeconds: 5).send("GET", "/ready").status) == 200
+        (try? HTTPConnection(port: port).send("GET", "/ready").status) == 200
     }
 
     /// SIGKILL: nothing is written any more, not even what the server holds in memory.
     func killNow() throws {
         process?.send(SIGKILL)
-        guard process?.wait(seconds: 30) != nil else { throw Failure(description: "the server outlived SIGKILL") }
+        guard process?.wait() != nil else { throw Failure(description: "the server outlived SIGKILL") }
     }
 
-    /// SIGTERM and the wait for the end; nil when it still runs after so many seconds.
-    func terminate(seconds: Double = 10) -> ChildProcess.Exit? {
+    /// SIGTERM and the wait for the end; nil if it hangs.
+    func terminate() -> ChildProcess.Exit? {
         process?.send(SIGTERM)
-        return process?.wait(seconds: seconds)
+        return process?.wait()
     }
 
     func stop() throws {
-        let exit = terminate(seconds: 30)
+        let exit = terminate()
         guard exit == .status(0) else {
             throw Failure(description: "after SIGTERM the server ended with \(exit.map { "\($0)" } ?? "nothing, it still runs")\n\(log)")
         }
@@ -90,4 +91,10 @@ final class ServerProcess {
         let query = parameters.map { "\($0.key)=\(percentEncoded($0.value))" }.joined(separator: "&")
         return try send("GET", query.isEmpty ? path : "\(path)?\(query)")
     }
+}
+
+/// Returns when the system's clock, by which a server process evaluates rules, has advanced by this much. It makes an outage last.
+func waitForClock(seconds: Int64) throws {
+    let end = nowNanoseconds() + seconds * 1_000_000_000
+    try eventually { nowNanoseconds() > end }
 }

@@ -6,7 +6,7 @@ extension EndToEnd {
         private func version(of program: String) throws -> [Substring] {
             let folder = TemporaryFolder()
             let child = try ChildProcess(program, ["--version"], output: "\(folder.path)/out", error: "\(folder.path)/err")
-            #expect(child.wait(seconds: 60) == .status(0))
+            #expect(child.wait() == .status(0))
             return withExtendedLifetime(folder) { child.output.split(whereSeparator: \.isWhitespace) }
         }
 

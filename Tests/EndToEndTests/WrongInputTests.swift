@@ -10,7 +10,7 @@ extension EndToEnd {
         private func run(_ program: String, _ arguments: [String]) throws -> (exit: ChildProcess.Exit?, error: String, output: String) {
             let name = "run-\(TemporaryFolder.entries(folder.path).count)"
             let child = try ChildProcess(program, arguments, output: "\(folder.path)/\(name).out", error: "\(folder.path)/\(name).err")
-            let exit = child.wait(seconds: 20)
+            let exit = child.wait()
             return (exit, child.error, child.output)
         }
 

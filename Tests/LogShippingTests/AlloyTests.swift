@@ -101,7 +101,7 @@ import Testing
         config.stateFolder = "\(folder.path)/state"
         let agent = try Agent(config, world: Listener().world)
         agent.start()
-        #expect(server.wait { !$0.isEmpty })
+        try server.wait { !$0.isEmpty }
         agent.stop()
         #expect(
             server.stored.map { [$0.text, $0.labels, $0.metadata["user"]] } == [

@@ -20,7 +20,7 @@ struct BareRoot {
             """
         let copied = try ChildProcess(
             "/bin/sh", ["-c", copy, "sh", folder.path, program], output: "\(outside.path)/copy", error: "\(outside.path)/copy")
-        try #require(copied.wait(seconds: 60) == .status(0), "\(copied.output)")
+        try #require(copied.wait() == .status(0), "\(copied.output)")
     }
 
     /// Starts a program of the root with these variables and no other; it sees our network.

@@ -11,15 +11,6 @@ import Testing
     private static let noSpace: Int32 = 28
     let disk = SimulatedDisk()
 
-    private func wait(until isDone: () -> Bool) -> Bool {
-        let end = monotonicSeconds() + 600
-        while !isDone() {
-            if monotonicSeconds() > end { return false }
-            OwnThread.sleep(seconds: 0.01)
-        }
-        return true
-    }
-
     @Test(arguments: [.error(5), .error(noSpace), .shortWrite(noSpace)] as [SimulatedDisk.Fault])
     func `what a buffer has taken is there after a power loss, whichever step fails before`(fault: SimulatedDisk.Fault) throws {
         let batches = (1...3).map { DeliveryTests.batch(["line \($0)"]) }
@@ -48,10 +39,10 @@ import Testing
         OwnThread.start {
             for number in 0..<3 { _ = target.offer(DeliveryTests.batch(["\(number)"]), stored: { stored.add() }) }
         }
-        #expect(wait { listener.said.contains { $0.contains("No space left") } })
+        try eventually { listener.said.contains { $0.contains("No space left") } }
         #expect(stored.value == 0)
         disk.heal()
-        #expect(wait { stored.value == 3 })
+        try eventually { stored.value == 3 }
         OwnThread.start { target.run() }
         target.stop(by: .max)
         _ = target.finish()
@@ -59,19 +50,21 @@ import Testing
     }
 
     @Test func `a buffer takes no more than it may`() throws {
-        let (server, stored) = (PushReceiver(), Counter())
+        let (opened, stored) = (Counter(), Counter())
+        let server = PushReceiver { _, _ in PushReceiver.Answer(opened.value > 0 ? 204 : 503) }
         var options = TargetOptions(name: "t", url: server.url)
+        options.backoff = .unlimited(baseSeconds: 0.001, capSeconds: 0.01)
         options.bufferFolder = "state/buffer"
         options.bufferBytes = 1
         let target = try Target(options, world: Listener(disk: disk).world, metrics: Metrics())
         OwnThread.start {
             for number in 0..<5 { _ = target.offer(DeliveryTests.batch(["\(number)"]), stored: { stored.add() }) }
         }
-        #expect(wait { stored.value == 1 })
-        OwnThread.sleep(seconds: 0.1)
-        #expect(stored.value == 1 && disk.paths(below: "state/buffer/").count == 1)
         OwnThread.start { target.run() }
-        #expect(server.wait { $0.count == 5 })
+        try eventually { server.requests.count >= 5 && stored.value > 0 }
+        #expect(stored.value == 1 && disk.paths(below: "state/buffer/").count == 1)
+        opened.add()
+        try server.wait { $0.count == 5 }
         target.stop(by: .max)
         _ = target.finish()
         #expect(server.stored.map(\.text) == ["0", "1", "2", "3", "4"])
@@ -86,14 +79,14 @@ import Testing
         let path = folder.write("a.log", FileSourceTests.lines(0..<100))
         disk.fail(at: 0, .error(Self.noSpace), lasting: true)
         let first = try RunningAgent(config(server, folder), disk: disk)
-        #expect(wait { first.listener.said.contains { $0.contains("No space left") } })
+        try eventually { first.listener.said.contains { $0.contains("No space left") } }
         #expect(server.requests.isEmpty)
         disk.heal()
-        #expect(server.wait { $0.count == 100 })
+        try server.wait { $0.count == 100 }
         first.stop()
         File.append(FileSourceTests.lines(100..<110), to: path)
         let second = try RunningAgent(config(server, folder), disk: disk)
-        #expect(server.wait { $0.count >= 110 })
+        try server.wait { $0.count >= 110 }
         second.stop()
         #expect(server.stored.map(\.text) == FileSourceTests.texts(0..<110))
     }
@@ -103,19 +96,19 @@ import Testing
             var random = SeededRandom(seed: seed)
             let (folder, server, disk) = (TemporaryFolder(isolated: true), PushReceiver(), SimulatedDisk())
             let path = folder.write("a.log", "")
-            let hasty = config(server, folder).replacing("shutdown_timeout: 10s", with: "shutdown_timeout: 2s")
+            let hasty = config(server, folder).replacing("shutdown_timeout: 10m", with: "shutdown_timeout: 2s")
             let first = try RunningAgent(hasty, disk: disk)
             let steps = Int.random(in: 0...40, using: &random)
             for part in 0..<20 {
                 File.append(FileSourceTests.lines(part * 10..<part * 10 + 10), to: path)
-                OwnThread.sleep(seconds: 0.01)
+                random.jitter(microseconds: 0...20_000)
                 // From here on nothing reaches the disk; what the agent still does, it does without.
                 if part == 5 { disk.fail(at: steps, .error(5), lasting: true) }
             }
             first.stop()
             disk.crash()
             let second = try RunningAgent(config(server, folder), disk: disk)
-            #expect(server.wait { Set($0).count >= 200 }, "seed \(seed)")
+            try eventually(context: "seed \(seed)") { Set(server.stored).count >= 200 }
             second.stop()
             let different = Set(server.stored)
             #expect(different.count == 200 && Set(different.map(\.text)).count == 200, "seed \(seed)")

@@ -21,7 +21,7 @@ extension ObjectTests {
             let folder = TemporaryFolder()
             let path = folder.write("data", text)
             let gzip = try ChildProcess("/bin/gzip", ["-n", path], output: "/dev/null", error: "/dev/null")
-            #expect(gzip.wait(seconds: 20) == .status(0))
+            #expect(gzip.wait() == .status(0))
             return Base64.encoded(try #require(bytesOfFile(path + ".gz")))
         }
 
@@ -63,7 +63,7 @@ extension ObjectTests {
                     way == "kinesis"
                     ? #"{"Records":[{"eventSource":"aws:kinesis","kinesis":{"sequenceNumber":"1","data":"\#(data)"}}]}"#
                     : #"{"awslogs":{"data":"\#(data)"}}"#
-                let answer = worker.answer(Array(event.utf8), deadlineMilliseconds: WallClock.system.now() / 1_000_000 + 60_000)
+                let answer = worker.answer(Array(event.utf8), deadlineMilliseconds: LambdaWorker.distantDeadline)
                 #expect(answer == .done(way == "kinesis" ? #"{"batchItemFailures":[]}"# : "{}"))
             }
             Self.expect(server)
@@ -73,8 +73,9 @@ extension ObjectTests {
         }
 
         @Test func `Firehose gets its answer when the lines are stored, and a wrong key is refused`() throws {
-            let (folder, opened) = (TemporaryFolder(), Counter())
-            let server = PushReceiver(isDown: { opened.value == 0 })
+            let folder = TemporaryFolder()
+            // The target comes back while Firehose waits.
+            let server = PushReceiver { number, _ in PushReceiver.Answer(number < 3 ? 503 : 204) }
             let run = try RunningAgent(
                 Configuration.text(
                     server, state: "\(folder.path)/state",
@@ -83,17 +84,12 @@ extension ObjectTests {
             let body =
                 #"{"requestId":"r-1","timestamp":1782900000000,"records":[{"data":"\#(try Self.packed(Self.delivery))"},{"data":"b25lCnR3bwo="}]}"#
             func deliver(_ key: String, _ body: String) throws -> HTTPConnection.Answer {
-                try HTTPConnection(port: port, timeoutSeconds: 600).send(
+                try HTTPConnection(port: port).send(
                     "POST", "/", headers: ["X-Amz-Firehose-Request-Id": "r-1", "X-Amz-Firehose-Access-Key": key], body: Array(body.utf8))
             }
             #expect(try deliver("secret", body.replacing("1782900000000", with: "1782900000000000")).status == 400)
             let refused = try deliver("wrong", body)
             #expect(refused.status == 401 && refused.text.contains(#""requestId":"r-1""#) && refused.text.contains("errorMessage"))
-            OwnThread.start {
-                // The target comes back while Firehose waits.
-                usleep(300_000)
-                opened.add()
-            }
             let answer = try deliver("secret", body)
             #expect(answer.status == 200 && answer.text.hasPrefix(#"{"requestId":"r-1","timestamp":"#), "\(answer.text)")
             #expect(server.stored.count == 5 && Set(server.stored.map(\.text)) == ["START", "two\nlines", "one", "two"])

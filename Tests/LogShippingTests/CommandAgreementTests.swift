@@ -32,7 +32,7 @@ import Testing
         let name = "\(folder.path)/run-\(TemporaryFolder.entries(folder.path).count)"
         let command = ["XDG_STATE_HOME=\(folder.path)", ProcessTests.logship] + arguments + ["--config", "\(folder.path)/logship.yaml"]
         let child = try ChildProcess("/usr/bin/env", command + source, input: input, output: name, error: name + ".err")
-        #expect(child.wait(seconds: 60) != nil)
+        #expect(child.wait() != nil)
         return child
     }
 
@@ -102,7 +102,7 @@ import Testing
         #expect(counted(try printed(logship(["test", "--json"] + paths))) == stored(ofOnce), "seed \(seed): \(source)")
         let agent = try RunningAgent(configure(ofRun, source))
         let expectedCount = ofOnce.stored.count
-        #expect(ofRun.wait { $0.count >= expectedCount }, "seed \(seed): \(source)")
+        try eventually(context: "seed \(seed): \(source)") { ofRun.stored.count >= expectedCount }
         agent.stop()
         #expect(stored(ofRun) == stored(ofOnce), "seed \(seed): \(source)")
     }

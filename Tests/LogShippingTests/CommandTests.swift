@@ -8,7 +8,7 @@ import Testing
     private func run(_ program: String, _ arguments: [String], input: String = "/dev/null") throws -> ChildProcess {
         let name = "\(folder.path)/run-\(TemporaryFolder.entries(folder.path).count)"
         let child = try ChildProcess(program, arguments, input: input, output: name + ".out", error: name + ".err")
-        #expect(child.wait(seconds: 60) != nil)
+        #expect(child.wait() != nil)
         return child
     }
 

@@ -109,7 +109,7 @@ import Testing
         let lint = try ChildProcess(
             "\(TestServers.folder())/cfn-lint", ["\(Repository.root)/config/aws/logship-lambda.yaml"], output: "\(folder.path)/out",
             error: "\(folder.path)/err")
-        #expect(lint.wait(seconds: 60) == .status(0), "\(lint.output)\(lint.error)")
+        #expect(lint.wait() == .status(0), "\(lint.output)\(lint.error)")
     }
 
     @Test(arguments: [

@@ -154,7 +154,7 @@ import Testing
                 #expect(isTaken)
             }
         }
-        #expect(server.wait { $0.map(\.text) == (0..<5).map { "little \($0)" } })
+        try server.wait { $0.map(\.text) == (0..<5).map { "little \($0)" } }
         target.stop(by: 0)
         #expect(target.finish() == 1)
     }
@@ -188,10 +188,10 @@ import Testing
         let stored = Counter()
         let isTaken = delivery.offer(Self.batch(["one"]), stored: { stored.add() })
         #expect(isTaken)
-        #expect(first.wait { $0.count == 1 })
+        try first.wait { $0.count == 1 }
         #expect(stored.value == 0)
         opened.add()
-        #expect(second.wait { $0.count == 1 })
+        try second.wait { $0.count == 1 }
         #expect(delivery.stop(by: .max) == 0)
         #expect(stored.value == 1)
         #expect(first.stored == second.stored)
@@ -213,7 +213,7 @@ import Testing
         options.url = Secret(url: server.url)
         let second = try Target(options, world: Listener().world, metrics: Metrics())
         OwnThread.start { second.run() }
-        #expect(server.wait { $0.count == 3 })
+        try server.wait { $0.count == 3 }
         second.stop(by: .max)
         _ = second.finish()
         #expect(server.stored.map(\.text) == ["one", "two", "three"])
@@ -264,7 +264,7 @@ import Testing
         try eventually { server.requests.count >= 3 && offered.value > 0 }
         #expect(offered.value == 1)
         opened.add()
-        #expect(server.wait { $0.count == 5 })
+        try server.wait { $0.count == 5 }
         target.stop(by: .max)
         #expect(server.stored.map(\.text) == ["0", "1", "2", "3", "4"])
     }

@@ -274,7 +274,7 @@ import Testing
             server, state: "\(folder.path)/state", sources: "  - {type: file, paths: [\(path)], detect: {max_wait_time: 50ms}}")
         for count in 1...2 {
             let run = try RunningAgent(config)
-            #expect(server.wait { $0.count == count })
+            try server.wait { $0.count == count }
             run.stop()
             let records = run.metrics.records(source: "file", target: "main")
             #expect(records.read == 1 && records.delivered == 1 && records.pending == 0)

@@ -35,7 +35,7 @@ import Testing
         let folder = TemporaryFolder()
         File.write(bytes, "\(folder.path)/data")
         let gzip = try ChildProcess("/bin/gzip", ["-n", "\(folder.path)/data"], output: "/dev/null", error: "/dev/null")
-        #expect(gzip.wait(seconds: 20) == .status(0))
+        #expect(gzip.wait() == .status(0))
         return try #require(bytesOfFile("\(folder.path)/data.gz"))
     }
 

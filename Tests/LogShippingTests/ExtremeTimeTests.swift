@@ -71,7 +71,7 @@ import Testing
         let once = try ChildProcess(
             ProcessTests.logship, ["once", "--target", server.url, "--format", "cri", "--label", "job=a", file],
             output: folder.path + "/out", error: folder.path + "/error")
-        #expect(once.wait(seconds: 60) == .status(0), "\(once.error)")
+        #expect(once.wait() == .status(0), "\(once.error)")
         #expect(server.stored.map(\.text).sorted() == ["one", "three", "two"])
     }
 }

@@ -28,9 +28,9 @@ import Testing
         let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let path = folder.write("a.log", Self.lines(0..<1000))
         let run = try RunningAgent(Self.config(server, folder))
-        #expect(server.wait { $0.count == 1000 })
+        try server.wait { $0.count == 1000 }
         File.append(Self.lines(1000..<1001) + "half", to: path)
-        #expect(server.wait { $0.count == 1002 })
+        try server.wait { $0.count == 1002 }
         run.stop()
         #expect(server.stored.map(\.text) == Self.texts(0..<1001) + ["half"])
         #expect(Set(server.stored.map(\.labels)) == [#"{filename="\#(path)"}"#])
@@ -41,11 +41,11 @@ import Testing
         let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let path = folder.write("a.log", Self.lines(0..<10))
         let first = try RunningAgent(Self.config(server, folder))
-        #expect(server.wait { $0.count == 10 })
+        try server.wait { $0.count == 10 }
         rename(path, path + ".1")
         File.append(Self.lines(10..<20), to: path + ".1")
         folder.write("a.log", Self.lines(20..<30))
-        #expect(server.wait { $0.count == 30 })
+        try server.wait { $0.count == 30 }
         first.stop()
         // While nobody watches.
         rename(path + ".1", path + ".2")
@@ -53,8 +53,8 @@ import Testing
         rename(path, path + ".1")
         folder.write("a.log", Self.lines(40..<50))
         let second = try RunningAgent(Self.config(server, folder))
-        #expect(server.wait { $0.count == 50 })
-        usleep(300_000)
+        try server.wait { $0.count == 50 }
+        try second.waitUntilSettled()
         second.stop()
         #expect(server.stored.map(\.text).sorted() == Self.texts(0..<50).sorted())
         // The label is the name under which a file was found first.
@@ -65,33 +65,30 @@ import Testing
         let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let path = folder.write("a.log", Self.lines(0..<100))
         let run = try RunningAgent(Self.config(server, folder))
-        #expect(server.wait { $0.count == 100 })
+        try server.wait { $0.count == 100 }
         File.copy(path, path + ".1")
-        usleep(200_000)
+        try run.waitForScan()
         File.truncate(path)
-        usleep(200_000)
+        try run.waitForScan()
         File.append(Self.lines(100..<110), to: path)
-        #expect(server.wait { $0.count == 110 })
-        usleep(300_000)
+        try server.wait { $0.count == 110 }
+        try run.waitUntilSettled()
         run.stop()
         #expect(server.stored.map(\.text) == Self.texts(0..<110))
     }
 
     @Test func `a copy that is found before the truncation of its original is not read twice`() throws {
-        let (folder, server, paused) = (TemporaryFolder(isolated: true), PushReceiver(), Monitor(()))
+        let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let path = folder.write("a.log", Self.lines(0..<100))
-        let clock = WallClock { paused.withLock { _ in WallClock.system.now() } }
-        let run = try RunningAgent(Self.config(server, folder), clock: clock)
-        #expect(server.wait { $0.count == 100 })
-        // The agent stops at its next use of the clock, and then sees both changes at once.
-        paused.withLock { _ in
-            usleep(200_000)
+        let run = try RunningAgent(Self.config(server, folder))
+        try server.wait { $0.count == 100 }
+        run.betweenPasses {
             File.copy(path, path + ".1")
             File.truncate(path)
             File.append(Self.lines(100..<110), to: path)
         }
-        #expect(server.wait { $0.count >= 110 })
-        usleep(300_000)
+        try server.wait { $0.count >= 110 }
+        try run.waitUntilSettled()
         run.stop()
         #expect(server.stored.map(\.text) == Self.texts(0..<110))
     }
@@ -100,15 +97,15 @@ import Testing
         let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let path = folder.write("a.log", Self.lines(0..<50))
         let first = try RunningAgent(Self.config(server, folder))
-        #expect(server.wait { $0.count == 50 })
+        try server.wait { $0.count == 50 }
         first.stop()
         File.append(Self.lines(50..<60), to: path)
         File.copy(path, path + ".1")
         File.truncate(path)
         File.append(Self.lines(60..<70), to: path)
         let second = try RunningAgent(Self.config(server, folder))
-        #expect(server.wait { $0.count == 70 })
-        usleep(200_000)
+        try server.wait { $0.count == 70 }
+        try second.waitUntilSettled()
         second.stop()
         #expect(server.stored.map(\.text).sorted() == Self.texts(0..<70).sorted())
     }
@@ -117,10 +114,10 @@ import Testing
         let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         let path = folder.write("a.log", "starting\n")
         let run = try RunningAgent(Self.config(server, folder))
-        #expect(server.wait { $0.count == 1 })
+        try server.wait { $0.count == 1 }
         rename(path, "\(folder.path)/gone")
         folder.write("a.log", "starting\nsecond\n")
-        #expect(server.wait { $0.count == 3 })
+        try server.wait { $0.count == 3 }
         run.stop()
         #expect(server.stored.map(\.text) == ["starting", "starting", "second"])
     }
@@ -132,21 +129,21 @@ import Testing
         for name in ["b.txt"] { #expect(gzip("\(folder.path)/\(name)")) }
         rename("\(folder.path)/b.txt.gz", "\(folder.path)/b.log.gz")
         let run = try RunningAgent(Self.config(server, folder))
-        #expect(server.wait { $0.count == 600 })
+        try server.wait { $0.count == 600 }
         rename(path, path + ".1")
-        usleep(500_000)
+        try run.waitUntilSettled()
         #expect(gzip(path + ".1"))
-        usleep(500_000)
+        try run.waitUntilSettled()
         run.stop()
         let again = try RunningAgent(Self.config(server, folder))
-        usleep(400_000)
+        try again.waitUntilSettled()
         again.stop()
         #expect(server.stored.map(\.text).sorted() == Self.texts(0..<600).sorted())
     }
 
     private func gzip(_ path: String) -> Bool {
         let child = try? ChildProcess("/bin/gzip", [path], output: "/dev/null", error: "/dev/null")
-        return child?.wait(seconds: 20) == .status(0)
+        return child?.wait() == .status(0)
     }
 
     @Test func `blocks of several lines are one entry, and what is held is read again`() throws {
@@ -155,12 +152,12 @@ import Testing
         let text = Self.config(server, folder)
             .replacing("partial_line_wait: 200ms", with: "partial_line_wait: 1h\n    multiline: {firstline: '^start', max_wait_time: 1h}")
         let first = try RunningAgent(text)
-        #expect(server.wait { $0.count == 1 })
-        usleep(200_000)
+        try server.wait { $0.count == 1 }
+        try first.waitUntilSettled()
         first.stop()
         File.append("ed\nstart three\n", to: path)
         let second = try RunningAgent(text)
-        #expect(server.wait { $0.count == 2 })
+        try server.wait { $0.count == 2 }
         second.stop()
         #expect(server.stored.map(\.text) == ["start one\n  more\n  and more", "start two\n  opened"])
     }
@@ -169,7 +166,7 @@ import Testing
         let (folder, server) = (TemporaryFolder(isolated: true), PushReceiver())
         File.write([0xFF, 0xFE] + "é one\r\ntwo\n".utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }, "\(folder.path)/w.log")
         let run = try RunningAgent(Self.config(server, folder))
-        #expect(server.wait { $0.count == 2 })
+        try server.wait { $0.count == 2 }
         run.stop()
         #expect(server.stored.map(\.text) == ["é one", "two"])
     }
@@ -180,14 +177,13 @@ import Testing
         let path = folder.write("a.log", Self.lines(0..<100))
         // The lines arrive, but the answer says that they did not.
         let refusing = PushReceiver { _, _ in PushReceiver.Answer(503) }
-        let first = try RunningAgent(Self.config(refusing, folder).replacing("shutdown_timeout: 10s", with: "shutdown_timeout: 0"))
-        let end = monotonicSeconds() + 600
-        while refusing.requests.isEmpty, monotonicSeconds() < end { usleep(10_000) }
+        let first = try RunningAgent(Self.config(refusing, folder).replacing("shutdown_timeout: 10m", with: "shutdown_timeout: 0"))
+        try eventually { !refusing.requests.isEmpty }
         first.stop()
         File.append(Self.lines(100..<150), to: path)
         let server = PushReceiver()
         let second = try RunningAgent(Self.config(server, folder))
-        #expect(server.wait { $0.count == 150 })
+        try server.wait { $0.count == 150 }
         second.stop()
         let before = Set(refusing.requests.flatMap(\.entries))
         #expect(!before.isEmpty)
@@ -200,12 +196,13 @@ import Testing
         let path = "\(folder.path)/a.log"
         folder.write("a.log", "")
         let run = try RunningAgent(Self.config(server, folder))
+        var random = SeededRandom(seed: 1)
         var next = 0
         for round in 0..<10 {
             for _ in 0..<20 {
                 File.append(Self.lines(next..<next + 50), to: path)
                 next += 50
-                usleep(2000)
+                random.jitter(microseconds: 0...4000)
             }
             rename(path, "\(path).\(round)")
             // The program still has it open.
@@ -213,7 +210,7 @@ import Testing
             next += 50
             folder.write("a.log", "")
         }
-        #expect(server.wait { $0.count >= next })
+        try server.wait { $0.count >= next }
         run.stop()
         #expect(server.stored.map(\.text).sorted() == Self.texts(0..<next).sorted())
     }

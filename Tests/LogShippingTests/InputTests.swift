@@ -43,7 +43,7 @@ import Testing
         let bytes = Array("<13>Jul  1 10:00:00 h app: by line\n40 <14>1 2026-07-01T10:00:00Z h a - - - two\n<13>the end".utf8)
         #expect(send(connection, bytes, bytes.count, 0) == bytes.count)
         close(connection)
-        #expect(server.wait { $0.count == 4 })
+        try server.wait { $0.count == 4 }
         run.stop()
         #expect(Set(server.stored.map(\.text)) == ["by datagram", "by line", "two", "the end"])
         #expect(server.stored.contains { $0.labels == #"{app="su", facility="auth", job="syslog", severity="crit"}"# })
@@ -59,7 +59,7 @@ import Testing
             sendDatagram(message, to: try port(run, "UDP"))
             #expect(SyslogSender.send(message, port: try port(run, "TCP")))
         }
-        #expect(server.wait { $0.count == 6 })
+        try server.wait { $0.count == 6 }
         run.stop()
         #expect(Set(server.stored).count == 6)
     }
@@ -86,10 +86,10 @@ import Testing
         metrics.add("logship_x_total", [("a", "q\"\\\n")], 3)
         metrics.set("logship_y", [], 1.5)
         let server = try StatusServer("127.0.0.1:0") { $0 == "/metrics" ? (200, metrics.text) : (503, "no\n") }
-        let answer = try HTTPConnection(port: server.port, timeoutSeconds: 600).send("GET", "/metrics")
+        let answer = try HTTPConnection(port: server.port).send("GET", "/metrics")
         #expect(answer.status == 200)
         #expect(
             answer.text == "# TYPE logship_x_total counter\nlogship_x_total{a=\"q\\\"\\\\\\n\"} 3\n# TYPE logship_y gauge\nlogship_y 1.5\n")
-        #expect(try HTTPConnection(port: server.port, timeoutSeconds: 600).send("GET", "/ready").status == 503)
+        #expect(try HTTPConnection(port: server.port).send("GET", "/ready").status == 503)
     }
 }

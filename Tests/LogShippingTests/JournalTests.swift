@@ -16,7 +16,7 @@ import Testing
             "/bin/gzip", ["-dc", "\(Repository.root)/Tests/LogShippingTests/Fixtures/web.journal.gz"],
             output: "\(folder.path)/journal/web.journal",
             error: "/dev/null")
-        #expect(unpack.wait(seconds: 20) == .status(0))
+        #expect(unpack.wait() == .status(0))
         return Configuration.text(
             server, state: "\(folder.path)/state", sources: "  - {type: journal, path: '\(folder.path)/journal', max_age: 100000h\(more)}")
     }
@@ -25,8 +25,8 @@ import Testing
         let config = try config()
         for _ in 0..<2 {
             let run = try RunningAgent(config)
-            #expect(server.wait { $0.count == 3 })
-            usleep(300_000)
+            try server.wait { $0.count == 3 }
+            try run.waitUntilSettled()
             run.stop()
         }
         #expect(server.stored.count == 3)
@@ -42,7 +42,7 @@ import Testing
         let rules =
             "[{source_labels: __journal_priority_keyword, regex: error, action: keep}, {action: labelmap, regex: __journal__(transport)}]"
         let run = try RunningAgent(try config(", builtin_labels: false, relabel_configs: \(rules)"))
-        #expect(server.wait { $0.count == 1 })
+        try server.wait { $0.count == 1 }
         run.stop()
         #expect(server.stored.map(\.labels) == [#"{transport="kernel"}"#])
         #expect(run.metrics.records(source: "journal", target: "main") == RecordCounts(read: 3, delivered: 1, dropped: ["relabel": 2]))
@@ -62,15 +62,14 @@ import Testing
         defer { truncating.stop() }
         let text = try config().replacing(server.url, with: truncating.url + "\n    memory: 1").replacing("age: 50ms", with: "bytes: 1")
         let agent = try ProcessTests.start(text, folder, 0)
-        let end = monotonicSeconds() + 60
-        while !agent.error.contains("truncated"), agent.poll() == nil, monotonicSeconds() < end { usleep(10_000) }
+        try agent.waitUntil { agent.error.contains("truncated") }
         agent.send(SIGTERM)
-        #expect(agent.wait(seconds: 20) == .status(0) && agent.error.contains("a journal file was truncated"), "\(agent.error)")
+        #expect(agent.wait() == .status(0) && agent.error.contains("a journal file was truncated"), "\(agent.error)")
     }
 
     @Test func `matches choose, and json keeps every field`() throws {
         let run = try RunningAgent(try config(", matches: [PRIORITY=3], json: true"))
-        #expect(server.wait { $0.count == 1 })
+        try server.wait { $0.count == 1 }
         run.stop()
         #expect(server.stored[0].text.contains(#""MESSAGE":"disk error""#) && server.stored[0].text.contains(#""_TRANSPORT":"kernel""#))
     }

@@ -13,22 +13,14 @@ extension ObjectTests {
         let folder = TemporaryFolder(isolated: true)
         var state: String { "\(folder.path)/state" }
 
-        private func wait(_ agent: ChildProcess, until isDone: () -> Bool) throws {
-            let end = monotonicSeconds() + 600
-            while !isDone() {
-                try #require(monotonicSeconds() < end && agent.poll() == nil, "\(agent.error)")
-                usleep(10_000)
-            }
-        }
-
         private func kill(_ agent: ChildProcess) {
             agent.send(SIGKILL)
-            #expect(agent.wait(seconds: 10) == .signal(SIGKILL))
+            #expect(agent.wait() == .signal(SIGKILL))
         }
 
         /// Every entry came twice and is one.
-        private func expectSame(_ server: PushReceiver, _ texts: [String]) {
-            #expect(server.wait { $0.count >= 2 * texts.count })
+        private func expectSame(_ server: PushReceiver, _ texts: [String]) throws {
+            try server.wait { $0.count >= 2 * texts.count }
             #expect(server.stored.map(\.text).sorted() == (texts + texts).sorted())
             #expect(Set(server.stored).count == texts.count)
         }
@@ -76,13 +68,13 @@ extension ObjectTests {
             let config = Configuration.text(server, state: state, sources: source)
             let first = try ProcessTests.start(config, folder, 0)
             // It has the 204, and tries to commit.
-            try wait(first) { first.error.contains("\(file).new") }
+            try first.waitUntil { first.error.contains("\(file).new") }
             kill(first)
             unblock(file)
             let second = try ProcessTests.start(config, folder, 1)
-            expectSame(server, ["one", "two", "three"])
+            try expectSame(server, ["one", "two", "three"])
             second.send(SIGTERM)
-            #expect(second.wait(seconds: 20) == .status(0))
+            #expect(second.wait() == .status(0))
         }
 
         @Test func `a message that was not deleted`() throws {
@@ -102,14 +94,14 @@ extension ObjectTests {
             let wait = "    visibility_timeout: 2s\n"
             let first = try ProcessTests.start(
                 Configuration.text(server, state: state, sources: cloud.source(wait, queueEndpoint: proxy.endpoint)), folder, 0)
-            try self.wait(first) { proxy.requests.contains { $0.action == "AmazonSQS.DeleteMessage" } }
+            try first.waitUntil { proxy.requests.contains { $0.action == "AmazonSQS.DeleteMessage" } }
             kill(first)
             #expect(server.stored.count == 2)
             let second = try ProcessTests.start(Configuration.text(server, state: state, sources: cloud.source("")), folder, 1)
-            expectSame(server, ["one", "two"])
-            try self.wait(second) { (try? cloud.queue.depth().inFlight) == 0 }
+            try expectSame(server, ["one", "two"])
+            try second.waitUntil { (try? cloud.queue.depth().inFlight) == 0 }
             second.send(SIGTERM)
-            #expect(second.wait(seconds: 20) == .status(0))
+            #expect(second.wait() == .status(0))
         }
 
         @Test func `an event of Lambda that was not answered`() throws {
@@ -127,10 +119,10 @@ extension ObjectTests {
                 let agent = try ChildProcess(
                     ProcessTests.logship, ["lambda"], environment: ObjectTests.place.merging(variables) { $1 },
                     output: "\(folder.path)/out", error: "\(folder.path)/err\(round)")
-                try wait(agent) { proxy.requests.contains { $0.target.hasSuffix("/response") } }
+                try agent.waitUntil { proxy.requests.contains { $0.target.hasSuffix("/response") } }
                 kill(agent)
             }
-            expectSame(server, ["one", "two"])
+            try expectSame(server, ["one", "two"])
         }
 
         /// What cannot be read again is committed when it is on our disk; it goes from there when the server has it.
@@ -147,12 +139,12 @@ extension ObjectTests {
             let config = Configuration.text(
                 server, state: state, sources: "  - {type: stdin}", target: "    buffer: {bytes: 1MiB}")
             let first = try ProcessTests.start(config, folder, 0, input: folder.write("in", "one\ntwo\n"))
-            try wait(first) { answered.value == 1 }
+            try first.waitUntil { answered.value == 1 }
             kill(first)
             isKilled.change { $0 = true }
             let second = try ProcessTests.start(config, folder, 1)
-            expectSame(server, ["one", "two"])
-            #expect(second.wait(seconds: 20) == .status(0))
+            try expectSame(server, ["one", "two"])
+            #expect(second.wait() == .status(0))
         }
     }
 }

@@ -41,7 +41,7 @@ import Testing
         let counts = #""records":{"read":4,"delivered":2,"dropped":{"drop_stage":1},"rejected":1,"pending":0}"#
         for _ in 0..<2 {
             #expect(
-                try worker.handle(event, deadlineMilliseconds: after(milliseconds: 60_000))
+                try worker.handle(event, deadlineMilliseconds: LambdaWorker.distantDeadline)
                     == .done(#"{"batchItemFailures":[{"itemIdentifier":"3"}],\#(counts)}"#))
         }
         // Equal records stay two, and a retry adds none.
@@ -53,7 +53,7 @@ import Testing
     @Test func `a mask covers the metadata of a record`() throws {
         let worker = try worker(["LOKI_STAGE_CONFIGS": #"[{"replace":{"expression":"/users/(\\w+)","replace":"X"}}]"#])
         let line = ObjectTests.alb.replacing("h:80/", with: "h:80/users/ann")
-        _ = try worker.handle(kinesis([Array(line.utf8)]), deadlineMilliseconds: after(milliseconds: 60_000))
+        _ = try worker.handle(kinesis([Array(line.utf8)]), deadlineMilliseconds: LambdaWorker.distantDeadline)
         #expect(server.stored.map { $0.metadata["path"] } == ["/users/X"] && !server.stored[0].text.contains("ann"))
     }
 
@@ -80,7 +80,7 @@ import Testing
         }
         #expect(reason.contains("timeout") && reason.contains(#""delivered":0"#))
         opened.add()
-        let answer = try worker.handle(kinesis([Array("<14>1 - h a - - - next".utf8)]), deadlineMilliseconds: after(milliseconds: 60_000))
+        let answer = try worker.handle(kinesis([Array("<14>1 - h a - - - next".utf8)]), deadlineMilliseconds: LambdaWorker.distantDeadline)
         #expect(answer == .done(#"{"batchItemFailures":[],"records":{"read":1,"delivered":1,"dropped":{},"rejected":0,"pending":0}}"#))
         #expect(server.stored.last?.text == "next")
     }

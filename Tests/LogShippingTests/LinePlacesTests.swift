@@ -57,11 +57,11 @@ import Testing
                       - static_labels: {app: x}
                 """)
         let first = try RunningAgent(config)
-        #expect(server.wait { $0.count == 6 })
+        try server.wait { $0.count == 6 }
         first.stop()
         File.append(lines, to: "\(folder.path)/a.log")
         let second = try RunningAgent(config)
-        #expect(server.wait { $0.count == 9 })
+        try server.wait { $0.count == 9 }
         second.stop()
         #expect(server.stored.count == 9 && Set(server.stored).count == 9)
     }
@@ -76,7 +76,7 @@ import Testing
             rename("\(folder.path)/a.log", "\(folder.path)/a.log.\(round)")
             folder.write("a.log", String(repeating: "2026-07-01T10:00:01Z retry\n", count: 3))
             if restarts { agent = try RunningAgent(config) }
-            #expect(server.wait { $0.count == 3 * round })
+            try server.wait { $0.count == 3 * round }
         }
         agent.stop()
         let times = server.stored.map(\.time)

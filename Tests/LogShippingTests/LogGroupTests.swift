@@ -99,14 +99,14 @@ extension ObjectTests {
             // A page of moto has 10,000.
             for part in 0..<2 { try put(moto, "/polled/a", (0..<6000).map { (now - 60_000 + $0, "event \(part * 6000 + Int($0))") }) }
             let first = try RunningAgent(config(moto.endpoint, "/polled/*"), clock: Self.pastClock)
-            #expect(server.wait { $0.count == 12_000 })
+            try server.wait { $0.count == 12_000 }
             try put(moto, "/polled/a", [(now - 120_000, "late"), (now, "equal"), (now, "equal")])
-            #expect(server.wait { $0.count >= 12_002 })
+            try server.wait { $0.count >= 12_002 }
             first.stop()
             try put(moto, "/polled/a", [(now - 1000, "while away")])
             let second = try RunningAgent(config(moto.endpoint, "/polled/*"))
-            #expect(server.wait { $0.count == 12_004 })
-            usleep(300_000)
+            try server.wait { $0.count == 12_004 }
+            try second.waitUntilSettled()
             second.stop()
             #expect(server.stored.count == 12_004 && Set(server.stored).count == 12_004)
             let late = try #require(server.stored.first { $0.text == "late" })
@@ -114,7 +114,7 @@ extension ObjectTests {
             #expect(late.time == (now - 120_000) * 1_000_000 && late.metadata["log_stream"] == "s/1" && late.metadata["event_id"] != nil)
         }
 
-        @Test func `the state of af7b7e8 continues without a gap or a duplicate`() throws {
+        @Test func `the state of 0.2.0 continues without a gap or a duplicate`() throws {
             let moto = try group("/released/a")
             try put(moto, "/released/a", [(now - 50_000, "stored"), (now - 40_000, "new")])
             let logs = try LogsClient(AWSOptions(region: "us-east-1", endpoint: moto.endpoint))
@@ -125,7 +125,7 @@ extension ObjectTests {
             for (line, clock) in [("second", Self.pastClock), ("third", .system)] {
                 try put(moto, "/released/a", [(now, line)])
                 let run = try RunningAgent(config(moto.endpoint, "/released/a"), clock: clock)
-                #expect(server.wait { $0.last?.text == line })
+                try server.wait { $0.last?.text == line }
                 run.stop()
             }
             #expect(server.stored.map(\.text) == ["new", "second", "third"])
@@ -136,7 +136,7 @@ extension ObjectTests {
             try put(moto, "/limited/a", [(WallClock.system.now() / 1_000_000, "one")])
             let proxy = FaultProxy(upstream: moto.port) { $0.number < 3 ? .refuse(status: 400, code: "ThrottlingException") : .none }
             let run = try RunningAgent(config(proxy.endpoint, "/no/such/group, /limited/a"))
-            #expect(server.wait { $0.count == 1 })
+            try server.wait { $0.count == 1 }
             run.stop()
             #expect(run.listener.said.contains { $0.contains("/no/such/group") && $0.contains("ResourceNotFoundException") })
         }

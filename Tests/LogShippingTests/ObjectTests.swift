@@ -44,15 +44,6 @@ import Testing
         func source(_ more: String = "", queueEndpoint: String? = nil) -> String {
             "  - type: sqs\n    queue_url: \(queueURL)\n    wait: 0s\n    aws: {region: us-east-1, s3_endpoint: '\(moto.endpoint)', sqs_endpoint: '\(queueEndpoint ?? moto.endpoint)'}\n\(more)"
         }
-
-        func wait(until isDone: () -> Bool) -> Bool {
-            let end = monotonicSeconds() + 600
-            while !isDone() {
-                if monotonicSeconds() > end { return false }
-                usleep(50_000)
-            }
-            return true
-        }
     }
 
     static let key =
@@ -77,7 +68,7 @@ import Testing
         try cloud.queue.send(cloud.event(Self.key))
         try cloud.queue.send("not json")
         let run = try RunningAgent(Configuration.text(server, state: "\(folder.path)/state", sources: cloud.source()))
-        #expect(cloud.wait { run.metrics.value("logship_sqs_deleted_total", [("source", "sqs")]) == 6 })
+        try eventually { run.metrics.value("logship_sqs_deleted_total", [("source", "sqs")]) == 6 }
         run.stop()
         #expect(Set(server.stored.map(\.text)) == [String(Self.alb.dropLast()), "line of text", "third"])
         let entry = try #require(server.stored.first { $0.text.hasPrefix("http ") })
@@ -101,7 +92,7 @@ import Testing
         }
         let text = Configuration.text(server, state: "\(folder.path)/state", sources: cloud.source())
         let run = try RunningAgent(text)
-        #expect(cloud.wait { run.metrics.value("logship_sqs_deleted_total", [("source", "sqs")]) == 2 })
+        try eventually { run.metrics.value("logship_sqs_deleted_total", [("source", "sqs")]) == 2 }
         run.stop()
         #expect(try cloud.queue.depth().inFlight == 1)
 
@@ -114,7 +105,7 @@ import Testing
         let event = Array(JSONValue.members([("Records", .array(records))]).text.utf8)
         // A retry must not be skipped as a duplicate.
         for _ in 0..<2 {
-            let answer = worker.answer(event, deadlineMilliseconds: WallClock.system.now() / 1_000_000 + 60_000)
+            let answer = worker.answer(event, deadlineMilliseconds: LambdaWorker.distantDeadline)
             #expect(answer == .done(#"{"batchItemFailures":[{"itemIdentifier":"rejected"}]}"#))
         }
     }
@@ -126,13 +117,13 @@ import Testing
         try cloud.queue.send(cloud.event(Self.key))
         let refusing = PushReceiver { _, _ in PushReceiver.Answer(503) }
         let text = Configuration.text(refusing, state: "\(folder.path)/state", sources: cloud.source("    visibility_timeout: 2s\n"))
-        let first = try RunningAgent(text.replacing("shutdown_timeout: 10s", with: "shutdown_timeout: 0"))
-        #expect(cloud.wait { !refusing.requests.isEmpty })
+        let first = try RunningAgent(text.replacing("shutdown_timeout: 10m", with: "shutdown_timeout: 0"))
+        try eventually { !refusing.requests.isEmpty }
         first.stop()
         #expect(first.metrics.value("logship_sqs_deleted_total", [("source", "sqs")]) == 0)
         let server = PushReceiver()
         let second = try RunningAgent(text.replacing(refusing.url, with: server.url))
-        #expect(cloud.wait { second.metrics.value("logship_sqs_deleted_total", [("source", "sqs")]) == 1 })
+        try eventually { second.metrics.value("logship_sqs_deleted_total", [("source", "sqs")]) == 1 }
         second.stop()
         #expect(Set(refusing.requests.flatMap(\.entries)) == Set(server.stored))
         #expect(server.stored.count == 3 && Set(server.stored).count == 3)
@@ -147,11 +138,11 @@ import Testing
         try cloud.queue.send(cloud.event("slow"))
         let run = try RunningAgent(
             Configuration.text(server, state: "\(folder.path)/state", sources: cloud.source("    visibility_timeout: 2s\n")))
-        #expect(cloud.wait { run.metrics.value("logship_sqs_extended_total", [("source", "sqs")]) >= 3 })
+        try eventually { run.metrics.value("logship_sqs_extended_total", [("source", "sqs")]) >= 3 }
         // The first timeout has passed, so only an extension can hide the message. Under load one may come late.
-        #expect(cloud.wait { (try? cloud.queue.depth().inFlight) == 1 })
+        try eventually { (try? cloud.queue.depth().inFlight) == 1 }
         opened.add()
-        #expect(cloud.wait { run.metrics.value("logship_sqs_deleted_total", [("source", "sqs")]) == 1 })
+        try eventually { run.metrics.value("logship_sqs_deleted_total", [("source", "sqs")]) == 1 }
         run.stop()
     }
 
@@ -163,15 +154,15 @@ import Testing
         for number in 0..<40 { try cloud.put("a/\(number)", "line \(number)\n") }
         try cloud.put("c/other", "not asked for\n")
         let first = try RunningAgent(Configuration.text(server, state: "\(folder.path)/state", sources: source))
-        #expect(server.wait { $0.count == 40 })
+        try server.wait { $0.count == 40 }
         try cloud.put("b/late", "late\n")
-        #expect(server.wait { $0.count == 41 })
-        usleep(300_000)
+        try server.wait { $0.count == 41 }
+        try first.waitUntilSettled()
         first.stop()
         try cloud.put("a/0", "changed\n")
         let second = try RunningAgent(Configuration.text(server, state: "\(folder.path)/state", sources: source))
-        #expect(server.wait { $0.count == 42 })
-        usleep(300_000)
+        try server.wait { $0.count == 42 }
+        try second.waitUntilSettled()
         second.stop()
         #expect(server.stored.map(\.text).sorted() == ((0..<40).map { "line \($0)" } + ["late", "changed"]).sorted())
     }
@@ -184,12 +175,12 @@ import Testing
             "  - type: s3\n    bucket: \(cloud.bucket)\n    poll: 100ms\n    aws: {region: us-east-1, s3_endpoint: '\(cloud.moto.endpoint)'}\n"
         let refusing = PushReceiver { _, _ in PushReceiver.Answer(503) }
         let text = Configuration.text(refusing, state: "\(folder.path)/state", sources: source)
-        let first = try RunningAgent(text.replacing("shutdown_timeout: 10s", with: "shutdown_timeout: 0"))
-        #expect(cloud.wait { !refusing.requests.isEmpty })
+        let first = try RunningAgent(text.replacing("shutdown_timeout: 10m", with: "shutdown_timeout: 0"))
+        try eventually { !refusing.requests.isEmpty }
         first.stop()
         let server = PushReceiver()
         let second = try RunningAgent(text.replacing(refusing.url, with: server.url))
-        #expect(server.wait { $0.count == 2 })
+        try server.wait { $0.count == 2 }
         second.stop()
         #expect(Set(refusing.requests.flatMap(\.entries)) == Set(server.stored))
     }
@@ -203,8 +194,6 @@ import Testing
         place.s3Endpoint = cloud.moto.endpoint
         return try LambdaWorker(config, world: Listener().world, place: place)
     }
-
-    private func inAMinute() -> Int64 { WallClock.system.now() / 1_000_000 + 60_000 }
 
     private func sqs(_ bodies: [(String, String)], fifo: Bool = false) -> [UInt8] {
         let records = bodies.map { identifier, body in
@@ -223,14 +212,17 @@ import Testing
         try cloud.put("three", "three\n")
         let worker = try worker(cloud, server)
         let bodies = [("m1", cloud.event("one")), ("m2", "not json"), ("m3", cloud.event("three")), ("m4", #"{"Records":[]}"#)]
-        #expect(worker.answer(sqs(bodies), deadlineMilliseconds: inAMinute()) == .done(#"{"batchItemFailures":[{"itemIdentifier":"m2"}]}"#))
+        #expect(
+            worker.answer(sqs(bodies), deadlineMilliseconds: LambdaWorker.distantDeadline)
+                == .done(#"{"batchItemFailures":[{"itemIdentifier":"m2"}]}"#))
         #expect(Set(server.stored.map(\.text)) == ["one", "three"])
-        let ordered = worker.answer(sqs(bodies, fifo: true), deadlineMilliseconds: inAMinute())
+        let ordered = worker.answer(sqs(bodies, fifo: true), deadlineMilliseconds: LambdaWorker.distantDeadline)
         #expect(ordered == .done(#"{"batchItemFailures":[{"itemIdentifier":"m2"},{"itemIdentifier":"m3"},{"itemIdentifier":"m4"}]}"#))
-        #expect(worker.answer(Array(cloud.event("one").utf8), deadlineMilliseconds: inAMinute()) == .done("{}"))
+        #expect(worker.answer(Array(cloud.event("one").utf8), deadlineMilliseconds: LambdaWorker.distantDeadline) == .done("{}"))
         let record =
             #"{"Records":[{"eventSource":"aws:kinesis","kinesis":{"sequenceNumber":"49","data":"aGVsbG8K","approximateArrivalTimestamp":1782900000.5}}]}"#
-        #expect(worker.answer(Array(record.utf8), deadlineMilliseconds: inAMinute()) == .done(#"{"batchItemFailures":[]}"#))
+        #expect(
+            worker.answer(Array(record.utf8), deadlineMilliseconds: LambdaWorker.distantDeadline) == .done(#"{"batchItemFailures":[]}"#))
         #expect(server.stored.contains { $0.text == "hello" })
     }
 
@@ -249,7 +241,7 @@ import Testing
         let (folder, server) = (TemporaryFolder(), PushReceiver())
         try cloud.queue.send(cloud.event("one").replacing(cloud.bucket, with: "no-such-bucket"))
         let run = try RunningAgent(Configuration.text(server, state: "\(folder.path)/state", sources: cloud.source()))
-        #expect(cloud.wait { run.metrics.value("logship_failed_objects_total", [("source", "sqs")]) == 1 })
+        try eventually { run.metrics.value("logship_failed_objects_total", [("source", "sqs")]) == 1 }
         run.stop()
         #expect(run.listener.said.contains { $0.contains("NoSuchBucket") })
         #expect(try cloud.queue.depth().inFlight == 1)

@@ -41,17 +41,18 @@ import Testing
         let sources = "  - {type: file, paths: ['\(folder.path)/*.log*'], poll: 20ms, rescan: 100ms, rotate_wait: 1s}"
         let config = Configuration.text(server, state: "\(folder.path)/state", sources: sources)
         var agent = try Self.start(config, folder, 0)
-        // Up to 5,000 lines a second, a rotation now and then.
+        // About 5,000 lines a second, a rotation now and then.
         let steps = isLong ? 6000 : 150
+        var random = SeededRandom(seed: 1)
         var next = 0
         for step in 0..<steps {
             File.append(FileSourceTests.lines(next..<next + 100), to: path)
             next += 100
-            usleep(20_000)
+            random.jitter(microseconds: 0...40_000)
             if step == steps / 6 { outage.add() }
             if step == steps / 3 || step == steps / 2 {
                 agent.send(SIGKILL)
-                #expect(agent.wait(seconds: 10) == .signal(SIGKILL))
+                #expect(agent.wait() == .signal(SIGKILL))
                 agent = try Self.start(config, folder, step)
             }
             if step == steps * 2 / 3 { outage.add() }
@@ -60,9 +61,9 @@ import Testing
                 folder.write("a.log", "")
             }
         }
-        #expect(server.wait { $0.count >= next && isWhole($0, next) })
+        try server.wait { $0.count >= next && isWhole($0, next) }
         agent.send(SIGTERM)
-        #expect(agent.wait(seconds: 20) == .status(0))
+        #expect(agent.wait() == .status(0))
         #expect(isWhole(server.stored, next))
     }
 
@@ -81,19 +82,18 @@ import Testing
         let config = Configuration.text(server, state: "\(folder.path)/state", sources: "  - {type: file, paths: ['\(path)'], poll: 10ms}")
         let first = try Self.start(config, folder, 0)
         var next = 50
-        let end = monotonicSeconds() + 600
-        while calls.value < after, monotonicSeconds() < end {
-            usleep(60_000)
+        for push in 1...after {
+            try first.waitUntil { calls.value >= push }
             File.append(FileSourceTests.lines(next..<next + 10), to: path)
             next += 10
         }
         first.send(SIGKILL)
-        _ = first.wait(seconds: 10)
+        _ = first.wait()
         isKilled.change { $0 = true }
         let second = try Self.start(config, folder, 1)
-        #expect(server.wait { isWhole($0, next) })
+        try server.wait { isWhole($0, next) }
         second.send(SIGTERM)
-        #expect(second.wait(seconds: 20) == .status(0))
+        #expect(second.wait() == .status(0))
     }
 
     @Test func `SIGTERM delivers what was read, and the agent's own page tells of it before`() throws {
@@ -102,17 +102,15 @@ import Testing
         let config = Configuration.text(server, state: "\(folder.path)/state", sources: "  - {type: file, paths: ['\(path)'], poll: 10ms}")
             .replacing("age: 50ms", with: "age: 1h")
         let agent = try Self.start("server: {listen: '127.0.0.1:\(port)'}\n" + config, folder, 0)
-        let end = monotonicSeconds() + 600
-        var page = ""
-        while !page.contains("logship_read_lines_total{source=\"file\"} 3\n") {
-            try #require(monotonicSeconds() < end && agent.poll() == nil, "\(page)\(agent.error)")
-            page = (try? HTTPConnection(port: port, timeoutSeconds: 5).send("GET", "/metrics").text) ?? ""
+        try agent.waitUntil {
+            let page = (try? HTTPConnection(port: port).send("GET", "/metrics").text) ?? ""
+            return page.contains("logship_read_lines_total{source=\"file\"} 3\n")
         }
         // A source may read its lines before the agent has finished starting.
         try eventually { try HTTPConnection(port: port).send("GET", "/ready").status == 200 }
         #expect(server.requests.isEmpty)
         agent.send(SIGTERM)
-        #expect(agent.wait(seconds: 20) == .status(0))
+        #expect(agent.wait() == .status(0))
         #expect(server.stored.map(\.text) == FileSourceTests.texts(0..<3))
     }
 
@@ -125,24 +123,20 @@ import Testing
             target: "    buffer: {bytes: 1MiB}")
         let first = try Self.start(config, folder, 0)
         let texts = (0..<100).map { "message \($0)" }
-        let end = monotonicSeconds() + 600
-        while !SyslogSender.send(texts.map { "<13>1 2026-07-01T10:00:00Z h app - - - \($0)\n" }.joined(), port: port) {
-            guard monotonicSeconds() < end else { return #expect(Bool(false), "\(first.error)") }
-            usleep(20_000)
-        }
-        // What is in the buffer is tried at once; all of it is there when no more comes.
+        let messages = texts.map { "<13>1 2026-07-01T10:00:00Z h app - - - \($0)\n" }.joined()
+        try first.waitUntil { SyslogSender.send(messages, port: port) }
         var seen: Set<PushReceiver.Entry> = []
-        while seen.count < 100, monotonicSeconds() < end {
-            usleep(50_000)
+        try first.waitUntil {
             seen = Set(BufferReader.entries("\(folder.path)/state/buffer-main"))
+            return seen.count >= 100
         }
         first.send(SIGKILL)
-        _ = first.wait(seconds: 10)
+        _ = first.wait()
         outage.add()
         let second = try Self.start(config, folder, 1)
-        #expect(server.wait { $0.count >= 100 })
+        try server.wait { $0.count >= 100 }
         second.send(SIGTERM)
-        #expect(second.wait(seconds: 20) == .status(0))
+        #expect(second.wait() == .status(0))
         #expect(server.stored.map(\.text) == texts)
         #expect(Set(server.stored) == seen)
     }
@@ -153,7 +147,7 @@ import Testing
         let packed = try ChildProcess(
             "\(Repository.root)/packaging/lambda-zip", [Self.logship, "\(folder.path)/l.zip"], output: "\(folder.path)/zip.out",
             error: "\(folder.path)/zip.err")
-        #expect(packed.wait(seconds: 120) == .status(0), "\(packed.error)")
+        #expect(packed.wait() == .status(0), "\(packed.error)")
         let unpack = """
             import os, sys, zipfile
             for entry in zipfile.ZipFile(sys.argv[1]).infolist():
@@ -163,7 +157,7 @@ import Testing
         let unpacked = try ChildProcess(
             "/usr/bin/env", ["python3", "-c", unpack, "\(folder.path)/l.zip", "\(root.folder.path)/var/task"],
             output: "\(folder.path)/u.out", error: "\(folder.path)/u.err")
-        #expect(unpacked.wait(seconds: 120) == .status(0), "\(unpacked.error)")
+        #expect(unpacked.wait() == .status(0), "\(unpacked.error)")
         // An event with two lines: they are stored before it is answered.
         let event =
             #"{"Records":[{"eventSource":"aws:kinesis","kinesis":{"sequenceNumber":"49","data":"b25lCnR3bwo=","approximateArrivalTimestamp":1782900000.5}}]}"#
@@ -176,7 +170,7 @@ import Testing
                 "LAMBDA_TASK_ROOT=/var/task", "WRITE_ADDRESS=\(server.url)/loki/api/v1/push",
             ])
         // It ends when the API is gone.
-        _ = runtime.wait(seconds: 60)
+        _ = runtime.wait()
         #expect(server.stored.map(\.text) == ["one", "two"], "\(runtime.error)")
         #expect(api.requests.count == 2, "\(runtime.error)")
         #expect(api.requests.last?.hasPrefix("POST /2018-06-01/runtime/invocation/r1/response ") == true)
@@ -188,13 +182,13 @@ import Testing
         let packed = try ChildProcess(
             "\(Repository.root)/packaging/bundle", [Self.folder, "\(folder.path)/logship", "logship"], output: "\(folder.path)/out",
             error: "\(folder.path)/err")
-        #expect(packed.wait(seconds: 300) == .status(0), "\(packed.error)")
+        #expect(packed.wait() == .status(0), "\(packed.error)")
         let root = try BareRoot(for: "\(folder.path)/logship/logship")
         rename("\(folder.path)/logship", "\(root.folder.path)/logship")
         root.folder.write("tmp/a.log", "one\ntwo\n")
         let server = PushReceiver()
         let agent = try root.start(["/logship/logship", "once", "--target", server.url, "/tmp/a.log"])
-        #expect(agent.wait(seconds: 60) == .status(0), "\(agent.error)")
+        #expect(agent.wait() == .status(0), "\(agent.error)")
         #expect(server.stored.map(\.text) == ["one", "two"])
     }
 }

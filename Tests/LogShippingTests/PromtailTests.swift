@@ -114,7 +114,7 @@ import Testing
                 pipeline_stages: [{labelallow: [host]}]
             """)
         let run = try RunningAgent(converter.yaml.replacing("/var/lib/logship", with: folder.path).replacing("${HOSTNAME}", with: "here"))
-        #expect(first.wait { $0.count >= 2 } && second.wait { $0.count >= 2 })
+        for server in [first, second] { try server.wait { $0.count >= 2 } }
         run.stop()
         #expect(first.stored.map { $0.text + $0.labels }.sorted() == [#"a{host="web-1", site="one"}"#, #"b{host="db-1", site="one"}"#])
         #expect(second.stored.map { $0.text + $0.labels }.sorted() == [#"a{host="web-1", site="two"}"#, #"b{host="db-1", site="two"}"#])
@@ -139,7 +139,7 @@ import Testing
                   - replace: {expression: 'key="([^"]*)"', replace: X}
             """#)
         let run = try RunningAgent(converter.yaml.replacing("/var/lib/logship", with: folder.path))
-        #expect(server.wait { $0.count == 2 })
+        try server.wait { $0.count == 2 }
         run.stop()
         #expect(server.stored.map(\.text) == ["token=X", #"key="X""#] && server.stored.allSatisfy(\.metadata.isEmpty))
     }
@@ -156,7 +156,8 @@ import Testing
             """)
         let run = try RunningAgent(converter.yaml.replacing("/var/lib/logship", with: folder.path))
         let port = try #require(run.listener.said.compactMap { UInt16($0.split(separator: " ").last ?? "") }.first)
-        #expect(SyslogSender.send("<110>1 - router dhcp 7 M1 [net@1 if=\"a\"] hello\n", port: port) && server.wait { $0.count == 1 })
+        #expect(SyslogSender.send("<110>1 - router dhcp 7 M1 [net@1 if=\"a\"] hello\n", port: port))
+        try server.wait { $0.count == 1 }
         run.stop()
         #expect(
             server.stored[0].labels == #"{address="127.0.0.1", app_name="dhcp", facility="security", hostname="router", msg_id="M1", "#
@@ -196,7 +197,7 @@ import Testing
         let positions = folder.write("positions.yaml", "positions:\n  \(a): \"4\"\n  journal-x: \"s=1;i=2\"\n")
         let run = try RunningAgent(
             FileSourceTests.config(server, folder).replacing("poll: 10ms", with: "poll: 10ms\n    positions_from: \(positions)"))
-        #expect(server.wait { $0.count == 2 })
+        try server.wait { $0.count == 2 }
         run.stop()
         #expect(server.stored.map(\.text).sorted() == ["three", "two"] && !b.isEmpty)
     }
@@ -237,7 +238,7 @@ import Testing
                 FileSourceTests.config(
                     server, folder, "    stages: [{regex: {expression: '^(?P<who>\\w) '}}, {tenant: {source: who}}]"
                 ).replacing("    backoff:", with: "\(buffer)\n    tenant: own\n    backoff:"))
-            #expect(server.wait { $0.count == 4 })
+            try server.wait { $0.count == 4 }
             run.stop()
             let tenants = server.requests.flatMap { request in
                 request.entries.map { entry in

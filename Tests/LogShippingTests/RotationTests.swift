@@ -34,7 +34,7 @@ import Testing
             let path = way == .packed ? "\(log).1" : "\(folder.path)/old/app-20260701.log"
             rename(log, path)
             let gzip = try ChildProcess("/bin/gzip", [path], output: "/dev/null", error: "/dev/null")
-            #expect(gzip.wait(seconds: 20) == .status(0))
+            #expect(gzip.wait() == .status(0))
         }
         if way == .copied { File.truncate(log) }
         File.append(new, to: log)
@@ -44,16 +44,16 @@ import Testing
     func `a rotated file is read to its end, and the new one from its start`(way: Way, isRunning: Bool) throws {
         folder.write("app.log", FileSourceTests.lines(0..<20))
         var run = try RunningAgent(config())
-        #expect(server.wait { $0.count == 20 })
+        try server.wait { $0.count == 20 }
         if !isRunning { run.stop() }
         try rotate(way, last: FileSourceTests.lines(20..<25), new: FileSourceTests.lines(25..<30))
         if !isRunning { run = try RunningAgent(config()) }
-        #expect(server.wait { $0.count >= 30 }, "\(server.stored.map(\.text))")
+        try server.wait { $0.count >= 30 }
         run.stop()
         // Once more: nothing of it is new.
         run = try RunningAgent(config())
         File.append(FileSourceTests.lines(30..<31), to: log)
-        #expect(server.wait { $0.count >= 31 })
+        try server.wait { $0.count >= 31 }
         run.stop()
         #expect(server.stored.map(\.text).sorted() == FileSourceTests.texts(0..<31).sorted())
         #expect(Set(server.stored.map(\.labels)) == [#"{filename="\#(log)"}"#])
@@ -65,15 +65,15 @@ import Testing
         let real = folder.write("pods/0.log", "one\n")
         symlink(real, log)
         var run = try RunningAgent(config())
-        #expect(server.wait { $0.count == 1 })
+        try server.wait { $0.count == 1 }
         if !isRunning { run.stop() }
         File.append("two\n", to: real)
         rename(real, "\(real).20260701-100000")
         // The link leads nowhere for a while.
-        if isRunning { #expect(server.wait { $0.count == 2 }) }
+        if isRunning { try server.wait { $0.count == 2 } }
         folder.write("pods/0.log", "three\n")
         if !isRunning { run = try RunningAgent(config()) }
-        #expect(server.wait { $0.count >= 3 })
+        try server.wait { $0.count >= 3 }
         run.stop()
         #expect(server.stored.map(\.text).sorted() == ["one", "three", "two"])
     }
@@ -84,10 +84,10 @@ import Testing
         folder.write("run.2.log", head + "done\n")
         folder.write("run.3.log", head + "failed\n")
         let run = try RunningAgent(config("*.log"))
-        #expect(server.wait { $0.count == 6 })
+        try server.wait { $0.count == 6 }
         // One that comes later, too.
         folder.write("run.4.log", head + "done\n")
-        #expect(server.wait { $0.count == 8 })
+        try server.wait { $0.count == 8 }
         run.stop()
         #expect(server.stored.count { $0.text == "done" } == 3 && server.stored.count { $0.text == "failed" } == 1)
     }
@@ -95,29 +95,29 @@ import Testing
     @Test func `a file that is written anew with the same text is read again`() throws {
         folder.write("app.log", "started\ndone\n")
         let run = try RunningAgent(config())
-        #expect(server.wait { $0.count == 2 })
+        try server.wait { $0.count == 2 }
         unlink(log)
         folder.write("app.log", "started\ndone\n")
-        #expect(server.wait { $0.count == 4 })
+        try server.wait { $0.count == 4 }
         run.stop()
         #expect(server.stored.map(\.text) == ["started", "done", "started", "done"])
     }
 
-    @Test(arguments: [0, 400_000])
-    func `a program that goes on at its old place leaves a hole, which is no text`(pause: UInt32) throws {
+    @Test(arguments: [false, true])
+    func `a program that goes on at its old place leaves a hole, which is no text`(seesEmptyFile: Bool) throws {
         let writer = open(log, O_WRONLY | O_CREAT, 0o600)
         defer { close(writer) }
         func write(_ text: String) { #expect(Glibc.write(writer, text, text.utf8.count) == text.utf8.count) }
         write(FileSourceTests.lines(0..<300))
         let run = try RunningAgent(config())
-        #expect(server.wait { $0.count == 300 })
+        try server.wait { $0.count == 300 }
         File.truncate(log)
-        usleep(pause)
+        if seesEmptyFile { try run.waitUntilSettled() }
         write("first after\n")
-        #expect(server.wait { $0.count == 301 })
+        try server.wait { $0.count == 301 }
         write("second after\n")
-        #expect(server.wait { $0.count == 302 })
-        usleep(300_000)
+        try server.wait { $0.count == 302 }
+        try run.waitUntilSettled()
         run.stop()
         #expect(server.stored.suffix(2).map(\.text) == ["first after", "second after"] && server.stored.count == 302)
     }
@@ -126,7 +126,7 @@ import Testing
     func `a packed file is read, and known as the copy of what was read`(packing: String, ending: String) throws {
         folder.write("app.log", PackedText.text)
         let first = try RunningAgent(config("*.log*"))
-        #expect(server.wait { $0.count == 2 })
+        try server.wait { $0.count == 2 }
         first.stop()
         let bytes = try #require(PackedText.bytes[packing])
         File.write(bytes, "\(log).1.\(ending)")
@@ -134,8 +134,8 @@ import Testing
         // Only now: a file with its inode and its text would be taken for it.
         unlink(log)
         let second = try RunningAgent(config("*.log*"))
-        #expect(server.wait { $0.count == 4 })
-        usleep(300_000)
+        try server.wait { $0.count == 4 }
+        try second.waitUntilSettled()
         second.stop()
         #expect(server.stored.suffix(2).map(\.text) == ["first line", "second line"])
         #expect(server.stored.count == 4 && server.stored.suffix(2).allSatisfy { $0.labels.contains("other.log") })
@@ -144,12 +144,12 @@ import Testing
     @Test func `a file that replaces a deleted one is read, although it has its text and perhaps its inode`() throws {
         folder.write("app.log", "started\n")
         let first = try RunningAgent(config("*.log"))
-        #expect(server.wait { $0.count == 1 })
+        try server.wait { $0.count == 1 }
         first.stop()
         unlink(log)
         folder.write("other.log", "started\n")
         let second = try RunningAgent(config("*.log"))
-        #expect(server.wait { $0.count == 2 })
+        try server.wait { $0.count == 2 }
         second.stop()
         #expect(server.stored.last?.labels.contains("other.log") == true)
     }
@@ -157,14 +157,14 @@ import Testing
     @Test func `what a file is, its first bytes say, though it was found empty`() throws {
         for name in ["8.log", "16.log", "packed.log"] { folder.write(name, "") }
         let run = try RunningAgent(config("*.log"))
-        #expect(server.wait { _ in run.metrics.value("logship_open_files", [("source", "file")]) == 3 })
+        try server.wait { _ in run.metrics.value("logship_open_files", [("source", "file")]) == 3 }
         File.write([0xEF, 0xBB, 0xBF] + Array("eight\r\n".utf8), "\(folder.path)/8.log")
         File.write([0xFF, 0xFE] + "wide\r\n".utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }, "\(folder.path)/16.log")
         folder.write("text", "packed\n")
         let gzip = try ChildProcess("/bin/gzip", ["\(folder.path)/text"], output: "/dev/null", error: "/dev/null")
-        #expect(gzip.wait(seconds: 20) == .status(0))
+        #expect(gzip.wait() == .status(0))
         File.copy("\(folder.path)/text.gz", "\(folder.path)/packed.log")
-        #expect(server.wait { $0.count == 3 })
+        try server.wait { $0.count == 3 }
         run.stop()
         #expect(Set(server.stored.map(\.text)) == ["eight", "wide", "packed"])
     }
@@ -172,11 +172,11 @@ import Testing
     @Test func `parts that no end follows are sent, when the file is gone, too`() throws {
         folder.write("app.log", "2026-07-01T10:00:00.1Z stdout F starting\n2026-07-01T10:00:00.2Z stdout P out of memory\n")
         let run = try RunningAgent(config().replacing("poll: 10ms", with: "poll: 10ms\n    format: cri"))
-        #expect(server.wait { $0.count == 2 })
+        try server.wait { $0.count == 2 }
         File.append("2026-07-01T10:00:01Z stdout P first half, \n", to: log)
         unlink(log)
         folder.write("app.log", "2026-07-01T10:00:01.1Z stdout F second half\n")
-        #expect(server.wait { $0.count == 4 })
+        try server.wait { $0.count == 4 }
         run.stop()
         #expect(Set(server.stored.map(\.text)) == ["starting", "out of memory", "first half, ", "second half"])
     }

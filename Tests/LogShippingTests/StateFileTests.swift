@@ -79,7 +79,7 @@ import Testing
                 + #""head_bytes":8,"head_crc32c":\#(CRC32C.checksum(Array("one\ntwo\n".utf8))),"offset":4,"seen":\#(WallClock.system.now() / 1_000_000_000),"#
                 + #""marks":[[0,8,1797572231441878627]],"cuts":[]}]}"#)
         let run = try RunningAgent(FileSourceTests.config(server, folder))
-        #expect(server.wait { $0.count == 2 })
+        try server.wait { $0.count == 2 }
         run.stop()
         #expect(server.stored.map(\.text) == ["two", "three"])
         #expect(server.stored.first?.time == 1_797_572_231_441_878_631)

@@ -31,7 +31,7 @@ enum Configuration {
     static func text(_ receiver: PushReceiver, state: String, sources: String, target: String = "") -> String {
         """
         state_dir: \(state)
-        shutdown_timeout: 10s
+        shutdown_timeout: 10m
         batch: {age: 50ms}
         targets:
           - url: \(receiver.url)
@@ -47,13 +47,44 @@ enum Configuration {
 final class RunningAgent {
     let agent: Agent
     let listener: Listener
+    private let idle = Monitor(IdlePasses())
+
+    /// The passes in which the source found nothing more to read.
+    private struct IdlePasses {
+        var count = 0
+        var settledCount = 0
+        var pendingAction: (@Sendable () -> Void)?
+    }
 
     init(_ config: String, disk: any Disk = SystemDisk(isPrivate: true), clock: WallClock = .system) throws {
         listener = Listener(disk: disk)
         var world = listener.world
         world.clock = clock
+        world.onIdle = { [idle] isSettled in
+            idle.withLock { passes in
+                passes.count += 1
+                if isSettled { passes.settledCount += 1 }
+                passes.pendingAction?()
+                passes.pendingAction = nil
+            }
+        }
         agent = try Agent(Configuration.read(config), world: world)
         agent.start()
+    }
+
+    /// Waits until the source has seen all earlier changes, decided about every file, and read all that it will. ``stop()`` delivers that.
+    func waitUntilSettled(file: String = #fileID, line: Int = #line) throws { try waitForPass(\.settledCount, file: file, line: line) }
+
+    /// Waits until the source has seen all earlier changes, even if it cannot decide about a file yet.
+    func waitForScan(file: String = #fileID, line: Int = #line) throws { try waitForPass(\.count, file: file, line: line) }
+
+    /// Runs `action` on the source's thread between two passes, so that the source sees all its changes at once.
+    func betweenPasses(_ action: @escaping @Sendable () -> Void) { idle.withLock { $0.pendingAction = action } }
+
+    private func waitForPass(_ counter: KeyPath<IdlePasses, Int>, file: String, line: Int) throws {
+        // The next pass to end may have begun before this call.
+        let target = idle.withLock { $0[keyPath: counter] } + 2
+        try eventually(file: file, line: line) { idle.withLock { $0[keyPath: counter] } >= target }
     }
 
     @discardableResult
@@ -92,6 +123,9 @@ final class Counter: Sendable {
 }
 
 extension LambdaWorker {
+    /// A deadline that only a hang reaches.
+    static var distantDeadline: Int64 { WallClock.system.now() / 1_000_000 + Int64(Loopback.patienceSeconds) * 1000 }
+
     /// The answer without its counts.
     func answer(_ body: [UInt8], deadlineMilliseconds: Int64) -> Answer {
         switch try! handle(body, deadlineMilliseconds: deadlineMilliseconds) {

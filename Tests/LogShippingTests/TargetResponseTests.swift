@@ -14,7 +14,7 @@ import Testing
     private func invoke(_ worker: LambdaWorker, _ lines: [String]) -> LambdaWorker.Answer {
         let data = Base64.encoded(Array(lines.joined(separator: "\n").utf8))
         let event = #"{"Records":[{"eventSource":"aws:kinesis","kinesis":{"sequenceNumber":"1","data":"\#(data)"}}]}"#
-        return worker.answer(Array(event.utf8), deadlineMilliseconds: WallClock.system.now() / 1_000_000 + 60_000)
+        return worker.answer(Array(event.utf8), deadlineMilliseconds: LambdaWorker.distantDeadline)
     }
 
     private func worker(_ variables: [String: String], secret: @escaping @Sendable (String) -> String = { $0 }) throws -> LambdaWorker {
@@ -39,7 +39,7 @@ import Testing
             Configuration.text(server, state: "\(folder.path)/state", sources: "  - {type: firehose, listen: '127.0.0.1:0'}"))
         let port = try #require(run.listener.said.compactMap { UInt16($0.split(separator: " ").last ?? "") }.first)
         let body = #"{"requestId":"r-1","timestamp":1782900000000,"records":[{"data":"b25lCg=="}]}"#
-        let response = try HTTPConnection(port: port, timeoutSeconds: 600).send("POST", "/", body: Array(body.utf8))
+        let response = try HTTPConnection(port: port).send("POST", "/", body: Array(body.utf8))
         run.stop()
         #expect(response.status == 400 && response.text.contains("rejected every line"), "\(response.text)")
     }
@@ -65,18 +65,19 @@ import Testing
         })
         let path = folder.write("a.log", "team=full first\n")
         let source = "  - {type: file, paths: [\(path)], stages: [{logfmt: {mapping: {team: }}}, {tenant: {source: team}}]}"
-        let config = Configuration.text(server, state: "\(folder.path)/state", sources: source).replacing("10s", with: "100ms")
+        let config = Configuration.text(server, state: "\(folder.path)/state", sources: source)
+            .replacing("shutdown_timeout: 10m", with: "shutdown_timeout: 100ms")
         let first = try RunningAgent(config)
-        #expect(server.wait { _ in !server.requests.isEmpty })
+        try server.wait { _ in !server.requests.isEmpty }
         for number in 1...5 {
             File.append("team=full \(number)\nteam=other \(number)\n", to: path)
-            #expect(server.wait { $0.count == number })
+            try server.wait { $0.count == number }
         }
         first.stop()
         #expect(server.requests.count { $0.status == 429 } == 1 && first.listener.said.count { $0.contains("quota") } == 1)
         isRaised.add()
         let second = try RunningAgent(config)
-        #expect(server.wait { Set($0).count == 11 })
+        try server.wait { Set($0).count == 11 }
         second.stop()
         #expect(Set(server.stored).count == 11)
     }
@@ -96,7 +97,7 @@ import Testing
         let stages = "[{logfmt: {mapping: {team: }}}, {labels: {team: }}, {labelallow: [team]}]"
         let run = try RunningAgent(
             Configuration.text(server, state: "\(folder.path)/state", sources: "  - {type: file, paths: [\(path)], stages: \(stages)}"))
-        #expect(server.wait { _ in !server.requests.isEmpty })
+        try server.wait { _ in !server.requests.isEmpty }
         run.stop()
         #expect(run.metrics.records(source: "file", target: "main") == RecordCounts(read: 3, delivered: 1, rejected: 2))
     }

@@ -49,7 +49,7 @@ import Testing
         faults.set(.away(isThere: true))
         #expect(throws: StorageError.self) { try store.flusher.flushOldest() }
         let waiter = Task { try await store.flush() }
-        while store.state.withLock({ $0.wal.flushWaiters.isEmpty }) { await Task.yield() }
+        try await eventuallyAsync { store.state.withLock { !$0.wal.flushWaiters.isEmpty } }
         faults.set(nil)
         _ = try simulation.merge()
         #expect(store.background.flushPass())

@@ -79,13 +79,19 @@ public final class ChildProcess: @unchecked Sendable {
         return ended
     }
 
-    /// Waits for the end; nil when it still runs after so many seconds.
-    public func wait(seconds: Double) -> Exit? {
-        let deadline = monotonicSeconds() + seconds
-        while true {
-            if let ended = poll() { return ended }
-            if monotonicSeconds() > deadline { return nil }
-            usleep(2000)
+    /// Waits for the end, as ``eventually`` does; nil if it hangs.
+    public func wait(seconds: Int = Loopback.patienceSeconds) -> Exit? {
+        try? eventually(seconds: seconds) { poll() != nil }
+        return ended
+    }
+
+    /// Waits for a condition, as ``eventually`` does, but throws at once if the process ends first.
+    public func waitUntil(file: String = #fileID, line: Int = #line, _ isDone: () throws -> Bool) throws {
+        try eventually(context: error, file: file, line: line) {
+            let exit = poll()
+            if try isDone() { return true }
+            if let exit { throw ConditionFailure(description: "\(file):\(line): the process ended with \(exit)\n\(error)") }
+            return false
         }
     }
 
@@ -96,7 +102,7 @@ public final class ChildProcess: @unchecked Sendable {
         // Nothing a test started outlives it.
         if poll() == nil {
             kill(identifier, SIGKILL)
-            _ = wait(seconds: 10)
+            _ = wait()
         }
     }
 
@@ -112,11 +118,4 @@ public final class ChildProcess: @unchecked Sendable {
         }
         return all
     }
-}
-
-/// Seconds of a clock that only goes forward.
-public func monotonicSeconds() -> Double {
-    var time = timespec()
-    clock_gettime(CLOCK_MONOTONIC, &time)
-    return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
 }

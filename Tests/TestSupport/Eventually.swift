@@ -1,27 +1,65 @@
 import Glibc
 
-/// A condition that did not become true within ``Loopback/patienceSeconds``.
-public struct ConditionTimeout: Error {
-    let place: String
+// Tests wait with the functions of this file, and sleep nowhere else (TidyTests/WaitingTests.swift).
+
+/// A condition that did not become true.
+public struct ConditionFailure: Error, CustomStringConvertible {
+    public let description: String
 }
 
-/// Short enough to add little to a test, long enough to leave the cores to what is awaited.
-private let pollMicroseconds: UInt32 = 10_000
-
 /// Blocks until `isDone` returns true. Wait for the end of an operation and check its result afterwards, so that a wrong result fails at once.
-public func eventually(file: String = #fileID, line: Int = #line, _ isDone: () throws -> Bool) throws {
-    let deadline = monotonicSeconds() + Double(Loopback.patienceSeconds)
-    while try !isDone() {
-        if monotonicSeconds() > deadline { throw ConditionTimeout(place: "\(file):\(line)") }
-        usleep(pollMicroseconds)
-    }
+///
+/// - Parameters:
+///   - seconds: only catches a hang. Raise it for a build or an installation, and never lower it.
+///   - context: added to the error, such as a server's log.
+public func eventually(
+    seconds: Int = Loopback.patienceSeconds, context: @autoclosure () -> String = "", file: String = #fileID, line: Int = #line,
+    _ isDone: () throws -> Bool
+) throws {
+    var polling = Polling(seconds: seconds, place: "\(file):\(line)")
+    while try !isDone() { usleep(try polling.nextPause(context)) }
 }
 
 /// Suspends until `isDone` returns true, without holding a thread of the cooperative pool.
 public func eventuallyAsync(file: String = #fileID, line: Int = #line, _ isDone: () async throws -> Bool) async throws {
-    let deadline = monotonicSeconds() + Double(Loopback.patienceSeconds)
+    var polling = Polling(seconds: Loopback.patienceSeconds, place: "\(file):\(line)")
     while try await !isDone() {
-        if monotonicSeconds() > deadline { throw ConditionTimeout(place: "\(file):\(line)") }
-        try await Task.sleep(for: .microseconds(pollMicroseconds))
+        let pause = try polling.nextPause { "" }
+        try await Task.sleep(for: .microseconds(pause))
+    }
+}
+
+/// Stands in for work that ends only when its task is cancelled.
+public func hangUntilCancelled() async {
+    try? await Task.sleep(for: .seconds(Loopback.patienceSeconds))
+}
+
+extension SeededRandom {
+    /// Sleeps for a random time, to vary how a workload and its faults interleave. The test must pass however long it takes.
+    public mutating func jitter(microseconds: ClosedRange<UInt32>) {
+        usleep(UInt32.random(in: microseconds, using: &self))
+    }
+}
+
+/// Pauses that begin short, to add little to a test, and grow, to leave the cores to what is awaited.
+private struct Polling {
+    private static let pauseMaxMicroseconds: UInt32 = 50_000
+
+    private let seconds: Int
+    private let place: String
+    private let start = ContinuousClock.now
+    private var pauseMicroseconds: UInt32 = 1000
+
+    init(seconds: Int, place: String) {
+        self.seconds = seconds
+        self.place = place
+    }
+
+    mutating func nextPause(_ context: () -> String) throws -> UInt32 {
+        if start.duration(to: .now) > .seconds(seconds) {
+            throw ConditionFailure(description: "\(place): timeout after \(seconds) s\n\(context())")
+        }
+        pauseMicroseconds = min(pauseMicroseconds + pauseMicroseconds / 8, Self.pauseMaxMicroseconds)
+        return pauseMicroseconds
     }
 }

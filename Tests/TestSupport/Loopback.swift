@@ -3,7 +3,7 @@ import Synchronization
 
 /// TCP on 127.0.0.1, as tests need it.
 public enum Loopback {
-    /// How long an answer may take: longer than any machine is busy with the tests beside this one.
+    /// The timeout of every wait and response in tests. It only catches hangs, so no load on the machine reaches it.
     public static let patienceSeconds = 600
     /// Older reservations are released, to stay below the usual limit of 1,024 open files.
     private static let reservationsMax = 256

@@ -14,8 +14,8 @@ public final class MotoServer: Sendable {
         process = try ChildProcess(
             "\(TestServers.folder())/python3", ["-m", "moto.server", "-H", "127.0.0.1", "-p", "\(port)"],
             output: "\(folder.path)/log", error: "\(folder.path)/log")
-        try TestServers.wait(process, seconds: 120) {
-            (try? HTTPConnection(port: port, timeoutSeconds: 5).send("GET", "/moto-api/data.json").status) == 200
+        try process.waitUntil {
+            (try? HTTPConnection(port: port).send("GET", "/moto-api/data.json").status) == 200
         }
     }
 

@@ -88,14 +88,11 @@ public final class PushReceiver: Sendable {
         close(listener)
     }
 
-    /// Waits until a condition holds; false after the timeout, which allows for an unoptimized agent on a loaded machine.
-    public func wait(seconds: Double = 120, until isDone: ([Entry]) -> Bool) -> Bool {
-        let end = monotonicSeconds() + seconds
-        while !isDone(stored) {
-            if monotonicSeconds() > end { return false }
-            usleep(20_000)
+    /// Waits for a condition on the stored entries, as ``eventually`` does.
+    public func wait(file: String = #fileID, line: Int = #line, until isDone: ([Entry]) -> Bool) throws {
+        try eventually(context: "\(stored.count) entries, the last: \(stored.suffix(50).map(\.text))", file: file, line: line) {
+            isDone(stored)
         }
-        return true
     }
 
     private func serve(_ connection: Int32) {

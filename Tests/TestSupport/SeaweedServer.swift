@@ -29,9 +29,9 @@ public final class SeaweedServer: Sendable {
                 "-s3.port.grpc=\(ports[7])", "-s3.domainName=localhost", "-s3.port.iceberg=0", "-s3.port.lance=0",
                 "-s3.config=\(configuration)", "-master.telemetry=false",
             ], output: "\(folder.path)/log", error: "\(folder.path)/log")
-        try TestServers.wait(process, seconds: 120) {
+        try process.waitUntil {
             // 403: it is there, and refuses whoever does not sign.
-            (try? HTTPConnection(port: port, timeoutSeconds: 5).send("GET", "/").status) == 403
+            (try? HTTPConnection(port: port).send("GET", "/").status) == 403
         }
     }
 

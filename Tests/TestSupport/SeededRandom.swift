@@ -19,10 +19,10 @@ public struct SeededRandom: RandomNumberGenerator, Sendable {
         return z ^ (z >> 31)
     }
 
-    /// Whether seeded tests run with all their seeds, as in `make test-all`.
+    /// Whether seeded tests run with all their seeds, as in `make test-all`, which the nightly workflow runs.
     public static let isThorough = getenv("SIGYN_TEST_ALL_SEEDS") != nil || getenv("SIGYN_TEST_LONG") != nil
 
-    /// Returns consecutive seeds for a parameterized test: `count` of them in a thorough run, and otherwise an eighth, but at least four.
+    /// Returns `count` consecutive seeds in a thorough run, and otherwise always the first eighth of them, but at least four if there are four.
     public static func seeds(_ count: Int, from first: UInt64 = 1) -> [UInt64] {
         let used = isThorough ? count : min(count, max(4, count / 8))
         return (0..<UInt64(used)).map { first &+ $0 }

@@ -9,7 +9,7 @@ public enum StoreOnS3 {
     public static var options: S3Options {
         var options = S3Options()
         options.retry = RetryPolicy(attemptsMax: 3, baseSeconds: 0.01, capSeconds: 0.02)
-        options.timeoutSeconds = 60
+        options.timeoutSeconds = Double(Loopback.patienceSeconds)
         options.hedgeAfterSeconds = nil
         options.partBytes = 5 << 20
         return options

@@ -23,7 +23,7 @@ public enum TestServers {
         atexit {
             for (process, folder) in TestServers.shared.withLock({ $0 }) {
                 process.send(SIGKILL)
-                _ = process.wait(seconds: 5)
+                _ = process.wait()
                 TemporaryFolder.remove(folder)
             }
         }
@@ -52,16 +52,4 @@ public enum TestServers {
         }
         return file.split(separator: "/").dropLast(3).reduce("") { "\($0)/\($1)" }
     }()
-
-    /// Waits until `isReady` answers true; a server that ends before is an error with what it said.
-    static func wait(_ process: ChildProcess, seconds: Double, until isReady: () -> Bool) throws {
-        let deadline = monotonicSeconds() + seconds
-        while !isReady() {
-            if let exit = process.poll() { throw Missing(description: "the server ended with \(exit)\n\(process.error)") }
-            if monotonicSeconds() > deadline {
-                throw Missing(description: "the server was not ready within \(seconds) s\n\(process.error)")
-            }
-            usleep(20_000)
-        }
-    }
 }

@@ -45,6 +45,7 @@ final class LogGroupSource: Source {
                 attempt(group.name) { () throws(AWSError) in try poll(group) }
             }
             state.save(force: state.isUrgent)
+            world.onIdle(true)
             while !isOver && world.clock.now() - began < Int64(options.pollSeconds * 1e9) { OwnThread.sleep(seconds: 0.1) }
         }
     }

@@ -11,6 +11,9 @@ public struct World: Sendable {
     public var say: @Sendable (String) -> Void
     /// Where its positions and buffers lie.
     public var disk: any Disk
+    /// Called on a polling source's thread whenever it has read all that it found. Tests wait for it.
+    /// The argument is false while a decision about a file is outstanding.
+    var onIdle: @Sendable (_ isSettled: Bool) -> Void = { _ in }
 
     public init(
         clock: WallClock, random: @escaping @Sendable () -> Double, say: @escaping @Sendable (String) -> Void,

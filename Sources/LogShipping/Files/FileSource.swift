@@ -41,6 +41,7 @@ package final class FileSource: Source {
             followed.takeProgress()
             if !tracker.policy.isFirstScan { followed.savePositions() }
             if !hasRead {
+                if !tracker.hasNewNames { reader.flow.world.onIdle(!tracker.policy.isWaiting) }
                 let untilScan = tracker.hasNewNames ? max(0.01, options.eventScanSeconds) : 0.25
                 followed.watch.wait(seconds: min(options.pollSeconds, untilScan, 0.25))
             } else if !followed.files.contains(where: \.isReady) {

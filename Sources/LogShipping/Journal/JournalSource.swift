@@ -88,7 +88,10 @@ final class JournalSource: Source {
             }
             flow.tick()
             commit()
-            if read == 0 && code == 0 { code = library.wait(journal, 200_000) }
+            if read == 0 && code == 0 {
+                world.onIdle(true)
+                code = library.wait(journal, 200_000)
+            }
             if isTruncated || code < 0 { reopen(after: isTruncated ? "a journal file was truncated" : String(cString: strerror(-code))) }
         }
         flow.finish()

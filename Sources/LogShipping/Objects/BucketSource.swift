@@ -45,6 +45,7 @@ final class BucketSource: Source {
                 metrics.add("logship_listing_failures_total", [("source", name)])
                 world.say("source \(name): \(error)")
             }
+            world.onIdle(true)
             while !isOver && world.clock.now() - began < Int64(options.pollSeconds * 1e9) { OwnThread.sleep(seconds: 0.1) }
         }
     }

@@ -23,7 +23,7 @@ enum ClientScripts {
     static func run(_ name: String, _ program: String, _ arguments: [String], _ folder: TemporaryFolder) throws -> String {
         let process = try ChildProcess(
             program, arguments, output: "\(folder.path)/\(name).out", error: "\(folder.path)/\(name).err")
-        let exit = process.wait(seconds: 180)
+        let exit = process.wait()
         guard exit == .status(0) else {
             throw Failure(
                 description: "\(name) ended with \(exit.map { "\($0)" } ?? "nothing, it still runs"):\n\(process.error)\(process.output)")

@@ -74,14 +74,12 @@ extension EndToEnd {
                 ClientScripts.syslogNG, [configuration, folder.path], output: "\(folder.path)/syslog-ng.out",
                 error: "\(folder.path)/syslog-ng.err")
             var found: [SentLine] = []
-            // Bounded only against waiting for ever: syslog-ng sends when it sees fit.
-            let deadline = monotonicSeconds() + 60
-            while found.count < lines.count && monotonicSeconds() < deadline && process.poll() == nil {
-                usleep(50_000)
+            try process.waitUntil {
                 found = try stored(#"{app="syslog-ng"}"#)
+                return found.count >= lines.count
             }
             process.send(SIGTERM)
-            _ = process.wait(seconds: 10)
+            _ = process.wait()
             let sent = lines.map {
                 SentLine(line: $0, labels: ["app": "syslog-ng", "program": "shop", "level": "err"], metadata: ["detected_level": "error"])
             }

@@ -45,7 +45,7 @@ final class CatalogFaults: Sendable {
 
     private static func run(_ command: [String], log: String) throws {
         let process = try ChildProcess("/usr/bin/env", command, output: log, error: log)
-        guard process.wait(seconds: 60) == .status(0) else {
+        guard process.wait() == .status(0) else {
             throw ServerProcess.Failure(description: "\(command[0]) failed: \(textOfFile(log) ?? "")")
         }
     }

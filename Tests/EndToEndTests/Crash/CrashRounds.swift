@@ -130,7 +130,7 @@ final class CrashRounds: @unchecked Sendable {
     /// Kills the server while it opens the catalog and replays its log.
     private func killWhileStarting(_ server: ServerProcess) throws {
         try server.launch()
-        usleep(UInt32.random(in: 0...120_000, using: &random))
+        random.jitter(microseconds: 0...120_000)
         try server.killNow()
         kills += 1
         killsWhileStarting += 1
@@ -161,24 +161,24 @@ final class CrashRounds: @unchecked Sendable {
                 var random = SeededRandom(seed: flushSeed)
                 let connection = HTTPConnection(port: port)
                 while !stop.isSet, (try? connection.send("POST", "/flush")) != nil {
-                    usleep(UInt32.random(in: 0...100_000, using: &random))
+                    random.jitter(microseconds: 0...100_000)
                 }
             }
         }
-        usleep(UInt32.random(in: 20_000...500_000, using: &random))
+        random.jitter(microseconds: 20_000...500_000)
         if random.oneIn(5) {
             catalog.syncsFail(true)
             syncsFailed += 1
-            usleep(UInt32.random(in: 5_000...200_000, using: &random))
+            random.jitter(microseconds: 5_000...200_000)
             // A passing fault, or one that lasts until the end.
             if random.oneIn(2) {
                 catalog.syncsFail(false)
-                usleep(UInt32.random(in: 5_000...50_000, using: &random))
+                random.jitter(microseconds: 5_000...50_000)
             }
         }
         if !flushes && random.oneIn(2) {
             inThread { _ = try? HTTPConnection(port: port).send("POST", "/flush") }
-            usleep(UInt32.random(in: 0...25_000, using: &random))
+            random.jitter(microseconds: 0...25_000)
             killsWhileFlushing += 1
         }
         if flushes { killsWhileFlushing += 1 }
@@ -217,7 +217,7 @@ final class CrashRounds: @unchecked Sendable {
                 }
                 return
             }
-            if random.oneIn(2) { usleep(UInt32.random(in: 0...8000, using: &random)) }
+            if random.oneIn(2) { random.jitter(microseconds: 0...8000) }
         }
     }
 

@@ -37,17 +37,13 @@ extension EndToEnd {
             #expect(created.status == 204 && created.headers["x-delete-request-id"]?.isEmpty == false)
             #expect(try Self.lines(server) == kept, "seed \(seed): at once")
             for round in 0..<6 {
-                usleep(UInt32(Int.random(in: 0..<30_000, using: &random)))
+                random.jitter(microseconds: 0...30_000)
                 try server.killNow()
                 try server.start()
                 #expect(try Self.lines(server) == kept, "seed \(seed): after kill \(round)")
             }
-            let deadline = monotonicSeconds() + 60
-            while try !server.get("/loki/api/v1/delete").text.contains("\"status\":\"processed\"") {
-                guard monotonicSeconds() < deadline else {
-                    throw ServerProcess.Failure(description: "seed \(seed): not processed\n\(server.log)")
-                }
-                usleep(5000)
+            try eventually(context: "seed \(seed): not processed\n\(server.log)") {
+                try server.get("/loki/api/v1/delete").text.contains("\"status\":\"processed\"")
             }
             #expect(try Self.lines(server) == kept, "seed \(seed): when processed")
             let metrics = try server.get("/metrics").text

@@ -63,6 +63,6 @@ enum DashboardLogs: CaseIterable {
         let name = "\(folder.path)/run-\(TemporaryFolder.entries(folder.path).count)"
         let child = try ChildProcess(
             program, arguments, environment: ["SIGYN_URL": server.url], output: "\(name).out", error: "\(name).err")
-        guard child.wait(seconds: 60) == .status(0) else { throw ServerProcess.Failure(description: child.error) }
+        guard child.wait() == .status(0) else { throw ServerProcess.Failure(description: child.error) }
     }
 }

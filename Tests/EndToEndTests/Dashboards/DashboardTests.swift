@@ -111,19 +111,18 @@ extension EndToEnd {
             #expect(queries.count > panels)
             // One entry is stored, one refused: both are drawn.
             let push = #"{"streams":[{"stream":{"app":"shop"},"values":[["\#(nowNanoseconds())","x"],["1000000000000000000","too old"]]}]}"#
-            // Rates need two scrapes with a change between them; bounded only against waiting for ever.
-            let deadline = monotonicSeconds() + 60
+            // Rates need two scrapes with a change between them.
             var missing = queries
-            while !missing.isEmpty && monotonicSeconds() < deadline {
-                #expect(try server.push(push).status == 400)
-                usleep(200_000)
+            try eventually(context: "no data: \(missing)\n\(prometheus.log.suffix(2000))") {
+                let status = try server.push(push).status
+                #expect(status == 400)
                 missing.removeAll { query in
                     guard let answer = prometheus.range(query.text), answer.status != 503 else { return false }
                     if answer.status != 200 { #expect(Bool(false), "\(query)\n\(answer.text)") }
                     return answer.status != 200 || answer.text.contains("\"values\"")
                 }
+                return missing.isEmpty
             }
-            #expect(missing.isEmpty, "no data: \(missing)\n\(prometheus.log.suffix(2000))")
         }
 
         @Test func `what every node of a cluster reports in full is not summed over nodes`() {

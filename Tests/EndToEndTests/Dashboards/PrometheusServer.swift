@@ -28,7 +28,7 @@ final class PrometheusServer {
     /// The last ten seconds of a query, a point each second; nil while it does not answer.
     func range(_ query: String) -> HTTPConnection.Answer? {
         let now = nowNanoseconds() / 1_000_000_000
-        return try? HTTPConnection(port: port, timeoutSeconds: 10).send(
+        return try? HTTPConnection(port: port).send(
             "GET", "/api/v1/query_range?query=\(percentEncoded(query))&start=\(now - 10)&end=\(now)&step=1")
     }
 }

@@ -57,7 +57,7 @@ extension EndToEnd {
                     .replacingFirst("http://127.0.0.1:3100", by: server.url)
                 let output = "\(folder.path)/status-\(number)"
                 let shell = try ChildProcess("/bin/sh", ["-c", command], output: output, error: "\(output).error")
-                #expect(shell.wait(seconds: 60) == .status(0), "\(example): \(textOfFile("\(output).error") ?? "")")
+                #expect(shell.wait() == .status(0), "\(example): \(textOfFile("\(output).error") ?? "")")
                 #expect(textOfFile(output) == "\(example.status)", "\(example): \(textOfFile(answer) ?? "")")
                 #expect(
                     (textOfFile(answer) ?? "").contains(example.text) || example.text.isEmpty,

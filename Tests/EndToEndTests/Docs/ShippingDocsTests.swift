@@ -38,7 +38,7 @@ extension EndToEnd {
                 \(commands)
                 """)
             let shell = try ChildProcess("/bin/bash", [script], output: "\(folder.path)/out", error: "\(folder.path)/err")
-            let exit = shell.wait(seconds: 180)
+            let exit = shell.wait()
             try #require(exit == .status(0), "\(shell.output)\n\(shell.error)")
             return shell.output
         }
@@ -89,19 +89,17 @@ extension EndToEnd {
                 balancer + Self.commands("With the AWS CLI") + delivery + Self.commands("As a Lambda function") + strict, moto)
             #expect(output.contains("ReportBatchItemFailures") && output.contains("AccessDenied"), "\(output.suffix(1000))")
             let agent = try logship(moto, server)
-            // Bounded only against waiting for ever.
-            let deadline = monotonicSeconds() + 60
             var lines: [String] = []
-            while lines.count < 42 && monotonicSeconds() < deadline && agent.poll() == nil {
-                usleep(100_000)
+            try agent.waitUntil {
                 let answer = try server.get(
                     "/loki/api/v1/query_range",
                     ["query": #"{job="aws_alb", env="prod"}"#, "start": "2026-07-01T00:00:00Z", "end": "2026-07-02T00:00:00Z"])
                 lines = try StreamsAnswer(answer.body).lines
+                return lines.count >= 42
             }
             #expect(lines.count == 42, "\(agent.error)")
             agent.send(SIGTERM)
-            #expect(agent.wait(seconds: 30) == .status(0), "\(agent.error)")
+            #expect(agent.wait() == .status(0), "\(agent.error)")
         }
 
         @Test func `with CloudFormation: both templates are accepted`() throws {

@@ -36,7 +36,7 @@ extension EndToEnd {
             try server.start()
             defer { _ = server.terminate() }
             let run = try ChildProcess(program, [server.url], output: "\(folder.path)/app.out", error: "\(folder.path)/app.err")
-            #expect(run.wait(seconds: 60) == .status(0), "\(run.error)")
+            #expect(run.wait() == .status(0), "\(run.error)")
             // On its way out the app has sent everything.
             let answer = try server.get("/loki/api/v1/query_range", ["query": #"{service_name="app"} | order="7" | detected_level="warn""#])
             #expect(try StreamsAnswer(answer.body).lines == ["paid"], "\(run.error)")
@@ -53,13 +53,9 @@ extension EndToEnd {
             let example = try ChildProcess(
                 "\(scratch)/debug/LoggingServer", [server.url, "\(port)"], output: "\(folder.path)/example.out",
                 error: "\(folder.path)/example.err")
-            let deadline = monotonicSeconds() + 60
-            while (try? HTTPConnection(port: port, timeoutSeconds: 5).send("GET", "/hello/ada").status) != 200 {
-                try #require(monotonicSeconds() < deadline && example.poll() == nil, "\(example.error)")
-                usleep(50_000)
-            }
+            try example.waitUntil { (try? HTTPConnection(port: port).send("GET", "/hello/ada").status) == 200 }
             example.send(SIGTERM)
-            #expect(example.wait(seconds: 30) == .status(0), "\(example.error)")
+            #expect(example.wait() == .status(0), "\(example.error)")
             let answer = try server.get("/loki/api/v1/query_range", ["query": #"{service_name="hello"} | name="ada""#])
             #expect(try StreamsAnswer(answer.body).lines == ["greeted"], "\(example.error)")
         }

@@ -35,7 +35,7 @@ struct LogqCall {
         let child = try ChildProcess(
             Programs.logq, arguments, environment: environment, input: folder.write("in", input), output: "\(folder.path)/out",
             error: "\(folder.path)/err")
-        exit = child.wait(seconds: 30)
+        exit = child.wait()
         output = child.output
         error = child.error
         requests = server?.requests ?? []

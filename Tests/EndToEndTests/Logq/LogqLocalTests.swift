@@ -82,7 +82,7 @@ extension EndToEnd {
             let folder = TemporaryFolder()
             let script = folder.write("logq.bash", try LogqCall(["completions", "bash"]).output)
             let child = try ChildProcess("/bin/bash", ["-n", script], output: "\(folder.path)/out", error: "\(folder.path)/err")
-            #expect(child.wait(seconds: 30) == .status(0), "\(child.error)")
+            #expect(child.wait() == .status(0), "\(child.error)")
         }
     }
 }

@@ -12,7 +12,7 @@ extension EndToEnd {
             TemporaryFolder.remove(err)
             let child = try ChildProcess(
                 Programs.logq, ["rules"] + arguments + (server.map { ["--addr", $0.url] } ?? []), output: out, error: err)
-            guard case .status(let status) = child.wait(seconds: 60) else { return (nil, child.output, child.error) }
+            guard case .status(let status) = child.wait() else { return (nil, child.output, child.error) }
             return (status, child.output, child.error)
         }
 

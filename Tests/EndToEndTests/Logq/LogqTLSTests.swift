@@ -16,8 +16,7 @@ extension EndToEnd {
                 "/usr/bin/env", ["python3", Self.fixtures + "/tls-server.py", Self.certificate, Self.key], output: folder.path + "/port",
                 error: folder.path + "/error")
             // It prints its port when it listens.
-            let deadline = monotonicSeconds() + 30
-            while !server.output.contains("\n"), server.poll() == nil, monotonicSeconds() < deadline {}
+            try server.waitUntil { [server] in server.output.contains("\n") }
             address = "https://127.0.0.1:" + server.output.filter(\.isNumber)
         }
 

@@ -29,9 +29,8 @@ extension EndToEnd {
         }
 
         /// Waits until the program has written the text; what it has written by then.
-        private func output(of child: ChildProcess, until text: String) -> String {
-            let deadline = monotonicSeconds() + 60
-            while !child.output.contains(text) && child.poll() == nil && monotonicSeconds() < deadline { usleep(5000) }
+        private func output(of child: ChildProcess, until text: String) throws -> String {
+            try child.waitUntil { child.output.contains(text) }
             return child.output
         }
 
@@ -42,17 +41,17 @@ extension EndToEnd {
             let base = 1_787_000_000_000_000_000
             try push(server, [(base + 1, "one"), (base + 2, "two")])
             let child = try tail(server, [])
-            #expect(output(of: child, until: "two\n") == "one\ntwo\n", "\(child.error)")
+            #expect(try output(of: child, until: "two\n") == "one\ntwo\n", "\(child.error)")
             try push(server, [(base + 3, "three"), (base + 3, "three too")])
-            #expect(output(of: child, until: "too\n") == "one\ntwo\nthree\nthree too\n", "\(child.error)")
-            if isKilled { try server.killNow() } else { #expect(server.terminate(seconds: 10) == .status(0), "\(server.log)") }
+            #expect(try output(of: child, until: "too\n") == "one\ntwo\nthree\nthree too\n", "\(child.error)")
+            if isKilled { try server.killNow() } else { #expect(server.terminate() == .status(0), "\(server.log)") }
             try server.start()
             try push(server, [(base + 3, "three again"), (base + 4, "four")])
-            #expect(output(of: child, until: "four\n") == "one\ntwo\nthree\nthree too\nthree again\nfour\n", "\(child.error)")
+            #expect(try output(of: child, until: "four\n") == "one\ntwo\nthree\nthree too\nthree again\nfour\n", "\(child.error)")
             #expect(child.error.contains("connection lost"), "\(child.error)")
             #expect(child.poll() == nil)
             child.send(SIGINT)
-            _ = child.wait(seconds: 10)
+            _ = child.wait()
             try server.stop()
         }
 
@@ -62,7 +61,7 @@ extension EndToEnd {
             try push(server, [(1_787_000_000_000_000_001, "one"), (1_787_000_000_000_000_002, "two")])
             let child = try tail(server, ["--output", "jsonl", "--limit", "1"])
             #expect(
-                output(of: child, until: "\n")
+                try output(of: child, until: "\n")
                     == #"{"timestamp":"2026-08-17T20:53:20.000000002Z","labels":{"app":"shop"},"line":"two"}"# + "\n")
             for (arguments, sentence) in [
                 (["tail", "{app="], "returned 400: parse error"), (["tail", "rate({a=\"b\"}[1m])"], "only log selector is supported"),
@@ -74,7 +73,7 @@ extension EndToEnd {
                     Programs.logq, arguments,
                     environment: arguments.contains("--addr") ? [:] : ["LOKI_ADDR": server.url, "LOKI_ORG_ID": nil],
                     output: "\(folder.path)/wrong.out", error: "\(folder.path)/wrong.err")
-                #expect(wrong.wait(seconds: 30) == .status(2))
+                #expect(wrong.wait() == .status(2))
                 #expect(wrong.error.contains(sentence), "\(wrong.error)")
             }
             try server.stop()

@@ -34,7 +34,7 @@ extension EndToEnd {
             let child = try ChildProcess(
                 Programs.logq, arguments, environment: ["LOKI_ADDR": server.url, "LOKI_ORG_ID": nil],
                 output: "\(folder.path)/\(name).out", error: "\(folder.path)/\(name).err")
-            let exit = child.wait(seconds: 30)
+            let exit = child.wait()
             return (exit, child.output, child.error)
         }
 
@@ -76,7 +76,7 @@ extension EndToEnd {
                 Programs.logq,
                 ["query", "{app=\"shop\"}", "--from", "2026-08-17T20:53:00Z", "--to", "1787000100", "--addr", server.url] + flags,
                 output: "\(folder.path)/\(name).out", error: "\(folder.path)/\(name).err")
-            #expect(child.wait(seconds: 30) == .status(0))
+            #expect(child.wait() == .status(0))
             #expect(child.output == output)
             #expect(flags.contains("--limit") ? child.error.contains("more lines match than the 1 shown") : child.error == "")
         }
@@ -105,7 +105,7 @@ extension EndToEnd {
                     "query", "{app=\"shop\"}", "--from", "1786999990", "--to", "1787000010", "--addr", server.url, "--parallel", "3",
                     "--parallel-duration", "1s",
                 ] + flags, output: "\(folder.path)/\(name).out", error: "\(folder.path)/\(name).err")
-            #expect(child.wait(seconds: 30) == .status(0), "\(child.error)")
+            #expect(child.wait() == .status(0), "\(child.error)")
             #expect(child.output.split(separator: "\n").map { $0.prefix { $0.isLetter } }.joined(separator: ",") == order)
         }
 
@@ -132,7 +132,7 @@ extension EndToEnd {
             let child = try ChildProcess(
                 Programs.logq, arguments, environment: ["LOKI_ADDR": server.url], output: "\(folder.path)/\(name).out",
                 error: "\(folder.path)/\(name).err")
-            #expect(child.wait(seconds: 30) == .status(2))
+            #expect(child.wait() == .status(2))
             #expect(child.error.contains(word), "\(child.error)")
             #expect(child.error.split(separator: "\n").count == 1, "\(child.error)")
             #expect(child.output == "")

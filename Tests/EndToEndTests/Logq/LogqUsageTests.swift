@@ -70,7 +70,7 @@ extension EndToEnd {
             let id = try #require(try columns(["id"], ["queries", "list"], server).first)
             let cancel = try LogqCall(["queries", "cancel", "0123456789abcdef", id, "--addr", server.url])
             #expect(cancel.exit == .status(2) && cancel.error.contains("cannot cancel 0123456789abcdef") && !cancel.error.contains(id))
-            #expect(tail.wait(seconds: 30) == .status(2) && tail.error.contains("cancelled"))
+            #expect(tail.wait() == .status(2) && tail.error.contains("cancelled"))
             try eventually { try columns(["id"], ["queries"], server).isEmpty }
             try server.stop()
         }

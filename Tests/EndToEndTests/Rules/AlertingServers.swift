@@ -30,7 +30,7 @@ final class AlertingServers {
     deinit {
         for process in processes {
             process.send(SIGKILL)
-            _ = process.wait(seconds: 10)
+            _ = process.wait()
         }
     }
 
@@ -49,16 +49,6 @@ final class AlertingServers {
     }
 
     private func text(_ port: UInt16, _ path: String) -> String {
-        (try? HTTPConnection(port: port, timeoutSeconds: 10).send("GET", path).text) ?? ""
-    }
-
-    /// Asks again and again; answers false when it has not come true after two minutes.
-    static func wait(_ condition: () throws -> Bool) rethrows -> Bool {
-        let deadline = monotonicSeconds() + 120
-        while try !condition() {
-            if monotonicSeconds() > deadline { return false }
-            usleep(100_000)
-        }
-        return true
+        (try? HTTPConnection(port: port).send("GET", path).text) ?? ""
     }
 }

@@ -14,7 +14,7 @@ extension EndToEnd {
             TemporaryFolder.remove(output)
             let child = try ChildProcess(
                 Programs.logq, arguments + ["--addr", server.url], output: output, error: folder.path + "/logq.err")
-            return (child.wait(seconds: 60), child.output)
+            return (child.wait(), child.output)
         }
 
         private func sns(_ moto: MotoServer, _ form: String) throws {
@@ -29,12 +29,6 @@ extension EndToEnd {
             let body =
                 #"{"streams":[{"stream":{"app":"orders","shop":"\#(shop)"},"values":[["\#(nowNanoseconds())","error in \#(shop)"]]}]}"#
             #expect(try server.push(body).status == 204)
-        }
-
-        /// Returns when the clock, by which rules are evaluated, has advanced by this much.
-        private func waitForClock(seconds: Int64) throws {
-            let end = WallClock.system.now() + seconds * .nanosecondsPerSecond
-            try eventually { WallClock.system.now() > end }
         }
 
         @Test func `alerts wait for their topic across a crash, silences hold, and a backtest equals the live run`() throws {
@@ -67,9 +61,7 @@ extension EndToEnd {
             #expect(server.terminate() == .status(0))
             try waitForClock(seconds: 4)
             server = try start(catchUpDelay: "0s")
-            #expect(
-                try AlertingServers.wait { try logq(server, "receivers", "list", "-o", "csv").text.contains("sns,sns,err,2,") },
-                "\(server.log)")
+            try server.waitUntil { try logq(server, "receivers", "list", "-o", "csv").text.contains("sns,sns,err,2,") }
             func isResolution(_ request: String) -> Bool { request.contains(#""status":"resolved""#) && request.contains("OrderErrors") }
             try eventually { hook.requests.contains(where: isResolution) }
             let catalog = server.dataFolder + "/catalog.sqlite"
@@ -81,7 +73,7 @@ extension EndToEnd {
             try sns(moto, "Action=Subscribe&Protocol=sqs&TopicArn=\(topic)&Endpoint=arn:aws:sqs:us-east-1:123456789012:alerts-\(getpid())")
             try server.start()
             var messages: [JSONValue] = []
-            _ = try AlertingServers.wait {
+            try server.waitUntil {
                 let received = try moto.call(
                     "sqs", "AmazonSQS.ReceiveMessage", #"{"QueueUrl":"\#(queue)","MaxNumberOfMessages":10,"VisibilityTimeout":600}"#)
                 messages += try (received["Messages"]?.array ?? []).map { try JSONValue(parsing: $0["Body"]?.string ?? "") }

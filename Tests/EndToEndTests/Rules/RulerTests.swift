@@ -45,28 +45,28 @@ extension EndToEnd {
             let set = try server.send("POST", "/loki/api/v1/rules/shop", headers: ["Content-Type": "application/yaml"], body: Self.rules)
             #expect(set.status == 202, "\(set.text)")
 
+            func logs() -> String { "\(receivers.log)\n\(server.log)" }
             // There is always a new error, however long the machine takes to see it.
             func alerts() throws -> String {
                 try push(server)
                 return receivers.alerts
             }
-            #expect(try AlertingServers.wait { try alerts().contains("OrderErrors") }, "\(receivers.log)\n\(server.log)")
+            try eventually(context: logs()) { try alerts().contains("OrderErrors") }
             let first = try alerts()
             #expect(first.contains("\"summary\":\"north\"") && first.contains("\"shop\":\"north\""))
-            let isRepeated = try AlertingServers.wait {
+            try eventually(context: logs()) {
                 let now = try alerts()
                 return now != first && now.contains("OrderErrors")
             }
-            #expect(isRepeated)
-            #expect(AlertingServers.wait { !receivers.alerts.contains("OrderErrors") }, "it is not resolved")
+            try eventually(context: "it is not resolved") { !receivers.alerts.contains("OrderErrors") }
 
-            #expect(AlertingServers.wait { receivers.times("orders:steady").count > 3 }, "\(receivers.log)\n\(server.log)")
+            try eventually(context: logs()) { receivers.times("orders:steady").count > 3 }
             try server.killNow()
             // As long as an outage of the test may be: a minute where there is time.
-            sleep(getenv("SIGYN_TEST_LONG") == nil ? 6 : 60)
+            try waitForClock(seconds: getenv("SIGYN_TEST_LONG") == nil ? 6 : 60)
             let down = Int(nowNanoseconds() / 1_000_000)
             try server.start()
-            #expect(AlertingServers.wait { (receivers.times("orders:steady").last ?? 0) > down + 3000 }, "\(receivers.log)\n\(server.log)")
+            try eventually(context: logs()) { (receivers.times("orders:steady").last ?? 0) > down + 3000 }
             let times = receivers.times("orders:steady")
             let gaps = Set(zip(times, times.dropFirst()).map { $1 - $0 })
             #expect(gaps == [1000], "\(times)")
@@ -83,7 +83,7 @@ extension EndToEnd {
                 ["restore", "--data", "\(folder.path)/again", "\(folder.path)/backup"],
             ] {
                 let process = try ChildProcess(Programs.sigyn, arguments, output: "\(folder.path)/out", error: "\(folder.path)/err")
-                #expect(process.wait(seconds: 60) == .status(0), "\(process.error)")
+                #expect(process.wait() == .status(0), "\(process.error)")
             }
             let again = ServerProcess(in: folder, data: "again")
             try again.start()
@@ -101,7 +101,7 @@ extension EndToEnd {
             defer { _ = server.terminate() }
             _ = try server.send("POST", "/loki/api/v1/rules/shop", headers: ["Content-Type": "application/yaml"], body: Self.rules)
             let waiting = { TemporaryFolder.entries(server.dataFolder + "/ruler/main").count }
-            #expect(AlertingServers.wait { waiting() > 3 }, "\(server.log)")
+            try server.waitUntil { waiting() > 3 }
             let before = waiting()
             try server.stop()
             try server.start()

@@ -56,12 +56,10 @@ extension EndToEnd {
                 "credentials: [{user: planted, password_bcrypt: \(password), rights: [admin]}]", "credentials: [{\(password)",
                 "\(password): x",
             ] {
-                let before = server.log.split(separator: "\n").filter { $0.contains("cannot reload credentials") }.count
+                let failures = { server.log.split(separator: "\n").count { $0.contains("cannot reload credentials") } }
+                let before = failures()
                 folder.write("credentials.yaml", broken)
-                let deadline = monotonicSeconds() + 30
-                while server.log.split(separator: "\n").filter({ $0.contains("cannot reload credentials") }).count == before {
-                    try #require(monotonicSeconds() < deadline, "\(server.log)")
-                }
+                try server.waitUntil { failures() > before }
             }
             // The former credentials still count.
             #expect(try ask("GET", "/config", ["Authorization": "Bearer \(token)"]) == 200)
@@ -88,7 +86,7 @@ extension EndToEnd {
             for (number, command) in commands.enumerated() {
                 let child = try ChildProcess(
                     command[0], Array(command.dropFirst()), output: "\(folder.path)/\(number).out", error: "\(folder.path)/\(number).err")
-                try #require(child.wait(seconds: 30) != nil)
+                try #require(child.wait() != nil)
                 let printed = child.output + child.error
                 #expect(printed.contains("user:********@") && !printed.contains("planted"), "\(command): \(printed)")
             }
@@ -114,7 +112,7 @@ extension EndToEnd {
             let child = try ChildProcess(
                 Programs.sigyn, arguments, input: folder.write(name + ".in", input), output: "\(folder.path)/\(name).out",
                 error: "\(folder.path)/\(name).err")
-            return (child.wait(seconds: 30), child.output, child.error)
+            return (child.wait(), child.output, child.error)
         }
 
         private func base64(_ text: String) -> String {

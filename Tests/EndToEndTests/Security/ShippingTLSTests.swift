@@ -25,10 +25,7 @@ extension EndToEnd {
             try server.launch()
             let curl = ["--cacert", authority, "--cert", certificate, "--key", key, "-sSG"]
             let url = "https://127.0.0.1:\(server.port)"
-            let deadline = monotonicSeconds() + 60
-            while try Tool("curl", curl + ["\(url)/ready"]).output != "ready\n" {
-                try #require(monotonicSeconds() < deadline && server.process?.poll() == nil, "\(server.log)")
-            }
+            try server.waitUntil { try Tool("curl", curl + ["\(url)/ready"]).output == "ready\n" }
             let file = folder.write("a.log", "one\ntwo\n")
             func ship(_ name: String, tls: String) throws -> ChildProcess {
                 let config = folder.write(
@@ -40,12 +37,12 @@ extension EndToEnd {
             // Neither of these two may deliver anything; they go on trying until they are stopped.
             for (name, tls) in [("stranger", "ca_file: \(authority)"), ("trusting", "cert_file: \(certificate), key_file: \(key)")] {
                 let agent = try ship(name, tls: tls)
-                while !agent.error.contains("cannot push to target") { try #require(monotonicSeconds() < deadline && agent.poll() == nil) }
+                try agent.waitUntil { agent.error.contains("cannot push to target") }
                 agent.send(SIGTERM)
-                #expect(agent.wait(seconds: 30) == .status(1), "\(agent.error)")
+                #expect(agent.wait() == .status(1), "\(agent.error)")
             }
             let known = try ship("known", tls: "ca_file: \(authority), cert_file: \(certificate), key_file: \(key)")
-            #expect(known.wait(seconds: 30) == .status(0), "\(known.error)")
+            #expect(known.wait() == .status(0), "\(known.error)")
             func found(_ tenant: String) throws -> String {
                 let query = ["--data-urlencode", #"query=count_over_time({app="ship"}[1h])"#, "-H", "X-Scope-OrgID: \(tenant)"]
                 return try Tool.succeed("curl", curl + query + ["\(url)/loki/api/v1/query"])

@@ -22,17 +22,13 @@ final class TLSConversation {
     func ask(_ path: String) throws -> String {
         let text = "GET \(path) HTTP/1.1\r\nHost: x\r\n\r\n"
         _ = text.withCString { write(input, $0, strlen($0)) }
-        let deadline = monotonicSeconds() + 30
-        while monotonicSeconds() < deadline {
-            let output = child.output
-            let new = String(decoding: Array(output.utf8).dropFirst(seen), as: UTF8.self)
-            if new.contains("\r\n\r\n"), new.hasSuffix("\n") {
-                seen = output.utf8.count
-                return new
-            }
-            if child.poll() != nil { break }
+        var response = ""
+        try child.waitUntil {
+            response = String(decoding: Array(child.output.utf8).dropFirst(seen), as: UTF8.self)
+            return response.contains("\r\n\r\n") && response.hasSuffix("\n")
         }
-        throw ServerProcess.Failure(description: "no answer on the open connection: \(child.output) \(child.error)")
+        seen += response.utf8.count
+        return response
     }
 
     func end() {

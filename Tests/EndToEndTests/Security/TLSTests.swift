@@ -9,10 +9,7 @@ extension EndToEnd {
 
         private func start(_ server: ServerProcess, _ curl: [String]) throws {
             try server.launch()
-            let deadline = monotonicSeconds() + 60
-            while try Tool("curl", curl + ["-s", "https://127.0.0.1:\(server.port)/ready"]).output != "ready\n" {
-                try #require(monotonicSeconds() < deadline && server.process?.poll() == nil, "\(server.log)")
-            }
+            try server.waitUntil { try Tool("curl", curl + ["-s", "https://127.0.0.1:\(server.port)/ready"]).output == "ready\n" }
         }
 
         /// Common name of the certificate that the server shows now.
@@ -50,13 +47,12 @@ extension EndToEnd {
             let kept = try TLSConversation(port: server.port, in: folder)
             #expect(try kept.ask("/ready").contains("200 OK"))
             try certificates.sign("server", commonName: "second")
-            let deadline = monotonicSeconds() + 30
-            while try !shown(server.port).contains("CN = second") { try #require(monotonicSeconds() < deadline, "\(server.log)") }
+            try server.waitUntil { try shown(server.port).contains("CN = second") }
             #expect(try kept.ask("/ready").contains("200 OK"))
 
             // Files that do not belong together leave the former certificate in place.
             folder.write("server.key", "nonsense")
-            while !server.log.contains("cannot reload the certificate") { try #require(monotonicSeconds() < deadline, "\(server.log)") }
+            try server.waitUntil { server.log.contains("cannot reload the certificate") }
             #expect(try Tool.succeed("curl", trust + ["-sSf", "\(url)/ready"]) == "ready\n")
             let metrics = try Tool.succeed("curl", trust + ["-sSf", "\(url)/metrics"])
             #expect(metrics.contains("sigyn_tls_reloads_total 1\n") || metrics.contains("sigyn_tls_reloads_total 2\n"))
@@ -93,13 +89,12 @@ extension EndToEnd {
                     environment: ["TZ": "UTC"], output: "\(folder.path)/\(name).out", error: "\(folder.path)/\(name).err")
             }
             let known = try tail(own, "known")
-            let deadline = monotonicSeconds() + 60
-            while !known.output.contains("over tls\n") && known.poll() == nil && monotonicSeconds() < deadline { usleep(5000) }
+            try known.waitUntil { known.output.contains("over tls\n") }
             #expect(known.output == "over tls\n", "\(known.error)")
             known.send(SIGINT)
-            _ = known.wait(seconds: 10)
+            _ = known.wait()
             let stranger = try tail([], "stranger")
-            #expect(stranger.wait(seconds: 60) == .status(2), "\(stranger.error)")
+            #expect(stranger.wait() == .status(2), "\(stranger.error)")
             #expect(stranger.error.contains("cannot reach"), "\(stranger.error)")
             try server.stop()
         }
@@ -146,7 +141,7 @@ extension EndToEnd {
                 let child = try ChildProcess(
                     Programs.sigyn, ["serve", "--config", config, "--listen", "127.0.0.1:0", "--data", "\(folder.path)/d"],
                     output: "\(folder.path)/wrong.out", error: "\(folder.path)/wrong-\(word.count).err")
-                #expect(child.wait(seconds: 20) == .status(1))
+                #expect(child.wait() == .status(1))
                 #expect(child.error.contains(word) && child.error.split(whereSeparator: \.isNewline).count == 1, "\(child.error)")
             }
         }

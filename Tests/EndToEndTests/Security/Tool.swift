@@ -11,7 +11,7 @@ struct Tool {
     init(_ name: String, _ arguments: [String]) throws {
         let folder = TemporaryFolder()
         let child = try ChildProcess("/usr/bin/\(name)", arguments, output: "\(folder.path)/out", error: "\(folder.path)/err")
-        exit = child.wait(seconds: 60)
+        exit = child.wait()
         output = child.output
         error = child.error
     }

@@ -62,7 +62,7 @@ extension EndToEnd {
             let (output, error) = ("\(folder.path)/output", "\(folder.path)/error")
             for path in [output, error] { TemporaryFolder.remove(path) }
             let process = try ChildProcess(Programs.sigyn, arguments, output: output, error: error)
-            return (process.wait(seconds: 30), process.output, process.error)
+            return (process.wait(), process.output, process.error)
         }
 
         @Test func `a running server is backed up by a command, and restored by another`() throws {

@@ -41,16 +41,7 @@ extension EndToEnd {
 
         private func expectRejection(of server: ServerProcess, _ reason: String, at place: SourceLocation = #_sourceLocation) throws {
             try server.launch()
-            #expect(server.process?.wait(seconds: 60) == .status(1) && server.log.contains(reason), "\(server.log)", sourceLocation: place)
-        }
-
-        private func eventually(_ condition: () throws -> Bool) rethrows -> Bool {
-            let deadline = monotonicSeconds() + 60
-            while try !condition() {
-                if monotonicSeconds() > deadline { return false }
-                usleep(20_000)
-            }
-            return true
+            #expect(server.process?.wait() == .status(1) && server.log.contains(reason), "\(server.log)", sourceLocation: place)
         }
 
         private func flipBit(_ path: String, at offset: Int) throws {
@@ -99,7 +90,7 @@ extension EndToEnd {
             try original.start()
             try push(original, "unflushed")
             try copy.start()
-            #expect(eventually { !original.isReady })
+            try eventually { !original.isReady }
             #expect(try get(original).status == 503)
             try push(copy, "of the copy")
             try copy.stop()
@@ -150,7 +141,7 @@ extension EndToEnd {
             }
             #expect(try StoreCommand(["doctor"], like: node).failed(with: name))
             #expect(try StoreCommand(["catalog", "drop", name], like: node).text.contains("lost: \(name)"))
-            #expect(try eventually { try !get(node).text.contains("warnings") })
+            try eventually { try !get(node).text.contains("warnings") }
             #expect(try lines(node) == ["intact"])
             try node.stop()
         }

@@ -33,7 +33,10 @@ extension EndToEnd {
         /// Repeats a query that a loaded machine has let run into a short timeout.
         private func inTime(_ query: () throws -> HTTPConnection.Answer) throws -> HTTPConnection.Answer {
             var answer = try query()
-            for _ in 0..<60 where answer.status == 504 { answer = try query() }
+            try eventually {
+                if answer.status == 504 { answer = try query() }
+                return answer.status != 504
+            }
             return answer
         }
 
@@ -101,7 +104,7 @@ extension EndToEnd {
                 let child = try ChildProcess(
                     Programs.sigyn, arguments + ["--config", server.configuration ?? "", "--data", server.dataFolder],
                     environment: StoreOnS3.environment, output: "\(name).out", error: "\(name).err")
-                #expect(child.wait(seconds: 60) == .status(0), "\(child.error)")
+                #expect(child.wait() == .status(0), "\(child.error)")
                 return child.output
             }
             #expect(try sigyn(["check", "--deep"]).hasPrefix("verified 1 segment: 1 block, 1 line"))
@@ -121,8 +124,7 @@ extension EndToEnd {
                     "python3", fixtures + "/tls-proxy.py", certificates.certificate("server"), certificates.key("server"),
                     "\(SeaweedServer.shared().port)",
                 ], output: "\(folder.path)/port", error: "\(folder.path)/tls.err")
-            let deadline = monotonicSeconds() + 30
-            while !tls.output.hasSuffix("\n") { try #require(monotonicSeconds() < deadline && tls.poll() == nil, "\(tls.error)") }
+            try tls.waitUntil { tls.output.hasSuffix("\n") }
             let endpoint = "https://localhost:\(tls.output.dropLast())"
             let stranger = server(endpoint)
             try stranger.start()

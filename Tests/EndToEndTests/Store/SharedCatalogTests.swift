@@ -44,7 +44,7 @@ extension EndToEnd {
             let child = try ChildProcess(
                 Programs.sigyn, arguments + ["--config", config, "--data", "\(folder.path)/\(data)"],
                 environment: StoreOnS3.environment, output: "\(folder.path)/catalog.out", error: "\(folder.path)/catalog.err")
-            return (child.wait(seconds: 60), child.output + child.error)
+            return (child.wait(), child.output + child.error)
         }
 
         @Test func `nodes send entries and shares over TLS, and trust no other key`() throws {
@@ -66,12 +66,12 @@ extension EndToEnd {
                 "/usr/bin/env", ["python3"] + ["tls-server.py", "tls-certificate.pem", "tls-key.pem"].map { "\(fixtures)/\($0)" },
                 output: folder.path + "/port", error: folder.path + "/requests")
             defer { impostor.send(SIGKILL) }
-            #expect(AlertingServers.wait { impostor.output.contains("\n") })
+            try impostor.waitUntil { impostor.output.contains("\n") }
             let third = try server(place, data: "three", cluster: ", address: '127.0.0.1:\(impostor.output.filter(\.isNumber))'")
             try third.start()
             try push(third, "line 4")
             #expect(try lines(nodes[0]).count == 5)
-            #expect(AlertingServers.wait { nodes[0].log.contains("pinned public key") }, "\(nodes[0].log)")
+            try nodes[0].waitUntil { nodes[0].log.contains("pinned public key") }
             for node in nodes + [third] { try node.stop() }
         }
 
@@ -122,13 +122,12 @@ extension EndToEnd {
             #expect(try lines(second) == ["flushed", "in the log"])
             try push(second, "later")
             // Somebody takes over what the first one had.
-            let deadline = monotonicSeconds() + 60
             var metrics = ""
-            while !metrics.contains("sigyn_logs_taken_over_total 1"), monotonicSeconds() < deadline {
+            try second.waitUntil {
                 metrics = try second.get("/metrics").text
-                usleep(100_000)
+                return metrics.contains("sigyn_logs_taken_over_total 1")
             }
-            #expect(metrics.contains("sigyn_logs_taken_over_total 1") && metrics.contains("sigyn_nodes 1"))
+            #expect(metrics.contains("sigyn_nodes 1"))
             #expect(try lines(second) == ["flushed", "in the log", "later"])
             #expect(try catalog(["show"], place, data: "three").text.contains("node 2"))
             try second.killNow()
@@ -148,15 +147,12 @@ extension EndToEnd {
             try push(first, "before")
             let process = try #require(first.process)
             kill(process.identifier, SIGSTOP)
-            let deadline = monotonicSeconds() + 60
-            while try !second.get("/metrics").text.contains("sigyn_logs_taken_over_total 1"), monotonicSeconds() < deadline {
-                usleep(100_000)
-            }
+            try second.waitUntil { try second.get("/metrics").text.contains("sigyn_logs_taken_over_total 1") }
             #expect(try lines(second) == ["before"])
             kill(process.identifier, SIGCONT)
             // It learns of it with its next push, or when it looks around.
             let line = #"{"streams":[{"stream":{"app":"x"},"values":[["6000000000","after"]]}]}"#
-            while (try? first.push(line).status) != 204, monotonicSeconds() < deadline { usleep(100_000) }
+            try first.waitUntil { (try? first.push(line).status) == 204 }
             for server in [first, second] { #expect(try lines(server) == ["after", "before"]) }
             #expect(first.log.contains("it restarts"), "\(first.log)")
             try first.stop()
@@ -224,7 +220,7 @@ extension EndToEnd {
             try alone.stop()
             let late = try server(place, data: "new")
             try late.launch()
-            #expect(late.process?.wait(seconds: 60) == .status(1))
+            #expect(late.process?.wait() == .status(1))
             #expect(late.log.contains("was exported"), "\(late.log)")
         }
     }

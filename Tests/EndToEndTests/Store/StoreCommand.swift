@@ -14,7 +14,7 @@ struct StoreCommand: CustomStringConvertible {
         let child = try ChildProcess(
             Programs.sigyn, arguments + ["--data", server.dataFolder] + (server.configuration.map { ["--config", $0] } ?? []),
             environment: StoreOnS3.environment, output: output, error: output)
-        exit = child.wait(seconds: 120)
+        exit = child.wait()
         text = child.output
     }
 

@@ -167,9 +167,11 @@ import Testing
         // The first one would hang for ever: without a second there is no answer.
         proxy.set { $0.number == 0 ? .hang : .none }
         // Under load the hedge can reach the proxy first and hang instead; then the read is repeated.
-        for _ in 0..<8 where store.hedging.counts.hedgesWon == 0 {
+        try eventually {
             proxy.reset()
-            #expect(try reader.read(0..<3) == [1, 2, 3])
+            let bytes = try reader.read(0..<3)
+            #expect(bytes == [1, 2, 3])
+            return store.hedging.counts.hedgesWon > 0
         }
         #expect(store.hedging.counts.hedges >= 1 && store.hedging.counts.hedgesWon >= 1)
         proxy.release()
@@ -264,7 +266,7 @@ import Testing
                 }
             }
         }
-        let kinds = ends.wait(nanoseconds: 60_000_000_000) { $0.count == 6 ? $0 : nil }
+        let kinds = ends.wait { $0.count == 6 ? $0 : nil }
         #expect(kinds == Array(repeating: .unavailable, count: 6))
         proxy.set { _ in .none }
         #expect(try cached.open("segments/a", size: 3).read(0..<3) == [1, 2, 3])
@@ -273,6 +275,7 @@ import Testing
     @Test func `no more connections are open than may be`() throws {
         var options = StoreOnS3.options
         options.connectionsMax = 2
+        options.stallSeconds = Loopback.patienceSeconds
         let store = try StoreOnS3.onSeaweed(through: proxy, options)
         try put("segments/a", [1, 2, 3], in: store)
         proxy.reset()
@@ -284,13 +287,15 @@ import Testing
                 answers.change { $0.append(answer) }
             }
         }
-        let end = monotonicSeconds() + 600
-        while proxy.requests.count < 2, monotonicSeconds() < end { usleep(1000) }
-        usleep(200_000)
+        try eventually { proxy.requests.count >= 2 }
+        // A further reader reaches its deadline without a connection.
+        Budget.$current.withValue(Budget(timeout: 200_000_000)) {
+            #expect((try? store.open("segments/a", size: 3).read(0..<3)) == nil)
+        }
         #expect(proxy.requests.count == 2)
         proxy.set { _ in .none }
         proxy.release()
-        let all = answers.wait(nanoseconds: 60_000_000_000) { $0.count == 6 ? $0 : nil }
+        let all = answers.wait { $0.count == 6 ? $0 : nil }
         #expect(all == Array(repeating: [1, 2, 3], count: 6))
     }
 

@@ -53,7 +53,7 @@ import Testing
         let released = Repository.root + "/Tests/LogStorageTests/Fixtures/released"
         let copied = try ChildProcess(
             "/bin/cp", ["-r", released, folder.path + "/data"], output: folder.path + "/o", error: folder.path + "/e")
-        #expect(copied.wait(seconds: 30) == .status(0))
+        #expect(copied.wait() == .status(0))
         let yaml = "storage: {directory: '\(folder.path)/data'}"
         #expect(texts(try findings(yaml), .fine).contains("all 1 segments"))
         // Its newest line is of 2023.

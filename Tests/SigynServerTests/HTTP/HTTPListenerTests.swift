@@ -91,7 +91,7 @@ import Testing
         let (listener, port) = try await self.start { _ in
             start.yield()
             let wasCancelled = try? await Connection.current?.cancelling { () async throws -> Bool in
-                try? await Task.sleep(for: .seconds(Loopback.patienceSeconds))
+                await hangUntilCancelled()
                 return Task.isCancelled
             }
             ended.yield(wasCancelled ?? false)
@@ -109,10 +109,11 @@ import Testing
 
     @Test func `a stop lets requests finish and does not wait for idle connections`() async throws {
         let (started, start) = AsyncStream.makeStream(of: Void.self)
+        let (released, release) = AsyncStream.makeStream(of: Void.self)
         let (listener, port) = try await self.start { request in
             if request.path == "/slow" {
                 start.yield()
-                try? await Task.sleep(for: .milliseconds(300))
+                for await _ in released { break }
             }
             return .text("done")
         }
@@ -124,7 +125,11 @@ import Testing
         }
         async let slow = client(port) { try $0.send("GET", "/slow").text }
         for await _ in started { break }
-        await listener.stop(seconds: 60)
+        async let stopped: Void = listener.stop(seconds: Double(Loopback.patienceSeconds))
+        // The port refuses connections once the stop has begun.
+        try await eventuallyAsync { try await client(port) { (try? $0.send("GET", "/")) == nil } }
+        release.yield()
+        await stopped
         #expect(try await slow == "done")
         _ = try await client(port) { connection in
             #expect(throws: HTTPConnection.NoAnswer.self) { try connection.send("GET", "/") }
@@ -136,7 +141,7 @@ import Testing
         let (started, start) = AsyncStream.makeStream(of: Void.self)
         let (listener, port) = try await self.start { _ in
             start.yield()
-            try? await Task.sleep(for: .seconds(600))
+            await hangUntilCancelled()
             return .text("late")
         }
         async let stuck: Bool = client(port) { (try? $0.send("GET", "/")) == nil }

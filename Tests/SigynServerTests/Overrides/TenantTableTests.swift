@@ -10,26 +10,8 @@ import Testing
 @testable import SigynServer
 
 @Suite struct TenantTableTests {
-    private final class Lines: Sendable {
-        let lines = Mutex<[String]>([])
-    }
-
-    private struct RecordingLog: LogHandler {
-        var metadata: Logger.Metadata = [:]
-        var logLevel = Logger.Level.trace
-        let kept: Lines
-        subscript(metadataKey key: String) -> Logger.Metadata.Value? {
-            get { metadata[key] }
-            set { metadata[key] = newValue }
-        }
-        func log(event: LogEvent) {
-            let values = (event.metadata ?? [:]).values.map { "\($0)" }.sorted().joined(separator: " ")
-            kept.lines.withLock { $0.append("\(event.level) \(event.message) \(values)") }
-        }
-    }
-
     private let folder = TemporaryFolder()
-    private let kept = Lines()
+    private let kept = RecordingLog.Lines()
 
     private func table(_ yaml: String) throws -> TenantTable {
         var config = Config()
@@ -97,8 +79,7 @@ import Testing
         let table = TenantTable(config, log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
         try table.load()
         replace("overrides: {a: {max_query_series: 2}}")
-        // Bounded only against hanging for ever.
-        for _ in 0..<6000 where table.limits(of: "a").limits.maxQuerySeries != 2 { usleep(10_000) }
+        try eventually { table.limits(of: "a").limits.maxQuerySeries != 1 }
         #expect(table.limits(of: "a").limits.maxQuerySeries == 2)
     }
 }

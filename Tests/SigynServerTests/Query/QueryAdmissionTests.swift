@@ -1,5 +1,6 @@
 import LogModel
 import LokiAPI
+import TestSupport
 import Testing
 
 @testable import ServerSupport
@@ -37,7 +38,7 @@ import Testing
         let (release, released) = AsyncStream.makeStream(of: Void.self)
         let holder = await hold(admission, release)
         async let waits: Int = admission.run("a", bytes: 1, patience: nil) { () async throws(APIError) in 7 }
-        while waitingCount(admission) == 0 { await Task.yield() }
+        try await eventuallyAsync { waitingCount(admission) > 0 }
         await #expect(throws: APIError(429, "too many outstanding requests")) { try await admission.enter("a", patience: nil) }
         #expect(bounds.count(.queryQueue) == 1)
         released.yield()
@@ -55,7 +56,7 @@ import Testing
                 return error.status
             }
         }
-        while waitingCount(admission) == 0 { await Task.yield() }
+        try await eventuallyAsync { waitingCount(admission) > 0 }
         gone.cancel()
         #expect(await gone.value == 499)
         #expect(waitingCount(admission) == 0)

@@ -89,7 +89,7 @@ import Testing
     }
 
     private static func run(_ bytes: [UInt8], on store: LogStore?, as peer: Peer) async -> [UInt8]? {
-        if peer == .hangs { try? await Task.sleep(for: .seconds(600)) }
+        if peer == .hangs { await hangUntilCancelled() }
         guard let store, peer == .responds || peer == .sendsGarbage else { return nil }
         do {
             let request = try ShareRequest(bytes)
@@ -120,7 +120,7 @@ import Testing
                 let peer = random.oneIn(3) ? Peer.allCases[Int.random(in: 0...3, using: &random)] : .responds
                 let distributor = ClusterDistributor(
                     data, home: home.cluster.node, peers: home.cluster.neighbours.map(\.node), bytesMin: 0,
-                    patience: peer == .hangs ? 0 : 60 * Self.second,
+                    patience: peer == .hangs ? 0 : Int64(Loopback.patienceSeconds) * Self.second,
                     send: { await Self.run($0, on: nodes[$1], as: $1 == home.cluster.node + 1 ? peer : .responds) },
                     finished: { if $0 { nodes.sharesOnPeers.add(1, ordering: .relaxed) } })
                 let result = try await Self.engine.run(plan, over: data.snapshot, distributor: distributor).0
@@ -156,7 +156,8 @@ import Testing
             let plan = try QueryPlan(InstantQueryRequest(query: query, time: time))
             let data = try Self.data(home, plan.rowDemand)
             let distributor = ClusterDistributor(
-                data, home: home.cluster.node, peers: home.cluster.neighbours.map(\.node), bytesMin: 0, patience: 60 * Self.second,
+                data, home: home.cluster.node, peers: home.cluster.neighbours.map(\.node), bytesMin: 0,
+                patience: Int64(Loopback.patienceSeconds) * Self.second,
                 send: { await Self.run($0, on: nodes[$1], as: .responds) },
                 finished: { if $0 { nodes.sharesOnPeers.add(1, ordering: .relaxed) } })
             let (result, statistics) = try await engine.run(plan, over: data.snapshot, distributor: distributor)

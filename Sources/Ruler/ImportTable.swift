@@ -18,6 +18,8 @@ final class ImportTable: Sendable {
     private let store: RuleStore
     private let log: Logger
     private let known = Mutex<[Key: ImportRange]>([:])
+    /// The invalid records that were logged. Every change of the rule state reads them again.
+    private let reported = Mutex<Set<Key>>([])
 
     init(store: RuleStore, log: Logger) {
         self.store = store
@@ -31,7 +33,11 @@ final class ImportTable: Sendable {
             guard let json = try? JSONValue(parsing: text), json["v"]?.integer == 1, let first = json["first"]?.integer,
                 let last = json["last"]?.integer, let until = json["until"]?.integer
             else {
-                log.debug("a stored import record is invalid, and has no effect", metadata: ["name": "\(key.name)"])
+                if reported.withLock({ $0.insert(key).inserted }) {
+                    log.warning(
+                        "a stored import record is invalid, and has no effect",
+                        metadata: ["tenant": "\(key.tenant)", "name": "\(key.name)"])
+                }
                 continue
             }
             found[key] = ImportRange(selector: selector, first: first, last: last, until: until)

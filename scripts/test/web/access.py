@@ -1,42 +1,35 @@
 """Who may read: passwords, tokens, rights, tenants; the page below a path, and switched off."""
 import http.client
-import os
 import subprocess
-import threading
-import urllib.parse
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-from harness import WORK, push, test
+from browser import address, push, shared, test
+from listener import Handler, Listener
 
 
 def hashed(web, *arguments, password=""):
     """What `sigyn hash-password` prints, line by line."""
-    done = subprocess.run([os.path.join(web.binaries, "sigyn"), "hash-password", *arguments], input=password + "\n", capture_output=True, text=True, check=True)
+    done = subprocess.run([web.binaries / "sigyn", "hash-password", *arguments], input=password + "\n", capture_output=True, text=True, check=True)
     return (done.stdout + " " + done.stderr).split()
 
 
+@shared
 def guarded(web):
     """A server that asks: ann may read, a token may only push."""
-    if "guarded" in web.servers:
-        return web.servers["guarded"], web.token
     secret = hashed(web, "--cost", "4", password="naïve pässword")[-1]
     words = hashed(web, "--new-token")
     digest = next(word for word in reversed(words) if len(word) == 64 and set(word) <= set("0123456789abcdef"))
-    web.token = next(word for word in words if len(word) > 20 and word != digest)
-    path = os.path.join(WORK, "credentials.yaml")
-    os.makedirs(WORK, exist_ok=True)
-    with open(path, "w") as file:
-        file.write("credentials:\n  - {user: ann, password_bcrypt: %s, rights: [read, push]}\n  - {token: pusher, token_sha256: %s, rights: [push]}\n" % (secret, digest))
-    server = web.server("guarded", "server: {log_level: warning}\nauth: {credentials_file: '%s'}\n" % path)
-    push(server, ["for those who may"], headers={"Authorization": "Bearer " + web.token})
-    return server, web.token
+    token = next(word for word in words if len(word) > 20 and word != digest)
+    credentials = [{"user": "ann", "password_bcrypt": secret, "rights": ["read", "push"]}, {"token": "pusher", "token_sha256": digest, "rights": ["push"]}]
+    server = web.server("guarded", auth={"credentials_file": web.write("credentials.yaml", {"credentials": credentials})})
+    push(server, ["for those who may"], headers={"Authorization": "Bearer " + token})
+    return server, token
 
 
 @test
 def sign_in(web):
     """with credentials nothing is shown before; a wrong password says so, a wrong right too; live knows them; signed out is signed out"""
     server, token = guarded(web)
-    view = web.view(server.url + "/#" + urllib.parse.urlencode({"q": '{service="test"}', "t": "1h"}), allow={0, 401, 403})
+    view = web.view(address(server, '{service="test"}'), allow={0, 401, 403})
     page = view.page
     page.get_by_role("heading", name="Sign in").wait_for()
     assert "for those who may" not in page.content()
@@ -54,8 +47,7 @@ def sign_in(web):
         page.get_by_role("button", name="Sign in as another user").click()
     page.fill("#user", "ann")
     page.fill("#password", "naïve pässword")
-    while not held:
-        page.wait_for_timeout(30)
+    view.until(lambda: held, "the request is held")
     held[0].continue_()
     page.locator("#state .wrong", has_text="needs the `read` permission").wait_for()
     assert page.input_value("#user") == "ann" and page.evaluate("document.activeElement.id") == "password"
@@ -80,7 +72,7 @@ def sign_in(web):
 @test
 def tenants(web):
     """where tenants are kept apart it asks for one, and keeps it in the address, and can switch to another"""
-    server = web.server("tenants", "server: {log_level: warning}\nauth_enabled: true\n")
+    server = web.server("tenants", auth_enabled=True)
     push(server, ["of a"], headers={"X-Scope-OrgID": "a"})
     view = web.view(server.url, allow={401})
     page = view.page
@@ -101,7 +93,7 @@ def tenants(web):
     view.wait("document.querySelector('#lines .line')?.textContent === 'of b'")
 
 
-class Below(BaseHTTPRequestHandler):
+class Below(Handler):
     """A proxy that has the server below /logs/."""
 
     upstream = None
@@ -110,8 +102,7 @@ class Below(BaseHTTPRequestHandler):
         if not self.path.startswith("/logs/"):
             return self.send_error(404)
         upstream = http.client.HTTPConnection("127.0.0.1", self.upstream)
-        body = self.rfile.read(int(self.headers.get("Content-Length") or 0))
-        upstream.request(self.command, self.path[len("/logs"):], body, {name: value for name, value in self.headers.items() if name.lower() not in ("connection", "accept-encoding")})
+        upstream.request(self.command, self.path[len("/logs"):], self.body(), {name: value for name, value in self.headers.items() if name.lower() not in ("connection", "accept-encoding")})
         answer = upstream.getresponse()
         data = answer.read()
         self.send_response(answer.status)
@@ -124,29 +115,25 @@ class Below(BaseHTTPRequestHandler):
 
     do_GET = do_POST = handle_any
 
-    def log_message(self, *_):
-        pass
-
 
 @test
 def below_a_path(web):
     """it works below a path of another server"""
     Below.upstream = web.demo().port
-    proxy = ThreadingHTTPServer(("127.0.0.1", 0), Below)
-    threading.Thread(target=proxy.serve_forever, daemon=True).start()
+    proxy = Listener("127.0.0.1", Below)
     try:
-        view = web.view("http://127.0.0.1:%d/logs/" % proxy.server_port)
+        view = web.view("http://127.0.0.1:%d/logs/" % proxy.server_address[1])
         view.rows(10)
         view.settled()
         assert all("/logs/" in request.url for request in view.requests)
     finally:
-        web.problems = web.close_views()
-        proxy.shutdown()
-    assert not web.problems, web.problems
+        problems = web.close_views()
+        proxy.close()
+    assert not problems, problems
 
 
 @test
 def switched_off(web):
     """a setting switches it off, and everything else goes on"""
-    server = web.server("off", "server: {log_level: warning, page: false}\n")
-    assert [server.request("GET", path) for path in ("/", "/ui/app.js", "/ready")] == [404, 404, 200]
+    server = web.server("off", server={"page": False})
+    assert [server.send("GET", path).status for path in ("/", "/ui/app.js", "/ready")] == [404, 404, 200]

@@ -2,40 +2,39 @@
 
 import functools
 import json
-import os
 import re
 import shlex
 import subprocess
+import sys
 import time
-import urllib.request
 
-from axe_playwright_python.sync_playwright import Axe
-from harness import ROOT, push, test
-from oncall import MS, address, copied, counted, opened
+from browser import address, push, shared, test
+from oncall import MS, copied, counted, opened
+
+from server_process import ROOT
 
 ROUTES = 12
 SLOWEST = [f"/route/{number}" for number in range(ROUTES, 2, -1)]
 
 
+@shared
 def server(web, name="aggregating"):
     """Route N of checkout has 10 lines that take N tenths of a second; its first line fails."""
-    is_new = name not in web.servers
     made = web.server(name)
-    if is_new:
-        now = time.time_ns()
-        lines = []
-        for index in range(10 * ROUTES):
-            route = index % ROUTES + 1
-            fields = {
-                "msg": "served",
-                "route": f"/route/{route}",
-                "status": 502 if index < ROUTES else 200,
-                "took": f"{route}00ms",
-                "user": f"u{index % 5}",
-            }
-            lines.append((now - (10 * ROUTES - index) * 20_000 * MS, json.dumps(fields)))
-        push(made, lines, {"service_name": "checkout"})
-        push(made, ['msg=served route="/<b>\\"cart" status=200 took=9s', "msg=idle"], {"service_name": "cart"})
+    now = time.time_ns()
+    lines = []
+    for index in range(10 * ROUTES):
+        route = index % ROUTES + 1
+        fields = {
+            "msg": "served",
+            "route": f"/route/{route}",
+            "status": 502 if index < ROUTES else 200,
+            "took": f"{route}00ms",
+            "user": f"u{index % 5}",
+        }
+        lines.append((now - (10 * ROUTES - index) * 20_000 * MS, json.dumps(fields)))
+    push(made, lines, {"service_name": "checkout"})
+    push(made, ['msg=served route="/<b>\\"cart" status=200 took=9s', "msg=idle"], {"service_name": "cart"})
     return made
 
 
@@ -51,27 +50,19 @@ def shows(view, text):
     view.settled()
 
 
-def picture(web, view, name):
-    view.page.screenshot(path=os.path.join(web.pictures, f"{name}-{view.page.viewport_size['width']}-light.png"))
-
-
 def look(web, view, name):
     """Takes a picture, and checks accessibility and width."""
-    picture(web, view, name)
-    violations = Axe().run(view.page, options={"resultTypes": ["violations"]}).response["violations"]
-    assert not violations, [(violation["id"], violation["nodes"][0]["html"]) for violation in violations]
-    assert view.page.evaluate("document.documentElement.scrollWidth <= innerWidth")
+    web.picture(view, f"{name}-{view.page.viewport_size['width']}-light")
+    assert not (violations := view.violations()), violations
 
 
 def store(source, panels):
-    body = json.dumps({"name": "Shop", "panels": [{"title": title, **panel} for title, panel in panels.items()]})
-    request = urllib.request.Request(source.url + "/sigyn/api/v1/dashboards", body.encode(), {"Content-Type": "application/json"})
-    with urllib.request.urlopen(request) as response:
-        return json.load(response)["id"]
+    dashboard = {"name": "Shop", "panels": [{"title": title, **panel} for title, panel in panels.items()]}
+    return json.loads(source.send("POST", "/sigyn/api/v1/dashboards", dashboard).checked("the dashboard"))["id"]
 
 
 def logq(web, command):
-    done = subprocess.run([web.binaries + "/logq", *shlex.split(command)[1:]], capture_output=True, text=True, check=True)
+    done = subprocess.run([web.binaries / "logq", *shlex.split(command)[1:]], capture_output=True, text=True, check=True)
     return [line.split() for line in done.stdout.splitlines()]
 
 
@@ -95,7 +86,7 @@ def ten_slowest(web):
         assert len(actions) <= 6
         for action in actions[:-3]:
             action()
-        picture(web, view, "stats-field")
+        web.picture(view, f"stats-field-{width}")
         actions[-3]()
         assert table(view)[0] == ["/route/12", "1.2 s", "10"]
         look(web, view, "stats-table")
@@ -186,9 +177,7 @@ def own_dashboard(web):
 
     with page.expect_download() as download:
         choose("Dashboard options", "Export for Grafana")
-    setup = [os.path.join(ROOT, "scripts/setup/venv"), ".work/venv-clients", "../test/clients/requirements.txt"]
-    python = subprocess.check_output(setup, text=True).strip() + "/python3"
-    subprocess.run([python, os.path.join(ROOT, "scripts/test/clients/dashboard-schema.py"), download.value.path()], check=True)
+    subprocess.run([sys.executable, f"{ROOT}/scripts/test/clients/dashboard-schema.py", download.value.path()], check=True)
     with open(download.value.path()) as file:
         exported = json.load(file)["panels"]
     assert [panel["type"] for panel in exported] == ["table", "timeseries", "logs", "timeseries"]
@@ -219,7 +208,7 @@ def own_dashboard(web):
     page.get_by_role("button", name="Wall view").click()
     page.locator("header").wait_for(state="hidden")
     view.wait("location.hash.includes('refresh=30s')")
-    picture(web, view, "own-wall")
+    web.picture(view, "own-wall")
     page.get_by_role("button", name="Exit wall view").click()
     page.locator("#board-menu").wait_for()
     view.settled()
@@ -276,5 +265,5 @@ def charts(web):
     page.locator(".chart-plot svg").first.focus()
     page.keyboard.press("ArrowLeft")
     page.locator(".chart-tip strong").first.wait_for()
-    picture(web, view, "dashboard")
+    web.picture(view, "dashboard")
     assert page.evaluate("document.querySelector('.panel:last-child').getBoundingClientRect().bottom") <= 1080

@@ -1,31 +1,26 @@
 """The Alerts page, its badge, the alert dialog and the marks on the histogram."""
 
 import json
-import os
 import time
 import urllib.parse
-import urllib.request
 
-from harness import WORK, push, test
+from browser import push, test
 from oncall import opened
 
-from server_process import free_port
-
-MINUTE = 60 * 10**9
+from client import MINUTE
+from server_process import free_port, until
 
 
 def load(server, *rules):
-    group = json.dumps({"name": "g", "interval": "1s", "rules": rules}).encode()
-    urllib.request.urlopen(urllib.request.Request(server.url + "/loki/api/v1/rules/n", group, {"Content-Type": "application/yaml"})).close()
+    server.send("POST", "/loki/api/v1/rules/n", {"name": "g", "interval": "1s", "rules": rules}).checked("the rule group")
 
 
 def stored(server):
-    with urllib.request.urlopen(server.url + "/sigyn/api/v1/alerts") as response:
-        return {rule["name"]: rule for rule in json.load(response)["rules"]}
+    return {rule["name"]: rule for rule in server.get("/sigyn/api/v1/alerts")["rules"]}
 
 
-def until(view, path, text):
-    view.wait("([path, text]) => fetch(path).then((response) => response.text()).then((body) => body.includes(text))", [path, text])
+def await_text(server, path, text):
+    until(lambda: text in server.send("GET", path).text, f"{path} has {text}")
 
 
 def row(page, section, text):
@@ -39,11 +34,11 @@ def click(place, name):
 @test
 def alerts_are_silenced(web):
     """alerts: a badge counts what fires; a link opens a silence, after which the row says silenced; failures are shown"""
-    server = web.server("alerting", f'server: {{log_level: error}}\nruler: {{chat_url: "http://127.0.0.1:{free_port()}/hook"}}\n')
+    server = web.server("alerting", ruler={"chat_url": f"http://127.0.0.1:{free_port()}/hook"})
     push(server, ["a line"])
     load(server, {"alert": "Down", "expr": "vector(1)", "labels": {"note": '<b>"x"</b>'}}, {"alert": "Blind", "expr": '{a="b"}'})
     view = web.view(server.url, allow=(400, 502))
-    until(view, "sigyn/api/v1/receivers", '"err"')
+    await_text(server, "/sigyn/api/v1/receivers", '"err"')
     page = view.page
     page.reload()
     view.wait("/^Alerts: \\d firing, 1 failing$/.test(document.getElementById('alerts').ariaLabel)")
@@ -80,7 +75,8 @@ def alerts_are_edited(web):
     """alerts: a rule shows the search as it was typed, and is edited, paused, resumed and deleted"""
     server = web.server("edited-alert")
     push(server, ["status=502 failed"] * 5 + ["status=200"])
-    page = opened(web, "status>=500 failed", server).page
+    view = opened(web, "status>=500 failed", server)
+    page = view.page
     page.click("#alert")
     dialog = page.get_by_role("dialog")
     dialog.get_by_text("nobody will be notified").wait_for()
@@ -88,7 +84,7 @@ def alerts_are_edited(web):
     dialog.get_by_label("Labels").fill('team=pay, note="a, b"')
     dialog.get_by_label("Threshold").fill("3")
     click(dialog, "Create alert")
-    page.get_by_text("Alert created").wait_for()
+    view.toast("Alert created")
     page.click("#alerts")
     rule = row(page, "Rules", "Errors")
     assert rule.locator("code").inner_text() == "status>=500 failed" and "> 3 lines in 5m" in rule.inner_text()
@@ -115,11 +111,8 @@ def alerts_are_edited(web):
 @test
 def alerts_from_elsewhere(web):
     """alerts: an edit keeps what the dialog does not show, and never overwrites another edit; a rule from a file is read-only"""
-    folder = os.path.join(WORK, "alert-files")
-    os.makedirs(os.path.join(folder, "fake"), exist_ok=True)
-    with open(os.path.join(folder, "fake", "fixed.yaml"), "w") as file:
-        json.dump({"groups": [{"name": "g", "rules": [{"alert": "Fixed", "expr": "vector(0) > 1"}]}]}, file)
-    server = web.server("foreign-alert", f"server: {{log_level: error}}\nruler: {{directory: {folder}}}\n")
+    web.write("alert-files/fake/fixed.yaml", {"groups": [{"name": "g", "rules": [{"alert": "Fixed", "expr": "vector(0) > 1"}]}]})
+    server = web.server("foreign-alert", ruler={"directory": str(web.directory / "alert-files")})
     push(server, ["a line"])
     many = {
         "alert": "Many",
@@ -144,7 +137,7 @@ def alerts_from_elsewhere(web):
     assert [key for key in before if before[key] != after["Many"][key] and key != "state"] == ["revision", "labels"]
     assert after["lines"]["expr"] == "vector(2)"
 
-    until(view, "sigyn/api/v1/alerts/count", '"firing":1')
+    await_text(server, "/sigyn/api/v1/alerts/count", '"firing":1')
     page.click("#run")
     click(row(page, "Now", "Many").filter(has_text="firing"), "Lines")
     view.rows()
@@ -194,18 +187,9 @@ def alerts_are_marked(web):
 @test
 def alerts_are_checked(web):
     """alerts: the dialog says who will be notified, warns of a field that the lines lack, and offers late evaluation"""
-    receivers, url = os.path.join(WORK, "alert-receivers.yaml"), f"http://127.0.0.1:{free_port()}/hook"
-    with open(receivers, "w") as file:
-        json.dump(
-            {
-                "chats": [
-                    {"name": "pager", "url": url, "matchers": '{severity="page"}'},
-                    {"name": "north", "url": url, "matchers": '{zone="north"}'},
-                ]
-            },
-            file,
-        )
-    server = web.server("checked-alert", f"server: {{log_level: error}}\nruler: {{receivers_file: {receivers}}}\n")
+    url = f"http://127.0.0.1:{free_port()}/hook"
+    chats = [{"name": "pager", "url": url, "matchers": '{severity="page"}'}, {"name": "north", "url": url, "matchers": '{zone="north"}'}]
+    server = web.server("checked-alert", ruler={"receivers_file": web.write("alert-receivers.yaml", {"chats": chats})})
     push(server, [f"zone={zone} status=200 n={index}" for index in range(100) for zone in ("north", "south")])
     view = opened(web, '{service="test"} | logfmt', server)
     page = view.page
@@ -221,17 +205,17 @@ def alerts_are_checked(web):
     dialog.get_by_label("Late lines").select_option("6h")
     dialog.get_by_label("Name").fill("Late")
     click(dialog, "Create alert")
-    page.get_by_text("Alert created").wait_for()
+    view.toast("Alert created")
     page.click("#alerts")
     row(page, "Rules", "Late").get_by_text("lines up to 6h late").wait_for()
     click(row(page, "Rules", "Late"), "Edit")
     dialog.get_by_label("Late lines").select_option("ignore")
     click(dialog, "Save rule")
-    page.get_by_text("Rule saved").wait_for()
+    view.toast("Rule saved")
     assert stored(server)["Late"]["maxLateness"] == "0s"
 
     load(server, {"alert": "Forgotten", "expr": "vector(1)"})
-    until(view, "sigyn/api/v1/receivers", '"unrouted"')
+    await_text(server, "/sigyn/api/v1/receivers", '"unrouted"')
     page.click("#run")
     row(page, "Now", "Forgotten").get_by_text("No receiver takes this alert").wait_for()
     row(page, "Receivers", "pager").get_by_text('{severity="page"}').wait_for()

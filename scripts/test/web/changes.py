@@ -4,10 +4,10 @@ import random
 import time
 import urllib.parse
 
-from harness import push, test
+from browser import push, test
 from oncall import counted
 
-SECOND = 10**9
+from client import SECOND
 
 
 def opened(web, server, query, start, end):
@@ -27,7 +27,7 @@ def compared(view):
 @test
 def demo_incident(web):
     """B1: without a zoom, the demo's first "What changed?" offers its spikes, and begins with the cause and its service"""
-    view = web.view(web.demo().url)
+    view = web.view(web.fresh_demo())
     view.rows()
     view.settled()
     page = compared(view)
@@ -91,7 +91,7 @@ def lasting_step_and_link(web):
     assert "Lasting rise in errors" in page.inner_text("dialog") and page.url.endswith(f"&changes=0-{(end - 667) * SECOND}"), page.url
     linked = web.view(page.url)
     linked.page.locator(".changes code", has_text="no route to the queue").wait_for()
-    linked.page.screenshot(path=f"{web.pictures}/lasting-step.png")
+    web.picture(linked, "lasting-step")
     linked.page.keyboard.press("Escape")
     linked.wait("!location.hash.includes('changes=')")
 

@@ -1,11 +1,11 @@
-"""What the page costs. Sizes and counts are held; times are printed, and fail only where something is badly wrong, as machines differ."""
+"""What the page costs. Sizes and counts have tight limits. CPU times have loose ones, as machines differ, and elapsed times are only printed."""
 import glob
 import gzip
 import os
 import re
-import urllib.parse
 
-from harness import ROOT, push, test
+from browser import address, push, test
+from server_process import ROOT
 
 PACKED_MAX, REQUESTS_MAX, MEMORY_MAX = 80_000, 29, 150 << 20
 FOLDER = os.path.join(ROOT, "Sources", "WebPage")
@@ -13,6 +13,13 @@ FOLDER = os.path.join(ROOT, "Sources", "WebPage")
 
 def tell(text):
     print("         " + text, flush=True)
+
+
+def cpu_clock(page):
+    """Returns a function that reads the CPU seconds of the page's main thread."""
+    session = page.context.new_cdp_session(page)
+    session.send("Performance.enable")
+    return lambda: next(metric["value"] for metric in session.send("Performance.getMetrics")["metrics"] if metric["name"] == "ThreadTime")
 
 
 @test
@@ -25,12 +32,13 @@ def weight(web):
     sent = [entry for entry in page.evaluate("""[...performance.getEntriesByType("navigation"), ...performance.getEntriesByType("resource")]
         .map(({name, encodedBodySize}) => [name, encodedBodySize])""") if "/api/" not in entry[0]]
     packed = sum(size for _, size in sent)
+    view.wait("['first-contentful-paint', 'first lines'].every((name) => performance.getEntriesByName(name).length)")
     paint = page.evaluate("performance.getEntriesByName('first-contentful-paint')[0].startTime")
     lines = page.evaluate("performance.getEntriesByName('first lines')[0].startTime")
     tell("%.1f KB compressed (80), %d requests (29), first paint after %.0f ms (300), lines %.0f ms later (500)" % (packed / 1000, len(sent), paint, lines - paint))
     assert packed <= PACKED_MAX, "%d bytes: %s" % (packed, sorted(sent, key=lambda entry: -entry[1])[:5])
     assert len(sent) <= REQUESTS_MAX, sent
-    assert paint < 10_000 and lines < 30_000
+    assert 0 < cpu_clock(page)() < 10
 
 
 @test
@@ -40,38 +48,30 @@ def hundred_thousand(web):
     for part in range(10):
         push(server, ["%06d request completed method=GET path=/api/orders/%d status=200 duration=%dms trace_id=%032x" % (index, index % 97, index % 300, index * 7919)
                       for index in range(part * 10_000, (part + 1) * 10_000)])
-    view = web.view(server.url + "/#" + urllib.parse.urlencode({"q": '{service="test"}', "t": "1h"}))
+    view = web.view(address(server, '{service="test"}'))
     page = view.page
     view.rows()
     view.settled()
-    loads = 0
-    while "End of results" not in page.inner_text("#foot"):
-        page.evaluate("document.getElementById('scroller').scrollTop = 1e9")
-        page.wait_for_timeout(20)
-        loads += 1
-        assert loads < 3000, page.inner_text("#foot")
+    view.scroll_to_end()
     assert page.get_attribute("#lines", "aria-rowcount") == "100000"
-    frames = page.evaluate("""() => new Promise((done) => {
-        const box = document.getElementById("scroller"), times = [];
-        let last = performance.now(), left = 120;
-        box.scrollTop = 0;
-        const step = () => {
-            const now = performance.now();
-            times.push(now - last);
-            last = now;
-            box.scrollTop += box.scrollHeight / 120;
-            if (left-- > 0) requestAnimationFrame(step); else done([Math.max(...times.slice(2)), times.sort((a, b) => a - b)[Math.floor(times.length * 0.95)], document.querySelectorAll("#lines > .row").length]);
-        };
-        requestAnimationFrame(step);
-    })""")
+    clock, frames = cpu_clock(page), []
+    for step in range(120):
+        before = clock()
+        page.evaluate("""(share) => new Promise((done) => {
+            const box = document.getElementById("scroller");
+            box.scrollTop = box.scrollHeight * share;
+            requestAnimationFrame(() => setTimeout(done));
+        })""", (step + 1) / 120)
+        frames.append(clock() - before)
+    drawn = page.locator("#lines > .row").count()
     page.click("#find-open")
     page.keyboard.type("099999")
     view.wait("document.querySelector('#find span').textContent.startsWith('1 of 1')")
     session = page.context.new_cdp_session(page)
     session.send("HeapProfiler.collectGarbage")
     heap = session.send("Runtime.getHeapUsage")["usedSize"]
-    tell("100,000 lines: longest pause %.0f ms (50), 95 %% of the frames within %.0f ms, %d rows drawn, %.0f MB (150)" % (frames[0], frames[1], frames[2], heap / 1048576))
-    assert frames[2] <= 200 and heap <= MEMORY_MAX and frames[0] < 3000
+    tell("100,000 lines: the slowest frame takes %.0f ms of CPU (50), %d rows drawn, %.0f MB (150)" % (max(frames) * 1000, drawn, heap / 1048576))
+    assert drawn <= 200 and heap <= MEMORY_MAX and 0 < max(frames) < 3
 
 
 @test
@@ -80,22 +80,18 @@ def much_text(web):
     server = web.server("much")
     for part in range(12):
         push(server, ["%04d %s" % (index, "x" * 125_000) for index in range(part * 60, part * 60 + 60)])
-    view = web.view(server.url + "/#" + urllib.parse.urlencode({"q": '{service="test"}', "t": "1h"}))
+    view = web.view(address(server, '{service="test"}'))
     page = view.page
     view.rows()
     view.settled()
     first = "document.querySelector('#lines > .row')?.entry.text.slice(0, 4)"
     assert page.evaluate(first) == "0719"
-    while "End of results" not in page.inner_text("#foot"):
-        page.evaluate("document.getElementById('scroller').scrollTop = 1e9")
-        page.wait_for_timeout(50)
+    view.scroll_to_end()
     page.evaluate("document.getElementById('scroller').scrollTop = 1e9")
     view.wait("[...document.querySelectorAll('#lines > .row')].at(-1).entry.text.startsWith('0000')")
     held = page.evaluate("[...document.querySelectorAll('#lines > .row')].at(-1).index") + 1
     assert held < 600, "%d lines are still there" % held
-    while page.evaluate(first) != "0719":
-        page.evaluate("document.getElementById('scroller').scrollTop = 0")
-        page.wait_for_timeout(50)
+    view.wait("() => { document.getElementById('scroller').scrollTop = 0; return %s === '0719'; }" % first)
 
 
 @test

@@ -1,10 +1,8 @@
 """From a symptom to its cause by clicks: splits, percentiles, slowest lines, patterns, alerts, saved queries, refresh and dashboards."""
 
-import json
 import time
-import urllib.request
 
-from harness import push, test
+from browser import push, test
 from oncall import PINO, counted, field, opened, server
 
 
@@ -42,16 +40,15 @@ def new_alert(web):
     view = opened(web, '{service="test"} |= "failed"', source)
     page = view.page
     view.allowed.add(409)
-    for message in ("Alert created", "already exists"):
+    for outcome in (lambda: view.toast("Alert created"), page.get_by_text("already exists").wait_for):
         page.click("#alert")
         page.get_by_text("Would have fired 1 time.").wait_for()
         page.get_by_label("Threshold").fill("20")
         page.get_by_text("Would not have fired.").wait_for()
         page.get_by_role("textbox", name="Name").fill('Fails: "a/b"')
         page.keyboard.press("Enter")
-        page.get_by_text(message).wait_for()
-    with urllib.request.urlopen(source.url + "/prometheus/api/v1/rules") as response:
-        (group,) = json.load(response)["data"]["groups"]
+        outcome()
+    (group,) = source.get("/prometheus/api/v1/rules")["data"]["groups"]
     assert [(rule["name"], rule["query"].endswith("> 20)") or rule["query"].endswith("> 20")) for rule in group["rules"]] == [
         ('Fails: "a/b"', True)
     ]
@@ -66,11 +63,20 @@ def saved_and_refreshed(web):
     page = view.page
     push(source, ["two"])
     counted(view, 2)
+
+    def await_skipped_refresh():
+        page.evaluate("document.getElementById('zone').textContent = ''")
+        page.locator("#zone", has_text="paused").wait_for()
+
+    # An edited query pauses it too, so that no refresh is in flight when the line is opened.
+    page.fill("#query", '{service="test"} != "y"')
+    await_skipped_refresh()
     page.locator("#lines .line").first.click()
     page.locator(".details").wait_for()
+    page.fill("#query", '{service="test"} != "x"')
     push(source, ["three"])
-    page.wait_for_timeout(2500)
-    assert page.locator(".details").count() == 1
+    await_skipped_refresh()
+    assert page.locator(".details").count() == 1 and page.inner_text("#found b") == "2 lines"
     page.click("#history")
     page.get_by_label("Name for this search").fill("mine")
     page.keyboard.press("Enter")

@@ -1,12 +1,10 @@
 """The Errors page."""
-import json
 import time
 
-from harness import push, test
+from browser import push, test
 
-from server_process import request
+from client import MINUTE
 
-MINUTE = 60 * 10**9
 HOSTILE = '<img src=x onerror=alert(1)>"\\'
 
 
@@ -39,7 +37,7 @@ def errors(web):
     assert "onerror" in rows.first.locator("summary").text_content()
 
     def silences():
-        found = json.loads(request(server.url, "GET", "/sigyn/api/v1/silences").checked("the silences"))["silences"]
+        found = server.get("/sigyn/api/v1/silences")["silences"]
         return [silence["selector"] for silence in found if silence["status"]["state"] == "active"]
 
     rows.first.get_by_role("button", name="Mute").click()

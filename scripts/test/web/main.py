@@ -1,58 +1,84 @@
-"""Tests of the page: what people do with it, what strangers write into logs, what it costs, how it looks."""
+"""Runs the web UI's tests: the functions with `@test` in the modules of this directory."""
 import argparse
-import os
+import contextlib
+import importlib
 import subprocess
 import sys
+import textwrap
+import time
+import traceback
+from pathlib import Path
 
-from playwright.sync_api import sync_playwright
-
-import harness
-import plain  # noqa: F401 - each of these adds its tests
-import reading  # noqa: F401
-import oncall  # noqa: F401
-import drilling  # noqa: F401
-import searching  # noqa: F401
-import aggregating  # noqa: F401
-import traffic  # noqa: F401
-import changes  # noqa: F401
-import proxies
-import webkit
-import signing_on
-import strangers  # noqa: F401
-import access  # noqa: F401
-import alerting  # noqa: F401
-import usage  # noqa: F401
-import series  # noqa: F401
-import errors  # noqa: F401
-import costs  # noqa: F401
 import pictures
+from browser import TESTS, Web
+from playwright.sync_api import Error, sync_playwright
+
+from node import work_directory
+from server_process import ROOT
+
+# They need WebKit, nginx or an identity provider.
+REST = {"proxies", "signing_on", "webkit"}
+
+
+def title(test):
+    return " ".join(test.__doc__.split())
+
+
+def discover(part, word):
+    for path in sorted(Path(__file__).parent.glob("*.py")):
+        if "\n@test\n" in path.read_text():
+            importlib.import_module(path.stem)
+    tests = [test for test in TESTS if part in (None, "rest" if test.__module__ in REST else "core")]
+    # The tests of `pictures` add rules to the demo's server, so they run last.
+    tests.sort(key=lambda test: test.__module__ == pictures.__name__)
+    return [test for test in tests if word in title(test) or word in test.__name__]
+
+
+def run(web, test):
+    """Prints the outcome, and returns whether the test has passed."""
+    start = time.monotonic()
+    if start > web.expiry:
+        web.remove_servers()
+    problems = []
+    try:
+        test(web)
+    except Exception:  # noqa: BLE001 - the other tests still run
+        problems.append(traceback.format_exc(limit=4))
+        for index, view in enumerate(web.views):
+            path = web.directory / f"failed-{test.__name__}-{index}.png"
+            with contextlib.suppress(Error):
+                view.page.screenshot(path=path)
+                problems.append(f"screenshot: {path}")
+    problems += web.close_views()
+    print(f"{'FAILED' if problems else 'ok':6} {time.monotonic() - start:5.1f} s  {title(test)}", flush=True)
+    for problem in problems:
+        print(textwrap.indent(problem.rstrip(), "    "), flush=True)
+    return not problems
 
 
 def main():
-    options = argparse.ArgumentParser(description=__doc__)
-    options.add_argument("binaries", help="the folder with the program sigyn")
-    options.add_argument("--only", metavar="WORD", help="tests whose sentence has it")
-    options.add_argument("--part", choices=["core", "rest"], help="core: tests that need only Chromium; rest: those that need WebKit, nginx or an identity provider")
-    options.add_argument("--page", metavar="FOLDER", help="files of the page, instead of those in the program")
-    options.add_argument("--pictures", metavar="FOLDER", default=os.path.join(harness.WORK, "pictures"), help="where screenshots of every state go")
-    options.add_argument("--readme", action="store_true", help="only takes the picture of the README anew, docs/reference/page.png")
-    chosen = options.parse_args()
-    rest = [test for test in harness.TESTS if test.__module__ in (proxies.__name__, webkit.__name__, signing_on.__name__)]
-    tests = {"core": [test for test in harness.TESTS if test not in rest], "rest": rest, None: harness.TESTS}[chosen.part]
-    if chosen.part != "core":
-        subprocess.run([os.path.join(harness.ROOT, "scripts", "setup", "system-packages"), "web-rest"], check=True)
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("binaries", type=Path, help="the directory of sigyn and logq")
+    parser.add_argument("--only", metavar="WORD", default="", help="run the tests whose title or name contains it")
+    parser.add_argument("--part", choices=["core", "rest"], help="run a stage of CI, without screenshots; core needs only Chromium")
+    parser.add_argument("--page", metavar="DIRECTORY", type=Path, help="serve the UI from these files instead of the embedded ones")
+    parser.add_argument("--readme", action="store_true", help="only retake the README's pictures in docs/images")
+    options = parser.parse_args()
+    tests = [pictures.readme] if options.readme else discover(options.part, options.only)
+    if not tests:
+        sys.exit(f"web-test: no test matches {options.only!r}")
+    if any(test.__module__ in REST for test in tests):
+        subprocess.run([f"{ROOT}/scripts/setup/system-packages", "web-rest"], check=True)
+    directory = work_directory(f"web-test-{options.part}" if options.part else "web-test")
     with sync_playwright() as playwright:
-        web = harness.Web(playwright, os.path.abspath(chosen.binaries), chosen.page and os.path.abspath(chosen.page), os.path.abspath(chosen.pictures))
+        web = Web(playwright, options.binaries.resolve(), directory, options.page and options.page.resolve(), not options.part)
         try:
-            if chosen.readme:
-                return pictures.readme(web)
-            failed = harness.run(web, tests, chosen.only)
+            failed = sum(not run(web, test) for test in tests)
         finally:
             web.stop()
     if failed:
-        print("%d failed" % failed)
-    return 1 if failed else 0
+        sys.exit(f"{failed} failed")
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -5,11 +5,10 @@ import re
 import shlex
 import subprocess
 import time
-import urllib.parse
 
-from harness import push, test
+from browser import address, push, shared, test
 
-from server_process import free_port
+from node import Node
 
 PINO = '{service_name="pino"}'
 TRACE = "4bf92f3577b34da6a3ce929d0e0e4736"
@@ -18,10 +17,6 @@ STACK = "\n".join(
     ["java.lang.IllegalStateException: payment failed", *FRAMES, "Caused by: java.net.SocketTimeoutException: Read timed out"]
 )
 MS = 1_000_000
-
-
-def address(server, query, **more):
-    return server.url + "/#" + urllib.parse.urlencode({"q": query, "t": "1h", **more})
 
 
 def pino_line(index):
@@ -42,12 +37,16 @@ def pino_line(index):
     return json.dumps(line, separators=(",", ":"))
 
 
+@shared
+def end_of_lines(web):
+    """Fixed ranges are relative to this time, since the tests may run much later."""
+    return time.time_ns()
+
+
+@shared
 def server(web):
-    is_new = "oncall" not in web.servers
     made = web.server("oncall")
-    if not is_new:
-        return made
-    now = time.time_ns()
+    now = end_of_lines(web)
 
     def service(name, lines, **more):
         push(made, lines, {"service_name": name}, **more)
@@ -61,8 +60,8 @@ def server(web):
     service(
         "gateway", [f'level=warn msg="upstream Timeout" status=504 took=1.5s trace={TRACE}', 'level=info msg="done" status=ok took=3ms']
     )
-    for pod in range(600):
-        push(made, ["ready"] * (5 if pod == 77 else 1), {"job": "k8s", "pod": f"pod-{pod}"})
+    pods = [*range(600), 77, 77, 77, 77]
+    made.push((now - index * MS, {"job": "k8s", "pod": f"pod-{pod}"}, "ready") for index, pod in enumerate(pods)).checked("the pods")
     return made
 
 
@@ -75,9 +74,7 @@ def opened(web, query, source=None, **more):
 
 def all_texts(view):
     """Scrolls to the end, and returns the loaded lines."""
-    while "End of results" not in view.page.inner_text("#foot"):
-        view.page.evaluate("document.getElementById('scroller').scrollTop = 1e9")
-        view.page.wait_for_timeout(30)
+    view.scroll_to_end()
     return exported(view, which=1)
 
 
@@ -141,7 +138,7 @@ def logq_command(web):
     view = opened(web, '{service_name="probe"}')
     view.page.click("#export")
     command = shlex.split(copied(view, "Copy as a logq command"))
-    done = subprocess.run([web.binaries + "/logq", *command[1:]], capture_output=True, text=True, check=True)
+    done = subprocess.run([web.binaries / "logq", *command[1:]], capture_output=True, text=True, check=True)
     assert (len(done.stdout.splitlines()), done.stderr) == (9000, "")
 
 
@@ -159,13 +156,10 @@ def live_across_restart(web):
     # The page asks why a WebSocket has failed, and the server may be back by then: starting (503), or expecting an upgrade (400).
     view.allowed |= {0, 400, 503}
     source.stop()
-    port, url = source.port, source.url
-    source.port = free_port()
-    source.url = f"http://127.0.0.1:{source.port}"
-    source.start()
-    push(source, ["equal"] * 1000 + ["last"])
-    source.stop()
-    source.port, source.url = port, url
+    on_another_port = Node(web.directory, source.name, web.binaries)
+    on_another_port.start()
+    push(on_another_port, ["equal"] * 1000 + ["last"])
+    on_another_port.stop()
     source.start()
     view.wait("document.querySelector('#lines > .row:last-child')?.entry.text === 'last'")
     assert exported(view, which=1) == [f"old {index}" for index in range(100, 300)] + ["late"] + ["equal"] * 1000 + ["last"]
@@ -181,7 +175,8 @@ def zones(web):
     view = opened(web, PINO)
     page = view.page
     page.click("#time")
-    page.fill("#when", page.evaluate("[600, 300].map((back) => new Date(Date.now() - back * 1000).toLocaleString('sv')).join(' to ')"))
+    local_range = "(end) => [600, 300].map((back) => new Date(end - back * 1000).toLocaleString('sv')).join(' to ')"
+    page.fill("#when", page.evaluate(local_range, end_of_lines(web) // MS))
     page.keyboard.press("Enter")
     view.settled()
     counted(view, 1500)
@@ -245,7 +240,7 @@ def field_counts(web):
     assert field(view, "req_ip").locator(".pair").first.inner_text().split()[:2] == ["10.0.0.1", "2,400"]
     view.ask('{job="k8s"}')
     assert field(view, "pod").locator(".pair").first.inner_text().split()[:2] == ["pod-77", "5"]
-    now = time.time_ns()
+    now = end_of_lines(web)
     view = opened(web, PINO, **{"from": now - 700_123 * MS, "to": now - 400_000 * MS})
     count = field(view, "service_name").locator(".pair b").inner_text()
     counted(view, int(count.replace(",", "")))
@@ -322,6 +317,10 @@ def other_lines(web):
     """B23: compared with the other lines, each finding is listed once, and the baseline excludes the selection"""
     view = opened(web, PINO + ' |= "errored"')
     view.page.click("#changed")
+    # Once the lines have ended for a while, they are a spike, which the dialog opens by itself.
+    view.page.locator(".changes .summary").wait_for()
+    for button in view.page.get_by_role("button", name="Whole range").all():
+        button.click()
     view.page.get_by_role("button", name="Other lines").click()
     view.page.get_by_text("Compared 300 lines with 5,700 baseline lines").wait_for()
     found = view.texts(".changes code")

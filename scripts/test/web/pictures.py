@@ -1,24 +1,17 @@
 """Every state, wide and narrow, light and dark: no violation of axe, nothing cut off, and a picture for whoever changes the page."""
-import os
-import time
-import urllib.parse
-import urllib.request
+import re
 
-from axe_playwright_python.sync_playwright import Axe
-
+import access
 import oncall
 import usage
-from harness import ROOT, test
+from browser import address, test
+from server_process import ROOT, until
 
 ALL = '{service_name=~".+"}'
 SIZES = [(1280, 800), (390, 844)]
 # Of what repeats, axe looks at the first few: its time grows with every row.
 ALIKE = {"exclude": [["#lines > .row:nth-child(n+7)"], [".around .row:nth-child(n+4)"], [".fields > details:nth-child(n+5)"], [".pair:nth-child(n+4)"], ["#choices > :nth-child(n+5)"],
                      [".panel .row:nth-child(n+4)"], ["tbody > tr:nth-child(n+5)"]]}
-
-
-def address(server, query, **more):
-    return server.url + "/#" + urllib.parse.urlencode({"q": query, "t": "1h", **more})
 
 
 def lines(view):
@@ -60,13 +53,12 @@ def panel(selector):
     return act
 
 
-def menu_item(name, role="dialog"):
+def menu_item(name, text=""):
     def act(view):
         lines(view)
         view.page.click("#more")
         view.page.get_by_role("button", name=name).click()
-        view.page.get_by_role(role).first.wait_for()
-        view.page.wait_for_timeout(200)
+        view.page.get_by_role("dialog").filter(has_text=text).wait_for()
     return act
 
 
@@ -172,20 +164,15 @@ rules:
   - record: checkout:lines:rate5m
     expr: sum(rate({service="checkout"}[5m]))
 """
-    request = urllib.request.Request(server.url + "/loki/api/v1/rules/shop", group.encode(), {"Content-Type": "application/yaml"})
-    with urllib.request.urlopen(request) as answer:
-        assert answer.status == 202
-    deadline = time.monotonic() + 120
-    while b'"firing"' not in urllib.request.urlopen(server.url + "/prometheus/api/v1/rules").read():
-        assert time.monotonic() < deadline, "no rule fires"
-        time.sleep(0.2)
+    server.send("POST", "/loki/api/v1/rules/shop", group.encode(), {"Content-Type": "application/yaml"}).checked("the rule group")
+    until(lambda: '"firing"' in server.send("GET", "/prometheus/api/v1/rules").text, "a rule fires")
 
 
 def states(web):
     """Name, address, what is done there, statuses that it provokes."""
     demo, empty = web.demo(), web.server("never-filled")
-    guarded, _ = __import__("access").guarded(web)
-    tenants = web.server("tenants", "server: {log_level: warning}\nauth_enabled: true\n")
+    guarded, _ = access.guarded(web)
+    tenants = web.server("tenants", auth_enabled=True)
     rules(demo)
     checkout = '{service="checkout"} |= "failed" | json | status >= 500'
     return [
@@ -212,13 +199,13 @@ def states(web):
         ("export", demo.url, panel("#export"), ()),
         ("more", demo.url, panel("#more"), ()),
         ("keys", demo.url, menu_item("Keyboard shortcuts"), ()),
-        ("server", demo.url, menu_item("Server status"), ()),
+        ("server", demo.url, menu_item("Server status", "Rejected since startup"), ()),
         ("usage", demo.url + "/#page=usage", usage.loaded, ()),
         ("usage-tenants", usage.company(web).url + "/#page=usage", usage.loaded, ()),
         ("alerts", demo.url + "/#page=alerts", alerts, ()),
         ("silence", demo.url + "/#page=alerts&silence=%7Balertname%3D%22PaymentsFail%22%7D", alerts, ()),
         ("changes", address(demo, checkout), changes, ()),
-        ("delete", demo.url, menu_item("Delete matching logs"), ()),
+        ("delete", demo.url, menu_item("Delete matching logs", re.compile(r"Delete [\d,]+ lines")), ()),
         ("completion", demo.url, completing, (400,)),
         ("mistake", address(demo, '{service="checkout"} |= |= "x"'), mistaken, (400,)),
         ("live", address(demo, ALL, live=1), live, ()),
@@ -230,51 +217,49 @@ def states(web):
     ]
 
 
-def overflowing(page):
-    """What is wider than the window, or text that is cut without a sign."""
-    return page.evaluate("""() => document.documentElement.scrollWidth > innerWidth ? `the page is ${document.documentElement.scrollWidth} px wide in a window of ${innerWidth}` : ""
-    """)
-
-
 @test
 def looks(web):
     """every state, at 1280 and 390 pixels, light and dark: axe finds nothing, and nothing is wider than the window"""
-    os.makedirs(web.pictures, exist_ok=True)
-    wrong, axe = [], Axe()
+    wrong, all_states = [], states(web)
     for width, height in SIZES:
-        view = web.view("about:blank", width, height)
-        page = view.page
-        for name, url, act, allow in states(web):
+        view = web.view("about:blank", width, height, reduced_motion="reduce")
+        for name, url, act, allow in all_states:
+            view.page.emulate_media(color_scheme="light")
             view.visit(url, allow)
             try:
                 act(view)
             except Exception as error:  # noqa: BLE001 - the other states are worth a look too
-                wrong.append("%s at %d: %s" % (name, width, str(error).split("\n")[0]))
-            for scheme in ("dark", "light"):
-                page.emulate_media(color_scheme=scheme, reduced_motion="reduce")
-                page.screenshot(path=os.path.join(web.pictures, "%s-%d-%s.png" % (name, width, scheme)))
-                # Between light and dark only colours differ, and those do not depend on the width.
-                if scheme == "dark" and width != SIZES[0][0]:
-                    continue
-                rules = {"runOnly": ["color-contrast"]} if scheme == "dark" else {}
-                for violation in axe.run(page, context=ALIKE, options={"resultTypes": ["violations"], **rules}).response["violations"]:
-                    for node in violation["nodes"][:2]:
-                        wrong.append("%s, %d, %s: %s: %s" % (name, width, scheme, violation["id"], node["html"][:160]))
-            if overflowing(page):
-                wrong.append("%s at %d: %s" % (name, width, overflowing(page)))
+                view.problems.append(str(error).split("\n")[0])
+            view.problems += view.violations(ALIKE)
+            web.picture(view, "%s-%d-light" % (name, width))
+            # Between light and dark only colours differ, and those do not depend on the width.
+            if width == SIZES[0][0] or web.takes_pictures:
+                view.page.emulate_media(color_scheme="dark")
+                view.problems += ["dark: " + violation for violation in view.violations(ALIKE, runOnly=["color-contrast"])]
+                web.picture(view, "%s-%d-dark" % (name, width))
             wrong += ["%s at %d: %s" % (name, width, problem) for problem in view.problems]
             view.problems = []
-    print("         pictures in " + os.path.relpath(web.pictures, ROOT), flush=True)
     assert not wrong, "\n" + "\n".join(wrong)
 
 
 def readme(web):
-    """docs/reference/page.png: a plain search for failed requests, with one line open."""
-    view = web.view(address(web.demo(), "status>=500"), 1280, 720)
+    """the README's pictures of the demo: a search, the errors and the alerts"""
+    demo = web.demo("--monitoring", ruler={"directory": ROOT + "/scripts/demo/rules"})
+    until(lambda: {"CouponErrors", "NewError"} <= {alert["alertname"] for alert in demo.alerts()}, "the demo's alerts fire")
+
+    def save(view, name):
+        view.page.mouse.move(0, 0)
+        view.page.screenshot(path="%s/docs/images/%s.png" % (ROOT, name))
+
+    view = web.view(address(demo, "status>=500"), 1360, 730)
     lines(view)
-    view.page.locator("#lines > .row:nth-child(n+5)", has_text="request failed").first.locator(".line").click()
+    view.page.locator("#lines > .row:nth-child(n+4)", has_text="request failed").first.locator(".line").click()
     view.page.locator(".details").wait_for()
     view.page.locator("#fields p", has_text="whole range").first.wait_for()
-    view.page.mouse.move(0, 0)
-    view.page.screenshot(path=os.path.join(ROOT, "docs", "reference/page.png"))
-    return 0
+    save(view, "search")
+    view = web.view(demo.url + "/#page=errors", 1000, 730)
+    view.wait("document.querySelector('.errors td.trend') && !document.querySelector('.errors :is(td.first, td.last, td.trend):empty')")
+    save(view, "errors")
+    view = web.view(demo.url + "/#page=alerts", 1000, 730)
+    alerts(view)
+    save(view, "alerts")

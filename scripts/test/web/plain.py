@@ -2,7 +2,8 @@
 import json
 import os
 
-from harness import ROOT, test
+from browser import test
+from server_process import ROOT
 
 QUERIES = [
     # What is done, to which query, and what it becomes.

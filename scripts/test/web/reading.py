@@ -1,17 +1,12 @@
 """What people do: the first line, search, open, filter, around, zoom, links, live; by mouse and by keys."""
-import contextlib
 import re
 import time
-import urllib.error
 import urllib.parse
 
-from harness import push, test
+from browser import address, push, test
+from server_process import until
 
 ALL = '{service_name=~".+"}'
-
-
-def address(server, query, **more):
-    return server.url + "/#" + urllib.parse.urlencode({"q": query, "t": "1h", **more})
 
 
 @test
@@ -30,8 +25,7 @@ def first_line(web):
 def rejected_push(web):
     """an empty store says that a push was rejected, and why"""
     server = web.server("rejecting")
-    with contextlib.suppress(urllib.error.HTTPError):
-        push(server, [(1, "too old")])
+    assert server.push([(1, {"service": "test"}, "too old")]).status == 400
     page = web.view(server.url).page
     page.get_by_text("1 push was rejected").wait_for()
     page.get_by_role("button", name="Show why").click()
@@ -151,9 +145,7 @@ def zoom(web):
     view.wait("document.querySelectorAll('#legend button').length")
     # So few that all can be loaded: then their number is that of the bars.
     bars = sum(int(text.replace(",", "")) for text in view.texts("#legend b"))
-    while "End of results" not in page.inner_text("#foot"):
-        page.evaluate("document.getElementById('scroller').scrollTop = 1e9")
-        page.wait_for_timeout(50)
+    view.scroll_to_end()
     assert int(re.sub("[^0-9]", "", page.inner_text("#found b"))) == bars == int(page.get_attribute("#lines", "aria-rowcount"))
     page.go_back()
     view.settled()
@@ -187,12 +179,12 @@ def link(web):
     view.rows(10)
     view.settled()
     page.evaluate("document.getElementById('scroller').scrollTop = 6000")
-    page.wait_for_timeout(200)
+    view.wait("document.querySelector('#lines > .row').index > 100")
     row = page.locator("#lines > .row").nth(25)
     text = row.evaluate("row => row.entry.text")
     row.locator(".line").click()
     page.get_by_role("button", name="Copy link").click()
-    view.wait("!document.getElementById('toast').hidden")
+    view.toast("Link copied")
     copied = page.evaluate("navigator.clipboard.readText()")
     other = web.view(copied)
     other.page.locator(".row.open").wait_for()
@@ -301,19 +293,19 @@ def live(web):
 @test
 def live_losses(web):
     """live: dropped lines are counted, and the reason of a close stays visible after the reconnect"""
-    server = web.server("live-losses", "server: {log_level: warning}\nquery: {tail_buffer: 64KiB, tail_max_duration: 2s}\n")
+    server = web.server("live-losses", query={"tail_buffer": "64KiB", "tail_max_duration": "2s"})
     push(server, ["before"])
     view = web.view(address(server, '{service="test"}'))
     view.rows()
     view.page.click("#live")
     view.wait("document.getElementById('found').textContent.includes('reconnected (reached tail max duration limit)')")
-    # Lines that are pushed between two connections come with the history, which drops nothing.
-    for _ in range(100):
+
+    def flood():
         push(server, ["line %d" % index for index in range(1000)])
-        if view.page.evaluate("document.getElementById('found').textContent.includes('dropped')"):
-            return
-        time.sleep(0.2)
-    raise AssertionError("no dropped lines are shown")
+        return "dropped" in view.page.inner_text("#found")
+
+    # Lines that are pushed between two connections come with the history, which drops nothing.
+    until(flood, "dropped lines are shown")
 
 
 @test

@@ -3,9 +3,8 @@
 import json
 import re
 import time
-import urllib.request
 
-from harness import push, test
+from browser import push, test
 from oncall import MS, PINO, counted, field, filter_by, legend, opened, server
 
 
@@ -16,11 +15,6 @@ def chips(view):
 def typed(view):
     view.settled()
     return view.page.input_value("#query")
-
-
-def fetched(source, path):
-    with urllib.request.urlopen(source.url + path) as response:
-        return json.load(response)
 
 
 @test
@@ -147,7 +141,7 @@ def shared_searches(web):
     page.evaluate("(saved) => localStorage.setItem('sigyn-saved', JSON.stringify([saved]))", old)
     page.click("#history")
     page.locator(".saved").nth(1).wait_for()
-    stored = [(search["name"], search["query"]) for search in fetched(source, "/sigyn/api/v1/searches")["searches"]]
+    stored = [(search["name"], search["query"]) for search in source.get("/sigyn/api/v1/searches")["searches"]]
     assert stored == [("<b>first</b>", "one"), ("<b>first</b> (2)", "two")]
     assert page.evaluate("localStorage.getItem('sigyn-saved')") == "[]"
     page.get_by_role("button", name="Remove <b>first</b> (2)").click()
@@ -162,7 +156,8 @@ def grouped_alert(web):
     """the alert dialog groups by a field, sets the threshold by a click on the curve, and stores severity and summary"""
     source, start = web.server("grouped-alert"), time.time_ns() - 1_800_000 * MS
     push(source, [(start + index, f"msg=failed zone={'north' if index < 40 else 'south'}") for index in range(45)])
-    page = opened(web, "failed", source).page
+    view = opened(web, "failed", source)
+    page = view.page
     page.click("#alert")
     page.get_by_label("Group by").fill("zone")
     page.get_by_text("Would have fired 2 times.").wait_for()
@@ -175,8 +170,8 @@ def grouped_alert(web):
     page.get_by_label("Summary").fill('{{ $value }} "failures" in {{ $labels.zone }}')
     page.get_by_role("textbox", name="Name").fill("Failures")
     page.keyboard.press("Enter")
-    page.get_by_text("Alert created").wait_for()
-    (rule,) = fetched(source, "/prometheus/api/v1/rules")["data"]["groups"][0]["rules"]
+    view.toast("Alert created")
+    (rule,) = source.get("/prometheus/api/v1/rules")["data"]["groups"][0]["rules"]
     assert rule["labels"] == {"severity": "critical"}
     assert rule["annotations"] == {"summary": '{{ $value }} "failures" in {{ $labels.zone }}'}
     assert re.search(rf"sum by \(zone\).*> {threshold}\)?$", rule["query"], re.S), rule["query"]
@@ -218,7 +213,7 @@ def requests_under_other_names(web):
 @test
 def terms_after_a_finding(web):
     """terms can be added to the search of a finding"""
-    view = web.view(web.demo().url)
+    view = web.view(web.fresh_demo())
     view.rows()
     view.settled()
     view.page.click("#changed")
@@ -235,7 +230,7 @@ def terms_after_a_finding(web):
 @test
 def empty_result_explained(web):
     """an empty result offers the range that has logs, however old, and the nearest name"""
-    source = web.server("old-file", "server: {log_level: warning}\nlimits: {reject_old_samples: false}\n")
+    source = web.server("old-file", limits={"reject_old_samples": False})
     push(source, [(time.time_ns() - 400 * 86_400_000 * MS, "msg=paid status=200")])
     view = web.view(source.url)
     page = view.page

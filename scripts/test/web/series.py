@@ -1,20 +1,16 @@
 """The charts of stored series."""
-import json
 import math
 import time
 
-from harness import test
-
-from server_process import request
+from browser import push, test
 
 HOSTILE = '<img src=x onerror=alert(1)>"\\'
 DAY = 86_400
 
 
 def store(server, name, seconds, **labels):
-    values = [[f"{second}000000000", f"value={50 + 30 * math.sin(second / 900 + len(str(labels))):.2f}"] for second in seconds]
-    body = json.dumps({"streams": [{"stream": {"__metric__": name} | labels, "values": values}]}).encode()
-    request(server.url, "POST", "/loki/api/v1/push", body, {"Content-Type": "application/json"}).checked("the push")
+    lines = [(second * 10**9, f"value={50 + 30 * math.sin(second / 900 + len(str(labels))):.2f}") for second in seconds]
+    push(server, lines, {"__metric__": name} | labels)
 
 
 @test

@@ -2,19 +2,16 @@
 import contextlib
 import hashlib
 import json
-import os
 import re
-import shutil
 import subprocess
 import urllib.parse
-from pathlib import Path
 
-from harness import PATIENCE, ROOT, WORK, push, test
+from browser import push, test
 from oncall import exported
 from proxies import nginx
 
 from fake_oidc import openssl
-from server_process import ServerProcess, free_port, isolated_environment, wait_for
+from server_process import PATIENCE, ROOT, ServerProcess, free_port, isolated_environment, until
 
 STATIC = "static-token-of-the-tests"
 SHIPPER = {"Authorization": f"Bearer {STATIC}"}
@@ -25,10 +22,9 @@ class Site:
     """The provider, and a server that is also behind nginx: below a path, under a host name and without TLS."""
 
     def __init__(self, web, name, stack):
-        self.web, self.directory, self.port = web, Path(WORK, name + "-provider"), free_port()
+        self.web, self.directory, self.port = web, web.directory / f"{name}-provider", free_port()
         self.origin = f"http://127.0.0.1:{self.port}"
-        shutil.rmtree(self.directory, ignore_errors=True)
-        self.directory.mkdir(parents=True)
+        self.directory.mkdir()
         files = {
             "roles": json.dumps({"roles": [{"claims": {"groups": "shop-team"}, "rights": ["read"], "selectors": ['{app="shop"}']}]}),
             "credentials": json.dumps(
@@ -39,8 +35,7 @@ class Site:
             (self.directory / file).write_text(text)
         oidc = {"issuer": self.origin + "/o", "client_id": "sigyn", "roles_file": f"{self.directory}/roles",
                 "client_secret_file": f"{self.directory}/client_secret"}
-        config = {"server": {"log_level": "warning"}, "auth": {"credentials_file": f"{self.directory}/credentials"}, "oidc": oidc}
-        self.server = web.server(name, json.dumps(config))
+        self.server = web.server(name, auth={"credentials_file": f"{self.directory}/credentials"}, oidc=oidc)
         proxy, self.access_log = stack.enter_context(nginx(self.server))
         self.url, self.below_path = self.server.url + "/", proxy + "/full/"
         self.start_provider()
@@ -94,7 +89,7 @@ def single_sign_on(web):
         view = own.view(own.below_path + LINK)
         page = view.page
         page.get_by_role("heading", name="Sign in").wait_for()
-        page.screenshot(path=os.path.join(web.pictures, "single-sign-on.png"))
+        web.picture(view, "single-sign-on")
         sign_in(view, "shop-team")
         has_line(view, "line of shop")
         assert view.texts("#lines .line") == ["line of shop"]
@@ -102,7 +97,7 @@ def single_sign_on(web):
 
         with page.expect_websocket() as first:
             page.click("#live")
-        first.value.wait_for_event("close")
+        view.until(first.value.is_closed, "the tail's token expires")
         push(own.server, ["after the expiry"], {"app": "shop"}, SHIPPER)
         has_line(view, "after the expiry")
         assert view.texts("#lines .line") == ["line of shop", "after the expiry"] and own.refreshes() >= 2
@@ -117,7 +112,7 @@ def single_sign_on(web):
         has_line(other, "line of shop")
         page.click("#more")
         page.get_by_text("Signed in as shop-team").wait_for()
-        page.screenshot(path=os.path.join(web.pictures, "signed-in.png"))
+        web.picture(view, "signed-in")
         with page.expect_request(re.compile("/o/logout")):
             page.get_by_role("button", name="Sign out").click()
         for tab in (other.page, page):
@@ -128,7 +123,7 @@ def single_sign_on(web):
         # The provider asks again, and a user without a role is told so.
         sign_in(view, "outsider")
         page.locator("#notice", has_text="`outsider` is signed in, but matches no role").wait_for()
-        assert "eyJ" not in Path(own.access_log).read_text()
+        assert "eyJ" not in own.access_log.read_text()
 
 
 @test
@@ -143,13 +138,15 @@ def export_outlives_its_token(web):
         tokens = []
 
         def expire_after_the_first_batch(route):
-            tokens.append(route.request.headers["authorization"])
-            if len(tokens) > 1:
-                return route.continue_()
-            rows = route.fetch().text().splitlines()
+            response = route.fetch()
+            # On a busy machine, a token can also expire before its request arrives.
+            if response.ok:
+                tokens.append(route.request.headers["authorization"])
+            if not response.ok or len(tokens) > 1:
+                return route.fulfill(response=response)
+            rows = response.text().splitlines()
             end = next(index for index, row in enumerate(rows) if "next" in json.loads(row))
-            session = own.url + "sigyn/api/v1/session"
-            assert wait_for(lambda: view.page.request.get(session, headers={"Authorization": tokens[0]}).status == 401, PATIENCE, 0.1)
+            until(lambda: own.server.send("GET", "/sigyn/api/v1/session", headers={"Authorization": tokens[0]}).status, equals=401)
             # Part of the next batch has arrived too.
             return route.fulfill(body="\n".join([*rows[:end + 3], json.dumps({"error": "expired", "status": 401}), ""]))
 
@@ -168,11 +165,12 @@ def provider_outage(web):
         sign_in(view, "shop-team")
         has_line(view, "line of shop")
 
-        logq = [os.path.join(web.binaries, "logq"), "--addr", own.server.url]
+        logq = [web.binaries / "logq", "--addr", own.server.url]
         environment = isolated_environment(own.directory)
         login = ServerProcess([*logq, "login", "--redirect-url", "http://127.0.0.1:0/callback"], "", own.directory / "login", environment)
-        assert wait_for(lambda: re.search(r"open \S+\n", login.log.read_text()), PATIENCE, 0.05), login.log.read_text()
+        until(lambda: re.search(r"open \S+\n", login.log.read_text()), f"{login.log} has the URL")
         tab = page.context.browser.new_page()
+        tab.set_default_timeout(PATIENCE * 1000)
         tab.goto(login.log.read_text().split()[-1])
         log_in(tab, "shop-team")
         tab.get_by_text("return to logq").wait_for()
@@ -180,9 +178,8 @@ def provider_outage(web):
         assert login.process.wait(PATIENCE) == 0, login.log.read_text()
 
         own.provider.stop(kill=True)
-        while not page.get_by_role("heading", name="Sign in").is_visible():
-            page.click("#run")
-            page.wait_for_timeout(500)
+        sign_in_form = page.get_by_role("heading", name="Sign in")
+        until(lambda: sign_in_form.is_visible() or page.click("#run"), "the token has expired")
         page.get_by_text("cannot reach").wait_for()
         static = own.view(own.url + LINK)
         static.page.get_by_text("Use a password or token").click()

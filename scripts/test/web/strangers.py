@@ -1,8 +1,7 @@
 """Log lines are written by strangers: whatever they hold stays text, wherever it appears."""
 import json
-import urllib.parse
 
-from harness import push, test
+from browser import address, push, test
 
 TAGS = "<img src=x onerror=\"window.caught='img'\"><script>window.caught='script'</script><svg onload=window.caught='svg'>"
 
@@ -33,7 +32,7 @@ def hostile_lines(web):
     """lines with tags, links, escape sequences, odd names and 256 KiB in one word: no element, no dialog, and copied as they were"""
     server = web.server("strangers")
     push(server, LINES, labels={"service": TAGS, "env": "${7*7}{{7*7}}"}, metadata={"__proto__": "caught", "constructor": TAGS, "toString": "x"})
-    view = web.view(server.url + "/#" + urllib.parse.urlencode({"q": '{env=~".+"}', "t": "1h"}))
+    view = web.view(address(server, '{env=~".+"}'))
     page = view.page
     page.context.grant_permissions(["clipboard-read", "clipboard-write"])
     view.rows(len(LINES))
@@ -62,7 +61,7 @@ def hostile_names(web):
     """the same as value of a label, field, column, pattern, completion, series and tenant"""
     server = web.server("strangers")
     push(server, [TAGS + " %d" % index for index in range(30)], labels={"service": TAGS, "env": "x"}, metadata={"constructor": TAGS})
-    view = web.view(server.url + "/#" + urllib.parse.urlencode({"q": '{env=~".+"}', "t": "1h", "org": TAGS, "c": "service,constructor,__proto__," + TAGS, "z": TAGS, "at": "1." + TAGS}))
+    view = web.view(address(server, '{env=~".+"}', org=TAGS, c="service,constructor,__proto__," + TAGS, z=TAGS, at="1." + TAGS))
     page = view.page
     view.rows()
     view.settled()

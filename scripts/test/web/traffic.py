@@ -2,7 +2,7 @@
 
 import json
 
-from harness import push, test
+from browser import push, shared, test
 from oncall import counted, field, filter_by, legend, opened
 
 ALB = (
@@ -16,17 +16,16 @@ CLOUDFRONT = "\t".join(
 ORDERS = ["/orders/7/items/12", "/orders/8f14e45f-ceea-467f-a0e6-2b1f0a7c9d11/items/3", "/orders/ord_48213/items/deadbeefcafe"]
 
 
+@shared
 def server(web):
-    is_new = "traffic" not in web.servers
     made = web.server("traffic")
-    if is_new:
-        for status, path in [(502, "/api/v2/cart"), *((200, path) for path in ORDERS)]:
-            metadata = {"method": "GET", "path": path, "status": f"{status}", "target_status": f"{status}", "target_s": "0.494"}
-            metadata |= {"target": "10.0.1.10:80", "bytes_in": "34", "bytes_out": "366", "client_ip": "203.0.113.10"}
-            push(made, [ALB.format(status=status, path=path)], {"job": "aws_alb", "lb": "shop"}, metadata=metadata)
-        push(made, [ALB.format(status=503, path="/raw")], {"job": "forwarded-alb"})
-        push(made, [CLOUDFRONT], {"job": "forwarded-cloudfront"})
-        push(made, ["started"], {"job": "other"})
+    for status, path in [(502, "/api/v2/cart"), *((200, path) for path in ORDERS)]:
+        metadata = {"method": "GET", "path": path, "status": f"{status}", "target_status": f"{status}", "target_s": "0.494"}
+        metadata |= {"target": "10.0.1.10:80", "bytes_in": "34", "bytes_out": "366", "client_ip": "203.0.113.10"}
+        push(made, [ALB.format(status=status, path=path)], {"job": "aws_alb", "lb": "shop"}, metadata=metadata)
+    push(made, [ALB.format(status=503, path="/raw")], {"job": "forwarded-alb"})
+    push(made, [CLOUDFRONT], {"job": "forwarded-cloudfront"})
+    push(made, ["started"], {"job": "other"})
     return made
 
 

@@ -1,37 +1,28 @@
 """The usage page, running queries and the audit log."""
 import hashlib
-import json
-import os
 import time
-import urllib.parse
 
-from harness import WORK, push, test
+from browser import push, shared, test
 
-from server_process import request
-from tail_client import Tail
+from client import DAY
+from server_process import PATIENCE
 
-DAY = 86_400 * 10**9
 HOSTILE = '<img src=x onerror=alert(1)>"\\'
 
 
+@shared
 def company(web):
     """A server with two tenants, one of them near its daily quota."""
-    if "company" in web.servers:
-        return web.servers["company"]
-    overrides = os.path.join(WORK, "company-overrides.yaml")
-    os.makedirs(WORK, exist_ok=True)
-    with open(overrides, "w") as file:
-        json.dump({"overrides": {"north": {"daily_ingestion_quota": "100KiB"}}}, file)
-    config = {"server": {"log_level": "warning"}, "auth_enabled": True, "limits": {"per_tenant_override_config": overrides}}
-    server = web.server("company", json.dumps(config))
+    overrides = web.write("company-overrides.yaml", {"overrides": {"north": {"daily_ingestion_quota": "100KiB"}}})
+    server = web.server("company", auth_enabled=True, limits={"per_tenant_override_config": overrides})
     north, south, now = {"X-Scope-OrgID": "north"}, {"X-Scope-OrgID": "south"}, time.time_ns()
     push(server, [f"GET /health probe={index * 7919} has returned 200" for index in range(1200)], {"service": "shop", "team": "web"}, north)
     push(server, [f"order {index} was paid by card" for index in range(300)], {"service": "shop", "team": "web"}, north)
     for days in range(5):
         lines = [(now - days * DAY - index, f"job {index} finished after {index % 13} s") for index in range(100 + 40 * days)]
         push(server, lines, {"service": "batch", "team": HOSTILE}, south)
-    request(server.url, "POST", "/flush").checked("the flush")
-    request(server.url, "GET", "/loki/api/v1/query_range?" + urllib.parse.urlencode({"query": '{service="shop"}'}), headers=north)
+    server.flush()
+    server.lines('{service="shop"}', north, limit=100)
     return server
 
 
@@ -100,11 +91,9 @@ def reduce(web):
 @test
 def reduce_spares_errors(web):
     """usage: the active rules are listed; a pattern's rule has only its lines, and spares errors unless told otherwise"""
-    overrides = os.path.join(WORK, "rules-overrides.yaml")
-    os.makedirs(WORK, exist_ok=True)
-    with open(overrides, "w") as file:
-        json.dump({"defaults": {"ingest_rules": [{"name": "noise", "action": "sample", "rate": 0.1, "selector": '{app="noisy"}'}]}}, file)
-    server = web.server("ruled", json.dumps({"server": {"log_level": "warning"}, "limits": {"per_tenant_override_config": overrides}}))
+    rule = {"name": "noise", "action": "sample", "rate": 0.1, "selector": '{app="noisy"}'}
+    overrides = web.write("rules-overrides.yaml", {"defaults": {"ingest_rules": [rule]}})
+    server = web.server("ruled", limits={"per_tenant_override_config": overrides})
     lines = [f'level={"error" if index < 5 else "info"} msg="job {index} ran" id={index}' for index in range(200)]
     push(server, lines + [f'level=info msg="job {index} was stopped before it ran" id={index}' for index in range(20)])
     view = web.view(server.url + "/#page=usage")
@@ -115,7 +104,7 @@ def reduce_spares_errors(web):
     page.get_by_text("By level: 195 info.").wait_for()
     page.get_by_label("Warnings and errors").select_option(label="Reduce them too")
     page.get_by_text("By level: 195 info, 5 error.").wait_for()
-    page.screenshot(path=os.path.join(web.pictures, "reduce.png"))
+    web.picture(view, "reduce")
 
 
 @test
@@ -124,7 +113,7 @@ def unqueried(web):
     server = web.server("unqueried")
     for service in ("read", "unread"):
         push(server, ["a line"], {"service": service})
-    request(server.url, "GET", "/loki/api/v1/query_range?" + urllib.parse.urlencode({"query": '{service="read"}'})).checked("the query")
+    server.lines('{service="read"}')
     # The first page shows all services, which must not count.
     view = web.view(server.url)
     view.rows(2)
@@ -140,7 +129,7 @@ def running_queries(web):
     """running queries are listed, and can be cancelled"""
     server = web.server("running")
     push(server, ["a line"])
-    tail = Tail(server.port, {"query": '{service="test"} |= "<b>"'})
+    tail = server.tail(query='{service="test"} |= "<b>"')
     view = web.view(server.url)
     page = view.page
     view.rows()
@@ -149,20 +138,17 @@ def running_queries(web):
     page.get_by_role("button", name="Running queries").click()
     row = page.locator("dialog tr", has_text='|= "<b>"')
     row.wait_for()
-    page.screenshot(path=os.path.join(web.pictures, "running-queries.png"))
+    web.picture(view, "running-queries")
     row.get_by_role("button", name="Cancel").click()
     page.get_by_text("No queries are running").wait_for()
-    assert tail.ended.wait(60) and "cancelled" in tail.close_frame[1], tail.close_frame
+    assert tail.ended.wait(PATIENCE) and "cancelled" in tail.close_frame[1], tail.close_frame
 
 
 @test
 def audit_log(web):
     """an administrator opens the audit log from the menu, and leaves it"""
-    path = os.path.join(WORK, "auditor.yaml")
-    os.makedirs(WORK, exist_ok=True)
-    with open(path, "w") as file:
-        json.dump({"credentials": [{"token": "auditor", "token_sha256": hashlib.sha256(b"secret").hexdigest(), "rights": ["admin"]}]}, file)
-    server = web.server("audited", json.dumps({"server": {"log_level": "warning"}, "auth": {"credentials_file": path}}))
+    credential = {"token": "auditor", "token_sha256": hashlib.sha256(b"secret").hexdigest(), "rights": ["admin"]}
+    server = web.server("audited", auth={"credentials_file": web.write("auditor.yaml", {"credentials": [credential]})})
     headers = {"Authorization": "Bearer secret"}
     push(server, ["an ordinary line"], headers=headers)
     view = web.view(server.url, extra_http_headers=headers)

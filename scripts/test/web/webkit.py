@@ -5,43 +5,32 @@ import glob
 import json
 import os
 import signal
-import subprocess
-import time
-import urllib.error
-import urllib.request
 
-from harness import PATIENCE, WORK, push, test
+from browser import push, test
 
-from server_process import free_port
+from client import Client
+from server_process import ServerProcess, free_port, until
 
 ENTER = "\ue007"
 
 
-class WebKit:
-    def __init__(self, port):
-        self.url = f"http://127.0.0.1:{port}"
-
-    def call(self, path, body=None, method=None):
-        data = None if body is None else json.dumps(body).encode()
-        with urllib.request.urlopen(urllib.request.Request(self.url + path, data, method=method), timeout=PATIENCE) as response:
-            return json.load(response)["value"]
+class WebKit(Client):
+    def call(self, path, body):
+        return json.loads(self.send("POST", path, body).checked(path))["value"]
 
     def run(self, expression):
         return self.call("/execute/sync", {"script": "return " + expression, "args": []})
 
     def wait(self, expression):
-        end = time.monotonic() + PATIENCE
-        while not (value := self.run(expression)):
-            assert time.monotonic() < end, f"never came true: {expression}\n{self.run('document.body.innerText')[:600]}"
-            time.sleep(0.05)
-        return value
+        until(lambda: self.run(expression), expression)
 
     def act(self, selector, action="click", text=None):
         """Waits for an element and acts on it; `text` selects among those of the selector."""
-        if action == "click" and text:
-            element = self.wait(f"[...document.querySelectorAll({selector!r})].find((one) => one.textContent.includes({text!r}))")
-        else:
-            element = self.wait(f"document.querySelector({selector!r})")
+        find = f"[...document.querySelectorAll({selector!r})].find((one) => one.textContent.includes({text!r}))"
+        if action != "click" or not text:
+            find = f"document.querySelector({selector!r})"
+        self.wait(find)
+        element = self.run(find)
         self.call(f"/element/{next(iter(element.values()))}/{action}", {"text": text} if action == "value" else {})
 
     def settled(self):
@@ -50,7 +39,7 @@ class WebKit:
 
 
 @contextlib.contextmanager
-def webkit():
+def webkit(web):
     port = free_port()
     # Its sandbox needs user namespaces, which containers do not have.
     environment = {
@@ -60,16 +49,10 @@ def webkit():
         "NO_AT_BRIDGE": "1",
     }
     command = ["xvfb-run", "-a", "-s", "-screen 0 1400x900x24", "WebKitWebDriver", f"--port={port}"]
-    with open(os.path.join(WORK, "webkit.log"), "w") as log:
-        driver = subprocess.Popen(command, env=environment, stdout=log, stderr=log, start_new_session=True)
+    browser = WebKit(f"http://127.0.0.1:{port}")
+    driver = ServerProcess(command, browser.url, web.directory / "webkit.log", environment)
     try:
-        browser, end = WebKit(port), time.monotonic() + PATIENCE
-        while True:
-            with contextlib.suppress(urllib.error.URLError):
-                browser.call("/status")
-                break
-            assert driver.poll() is None and time.monotonic() < end, "WebKitWebDriver did not start: see " + log.name
-            time.sleep(0.1)
+        driver.await_ready(path="/status")
         options = {"binary": glob.glob("/usr/lib/*/webkit2gtk-4.*/MiniBrowser")[0], "args": ["--automation"]}
         browser.url += (
             "/session/" + browser.call("/session", {"capabilities": {"alwaysMatch": {"webkitgtk:browserOptions": options}}})["sessionId"]
@@ -77,14 +60,14 @@ def webkit():
         yield browser
     finally:
         os.killpg(driver.pid, signal.SIGTERM)
-        driver.wait()
+        driver.process.wait()
 
 
 @test
 def walk_in_webkit(web):
     """B3: in WebKit: search, open a line, context, trace, patterns, compare, live tail and a dashboard"""
     server = web.demo()
-    with webkit() as browser:
+    with webkit(web) as browser:
         browser.call("/url", {"url": server.url})
         browser.wait("document.querySelector('#legend button')")
         if browser.run("document.getElementById('fields').hidden"):

@@ -1,0 +1,228 @@
+"""The browser and the servers that the tests share. A window reports every console error, dialog and external request."""
+import functools
+import json
+import re
+import shutil
+import subprocess
+import time
+import urllib.parse
+
+from axe_playwright_python.base import AXE_SCRIPT
+
+from client import HOUR
+from node import Node
+from server_process import PATIENCE, until
+
+TESTS = []
+# The address bar's popups are web pages, and cost a third of each window's CPU. The flag replaces Playwright's list, which follows them.
+DISABLED_FEATURES = """WebUIOmniboxPopup WebUIOmniboxAimPopup AimEnabled AvoidCorsURLLoaderRestartOnRedirect
+    AvoidUnnecessaryBeforeUnloadCheckSync DestroyProfileOnBrowserClose HttpsFirstBalancedModeAutoEnable HttpsUpgrades LensOverlay
+    MediaRouter NetworkTimeServiceQuerying OptimizationHints PaintHolding PreconnectToSearch ThirdPartyStoragePartitioning"""
+CHROMIUM_FLAGS = ["--host-resolver-rules=MAP logs.test 127.0.0.1", "--disable-features=" + ",".join(DISABLED_FEATURES.split())]
+# Most tests look at the last hour. On a slow machine, servers are filled again before their lines leave it.
+SERVER_SECONDS_MAX = 600
+# A toast disappears after seconds, which a test on a busy machine can miss.
+RECORD_TOASTS = """addEventListener("DOMContentLoaded", () => {
+    const toast = document.getElementById("toast");
+    if (toast) new MutationObserver(() => { if (!toast.hidden) window.lastToast = toast.textContent; }).observe(toast, {childList: true});
+})"""
+
+
+def test(function):
+    """Registers a test. Its docstring is its title."""
+    TESTS.append(function)
+    return function
+
+
+def shared(setup):
+    """Caches a function that fills a server for several tests, for as long as the servers live."""
+    @functools.wraps(setup)
+    def cached(web, *arguments):
+        if (setup, arguments) not in web.fixtures:
+            web.fixtures[setup, arguments] = setup(web, *arguments)
+        return web.fixtures[setup, arguments]
+
+    return cached
+
+
+def address(server, query, **more):
+    return server.url + "/#" + urllib.parse.urlencode({"q": query, "t": "1h", **more})
+
+
+def push(server, lines, labels=None, headers=None, metadata=None):
+    """Stores lines a millisecond apart, the last one now. A line may be a pair of time in nanoseconds and text."""
+    now = time.time_ns()
+    entries = []
+    for index, line in enumerate(lines):
+        at, text = line if isinstance(line, tuple) else (now - (len(lines) - 1 - index) * 1_000_000, line)
+        entries.append([at, labels or {"service": "test"}, text] + ([metadata] if metadata else []))
+    response = server.push(entries, headers)
+    assert response.status == 204, response
+
+
+class Web:
+    """The argument of every test."""
+
+    def __init__(self, playwright, binaries, directory, page_folder, takes_pictures):
+        self.binaries = binaries
+        self.directory = directory
+        self.page_folder = page_folder
+        self.takes_pictures = takes_pictures
+        self.browser = playwright.chromium.launch(executable_path=shutil.which("chromium"), args=CHROMIUM_FLAGS)
+        self.servers = {}
+        self.fixtures = {}
+        self.expiry = time.monotonic() + SERVER_SECONDS_MAX
+        self.views = []
+
+    def write(self, name, content):
+        """Writes a JSON file, and returns its path."""
+        path = self.directory / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(json.dumps(content))
+        return str(path)
+
+    def server(self, name, server=None, **sections):
+        """Returns the server of this name. The first call starts it, with these sections in its configuration."""
+        if name not in self.servers:
+            node = self.servers[name] = Node(self.directory, name, self.binaries)
+            node.config["server"] |= server or {}
+            node.config |= sections
+            if self.page_folder:
+                node.arguments += ["--page", self.page_folder]
+            node.start()
+        return self.servers[name]
+
+    def demo(self, *options, **sections):
+        """Returns a server with an hour of the demo's logs."""
+        if "demo" not in self.servers:
+            url = self.server("demo", **sections).url
+            subprocess.run([self.binaries / "sigyn", "demo", "--once", "--seed", "7", "--addr", url, *options], check=True)
+            self.demo_end = time.time_ns()
+        return self.servers["demo"]
+
+    def fresh_demo(self):
+        """Returns the URL of the last hour as it was when the demo had just been pushed."""
+        url = self.demo().url
+        return f"{url}/#from={self.demo_end - HOUR}&to={self.demo_end}"
+
+    def view(self, url, width=1280, height=800, allow=(), context=None, zone="Europe/Berlin", others=(), **options):
+        """Opens a window. `allow` has the statuses that the test provokes (0: a failed connection), and `others` origins it may visit."""
+        if context is None:
+            context = self.browser.new_context(viewport={"width": width, "height": height}, timezone_id=zone, locale="en-GB", **options)
+            context.set_default_timeout(PATIENCE * 1000)
+            context.add_init_script(RECORD_TOASTS)
+        view = View(context, url, set(allow), others)
+        self.views.append(view)
+        return view
+
+    def picture(self, view, name):
+        if self.takes_pictures:
+            view.page.screenshot(path=self.directory / "pictures" / f"{name}.png")
+
+    def close_views(self):
+        """Returns the problems of all windows."""
+        problems = [problem for view in self.views for problem in view.problems]
+        for context in {view.page.context for view in self.views}:
+            context.close()
+        self.views = []
+        return problems
+
+    def remove_servers(self):
+        for server in self.servers.values():
+            server.stop(kill=True)
+            shutil.rmtree(server.data)
+        self.servers = {}
+        self.fixtures = {}
+        self.expiry = time.monotonic() + SERVER_SECONDS_MAX
+
+    def stop(self):
+        self.browser.close()
+        self.remove_servers()
+
+
+class View:
+    """One window."""
+
+    def __init__(self, context, url, allowed, others):
+        self.problems = []
+        self.requests = []
+        self.allowed = allowed
+        self.others = others
+        self.origin = "/".join(url.split("/")[:3])
+        page = self.page = context.new_page()
+        page.on("console", self._console)
+        page.on("pageerror", lambda error: self.problems.append(f"error in the page: {error.stack or error}"))
+        page.on("dialog", lambda dialog: (self.problems.append("a dialog: " + dialog.message), dialog.dismiss()))
+        page.on("request", self._request)
+        page.goto(url)
+
+    def visit(self, url, allow=()):
+        """Loads a page from the start, even if only its fragment differs."""
+        self.page.goto("about:blank")
+        self.origin = "/".join(url.split("/")[:3])
+        self.allowed = set(allow)
+        self.page.goto(url)
+
+    def _console(self, message):
+        if message.type not in ("error", "warning"):
+            return
+        status = re.search(r"status of (\d+)", message.text)
+        if status and int(status.group(1)) in self.allowed:
+            return
+        if 0 in self.allowed and ("ERR_" in message.text or "WebSocket" in message.text):
+            return
+        self.problems.append("console: " + message.text)
+
+    def _request(self, request):
+        self.requests.append(request)
+        if not request.url.startswith((self.origin, self.origin.replace("http", "ws"), "blob:", "data:", *self.others)):
+            self.problems.append("an external request: " + request.url)
+
+    def wait(self, expression, arg=None):
+        """Waits until a JavaScript expression, or function of `arg`, is true. Playwright's way needs `eval`, which the page forbids."""
+        until(lambda: self.page.evaluate(expression, arg), expression)
+
+    def until(self, condition, what):
+        """Waits for a condition that an event handler makes true. Playwright delivers events only during its own calls."""
+        until(lambda: self.page.evaluate("true") and condition(), what)
+
+    def rows(self, count=1):
+        self.wait("count => document.querySelectorAll('#lines > .row').length >= count", count)
+
+    def toast(self, text):
+        self.wait("text => window.lastToast?.includes(text)", text)
+
+    def ask(self, query):
+        """Types a query, runs it, and waits for its end."""
+        self.page.fill("#query", query)
+        self.page.press("#query", "Enter")
+        self.settled()
+
+    def settled(self):
+        """Waits until no query is running."""
+        self.wait("""document.getElementById('progress').hidden
+            && !document.querySelector('#result.stale, #over-time:not([hidden]) #plot.loading')""")
+
+    def scroll_to_end(self):
+        """Loads all lines. Only a scroll that makes no progress can time out."""
+        scroll = """() => {
+            document.getElementById("scroller").scrollTop = 1e9;
+            const last = [...document.querySelectorAll("#lines > .row")].at(-1);
+            return document.getElementById("foot").textContent.includes("End of results") ? "end" : `${last?.index} ${last?.entry.time}`;
+        }"""
+        while (position := self.page.evaluate(scroll)) != "end":
+            self.wait(f"position => ({scroll})() !== position", position)
+
+    def texts(self, selector):
+        return self.page.eval_on_selector_all(selector, "all => all.map(one => one.textContent)")
+
+    def violations(self, context=None, **options):
+        """Returns axe's findings about accessibility, and whether the page is wider than the window."""
+        if not self.page.evaluate("'axe' in window"):
+            self.page.evaluate(AXE_SCRIPT)
+        return self.page.evaluate("""async ([context, options]) => {
+            const {violations} = await axe.run(context ?? document, {resultTypes: ["violations"], ...options});
+            const found = violations.flatMap(({id, nodes}) => nodes.slice(0, 2).map(({html}) => `${id}: ${html.slice(0, 160)}`));
+            const width = document.documentElement.scrollWidth;
+            return width > innerWidth ? [...found, `the page is ${width} px wide in a window of ${innerWidth}`] : found;
+        }""", [context, options])

@@ -78,6 +78,8 @@ def hostile_names(web):
     page.locator("#fields .pair", has_text="onerror").last.locator("button").first.click()
     view.settled()
     view.rows()
+    # The server checks an unfinished query at any pause in typing.
+    view.allowed.add(400)
     page.fill("#query", "")
     page.focus("#query")
     page.keyboard.type('{service="')

@@ -51,7 +51,7 @@ extension PipelinePlan {
         for (index, step) in steps.enumerated().reversed() {
             if step.effects.adds != [] { parsed = parsed.union(live.labels).union(step.effects.reads) }
             // A format that replaces metadata with a parsed label changes what a search finds.
-            if step.stage is TextSearchStage && steps[..<index].allSatisfy({ $0.effects.changes == [] }) {
+            if step.stage is TextSearchStage && steps[..<index].allSatisfy({ $0.effects.changes.subtracting(.error) == [] }) {
                 live.labels = live.labels.union(step.parsedReads).withSources
             } else {
                 live = live.before(step)

@@ -125,11 +125,11 @@ struct PassTests {
         }
         let everything = LogQueryRequest(query: LogQuery(matchers: Self.selector), time: .all, limit: 5000)
         var statistics = QueryStatistics()
-        for _ in 0..<6000 where statistics.blocksRead == 0 {
-            try await Task.sleep(for: .milliseconds(10))
+        try await eventuallyAsync {
             statistics = try await EngineHarness.engine().runLog(everything, over: store.snapshot(tenant: "t")).1
+            return statistics.blocksRead > 0
         }
-        #expect(statistics.blocksRead > 0 && store.metrics.segments == 0)
+        #expect(store.metrics.segments == 0)
         #expect(statistics.entriesReturned == batches.reduce(0) { $0 + $1.entries.count })
         let indexed = store.snapshot(tenant: "t")
         try await store.flush()

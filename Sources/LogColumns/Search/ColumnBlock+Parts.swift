@@ -12,7 +12,8 @@ extension ColumnBlock {
             var parts: [Column] = []
             let text = Self.flatten(index.columns[number], into: &parts)
             // Analyses rely on text between two slots.
-            guard text != [0], text.count(where: { $0 == 0 }) == parts.count, !zip(text, text.dropFirst()).contains(where: { $0 | $1 == 0 })
+            guard !parts.isEmpty, text != [0], text.count(where: { $0 == 0 }) == parts.count,
+                !zip(text, text.dropFirst()).contains(where: { $0 | $1 == 0 })
             else { continue }
             shapes[number] = (text, [number] + (split.columns.count..<split.columns.count + parts.count - 1))
             split.columns[number] = parts[0]
@@ -39,8 +40,9 @@ extension ColumnBlock {
         return try restructured(split, templates: known)
     }
 
-    /// Returns the text of a column's values, with a zero byte for each part.
+    /// Returns the text of a column's values, with a zero byte for each part that varies.
     private static func flatten(_ column: Column, into parts: inout [Column]) -> [UInt8] {
+        if let constant = column.form as? ConstantForm, !constant.bytes.contains(0) { return constant.bytes }
         guard let shape = column.form as? ShapeForm else {
             parts.append(column)
             return [0]

@@ -40,20 +40,22 @@ extension ColumnBlock {
         by projection: any LineProjection, in wanted: RowBits, decided: DecidedConjuncts, _ exceptions: TemplateExceptions,
         rowsMin: Int = 1
     ) throws(FormatError) -> (block: ColumnBlock, projected: [ProjectedTemplate?]) {
-        var block = self
         var projected = try projected(by: projection, in: wanted, decided: decided, exceptions, rowsMin: rowsMin)
         var coarse = Set<Int>()
         for (template, found) in zip(index.templates, projected) {
             for slot in found?.coarseSlots ?? [] { coarse.insert(template.columns[slot]) }
         }
         if !coarse.isEmpty, !isSparse(wanted.population), let split = try splitting(coarse) {
-            let finer = try split.projected(by: projection, in: wanted, decided: decided, exceptions, rowsMin: rowsMin)
+            var finer = try split.projected(by: projection, in: wanted, decided: decided, exceptions, rowsMin: rowsMin)
             if zip(projected, finer).allSatisfy({ $0 == nil || $1 != nil }) {
-                block = split
-                projected = finer
+                let block = try split.excerpted(&finer, in: wanted)
+                // A literal that lies across parts fails the expectation of each, although the whole value meets it.
+                var rejected = block.rows(ofTemplates: finer.indices.map { $0 >= projected.count })
+                rejected.formIntersection(wanted)
+                if rejected.population <= wanted.population / 2 { return (block, finer) }
             }
         }
-        block = try block.excerpted(&projected, in: wanted)
+        let block = try excerpted(&projected, in: wanted)
         return (block, projected)
     }
 

@@ -10,6 +10,10 @@ struct ProjectedRows {
     /// Raw bytes of the block's lines.
     let lineBytes: Int
 
+    /// Less than this share of a block's rows are not compared even if they differ in slots that the predicate has decided. Each of their
+    /// lines would otherwise be evaluated, which costs far more than writing it.
+    private static let decidedShare = 48
+
     func write(
         _ labels: LabelColumns = LabelColumns(), _ scope: NameScope = NameScope(), _ decided: DecidedConjuncts = DecidedConjuncts(),
         into batch: inout LogBatch
@@ -18,7 +22,8 @@ struct ProjectedRows {
         var shown = projected
         batch.forgetLineCodes()
         let isProjected = projected.contains { $0 != nil }
-        if isProjected && wanted.population > block.count / ColumnSearch.comparedShare {
+        let share = hasDecidedSlots(decided) ? Self.decidedShare : ColumnSearch.comparedShare
+        if isProjected && wanted.population > block.count / share {
             let measured = try MeasuredValues(self, labels, scope)
             let keys = try KeyValues(self, labels, scope)
             var separate = measured.unmeasured
@@ -47,6 +52,12 @@ struct ProjectedRows {
         try block.render(
             written.population == block.count ? nil : written, bytesMax: lineBytes, projected: shown, into: &batch.lines,
             ends: &batch.lineEnds)
+    }
+
+    private func hasDecidedSlots(_ decided: DecidedConjuncts) -> Bool {
+        projected.enumerated().contains { place, template in
+            template?.slots.contains { !$0.isDistinguishing && !$0.conjuncts.isEmpty && decided.cover($0, of: place) } == true
+        }
     }
 
     /// The wanted rows of some templates, which are given by their places.

@@ -193,6 +193,7 @@ struct StandInTests {
         ("ip=10.0.0.1 status=% n=@", #"| regexp `ip=(\d+\.)+\d+ status=(?P<status>\d+)`"#),
         (#"10.0.0.1 "GET /a/@ HTTP/1.1" % 17"#, #"| regexp `^\S+ "(?P<method>\S+) \S+ [^"]*" (?P<status>\d+)`"#),
         (#"{"msg":"request @","status":%}"#, #"| search "(?i)request" | json"#), ("Ошибка @ status=%", #"| search "(?i)ошибка" | logfmt"#),
+        (#"h2 "GET https://a.example:443/% HTTP/@" 17"#, #"| pattern `<_> "<_> https://<_>:443/<status> <_>`"#),
         (#"{"msg":"request @","status":%}"#, #"| json | search "(?i)request""#),
         ("Ошибка @ status=%", #"|~ "(?i)ошибка" | logfmt"#),
     ])
@@ -211,6 +212,20 @@ struct StandInTests {
         let (outcome, statistics) = try await Self.run(query, plain: false, store)
         #expect(outcome.values == [134, 266])
         #expect(statistics.evaluations <= 4 && statistics.bytesRendered < 1000, "\(statistics.explanation)")
+        try store.close()
+    }
+
+    @Test func `the few lines that a search finds are evaluated once`() async throws {
+        var entries = EntryColumns()
+        for row in 0..<Int64(400) { entries.append(time: row + 1, line: #"{"msg":"\#(row % 10 == 0 ? "timeout" : "done") \#(row)"}"#) }
+        let folder = TemporaryFolder()
+        let store = try StoredColumnsTests.open(folder)
+        try await store.append([StreamBatch(labels: Labels([Label("app", "a")]), entries: entries)], tenant: "t")
+        try await store.flush()
+        let query = try Query(parsing: #"sum(count_over_time({app="a"} | search "timeout" [50ms]))"#)
+        let (outcome, statistics) = try await Self.run(query, plain: false, store)
+        #expect(outcome.values == [40])
+        #expect(statistics.evaluations == 1, "\(statistics.explanation)")
         try store.close()
     }
 

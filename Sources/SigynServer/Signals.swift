@@ -31,6 +31,12 @@ enum Signals {
         }
     }
 
+    /// Lets any further stop signal end the process, and returns whether one has arrived already.
+    static func restoreDefaults() -> Bool {
+        for number in [SIGTERM, SIGINT] { signal(number, SIG_DFL) }
+        return count.load(ordering: .acquiring) > 0
+    }
+
     /// Only what POSIX allows in a handler: an atomic, write, _exit.
     private static let received: @convention(c) (Int32) -> Void = { number in
         if number != SIGHUP && Signals.count.add(1, ordering: .acquiringAndReleasing).oldValue > 0 { _exit(128 + number) }

@@ -218,6 +218,8 @@ enum Restart {
         if isUnderWay.exchange(true, ordering: .relaxed) { return }
         log.error("this node was declared dead, and a peer has recovered its WAL: it restarts")
         StandardError.flushBeforeExit()
+        // The new program would not know of a stop signal.
+        if Signals.restoreDefaults() { _exit(0) }
         var signals = sigset_t()
         sigemptyset(&signals)
         pthread_sigmask(SIG_SETMASK, &signals, nil)

@@ -36,14 +36,14 @@ class HandoverTests(HealthTest):
         self.until(lambda: len(alert_names(healthy)) == GROUPS, "all alerts fire")
         self.assertTrue(healthy.is_ready())
         self.assertRegex(self.doctor().stdout, r"wrong +node 2 at \S+ is unhealthy \(cannot-write\)")
-        evaluations = [node.metric("sigyn_rule_evaluations_total") for node in impaired]
+        evaluations = [node.metric("sigyn_rule_evaluations_total") for node in impaired[:2]]
 
         self.aws.denied = {"reads": BUCKET_READS, "writes": BUCKET_WRITES}
         self.until(lambda: "processed" in healthy.send("GET", "/loki/api/v1/delete").text, "the delete request is processed")
-        self.assertEqual([node.metric("sigyn_rule_evaluations_total") for node in impaired[:2]], evaluations[:2])
+        self.assertEqual([node.metric("sigyn_rule_evaluations_total") for node in impaired[:2]], evaluations)
         self.aws.denied = {}
         self.until(lambda: all(node.is_ready() for node in impaired), "all nodes are ready")
-        self.until(lambda: sum(node.metric("sigyn_rule_evaluations_total") for node in impaired[:2]) > sum(evaluations[:2]),
+        self.until(lambda: sum(node.metric("sigyn_rule_evaluations_total") for node in impaired[:2]) > sum(evaluations),
                    "the recovered nodes evaluate rules")
 
     def test_an_outage_of_all_nodes_stops_no_rules_and_raises_a_self_alert(self):
@@ -93,6 +93,15 @@ class HandoverTests(HealthTest):
 
 
 class HangTests(HealthTest):
+    def test_a_node_that_was_declared_dead_obeys_sigterm(self):
+        self.settings["cluster.head_timeout"] = "1s"
+        witness, sleeper = self.start("witness"), self.start("sleeper")
+        self.until(lambda: witness.metric("sigyn_nodes"), equals=2)
+        with sleeper.suspended():
+            self.until(lambda: witness.metric("sigyn_logs_taken_over_total"), equals=1)
+            sleeper.process.terminate()
+        self.until(lambda: not sleeper.is_running, "the node has exited")
+
     def test_a_query_does_not_wait_for_the_retries_of_a_bucket_that_hangs(self):
         node = self.start("node", {"s3.stall_timeout": "1s", "s3.attempts_max": "20"})
         node.push_line("line").checked("push")

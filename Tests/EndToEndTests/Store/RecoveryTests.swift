@@ -16,7 +16,7 @@ extension EndToEnd {
                     s3: {endpoint: "\(try SeaweedServer.shared().endpoint)"}
                     \(isCluster ? "catalog: {store: s3}" : "")
                     wal: {ack: \(wal), object_interval: 10ms}
-                    cluster: {listen: "127.0.0.1:0", dead_after: 2s}
+                    cluster: {listen: "127.0.0.1:0", dead_after: 2s, head_timeout: 30s}
                     limits: {reject_old_samples: false}
                     """, environment: StoreOnS3.environment)
         }

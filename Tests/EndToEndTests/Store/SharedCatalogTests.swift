@@ -9,9 +9,10 @@ extension EndToEnd {
     @Suite struct SharedCatalogTests {
         let folder = TemporaryFolder()
 
-        private func server(_ place: String, data: String, shared: Bool = true, log: String = "auto", cluster: String = "") throws
-            -> ServerProcess
-        {
+        /// - Parameter headTimeout: a peer that responds later may be declared dead, even if the machine is only busy.
+        private func server(
+            _ place: String, data: String, shared: Bool = true, log: String = "auto", headTimeout: String = "30s", cluster: String = ""
+        ) throws -> ServerProcess {
             ServerProcess(
                 in: folder, data: data,
                 configuration: """
@@ -19,7 +20,7 @@ extension EndToEnd {
                     s3: {endpoint: "\(try SeaweedServer.shared().endpoint)", cache_size: 0}
                     \(shared ? "catalog: {store: s3}" : "")
                     wal: {ack: \(log)}
-                    cluster: {listen: "127.0.0.1:0", dead_after: 2s\(cluster)}
+                    cluster: {listen: "127.0.0.1:0", dead_after: 2s, head_timeout: \(headTimeout)\(cluster)}
                     limits: {reject_old_samples: false, discover_service_name: [], discover_log_levels: false}
                     """, environment: StoreOnS3.environment)
         }
@@ -51,7 +52,7 @@ extension EndToEnd {
             let place = try StoreOnS3.place()
             // With the WAL on disk, only a node itself can send its entries.
             let nodes = try ["one", "two"].map {
-                try server(place, data: $0, log: "disk", cluster: ", distribute_above: 0, head_timeout: 30s")
+                try server(place, data: $0, log: "disk", cluster: ", distribute_above: 0")
             }
             for node in nodes { try node.start() }
             for number in 0..<4 {
@@ -77,7 +78,7 @@ extension EndToEnd {
 
         @Test func `pages of one timestamp from alternating nodes have each entry once`() throws {
             let place = try StoreOnS3.place()
-            let nodes = try ["one", "two"].map { try server(place, data: $0, cluster: ", distribute_above: 0, head_timeout: 30s") }
+            let nodes = try ["one", "two"].map { try server(place, data: $0, cluster: ", distribute_above: 0") }
             for node in nodes { try node.start() }
             for part in 0..<6 {
                 let values = (0..<10).map { #"["\#(5 + $0 / 8)","\#(part * 10 + $0)"]"# }.joined(separator: ",")
@@ -141,7 +142,7 @@ extension EndToEnd {
 
         @Test func `a server that was taken for dead begins anew, and has lost nothing`() throws {
             let place = try StoreOnS3.place()
-            let (first, second) = (try server(place, data: "one"), try server(place, data: "two"))
+            let (first, second) = (try server(place, data: "one"), try server(place, data: "two", headTimeout: "1s"))
             try first.start()
             try second.start()
             try push(first, "before")

@@ -91,6 +91,6 @@ class Member(Node):
         return self.send(method, path, body, {"X-Scope-OrgID": tenant} if tenant else {}, **query)
 
     def metric(self, series: str) -> float:
-        """Returns 0 while the server is unreachable."""
+        """Returns 0 while the server is unreachable or starting, as after it was declared dead."""
         response = self.send("GET", "/metrics")
-        return metric_value(response.text, series) if response.status == 200 else 0
+        return metric_value(response.text, series) if response.status == 200 and "sigyn_segments" in response.text else 0

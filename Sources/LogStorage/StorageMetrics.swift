@@ -1,3 +1,8 @@
+/// A background loop that runs once in each maintenance interval.
+public enum MaintenanceTask: String, Sendable, CaseIterable {
+    case compaction, catalog, collection
+}
+
 /// Counters since the start, and gauges of this moment.
 public struct StorageMetrics: Sendable, Equatable {
     // Counters
@@ -28,6 +33,7 @@ public struct StorageMetrics: Sendable, Equatable {
     public var logsTakenOver = 0
     /// Retired objects that were deleted.
     public var orphansDeleted = 0
+    public var maintenancePasses: [MaintenanceTask: Int] = [:]
     // Gauges
     public var headBytes = 0
     public var headEntries = 0

@@ -28,6 +28,10 @@ extension StorageMetrics {
             earlyEvictedSegments)
         page.counter("sigyn_rewritten_segments_total", "Segments rewritten to remove deleted or expired entries.", rewrittenSegments)
         page.counter("sigyn_orphans_deleted_total", "Obsolete segment objects deleted.", orphansDeleted)
+        page.family("sigyn_maintenance_passes_total", .counter, "Ended passes of compaction, catalog checks and garbage collection.")
+        for task in MaintenanceTask.allCases {
+            page.sample("sigyn_maintenance_passes_total", Double(maintenancePasses[task, default: 0]), ["task": task.rawValue])
+        }
         page.gauge("sigyn_head_bytes", "Bytes of unflushed lines, metadata and labels.", Double(headBytes))
         page.gauge("sigyn_head_entries", "Unflushed entries.", Double(headEntries))
         page.gauge("sigyn_head_streams", "Streams with unflushed entries.", Double(headStreams))

@@ -86,7 +86,8 @@ def roll_cluster(round: Round, chance: Random, new: Program, level: int) -> None
     round.erase(chance)
     merge_everywhere(round, chance)
     round.note("let the last old node collect what it takes for orphans")
-    round.linger(ORPHAN_GRACE_SECONDS + 2)
+    # The release does not count its passes. Those of its peers are five a second at most.
+    round.await_maintenance(5 * (ORPHAN_GRACE_SECONDS + 2), [first, second])
     # The release reports `processed` before the objects are deleted.
     round.workload.poll_erasures(checks_objects=False)
     if format_level(round.deployment) != old_level:

@@ -30,9 +30,9 @@ struct BackgroundWork: Sendable {
 
     func start(_ tails: Tails) {
         runLoop(givesWay: true, flushPass)
-        runLoop(givesWay: true, mergePass)
-        runLoop(catalogPass)
-        runLoop(collectionPass)
+        runLoop(givesWay: true, counted(.compaction, mergePass))
+        runLoop(counted(.catalog, catalogPass))
+        runLoop(counted(.collection, collectionPass))
         if cluster.node > 0 { runLoop(tails.pollPeers) }
     }
 
@@ -52,6 +52,14 @@ struct BackgroundWork: Sendable {
             if givesWay { shim_set_time_slice(20_000_000) }
             while pass() {}
             threads.change { $0 -= 1 }
+        }
+    }
+
+    private func counted(_ task: MaintenanceTask, _ pass: @escaping @Sendable () -> Bool) -> @Sendable () -> Bool {
+        {
+            let continues = pass()
+            state.withLock { $0.metrics.maintenancePasses[task, default: 0] += 1 }
+            return continues
         }
     }
 

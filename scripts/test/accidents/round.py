@@ -15,6 +15,7 @@ from .workload import Workload
 # Days of age by tenant. Only its override keeps the lines of `archive`.
 AGES = {"alpha": (1, 2, 5), "archive": (100, 101), "beta": (1, 4)}
 RETENTION_PERIOD, OVERRIDES = "30d", {"archive": "365d"}
+MAINTENANCE_PASSES = [f'sigyn_maintenance_passes_total{{task="{task}"}}' for task in ("compaction", "catalog", "collection")]
 
 
 class Round:
@@ -163,13 +164,20 @@ class Round:
             elif action == "restart":
                 self.restart(chance.choice(self.nodes), kill=chance.random() < 0.7)
 
-    def linger(self, seconds: float) -> None:
-        """Gives background work the time to do harm, and judges the responses meanwhile."""
-        end = time.monotonic() + seconds
-        self.workload.observe()
-        while time.monotonic() < end:
-            time.sleep(0.4)
+    def await_maintenance(self, passes: int, nodes: list[Member] | None = None) -> None:
+        """Waits until each background task has had this many chances to do harm, and judges the responses meanwhile."""
+        starts = {(node, series): node.metric(series) for node in nodes or self.nodes for series in MAINTENANCE_PASSES}
+
+        def problem() -> str | None:
             self.workload.observe()
+            for (node, series), start in starts.items():
+                count = node.metric(series)
+                # A node that restarts counts from zero.
+                starts[node, series] = min(start, count)
+                if node.is_running and count < starts[node, series] + passes:
+                    return f"{series} of {node.name} is {count:g}"
+            return None
+        self.workload.wait(problem)
 
     def verify(self) -> None:
         self.note("verify")

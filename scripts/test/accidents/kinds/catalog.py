@@ -85,7 +85,7 @@ def restored(round: Round, chance: Random, while_running: bool = False) -> None:
         _write_checkpoint(round)
     if chance.random() < 0.5:
         round.note("wait for the deletion of replaced objects")
-        round.linger(2.5)
+        round.await_maintenance(13)
     if while_running:
         restore()
         for node in round.nodes:
@@ -93,7 +93,7 @@ def restored(round: Round, chance: Random, while_running: bool = False) -> None:
             if chance.random() < 0.5:
                 round.note(f"try to flush {node.name}")
                 node.request("POST", "/flush")
-        round.linger(0.5)
+        round.await_maintenance(3)
         round.stop(kill=chance.random() < 0.5)
     else:
         _leave_unflushed_lines(round, chance)

@@ -29,7 +29,7 @@ def _endure(round: Round, chance: Random, is_held: bool, can_erase: bool = True)
             _await_held(round)
             report = round.attempt("doctor")
             round.expect("sigyn retention" in report.text, f"doctor does not report the held segments: {report}")
-        round.linger(0.7)
+        round.await_maintenance(4)
         round.work(chance, chance.randint(0, 3))
         round.meanwhile()
         round.run("retention status")
@@ -71,7 +71,7 @@ def empty_overrides(round: Round, chance: Random) -> None:
         round.stop()
         round.start()
     else:
-        round.linger(1.2)
+        round.await_maintenance(6)
     # A running node may keep its overrides if the file looks truncated.
     _endure(round, chance, is_held="{}" in content)
     round.note("correct the overrides file")

@@ -40,7 +40,7 @@ def _push_to_fenced_node(round: Round, chance: Random) -> None:
         push = pool.submit(round.push, chance, sleeper, once=True)
         time.sleep(0.2)
     push.result()
-    round.linger(0.5)
+    round.await_maintenance(3)
 
 
 def _store_ballast(round: Round, chance: Random, tenant: str) -> None:
@@ -62,7 +62,7 @@ def full_disk(round: Round, chance: Random) -> None:
     round.push(chance)
     round.note("fill the disk")
     node.shim.fill_disk()
-    round.linger(0.3)
+    round.await_maintenance(2)
     round.push(chance, once=True)
     round.stop(kill=chance.random() < 0.4)
     round.note("fill what the server has freed")
@@ -95,7 +95,7 @@ def failing_deletions(round: Round, chance: Random) -> None:
     with round.ongoing(can_erase=False):
         round.provoke_merge(chance.choice(round.nodes), "beta", AGES["beta"][0])
         round.erase(chance, ["beta"])
-        round.linger(1)
+        round.await_maintenance(5)
         round.workload.poll_erasures()
         round.meanwhile()
         round.workload.poll_erasures()

@@ -77,16 +77,16 @@ let package = Package(
         program(
             "sigyn", .cold,
             uses: [
-                "ArgumentParser", "BuildInfo", "Delivery", "LogEngine", "LogModel", "LogQL", "LogSegments", "LokiAPI", "LokiImport",
-                "ServerConfig", "ServerSupport", "SigynServer", "StoreAdmin", "StoreTools",
+                "APIClient", "APIParameters", "ArgumentParser", "BuildInfo", "Delivery", "LogEngine", "LogModel", "LogQL", "LogSegments",
+                "LokiAPI", "LokiImport", "ServerConfig", "ServerSupport", "SigynServer", "StoreAdmin", "StoreTools",
             ]),
         program(
             "logq", .cold,
             uses: [
-                "ArgumentParser", "BuildInfo", "Delivery", "LogAnalysis", "LogModel", "LogQL", "LogqLines", "LokiAPI", "PlainSearch",
-                "Rules",
+                "APIClient", "APIParameters", "ArgumentParser", "BuildInfo", "Delivery", "LogAnalysis", "LogModel", "LogQL", "LogqLines",
+                "LokiAPI", "PlainSearch", "Rules",
             ]),
-        module("LogqLines", .warm, uses: ["LogAnalysis", "LogEngine", "LogModel", "LogParsing", "LogQL", "LokiAPI"]),
+        module("LogqLines", .warm, uses: ["APIClient", "LogAnalysis", "LogEngine", "LogModel", "LogParsing", "LogQL", "LokiAPI"]),
         program("logship", .cold, uses: ["ArgumentParser", "BuildInfo", "Delivery", "LogModel", "LogParsing", "LogShipping", "ShipSetup"]),
 
         // Applications depend on it, so it must stay `.warm`, which has no unsafe flags, and use none of our modules.
@@ -96,17 +96,17 @@ let package = Package(
         module(
             "SigynServer", .warm,
             uses: [
-                "BuildInfo", "CJOSE", "CShims", "Delivery", "HTTPServer", "HTTPTransport", "HTTPTypes", "IngestRules", "LineRules",
-                "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogRetention", "LogScan", "LogStorage", "LogWAL",
-                "Logging", "LokiAPI", "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient", "PlainSearch", "Ruler", "Rules",
+                "APIParameters", "BuildInfo", "CJOSE", "CShims", "Delivery", "HTTPServer", "HTTPTransport", "HTTPTypes", "IngestRules",
+                "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogRetention", "LogScan", "LogStorage",
+                "LogWAL", "Logging", "LokiAPI", "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient", "PlainSearch", "Ruler", "Rules",
                 "ServerConfig", "ServerSupport", "SharedCatalog", "StoreAdmin", "StoreTools", "TenantData", "WebPage", "WorkScheduling",
                 "YAMLInput", "Yams",
             ]),
         module(
             "TenantData", .warm,
             uses: [
-                "BuildInfo", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogScan", "LogSnapshots", "LogStorage",
-                "Logging", "LokiAPI", "ServerConfig", "ServerSupport", "WorkScheduling",
+                "APIParameters", "BuildInfo", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogScan", "LogSnapshots",
+                "LogStorage", "Logging", "LokiAPI", "ServerConfig", "ServerSupport", "WorkScheduling",
             ]),
         module(
             "Ruler", .cold,
@@ -141,7 +141,7 @@ let package = Package(
                 "ServerSupport",
             ]),
         module("GRPCWire", .warm, uses: ["CNghttp2", "LogModel", "LokiAPI"]),
-        module("LokiImport", .warm, uses: ["Delivery", "LogModel", "LokiAPI", "Rules", "ServerSupport"]),
+        module("LokiImport", .warm, uses: ["APIClient", "Delivery", "LogModel", "LokiAPI", "Rules", "ServerSupport"]),
         module("ServerSupport", .warm, uses: ["CShims", "Delivery", "LogModel", "Logging", "LokiAPI"]),
 
         // The agent.
@@ -164,7 +164,7 @@ let package = Package(
         module(
             "LogEngine", .hot, uses: ["CShims", "GoTemplate", "LineStages", "LogModel", "LogQL", "LogScan"], exclude: ["Parse/README.md"]),
         module("ChangeStatistics", .cold, uses: ["LogModel"]),
-        module("LineRules", .hot, uses: ["CRedaction", "LogModel", "Settings"]),
+        module("LineRules", .warm, uses: ["CRedaction", "LogModel", "Settings"]),
         module("LineStages", .hot, uses: ["CShims", "LogModel", "LogQL"]),
         module("PlainSearch", .cold, uses: ["LogModel", "LogQL"]),
         module("LogQL", .warm, uses: ["LogModel"]),
@@ -199,7 +199,9 @@ let package = Package(
         module("ObjectStores", .warm, uses: ["AWS", "CShims", "Delivery", "HTTPTransport", "LogModel"]),
 
         // Shared by all programs.
-        module("LokiAPI", .hot, uses: ["CShims", "Delivery", "HTTPTransport", "LogModel"]),
+        module("APIClient", .warm, uses: ["APIParameters", "CShims", "Delivery", "HTTPTransport", "LogModel", "LokiAPI"]),
+        module("APIParameters", .warm, uses: ["LogModel", "LokiAPI"]),
+        module("LokiAPI", .hot, uses: ["CShims", "LogModel"]),
         module("AWS", .warm, uses: ["CShims", "Delivery", "HTTPTransport", "LogModel"]),
         module("Delivery", .warm, uses: ["LogModel"]),
         module("HTTPTransport", .warm, uses: ["CShims", "LogModel"]),
@@ -227,14 +229,15 @@ let package = Package(
         testLibrary(
             "FuzzTargets",
             uses: [
-                "AWS", "AlloySyntax", "CShims", "GRPCWire", "GoTemplate", "LineStages", "LogAnalysis", "LogCatalog", "LogColumns",
-                "LogEngine", "LogModel", "LogParsing", "LogQL", "LogScan", "LogSegments", "LogSnapshots", "LogStorage", "LokiAPI", "Rules",
-                "TestSupport",
+                "APIClient", "APIParameters", "AWS", "AlloySyntax", "CShims", "GRPCWire", "GoTemplate", "LineStages", "LogAnalysis",
+                "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogScan", "LogSegments", "LogSnapshots",
+                "LogStorage", "LokiAPI", "Rules", "TestSupport",
             ]),
         tests("AWSTests", uses: ["AWS", "Delivery", "HTTPTransport", "LogModel", "TestSupport"]),
         tests("DeliveryTests", uses: ["Delivery", "LogModel", "TestSupport"]),
         tests(
-            "EndToEndTests", uses: ["LogCatalog", "LogModel", "Logging", "LokiAPI", "ServiceLifecycle", "SigynLogging", "TestSupport"],
+            "EndToEndTests",
+            uses: ["APIClient", "LogCatalog", "LogModel", "Logging", "LokiAPI", "ServiceLifecycle", "SigynLogging", "TestSupport"],
             exclude: ["Fixtures"]),
         tests("FuzzTests", uses: ["FuzzTargets", "LogColumns", "LogModel", "LokiAPI", "TestSupport"]),
         tests("GoTemplateTests", uses: ["GoTemplate", "LogModel", "TestSupport"]),
@@ -264,7 +267,9 @@ let package = Package(
                 "LogStorage", "LogWAL", "ObjectStores", "StoreTools", "TestSupport",
             ],
             exclude: ["Fixtures"]),
-        tests("LokiAPITests", uses: ["CShims", "Delivery", "LogModel", "LokiAPI", "TestSupport"], exclude: ["Fixtures"]),
+        tests(
+            "LokiAPITests", uses: ["APIClient", "APIParameters", "CShims", "Delivery", "LogModel", "LokiAPI", "TestSupport"],
+            exclude: ["Fixtures"]),
         tests("ObjectStoresTests", uses: ["AWS", "Delivery", "LogModel", "ObjectStores", "TestSupport"]),
         tests("RulesTests", uses: ["LogEngine", "LogModel", "LogQL", "LokiAPI", "Rules", "TestSupport"]),
         tests("SettingsTests", uses: ["LogModel", "Settings", "TestSupport", "YAMLInput"]),

@@ -1,4 +1,4 @@
-import LokiAPI
+import APIClient
 import Rules
 import ServerSupport
 

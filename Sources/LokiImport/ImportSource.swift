@@ -1,3 +1,4 @@
+import APIClient
 import Delivery
 import LogModel
 import LokiAPI

@@ -1,3 +1,5 @@
+import APIClient
+import APIParameters
 import LogModel
 import LogQL
 import LogqLines

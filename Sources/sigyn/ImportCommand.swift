@@ -1,3 +1,5 @@
+import APIClient
+import APIParameters
 import ArgumentParser
 import Delivery
 import Glibc

@@ -1,5 +1,5 @@
+import APIClient
 import LogModel
-import LokiAPI
 import TestSupport
 import Testing
 

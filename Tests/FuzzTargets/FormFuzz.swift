@@ -1,3 +1,4 @@
+import APIParameters
 import LokiAPI
 
 extension FuzzTarget {

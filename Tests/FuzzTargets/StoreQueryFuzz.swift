@@ -1,3 +1,4 @@
+import APIParameters
 import LogAnalysis
 import LogCatalog
 import LogEngine

@@ -96,7 +96,11 @@ public final class Regex2: @unchecked Sendable {
     public func captures(_ bytes: UnsafeRawBufferPointer, from offset: Int = 0) -> [Range<Int>?]? {
         var bounds = [Int64](repeating: -1, count: 2 * (groupCount + 1))
         guard shim_re2_captures(handle, bytes.baseAddress, bytes.count, offset, &bounds, Int32(groupCount + 1)) else { return nil }
-        return (0...groupCount).map { bounds[2 * $0] < 0 ? nil : Int(bounds[2 * $0])..<Int(bounds[2 * $0 + 1]) }
+        return (0...groupCount).map { (group: Int) -> Range<Int>? in
+            let start = Int(bounds[2 * group])
+            let end = Int(bounds[2 * group + 1])
+            return start < 0 ? nil : start..<end
+        }
     }
 
     /// Names of the groups by number (1-based); nil for unnamed ones.

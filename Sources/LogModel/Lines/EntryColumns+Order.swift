@@ -39,7 +39,10 @@ extension EntryColumns {
     public func sortedUnique() -> EntryColumns {
         if zip(timestamps, timestamps.dropFirst()).allSatisfy({ $0 < $1 }) { return self }
         // The index makes the sort stable: two lines with one timestamp keep the order they arrived in.
-        let order = (0..<count).sorted { timestamps[$0] != timestamps[$1] ? timestamps[$0] < timestamps[$1] : $0 < $1 }
+        let order = (0..<count).sorted { (left: Int, right: Int) -> Bool in
+            if timestamps[left] == timestamps[right] { return left < right }
+            return timestamps[left] < timestamps[right]
+        }
         var out = EntryColumns()
         out.reserve(rows: count, bytes: lines.count)
         lines.withUnsafeBytes { lines in

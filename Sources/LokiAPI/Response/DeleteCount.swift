@@ -32,7 +32,7 @@ public struct DeleteCount: Equatable, Sendable {
         return object.closed
     }
 
-    init(json bytes: [UInt8]) throws(FormatError) {
+    public init(json bytes: [UInt8]) throws(FormatError) {
         let json = try JSONValue(parsing: bytes)
         guard let lines = json["lines"]?.integer, let failedLines = json["failedLines"]?.integer, let end = try Self.time(json["end"])
         else { throw FormatError(.invalid("expected lines, failedLines and end"), at: 0) }

@@ -21,7 +21,7 @@ public enum WebSocketKey {
         }
     }
 
-    static func random(using random: inout some RandomNumberGenerator) -> String {
+    public static func random(using random: inout some RandomNumberGenerator) -> String {
         Base64.encoded((0..<16).map { _ in UInt8.random(in: 0...255, using: &random) })
     }
 }

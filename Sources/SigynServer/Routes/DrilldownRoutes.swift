@@ -1,3 +1,4 @@
+import APIParameters
 import BuildInfo
 import HTTPServer
 import HTTPTypes

@@ -1,3 +1,4 @@
+import APIParameters
 import HTTPServer
 import HTTPTypes
 import LogModel

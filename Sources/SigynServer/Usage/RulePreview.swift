@@ -1,3 +1,4 @@
+import APIParameters
 import IngestRules
 import LineRules
 import LogEngine

@@ -1,3 +1,4 @@
+import APIParameters
 import LogEngine
 import LogModel
 import LogQL

@@ -1,3 +1,4 @@
+import APIParameters
 import LogCatalog
 import LogEngine
 import LogModel

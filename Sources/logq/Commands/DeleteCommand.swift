@@ -1,7 +1,7 @@
+import APIClient
 import ArgumentParser
 import LogModel
 import LogqLines
-import LokiAPI
 
 /// `logq delete create '{app="shop"} |= "secret"' --since 1d`, `logq delete list`, `logq delete cancel ID`
 struct DeleteCommand: ParsableCommand {

@@ -1,7 +1,7 @@
+import APIClient
 import ArgumentParser
 import LogModel
 import LogqLines
-import LokiAPI
 
 /// `logq labels` and `logq labels app`
 struct LabelsCommand: ParsableCommand {

@@ -1,7 +1,7 @@
+import APIClient
 import ArgumentParser
 import LogModel
 import LogqLines
-import LokiAPI
 import Rules
 
 /// `logq rules check orders.yaml`, `logq rules test orders.test.yaml`, `logq rules sync *.yaml`

@@ -1,7 +1,7 @@
+import APIClient
 import ArgumentParser
 import LogModel
 import LogqLines
-import LokiAPI
 
 /// `logq series '{env="prod"}' --analyze-labels`
 struct SeriesCommand: ParsableCommand {

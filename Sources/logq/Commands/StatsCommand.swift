@@ -1,7 +1,7 @@
+import APIClient
 import ArgumentParser
 import LogModel
 import LogqLines
-import LokiAPI
 
 /// `logq stats '{app="shop"}' --since 1d`
 struct StatsCommand: ParsableCommand {

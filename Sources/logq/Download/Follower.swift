@@ -1,3 +1,5 @@
+import APIClient
+import APIParameters
 import Glibc
 import LogModel
 import LogqLines

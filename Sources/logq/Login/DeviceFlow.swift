@@ -1,6 +1,6 @@
+import APIClient
 import LogModel
 import LogqLines
-import LokiAPI
 
 /// The OAuth device flow (RFC 8628): the user confirms a code in any browser, also on another machine.
 struct DeviceFlow {

@@ -1,3 +1,4 @@
+import APIClient
 import LogModel
 import LogqLines
 import LokiAPI

@@ -1,3 +1,4 @@
+import APIClient
 import BuildInfo
 import Glibc
 import LogModel

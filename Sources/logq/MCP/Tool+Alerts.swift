@@ -1,6 +1,6 @@
+import APIClient
 import LogModel
 import LogqLines
-import LokiAPI
 
 extension Tool {
     static let alerts = Tool(

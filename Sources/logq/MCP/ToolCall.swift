@@ -1,6 +1,6 @@
+import APIClient
 import LogModel
 import LogqLines
-import LokiAPI
 
 extension Int64 {
     static let nanosecondsPerMillisecond: Int64 = 1_000_000

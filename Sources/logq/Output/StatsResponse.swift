@@ -1,3 +1,4 @@
+import APIClient
 import LogAnalysis
 import LogModel
 import LogQL

@@ -1,6 +1,6 @@
+import APIClient
 import Glibc
 import LogqLines
-import LokiAPI
 import Rules
 
 /// Rules in files and on a server.

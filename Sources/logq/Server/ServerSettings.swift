@@ -1,7 +1,7 @@
+import APIClient
 import Delivery
 import Glibc
 import LogqLines
-import LokiAPI
 
 /// What a command needs to know of a server, as texts, each with the place it comes from: flags, a profile, the environment.
 ///

@@ -1,7 +1,7 @@
+import APIClient
 import ArgumentParser
 import Glibc
 import LogModel
-import LokiAPI
 import ServerSupport
 
 /// `sigyn demo`: feeds a server made-up logs over HTTP, like any client.

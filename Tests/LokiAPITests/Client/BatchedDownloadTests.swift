@@ -2,6 +2,7 @@ import LogModel
 import TestSupport
 import Testing
 
+@testable import APIClient
 @testable import LokiAPI
 
 @Suite struct BatchedDownloadTests {

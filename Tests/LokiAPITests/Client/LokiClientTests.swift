@@ -2,7 +2,7 @@ import LogModel
 import TestSupport
 import Testing
 
-@testable import LokiAPI
+@testable import APIClient
 
 @Suite struct LokiClientTests {
     @Test(arguments: ["", "ftp://host", "http://", "http://host?x", "http://ho st", "http://host/\n"])

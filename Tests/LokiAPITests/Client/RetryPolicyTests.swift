@@ -1,5 +1,5 @@
+import APIClient
 import Delivery
-import LokiAPI
 import Synchronization
 import TestSupport
 import Testing

@@ -1,6 +1,7 @@
 import LogModel
 import Testing
 
+@testable import APIClient
 @testable import LokiAPI
 
 @Suite struct TailProgressTests {

@@ -1,3 +1,4 @@
+import APIParameters
 import LogModel
 import LokiAPI
 import Testing

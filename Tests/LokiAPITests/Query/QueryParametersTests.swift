@@ -1,6 +1,7 @@
 import LogModel
 import Testing
 
+@testable import APIParameters
 @testable import LokiAPI
 
 @Suite struct QueryParametersTests {

@@ -1,6 +1,7 @@
 import TestSupport
 import Testing
 
+@testable import APIClient
 @testable import LokiAPI
 
 @Suite struct WebSocketFrameTests {

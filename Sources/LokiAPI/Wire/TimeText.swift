@@ -3,12 +3,12 @@ import LogModel
 /// Times as they are written in parameters and messages.
 public enum TimeText {
     /// Why a time cannot be read, in the words of Go's strconv.
-    struct Unreadable: Error {
-        var message: String
+    public struct Unreadable: Error {
+        public var message: String
     }
 
     /// A `start`, `end` or `time` parameter: decimal seconds, whole seconds (at most 10 characters), nanoseconds, or RFC 3339.
-    static func parameter(_ text: String) throws(Unreadable) -> Timestamp {
+    public static func parameter(_ text: String) throws(Unreadable) -> Timestamp {
         if text.utf8.contains(UInt8(ascii: ".")), let seconds = Double(text), seconds.isFinite {
             return decimalSeconds(seconds)
         }
@@ -24,7 +24,7 @@ public enum TimeText {
     }
 
     /// Returns the parameter for a time: nanoseconds, with leading zeros close to 1970, where ten digits or fewer would be read as seconds.
-    static func parameter(for time: Timestamp) -> String {
+    public static func parameter(for time: Timestamp) -> String {
         if time == 0 { return "0" }
         let digits = String(time.magnitude)
         let padding = String(repeating: "0", count: max(0, 11 - digits.utf8.count))

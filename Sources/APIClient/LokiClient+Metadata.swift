@@ -1,4 +1,5 @@
 import LogModel
+import LokiAPI
 
 /// Totals of the streams that match a selector, as the server tells them.
 public struct IndexTotals: Equatable, Sendable {

@@ -1,4 +1,5 @@
 import LogModel
+import LokiAPI
 
 /// Parameters of a request to delete entries: `POST /loki/api/v1/delete`.
 public struct DeleteParameters: Sendable, Equatable {

@@ -1,4 +1,5 @@
 import LogModel
+import LokiAPI
 
 /// Parameters of `/query_range`.
 public struct RangeQueryParameters: Sendable, Equatable {

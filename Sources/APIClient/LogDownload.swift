@@ -1,5 +1,6 @@
 import HTTPTransport
 import LogModel
+import LokiAPI
 
 /// The lines of a log query, batch by batch: by Sigyn's cursor, and from a server without it by ``BatchedDownload``.
 public struct LogDownload {

@@ -1,4 +1,5 @@
 import LogModel
+import LokiAPI
 
 /// Parameters of `/tail`.
 public struct TailParameters: Sendable, Equatable {

@@ -41,7 +41,7 @@ public struct QueryAnswer: Sendable {
         return answer
     }
 
-    static func strings(_ reader: inout JSONReader) throws(FormatError) -> [String] {
+    public static func strings(_ reader: inout JSONReader) throws(FormatError) -> [String] {
         var out: [String] = []
         if reader.null() { return out }
         try reader.openArray()
@@ -95,7 +95,7 @@ public struct QueryAnswer: Sendable {
 }
 
 /// Streams of an answer, with or without categorised labels.
-enum StreamsReader {
+public enum StreamsReader {
     static func streams(_ reader: inout JSONReader) throws(FormatError) -> [ResultStream] {
         var out: [ResultStream] = []
         try reader.openArray()
@@ -116,7 +116,7 @@ enum StreamsReader {
         return out
     }
 
-    static func labels(_ reader: inout JSONReader) throws(FormatError) -> Labels {
+    public static func labels(_ reader: inout JSONReader) throws(FormatError) -> Labels {
         var pairs: [Label] = []
         try reader.openObject()
         while let name = try reader.nextKey() { pairs.append(Label(name, try reader.string())) }

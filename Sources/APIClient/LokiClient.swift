@@ -1,6 +1,7 @@
 import Delivery
 import HTTPTransport
 import LogModel
+import LokiAPI
 
 /// Talks to a server of Loki's protocol: one connection, one blocking call at a time.
 ///

@@ -1,4 +1,6 @@
+import APIParameters
 import LogModel
+import LokiAPI
 
 /// Log lines as they come: what `/tail` sends, message after message.
 ///

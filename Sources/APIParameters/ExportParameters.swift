@@ -1,4 +1,5 @@
 import LogModel
+import LokiAPI
 
 /// Parameters of `/sigyn/api/v1/export`.
 public struct ExportParameters: Sendable, Equatable {

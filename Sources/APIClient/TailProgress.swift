@@ -1,4 +1,5 @@
 import LogModel
+import LokiAPI
 
 /// Tells new rows of a tail from those seen before, when it had to connect again: a pure value.
 ///

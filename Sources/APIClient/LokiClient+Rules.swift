@@ -1,4 +1,5 @@
 import HTTPTransport
+import LokiAPI
 
 extension LokiClient {
     /// Rule groups by namespace, as YAML; nil: there are none.

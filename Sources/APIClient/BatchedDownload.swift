@@ -1,4 +1,5 @@
 import LogModel
+import LokiAPI
 
 /// Fetches more log lines than a server answers at once: a pure value that says what to ask next and which rows are new.
 ///

@@ -1,4 +1,5 @@
 import LogModel
+import LokiAPI
 
 extension LokiClient {
     /// Bytes of streams by label set or by label name: a vector, or with a step a matrix.

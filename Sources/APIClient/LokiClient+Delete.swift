@@ -1,5 +1,6 @@
 import HTTPTransport
 import LogModel
+import LokiAPI
 
 /// A request to delete lines, as the server lists it.
 public struct DeleteRequest: Equatable, Sendable {

@@ -1,4 +1,5 @@
 import LogModel
+import LokiAPI
 
 /// Parameters of `/index/volume` and `/index/volume_range`.
 public struct VolumeParameters: Sendable, Equatable {

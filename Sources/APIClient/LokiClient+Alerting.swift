@@ -1,5 +1,6 @@
 import HTTPTransport
 import LogModel
+import LokiAPI
 
 /// Silences and receivers, which only Sigyn has.
 extension LokiClient {

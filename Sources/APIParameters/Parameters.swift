@@ -1,4 +1,5 @@
 import LogModel
+import LokiAPI
 
 /// Single parameters and their checks, shared by the routes.
 enum Parameters {

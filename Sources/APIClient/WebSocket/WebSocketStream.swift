@@ -1,5 +1,6 @@
 import CShims
 import LogModel
+import LokiAPI
 
 /// The client's end of a websocket over libcurl's connection, plain or TLS: blocking, for one thread.
 final class WebSocketStream {

@@ -1,4 +1,5 @@
 import LogModel
+import LokiAPI
 
 extension LokiClient {
     /// Why a search has found nothing.

@@ -1,3 +1,5 @@
+import LokiAPI
+
 /// Puts the frames of a websocket together to messages: a pure value that gets bytes and says what to do.
 package struct WebSocketMessages {
     package enum Event: Equatable {

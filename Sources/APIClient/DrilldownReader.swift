@@ -1,4 +1,5 @@
 import LogModel
+import LokiAPI
 
 /// Reads the answers of `patterns`, `detected_fields` and `detected_field`; an object without the list holds none.
 enum DrilldownReader {

@@ -172,18 +172,22 @@ stage-arm64:
 
 ##@ Checks against data outside the repository (docs/design/testing.md)
 
-conformance: build ## compare with responses and rules recorded from Loki [CHECK= SET= PUSH=json|proto RESTART=1 PLAIN=1 RULES=only STORE=s3 JSON=out.json ARGS='--diff']
+# Stops before the build if the path in a variable is missing.
+outside-%:
+	@[ -e "$($*)" ] || { echo "cannot find $*=$($*): this data is not in the repository (docs/design/testing.md#outside-data)" >&2; exit 2; }
+
+conformance: outside-CHECK build ## compare with responses and rules recorded from Loki [CHECK= SET= PUSH=json|proto RESTART=1 PLAIN=1 RULES=only STORE=s3 JSON=out.json ARGS='--diff']
 	@$(WITH_STORE) scripts/setup/python scripts/test/conformance.py --binaries $(BINARIES) --check $(CHECK) --set $(SET) --push $(PUSH) \
 	  $(if $(filter-out 0,$(RESTART)),--restart) $(if $(filter-out 0,$(PLAIN)),--plain) $(if $(filter only,$(RULES)),--only-rules) $(if $(JSON),--json $(JSON)) -- $(ARGS)
 
-cluster-conformance: build ## run conformance with pushes to one node and queries to another [KILLED=1: kill the first before querying; TABLE=1]
+cluster-conformance: outside-CHECK build ## run conformance with pushes to one node and queries to another [KILLED=1: kill the first before querying; TABLE=1]
 	@scripts/lib/with-s3 $(if $(filter-out 0,$(TABLE)),--table) scripts/setup/python scripts/test/conformance.py --binaries $(BINARIES) --check $(CHECK) --set $(SET) --push $(PUSH) \
 	  --cluster $(if $(filter-out 0,$(KILLED)),killed,both) $(if $(filter-out 0,$(PLAIN)),--plain) $(if $(JSON),--json $(JSON)) -- $(ARGS)
 
-samples: logship-program ## compare logship's parsers with an independent reader [SAMPLES=../shared/samples]
+samples: outside-SAMPLES logship-program ## compare logship's parsers with an independent reader [SAMPLES=../shared/samples]
 	@scripts/setup/python scripts/test/samples.py --logship $(BINARIES)/logship $(SAMPLES)
 
-faults: build     ## run the regression scripts for reported faults [FAULTS= DIR=data ONLY=name JOBS=1]
+faults: outside-FAULTS build ## run the regression scripts for reported faults [FAULTS= DIR=data ONLY=name JOBS=1]
 	@scripts/setup/system-packages faults
 	@$(TIMED) faults scripts/setup/python scripts/test/faults.py --binaries $(BINARIES) --faults $(FAULTS) --directory "$(DIR)" --only "$(ONLY)" \
 	  $(if $(JOBS),--jobs $(JOBS))
@@ -253,7 +257,7 @@ bench-week: server
 	  $(if $(SEED),--seed $(SEED)) $(if $(ONLY),--only "$(ONLY)") $(if $(JSON),--json $(JSON)) $(ARGS)
 
 bench-cliffs: server
-	@$(TIMED) bench-cliffs scripts/setup/python -m cliffs $(BINARIES) $(ARGS)
+	@$(TIMED) bench-cliffs scripts/setup/python -m cliffs $(BINARIES) $(if $(MB),--megabytes $(MB)) $(if $(ONLY),--only "$(ONLY)") $(ARGS)
 
 bench-analytics: server
 	@programs=$$(scripts/setup/venv .venv-analytics requirements-analytics.txt) && PYTHONPATH=scripts/lib:scripts/bench $(TIMED) bench-analytics \

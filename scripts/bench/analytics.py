@@ -41,7 +41,7 @@ from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
 from urllib.parse import urlencode
 
-from log_stores import CATEGORIZED_LABELS, Sigyn, sigyn_in
+from log_stores import CATEGORIZED_LABELS, Sigyn, positive_size, sigyn_in
 from week.loading import SIGYN_CONFIG, load
 from week.logs import ALL, EDGE, HOUR, PLATFORM, SECOND, SHOP, Hour, Json, Service
 from week.pushes import LINE_HEADS
@@ -580,13 +580,18 @@ def report(run: Json) -> None:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("sigyn", type=sigyn_in, metavar="BINARIES")
-    parser.add_argument("--gb", type=float, default=1.0)
+    parser.add_argument("--gb", type=positive_size, default=1.0)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--json", type=Path)
     parser.add_argument("--keep", type=Path)
     parser.add_argument("--only", type=lambda text: text.split(","), default=[""])
     parser.add_argument("--stores", type=lambda text: text.split(","), default=STORES)
     options = parser.parse_args()
+    names = [question.name for question in questions("")]
+    if not any(word in name for word in options.only for name in names):
+        parser.error(f"--only matches none of the questions: {', '.join(names)}")
+    if unknown := set(options.stores) - set(STORES):
+        parser.error(f"invalid --stores {', '.join(sorted(unknown))}: expected some of {', '.join(STORES)}")
     with tempfile.TemporaryDirectory(prefix="analytics-") as folder:
         work: Path = (options.keep or Path(folder)).resolve()
         work.mkdir(parents=True, exist_ok=True)

@@ -24,7 +24,7 @@ from random import Random
 from typing import Any, NamedTuple
 from urllib.parse import urlencode
 
-from log_stores import JSON_BODY, Sigyn, sigyn_in
+from log_stores import JSON_BODY, Sigyn, positive_size, sigyn_in
 from server_process import ServerError
 
 Answer = dict[tuple[str, int], float]  # samples by labels and time; lines by text and time, each as 1
@@ -197,7 +197,7 @@ def compare(server: Server, pair: Pair, ids: list[str]) -> tuple[float, bool]:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("sigyn", type=sigyn_in, metavar="BINARIES")
-    parser.add_argument("--megabytes", type=float, default=100)
+    parser.add_argument("--megabytes", type=positive_size, default=100)
     parser.add_argument("--only", type=lambda text: text.split(","), default=[""])
     parser.add_argument("--explain", action="store_true", help="print the query and the plan of each second spelling")
     options = parser.parse_args()

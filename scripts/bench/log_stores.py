@@ -1,5 +1,6 @@
 """Runs and meters Sigyn, Loki and VictoriaLogs for the benchmarks: each is one process on loopback."""
 import json
+import math
 import os
 import re
 import shutil
@@ -33,6 +34,14 @@ def existing_program(text: str) -> Path:
 def sigyn_in(directory: str) -> Path:
     """Validates a command-line argument that names the directory of the programs."""
     return existing_program(f"{directory}/sigyn")
+
+
+def positive_size(text: str) -> float:
+    """Validates a command-line argument that is an amount of data."""
+    size = float(text)
+    if not 0 < size < math.inf:
+        raise ArgumentTypeError(f"invalid size `{text}`: expected a number above 0")
+    return size
 
 
 class Store:

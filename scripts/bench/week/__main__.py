@@ -28,7 +28,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from log_stores import Sigyn, VictoriaLogs, existing_program, sigyn_in
+from log_stores import Sigyn, VictoriaLogs, existing_program, positive_size, sigyn_in
 from week.clients import Client, SigynClient, VictoriaLogsClient
 from week.loading import SIGYN_CONFIG, load
 from week.logs import (
@@ -100,7 +100,7 @@ def report_growth(small: Json, large: Json) -> None:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("sigyn", type=sigyn_in, metavar="BINARIES")
-    parser.add_argument("--gigabytes", type=float, default=3.0)
+    parser.add_argument("--gigabytes", type=positive_size, default=3.0)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--vlogs-bin", type=existing_program)
     parser.add_argument("--json", type=Path)
@@ -121,6 +121,9 @@ def main() -> int:
         week, ingested = pickle.loads(kept.read_bytes())
         if len(ingested) < len(clients):
             parser.error(f"{work} was loaded without VictoriaLogs")
+        names = [f"{query.name} {truth.name}" for truth in week.truths for query in queries(week, truth)]
+        if not any(word in name for word in options.only for name in names):
+            parser.error(f"--only matches none of the queries: {', '.join(names)}")
         results = {client.store.name: {"figures": ingested[client.store.name], "mistakes": {}} for client in clients}
         for client in clients:
             measure(client, week, results[client.store.name], options.only)

@@ -22,7 +22,10 @@ defaults:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    container: swift:6.3-bookworm
+    container:
+      image: swift:6.3-bookworm
+      # The tests of logship's bundle mount /proc in a namespace of their own, which Docker's default profiles deny.
+      options: --privileged
     timeout-minutes: 180
     steps:
       - name: Prepare the container

@@ -14,7 +14,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
-# The last commit without these checks. Only its files can be exempt.
+# Release 0.2.0, the last without these checks. Only its files can be exempt.
 EXEMPT_COMMIT = "af7b7e8"
 TEST_PREFIXES = ("Tests/", "scripts/test/", "scripts/lint/test_")
 

@@ -41,6 +41,8 @@ def main():
     parser.add_argument("folder")
     parser.add_argument("--jobs", type=int, default=3)
     arguments = parser.parse_args()
+    if not (HERE / arguments.folder / "__init__.py").exists():
+        sys.exit(f"cannot discover the tests of {arguments.folder}: expected the file {HERE / arguments.folder / '__init__.py'}")
     loader = unittest.TestLoader()
     suite = loader.discover(HERE / arguments.folder, top_level_dir=HERE)
     if loader.errors or not suite.countTestCases():

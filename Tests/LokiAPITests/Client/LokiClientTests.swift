@@ -1,4 +1,5 @@
 import LogModel
+import LokiAPI
 import TestSupport
 import Testing
 

@@ -1,5 +1,6 @@
 import APIClient
 import LogModel
+import LokiAPI
 import TestSupport
 import Testing
 

@@ -20,12 +20,25 @@ public enum OwnThread {
         pthread_attr_init(&attributes)
         pthread_attr_setdetachstate(&attributes, Int32(PTHREAD_CREATE_DETACHED))
         defer { pthread_attr_destroy(&attributes) }
-        let failed = pthread_create(
-            &thread, &attributes,
-            { context in
-                context.map { Unmanaged<Body>.fromOpaque($0).takeRetainedValue().run() }
-                return nil
-            }, context)
+        let failed = retryCreation {
+            pthread_create(
+                &thread, &attributes,
+                { context in
+                    context.map { Unmanaged<Body>.fromOpaque($0).takeRetainedValue().run() }
+                    return nil
+                }, context)
+        }
         precondition(failed == 0, "pthread_create failed with \(failed)")
+    }
+
+    /// Repeats `create` for up to ten seconds while it returns EAGAIN, and returns its last result.
+    /// Linux refuses new threads at a limit of tasks, and also while another thread of the process is in `execve`.
+    static func retryCreation(pause: () -> Void = { usleep(10_000) }, _ create: () -> Int32) -> Int32 {
+        for _ in 0..<1000 {
+            let result = create()
+            guard result == EAGAIN else { return result }
+            pause()
+        }
+        return EAGAIN
     }
 }

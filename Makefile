@@ -59,7 +59,7 @@ help:
 ##@ Start here
 
 run: BUILD = dev
-run:              ## start a server on 127.0.0.1:3100 with demo logs [DEMO=0: no demo logs; LISTEN=host:port; NODES=3: a local cluster]
+run:              ## start a server on 127.0.0.1:3100 with demo logs [DEMO=0: no demo logs; LISTEN=host:port; DATA_DIR=./data; NODES=3: a local cluster]
 	@$(MAKE) server BUILD=$(BUILD)
 	@$(if $(IS_DEV),echo 'This is the development build; packages and benchmarks use `make build`.')
 ifneq ($(filter-out 0 1,$(NODES)),)

@@ -150,6 +150,7 @@ class ServerProcess:
     def __init__(self, command: Sequence[str | Path], url: str, log: Path, environment: Mapping[str, str] | None = None,
                  directory: Path | None = None) -> None:
         self.url, self.log = url, log
+        self.program = command[0]
         with log.open("ab") as output:
             self.process = subprocess.Popen(
                 command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, cwd=directory, start_new_session=True,
@@ -166,7 +167,8 @@ class ServerProcess:
     def await_ready(self, seconds: float = PATIENCE, path: str = "/ready", statuses: Container[int] = (200,)) -> None:
         if problem := self.startup_problem(seconds, path, statuses):
             self.stop(kill=True)
-            raise ServerError(f"the server {problem}; the end of {self.log}:\n{self.log.read_text(errors='replace')[-1000:]}")
+            output = self.log.read_text(errors="replace")[-1000:]
+            raise ServerError(f"{self.program} {problem}; the end of {self.log}:\n{output}")
 
     def stop(self, kill: bool = False, seconds: float = 120) -> float:
         """Sends SIGTERM, and SIGKILL after the timeout. Returns the CPU seconds of the server's whole life, shutdown included."""

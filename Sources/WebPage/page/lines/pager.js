@@ -143,6 +143,8 @@ export class Pager {
         try {
             await load(signal);
             this.#trim(isAtEnd);
+            // The reader may have reached the new end during the load, and then no scroll event follows.
+            this.list.later();
         } catch (error) {
             if (signal.aborted) return;
             notice(/** @type {Error} */ (error).message, () => { notice(""); this.list.draw(); }, "Try again");

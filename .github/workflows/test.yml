@@ -1,4 +1,4 @@
-# Runs the linters and `make test` for each pull request, and `make test-all`, with all random seeds, every night.
+# Runs the linters and `make test` for each pull request, and every night `make test-all`, with all random seeds, and crash rounds with fresh ones.
 name: test
 
 on:
@@ -26,7 +26,7 @@ jobs:
       image: swift:6.3-bookworm
       # The tests of logship's bundle mount /proc in a namespace of their own, which Docker's default profiles deny.
       options: --privileged
-    timeout-minutes: 180
+    timeout-minutes: 300
     steps:
       - name: Prepare the container
         run: |
@@ -42,6 +42,12 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - run: make lint
       - run: make ${{ github.event_name == 'pull_request' && 'test' || 'test-all' }}
+      - name: Crash rounds
+        if: github.event_name != 'pull_request' && !cancelled()
+        run: |
+          make crash ROUNDS=1000
+          make crash ROUNDS=200 STORE=s3
+          make cluster-crash ROUNDS=200
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

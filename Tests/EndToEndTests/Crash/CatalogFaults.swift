@@ -1,4 +1,5 @@
 import Glibc
+import Synchronization
 import TestSupport
 
 /// What can happen to the catalog of a server: its syncs fail although the bytes are written, it is lost, or an older one takes its place.
@@ -7,6 +8,7 @@ final class CatalogFaults: Sendable {
     private let flag: String
     private let older: String
     private let library: String
+    private let copies = Atomic(0)
 
     /// - Parameter folder: where the library and what else it needs may lie.
     init(in folder: TemporaryFolder) throws {
@@ -27,14 +29,18 @@ final class CatalogFaults: Sendable {
     private static let files = ["catalog.sqlite", "catalog.sqlite-wal", "catalog.sqlite-shm"]
 
     /// Keeps a copy of the catalog, as an administrator might. The server must not run.
-    func keep(of dataFolder: String) throws { try Self.copy(from: dataFolder, to: older) }
+    func keep(of dataFolder: String) throws {
+        try Self.copy(from: dataFolder, to: "\(older)-\(copies.add(1, ordering: .relaxed).oldValue)")
+    }
 
     func lose(of dataFolder: String) { for file in Self.files { unlink("\(dataFolder)/\(file)") } }
 
-    /// Puts the kept copy in the catalog's place; answers false when there is none.
-    func restore(to dataFolder: String) throws -> Bool {
-        guard access(older, F_OK) == 0 else { return false }
-        try Self.copy(from: older, to: dataFolder)
+    /// Puts one of the kept copies in the catalog's place, most often a recent one. Returns false if there is none.
+    func restore(to dataFolder: String, using random: inout SeededRandom) throws -> Bool {
+        let all = 0..<copies.load(ordering: .relaxed)
+        let candidates = random.oneIn(3) ? all : all.suffix(2)
+        guard let number = candidates.randomElement(using: &random) else { return false }
+        try Self.copy(from: "\(older)-\(number)", to: dataFolder)
         return true
     }
 

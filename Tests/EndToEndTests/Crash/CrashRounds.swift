@@ -121,7 +121,7 @@ final class CrashRounds: @unchecked Sendable {
         case 0:
             catalog.lose(of: server.dataFolder)
             catalogsLost += 1
-        case 1, 2: catalogsOlder += try catalog.restore(to: server.dataFolder) ? 1 : 0
+        case 1, 2: catalogsOlder += try catalog.restore(to: server.dataFolder, using: &random) ? 1 : 0
         case 3...5: try catalog.keep(of: server.dataFolder)
         default: break
         }

@@ -93,8 +93,9 @@ public struct CatalogChange: Sendable {
 
     /// What ``CatalogState/nextSegment`` is at least behind this change.
     public var nextSegment: UInt64? {
-        let added = adding.map(\.id).max().map { min($0, UInt64(Int64.max) - 1) + 1 }
-        return [added, reservingSegments].compactMap { $0 }.max()
+        let ids = adding.map(\.id) + lifecycle.retiring.map(\.segment)
+        let afterUsed = ids.max().map { min($0, UInt64(Int64.max) - 1) + 1 }
+        return [afterUsed, reservingSegments].compactMap { $0 }.max()
     }
 
     public init(adding: [SegmentRecord] = [], removing: [UInt64] = [], flushedLog: UInt64? = nil) {

@@ -32,6 +32,10 @@ extension Retirement {
         json.set("reason", .text(reason.rawValue))
         json.set("at", time)
         extent?.write(to: &json)
+        if let rows { json.set("rows", rows) }
+        if let objectBytes { json.set("object_bytes", objectBytes) }
+        if let objectCRC { json.set("object_crc", objectCRC) }
+        if let rewrite { json.set("rewrite", rewrite) }
         return json.value
     }
 
@@ -41,6 +45,10 @@ extension Retirement {
         else { return nil }
         self.init(object: object, reason, at: time)
         (self.segment, extent) = (segment, Extent(json))
+        rows = json["rows"]?.integer.map(Int.init)
+        objectBytes = json["object_bytes"]?.integer.map(Int.init)
+        objectCRC = json["object_crc"]?.unsigned.flatMap(UInt32.init(exactly:))
+        rewrite = json["rewrite"]?.unsigned
     }
 }
 

@@ -20,10 +20,18 @@ public struct Retirement: Hashable, Sendable {
     public var extent: Extent?
     public var reason: Reason
     public var time: Timestamp
+    /// With the extent, these identify the condemned bytes. Releases before 0.6.0 record none of them.
+    public var rows: Int?
+    public var objectBytes: Int?
+    /// The CRC-32C of the whole object, if its contents are unknown.
+    public var objectCRC: UInt32?
+    /// The segment that has the remaining entries, if retention or a delete request has rewritten this one.
+    public var rewrite: UInt64?
 
     public init(_ record: SegmentRecord, _ reason: Reason, at time: Timestamp) {
         self.init(object: record.objectID, reason, at: time)
         (segment, extent) = (record.id, record.extent)
+        (rows, objectBytes) = (record.rows, record.objectBytes)
     }
 
     public init(object: UInt64, _ reason: Reason, at time: Timestamp) {
@@ -49,10 +57,13 @@ public struct Extent: Hashable, Sendable, CustomStringConvertible {
 extension SegmentRecord {
     public var objectID: UInt64 { place?.object ?? id }
     public var extent: Extent { Extent(tenant: tenant, first: firstTime, last: lastTime) }
+    /// The size of the object that holds it.
+    public var objectBytes: Int { place?.objectBytes ?? storedBytes }
 
-    /// Returns whether this segment may be the result of the merge that retired another.
+    /// Returns whether this segment may be the result of the merge or rewrite that retired another.
     public func mayReplace(_ retirement: Retirement) -> Bool {
-        retirement.reason == .replaced && !isFlushed && retirement.extent?.overlaps(extent) == true
+        if let rewrite = retirement.rewrite { return rewrite == id }
+        return retirement.reason == .replaced && !isFlushed && retirement.extent?.overlaps(extent) == true
     }
 }
 

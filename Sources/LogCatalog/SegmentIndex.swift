@@ -50,6 +50,12 @@ public struct SegmentIndex: Sendable {
 
     public func day(_ number: Int64, of tenant: String) -> Day? { tenants[tenant]?.day(number) }
 
+    public func segments(overlapping extent: Extent) -> [SegmentRecord] {
+        tenants[extent.tenant]?.records(from: extent.first, through: extent.last) ?? []
+    }
+
+    public func overlaps(_ extent: Extent) -> Bool { !segments(overlapping: extent).isEmpty }
+
     public func highestID(in range: Range<UInt64>) -> UInt64? {
         locations.last(below: range.upperBound).flatMap { range.contains($0.id) ? $0.id : nil }
     }

@@ -89,9 +89,6 @@ public struct RemoteSegment: Sendable {
 }
 
 extension SegmentRecord {
-    /// Of the object that it lies in.
-    public var objectBytes: Int { place?.objectBytes ?? storedBytes }
-
     public var displayName: String { place == nil ? objectName : "\(id) in \(objectName)" }
 
     /// In its object.

@@ -11,6 +11,8 @@ public final class SegmentStore: ObjectStore {
     private let store: any ObjectStore
     private let local: DiskPlan?
     private let abandoned = Mutex(Set<UInt64>())
+    /// By object, what this process has written and neither committed nor retired.
+    private let uncommitted = Mutex<[UInt64: ObjectChecksum]>([:])
 
     /// - Parameter local: the plan of the disk that holds the objects, if any.
     public init(_ store: any ObjectStore, local: DiskPlan? = nil) { (self.store, self.local) = (store, local) }
@@ -47,7 +49,15 @@ public final class SegmentStore: ObjectStore {
 
     public var abandonedObjects: Set<UInt64> { abandoned.withLock { $0 } }
 
-    public func forgetAbandoned(_ objects: Set<UInt64>) { abandoned.withLock { $0.subtract(objects) } }
+    public func checksum(ofUncommitted object: UInt64) -> ObjectChecksum? { uncommitted.withLock { $0[object] } }
+
+    /// Forgets objects that the catalog now names or has retired.
+    public func forget(_ objects: Set<UInt64>) {
+        abandoned.withLock { $0.subtract(objects) }
+        uncommitted.withLock { checksums in
+            for object in objects { checksums[object] = nil }
+        }
+    }
 
     /// Abandons the object if finishing or verifying it fails: it may have been stored anyway.
     private final class Writer: ObjectWriter {
@@ -66,11 +76,12 @@ public final class SegmentStore: ObjectStore {
         func abandon() { writer.abandon() }
 
         func finish() throws(ObjectStoreError) {
+            store.uncommitted.withLock { [id, written] in $0[id] = written }
             do throws(ObjectStoreError) {
                 try writer.finish()
                 try store.verify(SegmentRecord.objectName(id), matches: written)
             } catch {
-                if !error.isConflict { store.abandon([id]) }
+                if error.isConflict { store.forget([id]) } else { store.abandon([id]) }
                 throw error
             }
         }

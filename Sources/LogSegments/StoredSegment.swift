@@ -18,7 +18,9 @@ public struct StoredObject: Sendable {
     public private(set) var segments: [StoredSegment] = []
     /// Why the object, or one of its segments, cannot be read.
     public private(set) var damage: String?
-    public private(set) var isEmpty = false
+    public private(set) var size = 0
+
+    public var isEmpty: Bool { size == 0 }
 
     /// Skips the objects that no longer exist.
     public static func read(_ ids: some Sequence<UInt64>, from objects: any ObjectStore) throws(StorageError) -> [StoredObject] {
@@ -30,11 +32,9 @@ public struct StoredObject: Sendable {
         let name = SegmentRecord.objectName(id)
         var reader: any ObjectReader
         let ranges: [Range<Int>]
-        let size: Int
         do {
             reader = try objects.open(name)
             size = try reader.size()
-            isEmpty = size == 0
             // A shared object is small: one request fetches all of its segments.
             if try reader.segmentRange(endingAt: size).lowerBound > 0, size <= 2 * SegmentBatch.objectBytesMax {
                 reader = MemoryReader(bytes: try reader.read(0..<size), name: name)
@@ -60,6 +60,17 @@ public struct StoredObject: Sendable {
                 damage = error.message
             }
         }
+    }
+}
+
+extension Retirement {
+    /// Returns the retirement with the size and checksum of the whole object.
+    public func identified(by checksum: ObjectChecksum?) -> Retirement {
+        guard let checksum else { return self }
+        var retirement = self
+        retirement.objectBytes = checksum.size
+        retirement.objectCRC = checksum.crc
+        return retirement
     }
 }
 

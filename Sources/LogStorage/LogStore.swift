@@ -111,7 +111,7 @@ public final class LogStore: Sendable {
         let following = Following(catalog: catalog, onTakenOver: neighbours.onTakenOver)
         repair = CatalogRepair(catalog: catalog, following: following, report: report)
         collector = GarbageCollector(
-            segments: stored, walObjects: neighbours.logs, walFiles: keepsLog ? logs : nil, catalog: catalog, following: following,
+            segments: stored, walObjects: neighbours.logs, walFiles: keepsLog ? logs : nil, catalog: catalog, repair: repair,
             options: options, report: report)
         let budgets = MaintenanceBudgets(pool: options.maintenanceMemory)
         flusher = Flusher(state: state, catalog: catalog, repair: repair, budgets: budgets, options: options)

@@ -96,10 +96,7 @@ public struct WALReplay: Sendable {
 
     /// Decodes a damaged record without its checksum, to tell the operator what was probably in it.
     public static func estimatedExtent(of damaged: ArraySlice<UInt8>) -> Extent? {
-        let record: WALRecord
-        do { record = try WALRecord(payload: damaged.dropFirst(WALFormat.recordHeaderBytes)) } catch { return nil }
-        guard let first = record.entries.columns.timestamps.min(), let last = record.entries.columns.timestamps.max() else { return nil }
-        return Extent(tenant: record.tenant, first: first, last: last)
+        do { return try WALRecord(payload: damaged.dropFirst(WALFormat.recordHeaderBytes)).extent } catch { return nil }
     }
 
     /// Records without a header before them, whole ones only.
@@ -164,5 +161,13 @@ public struct WALReplay: Sendable {
             at += 1
         }
         return nil
+    }
+}
+
+extension WALRecord {
+    /// Nil if it has no entries.
+    public var extent: Extent? {
+        guard let first = entries.columns.timestamps.min(), let last = entries.columns.timestamps.max() else { return nil }
+        return Extent(tenant: tenant, first: first, last: last)
     }
 }

@@ -2,6 +2,7 @@ import BuildInfo
 import Glibc
 import LogCatalog
 import LogModel
+import LogSegments
 import LogStorage
 import LogWAL
 import Logging
@@ -62,11 +63,15 @@ public final class SharedCatalogSession: Sendable {
     @Sendable public func takeListing() -> SegmentListing? { listing.withLock { $0.take() } }
 
     private func open(_ condition: SharedStore.Condition, id: Int64) throws(CatalogError) -> JournalCatalog {
-        var first = JournalState()
-        first.lifecycle.storeID = id
         switch condition {
         case .present(let catalog): return catalog
-        case .new: return try JournalCatalog.open(store.journal, store.prefix, clock: store.clock, first: first)
+        case .new:
+            // Nodes of a catalog that was removed may have reserved their numbers without storing a line.
+            var empty = CatalogState()
+            empty.nextSegment = try CatalogError.wrapping { try IDReservation.list(in: store.objects).last ?? 0 }
+            empty.lifecycle.storeID = id
+            let first = JournalState(empty, rules: RuleState())
+            return try JournalCatalog.open(store.journal, store.prefix, clock: store.clock, first: first)
         case .lost:
             let report = try CatalogError.wrapping {
                 try CatalogRebuild(config, clock: store.clock).rebuild(store, id: id, onlyIfAbsent: true)

@@ -142,7 +142,8 @@ import Testing
         #expect(simulation.store.metrics.segments == 0, "the log has them")
         #expect(simulation.disk.paths(below: "d/segments/").isEmpty)
         try await simulation.flush()
-        #expect(simulation.disk.paths(below: "d/segments/") == ["d/" + SegmentRecord.objectName(2)], "the new one has another name")
+        let names = try simulation.storedObjects
+        #expect(names.count == 1 && names != [SegmentRecord.objectName(1)], "the new one has another name")
         #expect(try simulation.rows() == Self.lines)
         try simulation.crash()
         #expect(try simulation.rows() == Self.lines)

@@ -26,6 +26,13 @@ public final class MemoryBytes: NamedBytes {
         self.fault = fault
     }
 
+    /// Returns an independent copy without faults.
+    public func copy() -> MemoryBytes {
+        let (copy, current) = (MemoryBytes(), contents.withLock { $0 })
+        copy.contents.withLock { $0 = current }
+        return copy
+    }
+
     private static let failure = CatalogError(.unavailable, "told to fail")
 
     public func get(_ name: String) throws(CatalogError) -> (bytes: [UInt8], tag: String)? { contents.withLock { $0.objects[name] } }

@@ -22,10 +22,16 @@ public final class MemoryCatalog: Catalog {
     private let contents = Mutex(Contents())
     /// Tests break a commit by answering a fault here.
     private let fault: @Sendable () -> Fault?
+    private let onWrite: @Sendable (CatalogState) -> Void
     private static let failure = CatalogError(.unavailable, "told to fail")
 
-    public init(_ state: CatalogState = CatalogState(), fault: @escaping @Sendable () -> Fault? = { nil }) {
+    /// - Parameter onWrite: receives every state that a copy of the catalog could have, also those of commits that then fail.
+    public init(
+        _ state: CatalogState = CatalogState(), fault: @escaping @Sendable () -> Fault? = { nil },
+        onWrite: @escaping @Sendable (CatalogState) -> Void = { _ in }
+    ) {
         self.fault = fault
+        self.onWrite = onWrite
         contents.withLock { $0.state = state }
     }
 
@@ -46,6 +52,7 @@ public final class MemoryCatalog: Catalog {
             contents.decide()
             let changed: CatalogState
             do throws(CatalogError) { changed = try contents.state.applying(change) } catch { return .refused(error) }
+            onWrite(changed)
             switch fault {
             case .unknown(let isThere), .away(let isThere):
                 contents.undecided = isThere ? changed : nil

@@ -61,6 +61,14 @@ public final class SimulatedDisk: Disk {
         }
     }
 
+    /// Returns an independent disk with the same contents.
+    public func copy() -> SimulatedDisk {
+        let (copy, contents) = (SimulatedDisk(), state.withLock { $0 })
+        copy.state.withLock { $0 = contents }
+        copy.heal()
+        return copy
+    }
+
     /// The process dies, the machine lives on: all written bytes stay.
     public func kill() {
         state.withLock { state in

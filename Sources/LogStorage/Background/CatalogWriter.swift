@@ -15,6 +15,7 @@ final class CatalogWriter: Sendable {
     let state: Monitor<StoreState>
     let objects: SegmentStore
     let segmentObjects: SegmentObjects
+    let ids: SegmentIDs
     let cache: SegmentCache
     let clock: WallClock
     private let catalog: any Catalog
@@ -31,6 +32,7 @@ final class CatalogWriter: Sendable {
             catalog, state, objects, cache, clock, checkOwner
         )
         segmentObjects = SegmentObjects(objects, scheduler: scheduler)
+        ids = SegmentIDs(objects: objects)
     }
 
     /// The time for evidence, which ignores clock jumps.
@@ -98,6 +100,7 @@ final class CatalogWriter: Sendable {
             commit.apply(&state)
         }
         for id in change.removing { cache.forget(id) }
+        objects.forget(Set(change.adding.map(\.objectID)))
     }
 
     /// Passes the catalog to `apply` if another process has changed it since `number`, or always if that is nil. Nothing is committed meanwhile.

@@ -73,7 +73,9 @@ struct Flusher: Sendable {
         // Small ones share objects, and stand together for it.
         let large = parts.partition { $0.bytes >= SegmentBatch.smallBytes }
         parts = parts[..<large].sorted { $0.tenant < $1.tenant } + parts[large...].sorted { $0.tenant < $1.tenant }
-        let batch = SegmentBatch(catalog.objects, ids: state.withLock { $0.segments.takeIDs(parts.count) }, threads: options.flushThreads)
+        let ids: Range<UInt64>
+        do { ids = try catalog.ids.take(parts.count) } catch { throw StorageError(.unavailable, "\(error)") }
+        let batch = SegmentBatch(catalog.objects, ids: ids, threads: options.flushThreads)
         do {
             return try budgets.run(.flush, memoryBytes: head.memoryBytes, rawBytes: head.bytes) {
                 for part in parts {

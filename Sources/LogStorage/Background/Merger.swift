@@ -78,8 +78,8 @@ struct Merger: Sendable {
             let corrupt = set.index.segments(inObjects: objects).filter { set.unreadable[$0.id]?.isCorrupt == true }.map(live)
             for segment in corrupt {
                 var copy = segment.record
-                (copy.id, copy.place) = (state.withLock { $0.segments.takeIDs(1).lowerBound }, nil)
                 do throws(ObjectStoreError) {
+                    (copy.id, copy.place) = (try catalog.ids.take(1).lowerBound, nil)
                     // The object may be truncated.
                     try catalog.objects.open(segment.record.objectName, size: segment.record.objectBytes).invalidate()
                     let object = try catalog.objects.open(segment.record.objectName)
@@ -192,8 +192,15 @@ struct Merger: Sendable {
     func commit(_ merged: [SegmentRecord], replacing sources: [LiveSegment], _ reason: Retirement.Reason, merges: Int = 0)
         throws(StorageError)
     {
-        var change = CatalogChange(adding: merged)
-        change.retire(sources.map(\.record), reason, at: catalog.now)
+        var change = CatalogChange(adding: merged, removing: sources.map(\.record.id))
+        let now = catalog.now
+        change.lifecycle.retiring = sources.map(\.record).map { source in
+            var retirement = Retirement(source, reason, at: now)
+            if reason == .replaced { return retirement }
+            let order = ArrivalOrder.replacing(source.order)
+            retirement.rewrite = merged.first { $0.order == order && $0.extent.overlaps(source.extent) }?.id
+            return retirement
+        }
         try catalog.commit(change, isWrittenHere: true) { [count = sources.count] state in
             state.metrics.merges += merges
             if merges == 0 { state.metrics.rewrittenSegments += count } else { state.metrics.mergedSegments += count }
@@ -224,8 +231,8 @@ struct Merger: Sendable {
         let (retention, format) = state.withLock { ($0.retention.deletable($0.cluster, clock: clock), $0.cluster.format) }
         // Small ones share objects, and stand together for it.
         let sorted = groups.map { ($0, $0.sources.reduce(0) { $0 + $1.record.rawBytes }) }.sorted { $0.1 < $1.1 }
-        let (ids, log) = state.withLock { ($0.segments.takeIDs(groups.count), $0.wal.flushedLog) }
-        let batch = SegmentBatch(catalog.objects, ids: ids)
+        let log = state.withLock { $0.wal.flushedLog }
+        let batch = SegmentBatch(catalog.objects, ids: try catalog.ids.take(groups.count))
         let prefetch = SharedObjectPrefetch(groups.flatMap(\.sources))
         defer { withExtendedLifetime(prefetch) {} }
         do {

@@ -84,8 +84,8 @@ public struct Erasure: Sendable {
             try !objects.contains(SegmentRecord.objectName($0))
         }
         var change = CatalogChange()
-        for var old in set.lifecycle.retired.values where missing.contains(old.object) && old.reason == .replaced {
-            old.reason = .erased
+        for var old in set.lifecycle.retired.values where missing.contains(old.object) && (old.reason == .replaced || old.rewrite != nil) {
+            (old.reason, old.rewrite) = (.erased, nil)
             if old.extent?.overlaps(extent) != false { change.lifecycle.retiring.append(old) }
         }
         if change.isEmpty { return missing }

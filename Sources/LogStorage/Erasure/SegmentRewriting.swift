@@ -138,8 +138,9 @@ public final class SegmentRewriting {
         guard live.record.storedBytes <= (try erasure.merger.roomForRemoval()) else {
             throw StorageError(.unavailable, "cannot rewrite \(live.record.objectName): not enough free disk space")
         }
-        let (id, log) = erasure.state.withLock { ($0.segments.takeIDs(1).lowerBound, $0.wal.flushedLog) }
+        let log = erasure.state.withLock { $0.wal.flushedLog }
         do throws(ObjectStoreError) {
+            let id = try erasure.catalog.ids.take(1).lowerBound
             let writer = try SegmentWriter(
                 erasure.objects, name: SegmentRecord.objectName(id), tenant: live.record.tenant,
                 options: erasure.options.writing, version: max(4, reader.directory.version))

@@ -42,9 +42,13 @@ final class CatalogRepair: Sendable {
     ///   - recovered: the entries of a dead node's WAL, already committed.
     ///   - walLimit: the highest position that the flushed WAL position may be advanced to.
     ///   - listing: made when the node has joined, which saves listing the store again.
-    func run(recovered: [Head] = [], walLimit: UInt64 = 0, listing: SegmentListing? = nil) throws(StorageError) {
+    ///   - disputed: retired objects that the garbage collector has refused to delete.
+    func run(recovered: [Head] = [], walLimit: UInt64 = 0, listing: SegmentListing? = nil, disputed: Set<UInt64> = [])
+        throws(StorageError)
+    {
         try progress.withLock { (progress) throws(StorageError) in
             try catalog.verifyOwnership()
+            try reserveNodeNumber()
             let reconciler =
                 if let listing { Reconciler(catalog.objects, listing: listing) } else {
                     try Reconciler(catalog.objects, after: catalog.load())
@@ -52,12 +56,14 @@ final class CatalogRepair: Sendable {
             try StorageError.retryingConflicts { () throws(StorageError) in
                 let known = try following.load()
                 let heads = recovered + (progress.firstID == nil ? catalog.state.withLock { $0.wal.heads } : [])
-                var result = try reconciler.reconcile(known, .settled(below: progress.firstID ?? .max), heads: heads, now: catalog.now)
+                let scope = Reconciler.Scope.settled(below: progress.firstID ?? .max)
+                var result = try reconciler.reconcile(known, scope, heads: heads, disputed: disputed, now: catalog.now)
                 var firstID = progress.firstID ?? known.nextSegment
                 if progress.firstID == nil && known.nextNode == 0 { firstID = try planStart(&result, known, walLimit: walLimit) }
                 if !result.change.isEmpty || result.change.reservingSegments != nil { try catalog.commit(result.change) }
+                catalog.ids.skip(below: firstID)
                 catalog.state.withLock { state in
-                    state.segments.skipIDs(below: firstID)
+                    state.segments.missing = result.missing
                     state.segments.unidentified = Set(result.unidentified.keys)
                     state.segments.undecided = result.undecidedSegments
                     state.wal.skip(to: result.change.flushedLog ?? 0)
@@ -68,6 +74,15 @@ final class CatalogRepair: Sendable {
                 log(result, isNewCatalog: known.segments.isEmpty && known.flushedLog == 0)
             }
         }
+    }
+
+    /// Reserves all ids of a cluster node. That shows a restored catalog to be old, so that it does not give the number to another node.
+    private func reserveNodeNumber() throws(StorageError) {
+        let node = catalog.state.withLock { $0.cluster.node }
+        guard node > 0 else { return }
+        do throws(ObjectStoreError) {
+            try catalog.ids.reserve(through: (node + 1) * OtherServer.segmentsMax - 1)
+        } catch { throw StorageError(wrapping: error) }
     }
 
     /// An old catalog may name an object that was deleted for its erased lines, and that the page cache still holds.
@@ -110,6 +125,7 @@ final class CatalogRepair: Sendable {
             isNewCatalog
             ? "there was no catalog, it was rebuilt from the segments; rule groups set over HTTP, alert state and delete requests are lost"
             : "segments were added that the catalog lacked; if it was restored, repeat later rule changes and delete requests"
+        event(.warning, "pending deletions were cancelled, because their objects have changed or may be needed", result.spared)
         event(.warning, adoption, result.change.adding.map(\.objectID))
         event(
             .error, "segments are missing, queries that need them fail: restore them or run `sigyn catalog drop --damaged`",

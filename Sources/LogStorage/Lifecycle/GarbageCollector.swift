@@ -6,7 +6,8 @@ import ObjectStores
 
 /// The only component that deletes segments and WAL objects (decision 0031).
 ///
-/// No method takes an object name. It acts on committed evidence alone: a ``Retirement``, or a WAL position that is flushed.
+/// No method takes an object name. It acts on committed evidence alone: a ``Retirement``, or a WAL position that is flushed. The
+/// catalog may be an old one, so every segment object is compared with its retirements first.
 final class GarbageCollector: Sendable {
     private struct Progress {
         /// By object, the monotonic time at which it was first seen to be wholly retired.
@@ -18,6 +19,8 @@ final class GarbageCollector: Sendable {
         /// Two sweeps follow a deletion: another node may have been writing a summary during the first.
         var summarySweepsLeft = 1
         var nextSummarySweep = Int64.min
+        /// The reservation of ids after which the earlier ones were last deleted.
+        var sweptReservation: UInt64 = 0
     }
 
     /// Where listings of this node's WAL begin. In a versioned bucket, one from the start would walk over a marker for every deleted object.
@@ -36,6 +39,7 @@ final class GarbageCollector: Sendable {
     /// Nil if this node's WAL is in the bucket.
     private let walFiles: LogFolder?
     private let catalog: CatalogWriter
+    private let repair: CatalogRepair
     private let following: Following
     private let grace: Int64
     /// Also how long an ended node stays in the catalog.
@@ -45,11 +49,11 @@ final class GarbageCollector: Sendable {
     private let ownWAL: Monitor<OwnWAL>
 
     init(
-        segments: any DeletableStore, walObjects: any DeletableStore, walFiles: LogFolder?, catalog: CatalogWriter, following: Following,
+        segments: any DeletableStore, walObjects: any DeletableStore, walFiles: LogFolder?, catalog: CatalogWriter, repair: CatalogRepair,
         options: StorageOptions, report: @escaping @Sendable (StorageEvent) -> Void
     ) {
         (self.segments, self.walObjects, self.walFiles) = (segments, walObjects, walFiles)
-        (self.catalog, self.following, self.report) = (catalog, following, report)
+        (self.catalog, self.repair, following, self.report) = (catalog, repair, repair.following, report)
         (grace, lateUploadMax) = (options.orphanGrace, options.lateUploadMax)
         ownWAL = Monitor(OwnWAL(searched: (0, 0, catalog.clock.monotonic())))
     }
@@ -63,12 +67,13 @@ final class GarbageCollector: Sendable {
         logging { try deleteLateUploads() }
         return progress.withLock { progress in
             var count = 0
-            if catalog.state.withLock({ $0.cluster.isCoordinator }) {
+            if catalog.state.withLock({ $0.cluster.isCoordinator && $0.segments.isReconciled }) {
                 logging { try deleteEndedWALs(&progress) }
             }
             logging { try retireAbandoned() }
             logging { try retireRemovedDuringUpgrade() }
             logging { try deleteRetired(&progress, count: &count) }
+            logging { try deleteEarlierReservations(&progress) }
             // A summary becomes stale when a segment of its day is retired.
             let now = catalog.clock.monotonic()
             if count > 0 { progress.summarySweepsLeft = 2 }
@@ -111,7 +116,7 @@ final class GarbageCollector: Sendable {
     private func deleteOwnWAL() throws {
         try ownWAL.withLock { own in
             let (node, flushed) = catalog.state.withLock { ($0.cluster.node, $0.wal.flushedLog) }
-            guard flushed > own.deleted else { return }
+            guard flushed > own.deleted, !catalog.state.withLock({ $0.wal.needsLeftoverFiles }) else { return }
             if let walFiles {
                 for number in try walFiles.numbers() where number <= flushed {
                     let file = WALFormat.fileName(number)
@@ -155,17 +160,21 @@ final class GarbageCollector: Sendable {
             let isFinal = now - first >= lateUploadMax && format >= .lifecycle
             let list = BucketLog(objects: walObjects, node: node).numbers(behind:)
             let start = try progress.sweeps[node]?.after ?? NumberedObjects.remaining(through: last, list: list).after
-            try deleteWAL(of: node, after: isFinal || isExhaustive ? 0 : start, through: last, isEnded: true)
+            let isComplete = try deleteWAL(of: node, after: isFinal || isExhaustive ? 0 : start, through: last, isEnded: true)
             progress.sweeps[node] = (first, now, start)
-            if isFinal { change.lifecycle.deletedWALs.append(node) }
+            if isFinal && isComplete { change.lifecycle.deletedWALs.append(node) }
         }
         if !change.isEmpty { try catalog.commit(change) }
     }
 
-    private func deleteWAL(of node: UInt64, after start: UInt64, through last: UInt64, isEnded: Bool) throws {
-        guard start < last else { return }
+    /// - Returns: false if objects stay because they may be needed.
+    @discardableResult
+    private func deleteWAL(of node: UInt64, after start: UInt64, through last: UInt64, isEnded: Bool) throws -> Bool {
+        guard start < last else { return true }
         let wal = BucketLog(objects: walObjects, node: node)
-        let numbers = try wal.numbers(behind: start).filter { $0 <= last }
+        let flushed = try wal.numbers(behind: start).filter { $0 <= last }
+        let kept = isEnded ? try soleCopies(among: flushed, of: wal) : []
+        let numbers = flushed.filter { !kept.contains($0) }
         for number in numbers {
             let read = { [walObjects] in try walObjects.open(wal.name(number)).readAll() }
             try preserveIfRestored(wal.name(number), read: read) { bytes in
@@ -179,6 +188,23 @@ final class GarbageCollector: Sendable {
             if isEnded, try !wal.holdsRecords(number) { return }
             try walObjects.delete(wal.name(number))
         }
+        return kept.isEmpty
+    }
+
+    /// Returns the flushed WAL objects that may hold the entries of missing segments, as after a rollback of the bucket.
+    private func soleCopies(among numbers: [UInt64], of wal: BucketLog) throws -> Set<UInt64> {
+        let missing = catalog.state.withLock { $0.segments.missing }
+        if missing.isEmpty || numbers.isEmpty { return [] }
+        let erasures = try catalog.load().deletes.filter { $0.state == .received }.map(\.extent)
+        let kept = try numbers.filter { number in
+            let extents = try wal.extents(of: number)
+            let isBeingErased = extents.contains { erasures.contains(where: $0.overlaps) }
+            return !isBeingErased && extents.contains(where: missing.overlaps)
+        }
+        guard let first = kept.first else { return [] }
+        let message = "flushed WAL objects are kept, they may hold the lines of missing segments: see docs/how-to/recovery.md"
+        report(StorageEvent(.warning, message, ["objects": "\(kept.count)", "first": wal.name(first)]))
+        return Set(kept)
     }
 
     /// Copies a WAL file that was recorded as damaged and is intact now. An operator has put it back, and the flushed position does not cover it.
@@ -206,6 +232,13 @@ final class GarbageCollector: Sendable {
 
     // MARK: segments
 
+    private func deleteEarlierReservations(_ progress: inout Progress) throws {
+        let reserved = catalog.ids.reserved
+        guard reserved > progress.sweptReservation else { return }
+        for id in try IDReservation.list(in: segments) where id < reserved { try segments.delete(IDReservation.name(id)) }
+        progress.sweptReservation = reserved
+    }
+
     private func retireAbandoned() throws {
         let abandoned = catalog.objects.abandonedObjects
         if abandoned.isEmpty { return }
@@ -215,9 +248,11 @@ final class GarbageCollector: Sendable {
         guard format >= .lifecycle else { return }
         let known = set.index.segments(inObjects: abandoned).map(\.objectID) + set.lifecycle.retired.values.map(\.object)
         var change = CatalogChange()
-        change.lifecycle.retiring = abandoned.subtracting(known).sorted().map { Retirement(object: $0, .abandoned, at: catalog.now) }
+        change.lifecycle.retiring = abandoned.subtracting(known).sorted().map { object in
+            Retirement(object: object, .abandoned, at: catalog.now).identified(by: catalog.objects.checksum(ofUncommitted: object))
+        }
         if !change.isEmpty { try catalog.commit(change) }
-        catalog.objects.forgetAbandoned(abandoned)
+        catalog.objects.forget(abandoned)
     }
 
     /// A node of an older release may have left before it has deleted them, and reconciliation examines only the objects of ended nodes.
@@ -234,18 +269,28 @@ final class GarbageCollector: Sendable {
     }
 
     private func deleteRetired(_ progress: inout Progress, count: inout Int) throws {
-        if dueObjects(&progress).isEmpty { return }
+        // Only a reconciliation tells whether the catalog is behind the store, or names missing segments.
+        guard catalog.state.withLock({ $0.segments.isReconciled }), !dueObjects(&progress).isEmpty else { return }
         try catalog.verifyOwnership()
         // An operator may have taken a retirement back.
         try following.follow()
-        let copies = SoleCopies(in: catalog.state.withLock { $0.segments }, objects: segments)
+        let set = catalog.state.withLock { $0.segments }
+        let copies = SoleCopies(in: set, objects: segments)
         let due = try dueObjects(&progress).filter { try $0.value.allSatisfy { try copies.missingSuccessor(of: $0) == nil } }
         var change = CatalogChange()
-        var failures: [ObjectStoreError] = []
+        var failures: [any Error] = []
+        var disputed = Set<UInt64>()
         // Stop early if the store is down, but not for a single object that cannot be deleted.
         for (object, retirements) in due where failures.count < 3 {
             if grace > 0 && catalog.state.withLock({ $0.stopping }) { break }
-            do throws(ObjectStoreError) { try segments.delete(SegmentRecord.objectName(object)) } catch {
+            do {
+                let stored = try RetiredObject(object, retirements: retirements, missing: set.missing, objects: segments)
+                if try stored?.isCondemned() == false {
+                    disputed.insert(object)
+                    continue
+                }
+                try segments.delete(SegmentRecord.objectName(object))
+            } catch {
                 failures.append(error)
                 progress.failures[object, default: 0] += 1
                 continue
@@ -261,14 +306,14 @@ final class GarbageCollector: Sendable {
             try segments.syncDeletions(in: "segments/")
             try catalog.commit(change)
         }
+        if !disputed.isEmpty { try repair.run(disputed: disputed) }
         if let failure = failures.first { throw failure }
     }
 
     /// Returns the objects without a live segment that no query can be reading any more: newest first, those that have failed last.
     private func dueObjects(_ progress: inout Progress) -> [(key: UInt64, value: [Retirement])] {
         let (set, isCoordinator) = catalog.state.withLock { ($0.segments, $0.cluster.isCoordinator) }
-        var dead = Dictionary(grouping: set.lifecycle.retired.values, by: \.object)
-        for record in set.index.segments(inObjects: Set(dead.keys)) { dead[record.objectID] = nil }
+        let dead = set.lifecycle.deadObjects(in: set.index)
         let (now, elapsed, inUse) = (catalog.now, catalog.clock.monotonic(), set.objectsInUse)
         progress.seen = Dictionary(uniqueKeysWithValues: dead.keys.map { ($0, progress.seen[$0] ?? elapsed) })
         progress.failures = progress.failures.filter { dead[$0.key] != nil }

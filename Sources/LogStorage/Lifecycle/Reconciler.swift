@@ -16,7 +16,9 @@ public struct Reconciliation {
     /// Unknown objects that may hold erased lines.
     public var undecided: Set<UInt64> = []
     var undecidedSegments: [SegmentRecord] = []
-    /// The highest segment id that any object has or refers to.
+    /// Retired objects that are needed, or are not the ones that were retired. They are judged like unknown ones.
+    var spared: Set<UInt64> = []
+    /// The highest segment id that any object has or refers to, or that is reserved or retired.
     public var highestID: UInt64 = 0
     /// The highest WAL position that an adopted segment records.
     var highestWAL: UInt64 = 0
@@ -41,12 +43,15 @@ public struct Reconciliation {
 /// Compares a store with a catalog of any kind. It only reads; its callers commit the result. All calls block.
 public final class Reconciler {
     /// Which unknown objects are examined.
-    public enum Scope {
+    public enum Scope: Sendable {
         /// Those whose writer can no longer commit them. On a single node, these have ids below the first one of the running process.
         case settled(below: UInt64)
         /// All, while no node is running. If `adoptsErased`, processed delete requests are ignored.
         case rebuild(adoptsErased: Bool)
     }
+
+    /// The number of retired objects that are read although nothing casts doubt on the catalog.
+    private static let newestRetiredMax = 256
 
     public let objects: any ObjectStore
     public let listing: SegmentListing
@@ -69,9 +74,60 @@ public final class Reconciler {
         try reconcile(catalog, scope, heads: [], now: now)
     }
 
-    /// - Parameter heads: entries that are durable elsewhere.
-    func reconcile(_ catalog: CatalogState, _ scope: Scope, heads: [Head], now: Timestamp) throws(StorageError) -> Reconciliation {
-        let read = try StoredObject.read(unknownObjects(catalog).filter { Self.isExamined($0, catalog, scope) }, from: objects)
+    /// - Parameters:
+    ///   - heads: entries that are durable elsewhere.
+    ///   - disputed: retired objects that the garbage collector has refused to delete.
+    func reconcile(_ catalog: CatalogState, _ scope: Scope, heads: [Head], disputed: Set<UInt64> = [], now: Timestamp)
+        throws(StorageError) -> Reconciliation
+    {
+        let unknown = unknownObjects(catalog).filter { Self.isExamined($0, catalog, scope) }
+        let spared = try sparedObjects(catalog, scope, disputed: disputed, mayBeBehind: !unknown.isEmpty)
+        let withdrawn = catalog.lifecycle.retired.values.filter { spared.contains($0.object) }.map(\.segment)
+        var corrected = catalog
+        for segment in withdrawn { corrected.lifecycle.retired[segment] = nil }
+        var result = try judge(unknown.union(spared), corrected, scope, heads: heads, now: now)
+        let retiredAgain = result.change.lifecycle.retiring
+        result.change.lifecycle.deletedSegments = Set(withdrawn).subtracting(retiredAgain.map(\.segment)).sorted()
+        result.spared = spared.subtracting(retiredAgain.map(\.object))
+        result.highestID = max(result.highestID, listing.highestReserved, catalog.lifecycle.retired.keys.max() ?? 0)
+        return result
+    }
+
+    /// Returns the retired objects that their retirements do not condemn.
+    ///
+    /// It reads only those that queries may lack, which keeps a start on a bucket short. The garbage collector reads every one.
+    private func sparedObjects(_ catalog: CatalogState, _ scope: Scope, disputed: Set<UInt64>, mayBeBehind: Bool)
+        throws(StorageError) -> Set<UInt64>
+    {
+        let missing = missing(catalog)
+        let isInDoubt = mayBeBehind || !missing.isEmpty
+        let dead = catalog.lifecycle.deadObjects(in: catalog.segments).filter { listed.contains($0.key) }
+        // Earlier releases could use the last names of a single node's catalog again.
+        let newest = Set(dead.keys.sorted().suffix(Self.newestRetiredMax).filter { Self.mayHaveBeenAdopted($0, catalog, scope) })
+        let suspects = dead.filter { object, retirements in
+            let isOfWholeObject = retirements.contains { $0.extent == nil }
+            return isInDoubt || isOfWholeObject || newest.contains(object) || disputed.contains(object)
+        }
+        let spared = try OwnThread.map(Array(suspects), threads: 16) { [objects] id, retirements throws(StorageError) -> UInt64? in
+            let object = try RetiredObject(id, retirements: retirements, missing: missing, objects: objects)
+            let restored = Self.mayHaveBeenAdopted(id, catalog, scope) ? catalog : nil
+            return try object?.isCondemned(restored: restored) == false ? id : nil
+        }
+        return Set(spared.compactMap { $0 })
+    }
+
+    /// Returns whether a process with another catalog may have examined an object. A single node starts with any catalog that is put
+    /// back; a cluster needs a rebuild.
+    private static func mayHaveBeenAdopted(_ object: UInt64, _ catalog: CatalogState, _ scope: Scope) -> Bool {
+        guard case .settled(let limit) = scope else { return true }
+        return catalog.nextNode == 0 && object < limit
+    }
+
+    /// Decides about objects that the catalog does not know.
+    private func judge(_ ids: Set<UInt64>, _ catalog: CatalogState, _ scope: Scope, heads: [Head], now: Timestamp)
+        throws(StorageError) -> Reconciliation
+    {
+        let read = try StoredObject.read(ids, from: objects)
         let misplaced = misplacedObjects(among: read, catalog)
         var unknown = read.filter { $0.damage == nil && misplaced[$0.id] == nil }.flatMap(\.segments)
         if case .rebuild = scope { unknown += try unknownSegments(ofKnownObjects: catalog) }
@@ -80,7 +136,7 @@ public final class Reconciler {
         evidence.successors = try successors(of: unknown, catalog, scope)
         evidence.mayPredate = { Self.mayPredate(catalog, $0, scope) }
         evidence.isIntact = isIntact
-        evidence.isInWAL = { try self.isDuplicate($0, of: heads) }
+        evidence.isInWAL = { [objects] in try HeadComparison(heads, objects: objects).containsEntries(of: $0) }
         let inventory: Inventory
         do { inventory = try Inventory(of: unknown, evidence) } catch { throw StorageError(wrapping: error) }
 
@@ -98,7 +154,8 @@ public final class Reconciler {
         for object in read {
             // A broken upload leaves an empty object on some stores. Only a catalog that may lack its commit cannot tell that from damage.
             if object.isEmpty && Self.wasNeverCommitted(object.id, catalog, scope) {
-                result.change.lifecycle.retiring.append(Retirement(object: object.id, .abandoned, at: now))
+                let retirement = Retirement(object: object.id, .abandoned, at: now)
+                result.change.lifecycle.retiring.append(retirement.identified(by: ObjectChecksum(size: 0, crc: 0)))
                 continue
             }
             result.unidentified[object.id] = object.damage ?? misplaced[object.id]
@@ -200,43 +257,6 @@ public final class Reconciler {
         let result = try verified[record.id] ?? DeepCheck(objects: objects).isIntact([record])
         verified[record.id] = result
         return result
-    }
-
-    /// Returns whether the heads hold every entry of a segment, as after an interrupted flush.
-    private func isDuplicate(_ record: SegmentRecord, of heads: [Head]) throws -> Bool {
-        let heads = heads.compactMap { $0.tenants[record.tenant] }
-        guard !heads.isEmpty else { return false }
-        do throws(StorageError) {
-            let cursor = try SegmentCursor(LiveSegment(record, in: SegmentObjects(objects)).open(Scratch()))
-            while !cursor.atEnd { if try !Self.passStream(cursor, ifContainedIn: heads) { return false } }
-            return true
-        } catch {
-            if error.kind == .unavailable { throw error }
-            return false
-        }
-    }
-
-    private static func passStream(_ cursor: SegmentCursor, ifContainedIn heads: [HeadColumns]) throws(StorageError) -> Bool {
-        struct Entry: Hashable {
-            var time: Timestamp
-            var line: ArraySlice<UInt8>
-            var metadata: ArraySlice<UInt8>
-
-            init(_ entries: EntryColumns, _ row: Int, line: ArraySlice<UInt8>) {
-                (time, self.line, metadata) = (entries.timestamps[row], line, entries.metadata[entries.metadataRange(row)])
-            }
-        }
-        let labels = cursor.labels
-        var entries = EntryColumns()
-        for head in heads { if let stream = head.number(of: labels, hash: labels.hashValue) { head.appendSorted(stream, to: &entries) } }
-        let known = Set((0..<entries.count).map { Entry(entries, $0, line: entries.lines[entries.lineRange($0)]) })
-        while !cursor.atEnd && cursor.labels == labels {
-            for row in cursor.rows {
-                do { if !known.contains(Entry(cursor.entries, row, line: try cursor.line(row))) { return false } } catch { return false }
-            }
-            try cursor.pass(cursor.rows)
-        }
-        return true
     }
 }
 

@@ -3,8 +3,8 @@ import LogModel
 import LogSegments
 import ObjectStores
 
-/// Finds the retired segments that may be the only copy of their entries, because the result of their merge is missing, as after a rollback
-/// of the bucket. All calls block.
+/// Finds the retired segments that may be the only copy of their entries, because the result of their merge or rewrite is missing, as
+/// after a rollback of the bucket. All calls block.
 final class SoleCopies {
     private let set: SegmentSet
     private let objects: any ObjectStore
@@ -15,7 +15,7 @@ final class SoleCopies {
     /// Returns the missing segment that may have replaced a retired one; nil if there is none, or a present one has replaced it.
     func missingSuccessor(of retirement: Retirement) throws -> SegmentRecord? {
         guard let extent = retirement.extent else { return nil }
-        let successors = set.days(of: extent.tenant).records(from: extent.first, through: extent.last).filter { $0.mayReplace(retirement) }
+        let successors = set.index.segments(overlapping: extent).filter { $0.mayReplace(retirement) }
         guard let missing = try successors.first(where: { try !contains($0.objectID) }) else { return nil }
         let present = try successors.filter { try contains($0.objectID) }
         let isReplaced = try StoredObject.read(Set(present.map(\.objectID)), from: objects).flatMap(\.segments).contains { stored in
@@ -33,7 +33,7 @@ final class SoleCopies {
 
 extension CatalogChange {
     /// Takes back the retirement of those segments that are intact. None holds lines of a processed delete request, which waits for the
-    /// deletion of replaced segments; unprocessed requests need ``restartErasures(of:)``.
+    /// deletion of retired segments; unprocessed requests need ``restartErasures(of:)``.
     ///
     /// - Returns: the reinstated segments.
     public mutating func reinstate(

@@ -35,7 +35,9 @@ struct WALRecovery {
     /// Reads the files after the catalog's position, and returns the end of the WAL.
     mutating func replay() throws(StorageError) -> LogPlace {
         do {
-            let numbers = try logs.numbers().filter { [flushed = known.flushedLog] in $0 > flushed }
+            let all = try logs.numbers()
+            let numbers = all.filter { [flushed = known.flushedLog] in $0 > flushed }
+            try replayLeftovers(among: all)
             var tail = LogPlace(number: known.flushedLog, length: 0)
             var pending: File?
             for number in numbers {
@@ -62,6 +64,51 @@ struct WALRecovery {
             if let error = error as? StorageError { throw error }
             throw StorageError(.cannotOpen, "cannot read the WAL in \(logs.folder): \(error)")
         }
+    }
+
+    /// Replays the files that the catalog calls flushed, unless its segments hold their entries. They stay until these are flushed again.
+    private mutating func replayLeftovers(among numbers: [UInt64]) throws {
+        let flushed = known.flushedLog
+        var needed: [LeftoverWALFile] = []
+        for (index, number) in numbers.enumerated() where number <= flushed {
+            let name = "wal/" + WALFormat.fileName(number)
+            // The garbage collector keeps a copy of these.
+            if known.lifecycle.damagedWAL[name] != nil { continue }
+            let file = try LeftoverWALFile(number, next: numbers.dropFirst(index + 1).first, in: logs)
+            switch try file.examine(known, objects: store.objects, headBytesMax: store.options.replayedHeadBytesMax) {
+            case .flushed: break
+            case .needed: needed.append(file)
+            case .undecided: try quarantine(file, as: name)
+            }
+        }
+        if needed.isEmpty { return }
+        let message = "WAL files are replayed although the catalog calls them flushed, because their lines were not found in its segments"
+        store.report(StorageEvent(.warning, message, ["files": "\(needed.count)", "first": logs.path(needed[0].number)]))
+        firstLog = numbers.first { $0 > flushed }
+        store.state.withLock { state in
+            state.retention.isNewStore = false
+            state.wal.leftoverGeneration = .max
+        }
+        for file in needed {
+            try file.forEachRecord { record, bytes in
+                try makeRoom()
+                insert(record, bytes: bytes, end: LogPlace(number: flushed, length: 0))
+            }
+        }
+        store.state.withLock { state in
+            state.wal.leftoverGeneration = state.wal.active.generation
+            state.wal.seal(lastLog: state.wal.flushedLog)
+        }
+    }
+
+    /// Leaves a file to the operator. It is recorded like a damaged one, so that queries carry a warning until it is dropped.
+    private func quarantine(_ file: LeftoverWALFile, as name: String) throws {
+        let kept = try logs.setAside(file.window.bytes(0..<file.window.size), of: WALFormat.fileName(file.number), at: 0)
+        var change = CatalogChange()
+        change.lifecycle.damagedWAL = [WALDamage(name: name, extent: nil, at: store.clock.now())]
+        try store.catalog.commit(change)
+        let message = "a WAL file may hold both erased lines and the only copy of others, and is not replayed: see docs/how-to/recovery.md"
+        store.report(StorageEvent(.error, message, ["file": name, "kept": kept]))
     }
 
     /// Compares the store with the catalog, once, and records the damage that was found so far. No flush may come before it.

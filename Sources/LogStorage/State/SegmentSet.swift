@@ -8,12 +8,13 @@ struct SegmentSet {
 
     private(set) var index: SegmentIndex
     private(set) var lifecycle = Lifecycle()
-    private(set) var nextID: UInt64 = 1
     var schedule: MergeSchedule
     /// Segments that maintenance could not read, and the monotonic time of the next attempt.
     private(set) var unreadable: [UInt64: (retry: Int64, isCorrupt: Bool)] = [:]
     /// The memory that a segment needs as a source of a merge, once a merge has opened it.
     var mergeMemory: [UInt64: Int] = [:]
+    /// The named segments that the last reconciliation has not found in the store.
+    var missing = SegmentIndex()
     /// Corrupt objects that the catalog does not know; nil until the store has been reconciled.
     var unidentified: Set<UInt64>?
     /// Unknown segments that may hold erased lines, and the only copy of others.
@@ -33,6 +34,8 @@ struct SegmentSet {
         for record in index { countDead(record, times: -1) }
     }
 
+    var isReconciled: Bool { unidentified != nil }
+
     func days(of tenant: String) -> [SegmentIndex.Day] { index.tenants[tenant] ?? [] }
 
     /// The local objects of the result are not deleted while it, or one of its segments, is held.
@@ -42,13 +45,6 @@ struct SegmentSet {
         pins[tenant] = Pin(pin: pin)
         return TenantSegments(days: days, objects: objects, pin: pin)
     }
-
-    mutating func takeIDs(_ count: Int) -> Range<UInt64> {
-        defer { nextID += UInt64(count) }
-        return nextID..<nextID + UInt64(count)
-    }
-
-    mutating func skipIDs(below id: UInt64) { nextID = max(nextID, id) }
 
     /// Returns the records that were removed.
     mutating func replace(_ ids: [UInt64], with added: [SegmentRecord], now: Int64) -> [SegmentRecord] {
@@ -66,6 +62,7 @@ struct SegmentSet {
     }
 
     private mutating func note(added: [SegmentRecord], removed: [SegmentRecord], now: Int64) {
+        if !missing.isEmpty { _ = missing.remove(removed.map(\.id)) }
         for record in removed {
             (unreadable[record.id], mergeMemory[record.id]) = (nil, nil)
             changedObjects.insert(record.objectID)

@@ -12,6 +12,8 @@ struct WALState {
     /// The catalog records that WAL files up to this number are in segments.
     private(set) var flushedLog: UInt64
     private(set) var flushedGeneration: UInt64 = 0
+    /// The last head with entries of WAL files that the catalog wrongly calls flushed, or 0.
+    var leftoverGeneration: UInt64 = 0
     var flushed = FlushedHeads()
     /// Why the last flush failed; nil if it succeeded.
     var flushFailure: String?
@@ -31,6 +33,8 @@ struct WALState {
     /// Oldest first.
     var heads: [Head] { sealed + [active] }
 
+    var needsLeftoverFiles: Bool { flushedGeneration < leftoverGeneration }
+
     var memoryBytes: Int { sealed.reduce(active.memoryBytes) { $0 + $1.memoryBytes } }
 
     mutating func seal(lastLog: UInt64) {
@@ -42,7 +46,7 @@ struct WALState {
     /// Releases the oldest sealed head after its flush is committed.
     mutating func completeFlush() -> Head {
         let head = sealed.removeFirst()
-        (flushedGeneration, flushedLog, flushFailure, flushRest) = (head.generation, head.flushedLog, nil, 0)
+        (flushedGeneration, flushedLog, flushFailure, flushRest) = (head.generation, max(flushedLog, head.flushedLog), nil, 0)
         return head
     }
 

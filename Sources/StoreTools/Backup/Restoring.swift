@@ -124,8 +124,10 @@ public struct Restoring {
         let backedUp = Set(try repository.readableBackups().flatMap(\.snapshot.state.segments))
         let (byObject, byOrder) = (Dictionary(grouping: backedUp, by: \.objectName), Dictionary(grouping: backedUp, by: \.order))
         let (objects, check) = (Dictionary(grouping: catalog.segments, by: \.objectName), DeepCheck(objects: repository.store))
+        let known = backedUp.union(catalog.segments)
         return try damaged.filter { name in
             guard let records = objects[name] else { return true }
+            try verifyReplaceable(records[0], in: store, known: known)
             if byObject[name]?.describesSameEntries(asEachOf: records) == true, try check.isIntact(records) {
                 try repository.store.open(name).copy(to: store.overwrite(name))
             } else if let original = try byOrder[records[0].order]?.first(where: {
@@ -135,6 +137,20 @@ public struct Restoring {
             }
             return try !DeepCheck(objects: store).isIntact(records)
         }
+    }
+
+    /// Throws if the object only seems damaged, because an earlier release has used its name again for other segments.
+    private func verifyReplaceable(_ record: SegmentRecord, in store: any ObjectStore, known: Set<SegmentRecord>) throws {
+        guard let object = try StoredObject.read([record.objectID], from: store).first else { return }
+        let others = object.segments.map(\.record).filter { stored in
+            !known.contains { $0.extent == stored.extent && $0.storedBytes == stored.storedBytes }
+        }
+        guard !others.isEmpty, try DeepCheck(objects: store).isIntact(others) else { return }
+        let name = record.objectName
+        throw StorageError(
+            .cannotOpen,
+            "cannot repair \(name): it holds other intact segments, which no catalog or backup has; "
+                + "run `sigyn catalog drop \(name)`, after which the server adds them")
     }
 
     /// Verifies everything before it writes anything.

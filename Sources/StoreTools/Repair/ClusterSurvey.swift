@@ -33,7 +33,11 @@ public struct ClusterSurvey {
     }
 
     public var isEmpty: Bool { wals.isEmpty && reconciler.listed.isEmpty }
-    public var highestNode: UInt64 { max(wals.keys.max() ?? 0, OtherServer.node(ofSegment: reconciler.listed.max() ?? 0)) }
+
+    public var highestNode: UInt64 {
+        let highestID = max(reconciler.listed.max() ?? 0, reconciler.listing.highestReserved)
+        return max(wals.keys.max() ?? 0, OtherServer.node(ofSegment: highestID))
+    }
 
     /// Returns the evidence that the catalog lacks commits, or nil.
     ///

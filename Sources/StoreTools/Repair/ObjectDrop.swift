@@ -38,7 +38,14 @@ public struct ObjectDrop {
             // Without a retirement, a copy that turns up later is adopted instead of deleted.
             change.removing += damaged.map(\.id)
         } else {
-            change.retire(damaged, .dropped, at: now)
+            // The damage may have changed the size.
+            let size = try StoredObject.read([id], from: objects).first?.size
+            change.removing += damaged.map(\.id)
+            change.lifecycle.retiring += damaged.map { record in
+                var retirement = Retirement(record, .dropped, at: now)
+                retirement.objectBytes = size
+                return retirement
+            }
         }
         for record in damaged {
             let sources = catalog.lifecycle.retired.values.filter(record.mayReplace)
@@ -53,7 +60,7 @@ public struct ObjectDrop {
         guard found.unidentified[id] != nil || found.undecided.contains(id), let object = try StoredObject.read([id], from: objects).first
         else { throw StorageError(.cannotOpen, "cannot drop \(name): the catalog does not name it, or it is already dropped") }
         let records = object.segments.map(\.record)
-        var retirement = Retirement(object: id, .dropped, at: now)
+        var retirement = Retirement(object: id, .dropped, at: now).identified(by: try checksum(of: name))
         if object.damage == nil {
             losses += records.map(Self.describe)
         } else {
@@ -62,6 +69,10 @@ public struct ObjectDrop {
             losses.append("lost: \(name): unknown tenant and time range, its index is unreadable")
         }
         change.lifecycle.retiring.append(retirement)
+    }
+
+    private func checksum(of name: String) throws(StorageError) -> ObjectChecksum {
+        do { return try objects.open(name).checksum() } catch { throw StorageError(wrapping: error) }
     }
 
     private static func describe(_ record: SegmentRecord) -> String {

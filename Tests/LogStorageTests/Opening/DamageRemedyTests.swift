@@ -67,6 +67,20 @@ import Testing
         }
     }
 
+    @Test func `a repair does not overwrite other segments that have taken the name`() async throws {
+        try await flush("backed up", tenants: ["a"])
+        let repository = BackupRepository(bucket: MemoryStore(), location: "s3://backups")
+        _ = try Backup(of: BackupSource(directory: data), into: repository).run(name: "1", keeping: 1)
+        let older = try SQLiteCatalog.read(path: data + "/catalog.sqlite")
+        TemporaryFolder.remove(data)
+        try await flush("the only copy", tenants: ["b"])
+        let name = SegmentRecord.objectName(1)
+        let bytes = try files.readAll(name)
+        let error = #expect(throws: StorageError.self) { try Restoring(from: repository).repair([name], of: older, in: files) }
+        #expect(error?.message.contains("holds other intact segments") == true)
+        #expect(try files.readAll(name) == bytes)
+    }
+
     @Test func `a corrupt segment does not keep its neighbour's erased lines, and can still be repaired`() async throws {
         try await flush("line", tenants: ["a", "b"])
         let repository = BackupRepository(bucket: MemoryStore(), location: "s3://backups")

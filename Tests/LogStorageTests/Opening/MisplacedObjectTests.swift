@@ -31,11 +31,12 @@ import Testing
             try await store.append(Self.entries(line), tenant: tenant)
             try store.close()
         }
-        try files.replace(SegmentRecord.objectName(2), with: files.open(SegmentRecord.objectName(1)).readAll())
+        let names = try files.list("segments/").sorted()
+        try files.replace(names[1], with: files.open(names[0]).readAll())
         let store = try open()
         while try store.merger.mergeSome() {}
         let error = #expect(throws: StorageError.self) { try store.snapshot(tenant: "a").rows() }
-        #expect(error?.message.contains("catalog drop " + SegmentRecord.objectName(2)) == true)
+        #expect(error?.message.contains("catalog drop " + names[1]) == true)
         try store.close()
     }
 
@@ -44,6 +45,8 @@ import Testing
             let store = try open()
             for tenant in tenants { try await store.append(Self.entries("of \(tenants.count)"), tenant: tenant) }
             try store.close()
+            // Without a reservation the ids are consecutive, as those of one run are.
+            TemporaryFolder.remove(folder.path + "/data/ids")
         }
         let names = try files.list("segments/").sorted()
         try files.replace(names[1], with: files.open(names[0]).readAll())

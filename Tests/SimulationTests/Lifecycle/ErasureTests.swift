@@ -180,7 +180,7 @@ import Testing
             #expect(try node.processedRequests.isEmpty == isRejecting)
             cluster.bucket.rejectDeletes { _ in false }
         }
-        #expect(try cluster.bucket.list("") == [])
+        #expect(try cluster.bucket.list("").filter { !$0.hasPrefix("ids/") } == [])
     }
 
     @Test func `a segment that a fenced node uploads during an erasure does not bring lines back`() async throws {

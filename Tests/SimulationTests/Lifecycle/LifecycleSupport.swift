@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import LogSegments
 import Logging
 import ObjectStores
 import SharedCatalog
@@ -8,6 +9,7 @@ import TestSupport
 
 @testable import LogColumns
 @testable import LogStorage
+@testable import LogWAL
 @testable import ServerConfig
 @testable import SigynServer
 @testable import StoreTools
@@ -27,11 +29,20 @@ final class TestBucket: DeletableStore {
     /// Returns the number of reads of each object since the last call.
     func takeReads() -> [String: Int] { reads.withLock { exchange(&$0, with: [:]) } }
 
+    /// Returns an independent bucket with the same objects.
+    func copy() throws -> TestBucket {
+        let copy = TestBucket()
+        for name in try objects.list("") { try copy.replace(name, with: objects.readAll(name)) }
+        return copy
+    }
+
     func damageUploads(_ rule: @escaping @Sendable (String) -> Damage?) { uploads.withLock { $0 = rule } }
     func rejectDeletes(where rule: @escaping @Sendable (String) -> Bool) { rejects.withLock { $0 = rule } }
 
     func write(_ name: String) throws(ObjectStoreError) -> any ObjectWriter {
         let writer = try objects.write(name)
+        // These are empty.
+        if name.hasPrefix(IDReservation.prefix) { return writer }
         guard let damage = uploads.withLock({ $0 })(name) else { return writer }
         return DamagingWriter(writer) { [objects] in _ = try damage.apply(to: name, in: objects) }
     }
@@ -102,7 +113,7 @@ private final class DamagingWriter: ObjectWriter {
 
 /// Nodes over one bucket and catalog that do only what a test tells them.
 struct ManualCluster {
-    let bucket = TestBucket()
+    var bucket = TestBucket()
     var time = TestClock(1000 * day)
     var bytes: any NamedBytes = MemoryBytes()
 
@@ -177,6 +188,22 @@ extension SimulatedStore {
         try catalog.commit(drop.change).get()
         try store.cluster.readCatalog()
         return drop.losses
+    }
+
+    /// Does what `sigyn catalog drop --damaged` does to the named objects.
+    func dropDamaged() throws {
+        let damaged = try DeepCheck(objects: objects, catalog: catalog.load).run { _ in }.damagedObjects
+        if !damaged.isEmpty { try drop(damaged.sorted()) }
+    }
+
+    /// Does what `sigyn catalog rebuild` does to the catalog of a stopped single node.
+    static func rebuild(_ catalog: any Catalog, disk: SimulatedDisk, objects: any ObjectStore, now: Timestamp) throws {
+        let state = try catalog.load()
+        var result = try Reconciler(objects, after: state).reconcile(state, .rebuild(adoptsErased: false), now: now)
+        let files = disk.paths(below: "d/wal/").compactMap { WALFormat.fileNumber(String($0.dropFirst("d/wal/".count))) }
+        _ = result.skipFlushedWAL(of: state, limit: files.first { $0 > state.flushedLog }.map { $0 - 1 } ?? .max)
+        result.change.reservingSegments = max(state.nextSegment, result.highestID + 1)
+        try catalog.commit(result.change).get()
     }
 
     /// Records a request to delete the lines with a word.

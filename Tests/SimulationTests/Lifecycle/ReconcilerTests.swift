@@ -66,12 +66,7 @@ import Testing
     private func restore(_ state: CatalogState, _ simulation: SimulatedStore) throws {
         let catalog = MemoryCatalog(state)
         do { try simulation.crash(with: catalog) } catch let error as StorageError where error.message.contains("sigyn catalog rebuild") {
-            let reconciler = try Reconciler(simulation.objects, after: state)
-            var result = try reconciler.reconcile(state, .rebuild(adoptsErased: false), now: simulation.time.now)
-            let firstWAL = simulation.disk.paths(below: "d/wal/").compactMap { WALFormat.fileNumber(String($0.dropFirst(6))) }.min()
-            _ = result.skipFlushedWAL(of: state, limit: firstWAL.map { $0 - 1 } ?? .max)
-            result.change.reservingSegments = max(state.nextSegment, result.highestID + 1)
-            try catalog.commit(result.change).get()
+            try SimulatedStore.rebuild(catalog, disk: simulation.disk, objects: simulation.objects, now: simulation.time.now)
             try simulation.crash()
         }
         try simulation.drop()

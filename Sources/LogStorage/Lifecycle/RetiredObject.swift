@@ -72,7 +72,9 @@ final class RetiredObject {
                 return false
             }
         } else if let crc = retirement.objectCRC, retirement.objectBytes == stored.size {
-            if try checksum().crc == crc { return true }
+            // A garbage collector may have deleted it meanwhile.
+            guard let checksum = try checksum() else { return true }
+            if checksum.crc == crc { return true }
         }
         // What remains is the condemned object after a flipped bit or a truncation.
         guard try isDamaged() else { return false }
@@ -80,10 +82,13 @@ final class RetiredObject {
         return stored.size <= bytes
     }
 
-    private func checksum() throws(StorageError) -> ObjectChecksum {
+    private func checksum() throws(StorageError) -> ObjectChecksum? {
         do throws(ObjectStoreError) {
             return try objects.open(SegmentRecord.objectName(stored.id)).checksum()
-        } catch { throw StorageError(wrapping: error) }
+        } catch {
+            if error.kind == .notFound { return nil }
+            throw StorageError(wrapping: error)
+        }
     }
 
     private func isDamaged() throws(StorageError) -> Bool {

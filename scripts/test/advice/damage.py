@@ -40,6 +40,26 @@ def missing_and_unknown_objects(case: Case) -> None:
     case.follow(case.logged("unknown objects are corrupt"), DROP)
 
 
+@scenario(Layout.LOCAL)
+def reused_name(case: Case) -> None:
+    """An earlier release has given a segment's name to another, and the catalog from before is put back."""
+    replaced, _, _ = case.fill()
+    case.command("backup", case.backups)
+    disk = case.deployment.disk
+    catalog = disk.read("catalog.sqlite")
+    case.node.start()
+    newer = case.push(4, flush=True)
+    case.node.stop()
+    name, newer_name = case.object_of(replaced), case.object_of(newer)
+    content = disk.read(newer_name)[newer_name]
+    disk.remove(name)
+    disk.remove(newer_name)
+    disk.write(name, content)
+    disk.replace("catalog.sqlite", catalog)
+    case.give_up(replaced)
+    case.follow(case.command("restore", case.backups, "--repair", status=1), DROP)
+
+
 @scenario(Layout.LOCAL, Layout.S3)
 def corrupt_wal(case: Case) -> None:
     case.node.start()

@@ -56,6 +56,7 @@ extension WALDamage {
     var json: JSONValue {
         var json = JSONMembers()
         json.set("name", .text(name))
+        if isQuarantined { json.set("quarantined", .boolean(true)) }
         json.set("at", time)
         extent?.write(to: &json)
         return json.value
@@ -64,6 +65,7 @@ extension WALDamage {
     init?(_ json: JSONValue) {
         guard let name = json["name"]?.string, let time = json["at"]?.integer else { return nil }
         self.init(name: name, extent: Extent(json), at: time)
+        isQuarantined = json["quarantined"] == .boolean(true)
     }
 }
 

@@ -78,6 +78,8 @@ public struct WALDamage: Hashable, Sendable {
     public var extent: Extent?
     /// When it was detected.
     public var time: Timestamp
+    /// The file is intact, and was not replayed because it may hold erased lines.
+    public var isQuarantined = false
 
     public init(name: String, extent: Extent?, at time: Timestamp) { (self.name, self.extent, self.time) = (name, extent, time) }
 }

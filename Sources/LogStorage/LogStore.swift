@@ -110,9 +110,6 @@ public final class LogStore: Sendable {
             state: state, memory: cache, pages: (stored as? CachedStore)?.cache, incarnation: neighbours.incarnation())
         let following = Following(catalog: catalog, onTakenOver: neighbours.onTakenOver)
         repair = CatalogRepair(catalog: catalog, following: following, report: report)
-        collector = GarbageCollector(
-            segments: stored, walObjects: neighbours.logs, walFiles: keepsLog ? logs : nil, catalog: catalog, repair: repair,
-            options: options, report: report)
         let budgets = MaintenanceBudgets(pool: options.maintenanceMemory)
         flusher = Flusher(state: state, catalog: catalog, repair: repair, budgets: budgets, options: options)
         let indexer = HeadIndexer(state, cache: cache, budgets: budgets, options: options, clock: clock)
@@ -120,6 +117,9 @@ public final class LogStore: Sendable {
             state: state, catalog: catalog, repair: repair, cache: cache, budgets: budgets, options: options, clock: clock, report: report)
         let summarizer = LabelSummarizer(catalog: catalog, budgets: budgets, options: options)
         let failover = Failover(walObjects: SegmentStore(neighbours.logs), flusher: flusher, following: following, report: report)
+        collector = GarbageCollector(
+            segments: stored, walObjects: neighbours.logs, walFiles: keepsLog ? logs : nil, catalog: catalog, repair: repair,
+            failover: failover, options: options, report: report)
         let peers = PeerReader(following, failover, neighbours: neighbours, bytesMax: options.othersBytesMax)
         let copies = LogCopies(flushedLog: known.flushedLog, clock: clock, isEnabled: known.node > 0 && known.format < .lifecycle)
         committer = LogCommitter(

@@ -86,15 +86,6 @@ public struct BucketLog: Sendable {
         }
     }
 
-    /// Returns the extent of each intact record of an object.
-    public func extents(of number: UInt64) throws(ObjectStoreError) -> [Extent] {
-        var extents: [Extent] = []
-        _ = WALReplay.read(try read(number) ?? [], file: name(number), limit: nil, isLast: false) { record, _ in
-            if let extent = record.extent { extents.append(extent) }
-        }
-        return extents
-    }
-
     public struct Contents: Sendable {
         /// The intact records, unless they were passed to a closure.
         public var pieces: [LogPiece] = []

@@ -68,7 +68,8 @@ public final class SharedCatalogSession: Sendable {
         case .new:
             // Nodes of a catalog that was removed may have reserved their numbers without storing a line.
             var empty = CatalogState()
-            empty.nextSegment = try CatalogError.wrapping { try IDReservation.list(in: store.objects).last ?? 0 }
+            let names = try CatalogError.wrapping { try store.objects.list(IDReservation.prefix) }
+            empty.nextSegment = IDReservation.ids(among: names).last ?? 0
             empty.lifecycle.storeID = id
             let first = JournalState(empty, rules: RuleState())
             return try JournalCatalog.open(store.journal, store.prefix, clock: store.clock, first: first)

@@ -13,6 +13,8 @@ struct Failover: Sendable {
     let report: @Sendable (StorageEvent) -> Void
     /// One failover at a time, so that their memory does not add up.
     private let turn = Monitor(())
+    /// The flushed WAL objects that were recovered again. Their deletion may keep failing.
+    private let recoveredAgain = Monitor(Set<String>())
 
     /// A WAL that is written to segments head by head. One commit adds all of them, so an interrupted recovery changes nothing.
     private struct Recovery {
@@ -36,13 +38,7 @@ struct Failover: Sendable {
         // The commit takes over the segments, and abandons them itself if it is rejected.
         defer { catalog.objects.abandon(recovery.segments.map(\.objectID)) }
         let contents = try wal.replay(after: peer.flushedLog, readBytes: readBytes) { (record, _, end) throws(StorageError) in
-            if recovery.head.memoryBytes >= flusher.options.replayedHeadBytesMax {
-                recovery.firstHeadEnd = recovery.firstHeadEnd ?? recovery.head.lastLog
-                try writeHead(of: &recovery)
-                recovery.head = Head(generation: 0, lastLog: 0)
-            }
-            recovery.head.insert(record.entries, tenant: record.tenant, now: now)
-            recovery.head.lastLog = end.number
+            try insert(record, of: end.number, into: &recovery)
         }
         // The node may have flushed meanwhile, which explains missing objects.
         if !contents.isIntact, try following.refreshed(peer: node) != peer { return }
@@ -76,6 +72,51 @@ struct Failover: Sendable {
         try flusher.repair.run(recovered: [recovery.head])
     }
 
+    /// Flushes those records of an ended node once more that may be the only copy of a missing segment, as after a rollback of the bucket.
+    ///
+    /// - Parameter numbers: its flushed WAL objects, ascending.
+    /// - Returns: the objects that are left to the operator, because such a record may also hold erased lines.
+    func recoverMissingSegments(from numbers: [UInt64], of node: UInt64) throws(StorageError) -> Set<UInt64> {
+        let (catalog, wal) = (flusher.catalog, BucketLog(objects: walObjects, node: node))
+        let missing = flusher.state.withLock { $0.segments.missing }
+        guard !missing.isEmpty, let first = numbers.first, let last = numbers.last else { return [] }
+        return try turn.withLock { (_) throws(StorageError) in
+            let (erased, done) = (try following.load().erasedExtents, recoveredAgain.withLock { $0 })
+            var (recovery, undecided, names) = (Recovery(), Set<UInt64>(), Set<String>())
+            defer { catalog.objects.abandon(recovery.segments.map(\.objectID)) }
+            _ = try wal.replay(after: first - 1, through: last, readBytes: readBytes) { (record, _, end) throws(StorageError) in
+                guard let extent = record.extent, missing.overlaps(extent) else { return }
+                if erased.contains(where: extent.overlaps) {
+                    undecided.insert(end.number)
+                } else if !done.contains(wal.name(end.number)) {
+                    try insert(record, of: end.number, into: &recovery)
+                    names.insert(wal.name(end.number))
+                }
+            }
+            try writeHead(of: &recovery)
+            if recovery.segments.isEmpty { return undecided }
+            let known = try following.load()
+            var change = CatalogChange(adding: exchange(&recovery.segments, with: []))
+            change.restartErasures(of: known)
+            change.basedOn = known.number
+            try catalog.commit(change, isWrittenHere: true)
+            recoveredAgain.withLock { $0.formUnion(names) }
+            let message = "recovered lines of missing segments from the WAL of an ended node"
+            report(StorageEvent(.warning, message, ["node": "\(node)", "entries": "\(recovery.rows)"]))
+            return undecided
+        }
+    }
+
+    private func insert(_ record: WALRecord, of object: UInt64, into recovery: inout Recovery) throws(StorageError) {
+        if recovery.head.memoryBytes >= flusher.options.replayedHeadBytesMax {
+            recovery.firstHeadEnd = recovery.firstHeadEnd ?? recovery.head.lastLog
+            try writeHead(of: &recovery)
+            recovery.head = Head(generation: 0, lastLog: 0)
+        }
+        recovery.head.insert(record.entries, tenant: record.tenant, now: flusher.catalog.now)
+        recovery.head.lastLog = object
+    }
+
     private var readBytes: Int { flusher.options.headBytesMax / 2 }
 
     private func writeHead(of recovery: inout Recovery) throws(StorageError) {
@@ -88,6 +129,10 @@ struct Failover: Sendable {
 
 extension WALDamage {
     public var message: String {
-        "WAL object \(name) is corrupt or missing, so lines are missing; acknowledge the loss with `sigyn catalog drop \(name)`"
+        let (state, remedy) =
+            isQuarantined
+            ? ("quarantined in wal-damaged/", "import it (docs/how-to/recovery.md), then end this warning")
+            : ("corrupt or missing", "acknowledge the loss")
+        return "WAL object \(name) is \(state), so lines are missing; \(remedy) with `sigyn catalog drop \(name)`"
     }
 }

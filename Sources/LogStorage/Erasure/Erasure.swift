@@ -1,6 +1,7 @@
 import LogCatalog
 import LogModel
 import LogSegments
+import ObjectStores
 import Synchronization
 
 /// The storage side of delete requests: finding and deleting every other copy of the erased lines. All calls block.
@@ -175,6 +176,15 @@ public struct Erasure: Sendable {
         var change = CatalogChange()
         change.puttingDeletes = [delete]
         try catalog.commit(change)
+    }
+
+    /// Removes a request, and records that in the store too. The catalog suffices for the cancellation, also while the store is unavailable.
+    public func cancel(_ request: DeleteRecord) throws(StorageError) {
+        try removeDelete(request.id)
+        do throws(ObjectStoreError) { try objects.writeEmpty(request.cancellationName) } catch {
+            let message = "cannot record a cancellation in the store, an older catalog would bring the delete request back"
+            report(StorageEvent(.warning, message, ["request": request.id, "error": error.message]))
+        }
     }
 
     public func removeDelete(_ id: String) throws(StorageError) {

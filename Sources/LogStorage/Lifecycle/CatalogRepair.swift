@@ -4,6 +4,7 @@ import LogModel
 import LogRetention
 import LogSegments
 import ObjectStores
+import Synchronization
 
 /// Runs the ``Reconciler`` for an open store and commits its result: at startup, after a failover, before erasing, and hourly.
 final class CatalogRepair: Sendable {
@@ -54,7 +55,7 @@ final class CatalogRepair: Sendable {
                     try Reconciler(catalog.objects, after: catalog.load())
                 }
             try StorageError.retryingConflicts { () throws(StorageError) in
-                let known = try following.load()
+                let known = try loadWithoutCancelledRequests(reconciler.listing)
                 let heads = recovered + (progress.firstID == nil ? catalog.state.withLock { $0.wal.heads } : [])
                 let scope = Reconciler.Scope.settled(below: progress.firstID ?? .max)
                 var result = try reconciler.reconcile(known, scope, heads: heads, disputed: disputed, now: catalog.now)
@@ -64,6 +65,7 @@ final class CatalogRepair: Sendable {
                 catalog.ids.skip(below: firstID)
                 catalog.state.withLock { state in
                     state.segments.missing = result.missing
+                    state.segments.unexamined = result.unexamined
                     state.segments.unidentified = Set(result.unidentified.keys)
                     state.segments.undecided = result.undecidedSegments
                     state.wal.skip(to: result.change.flushedLog ?? 0)
@@ -74,6 +76,21 @@ final class CatalogRepair: Sendable {
                 log(result, isNewCatalog: known.segments.isEmpty && known.flushedLog == 0)
             }
         }
+    }
+
+    /// An old catalog may have a delete request that was cancelled later, and whose cancel period is over now.
+    private func loadWithoutCancelledRequests(_ listing: SegmentListing) throws(StorageError) -> CatalogState {
+        let known = try following.load()
+        var change = CatalogChange()
+        change.removingDeletes = known.deletes.filter(listing.isCancelled).map(\.id)
+        if change.isEmpty { return known }
+        try catalog.commit(change)
+        let requests = change.removingDeletes.joined(separator: " ")
+        report(
+            StorageEvent(.warning, "the catalog had delete requests that were cancelled later, they are removed", ["requests": requests]))
+        let corrected = try following.load()
+        following.onDeletes.withLock { $0 }?(corrected.deletes)
+        return corrected
     }
 
     /// Reserves all ids of a cluster node. That shows a restored catalog to be old, so that it does not give the number to another node.

@@ -27,6 +27,8 @@ final class GarbageCollector: Sendable {
     private struct OwnWAL {
         /// The WAL is deleted up to this number.
         var deleted: UInt64 = 0
+        /// Its highest value so far. A local file up to this number has been put back since.
+        var cleared: UInt64 = 0
         /// Its values at the last two searches for late uploads, and the monotonic time of the last one.
         var searched: (earlier: UInt64, last: UInt64, time: Int64)
     }
@@ -40,6 +42,7 @@ final class GarbageCollector: Sendable {
     private let walFiles: LogFolder?
     private let catalog: CatalogWriter
     private let repair: CatalogRepair
+    private let failover: Failover
     private let following: Following
     private let grace: Int64
     /// Also how long an ended node stays in the catalog.
@@ -50,9 +53,9 @@ final class GarbageCollector: Sendable {
 
     init(
         segments: any DeletableStore, walObjects: any DeletableStore, walFiles: LogFolder?, catalog: CatalogWriter, repair: CatalogRepair,
-        options: StorageOptions, report: @escaping @Sendable (StorageEvent) -> Void
+        failover: Failover, options: StorageOptions, report: @escaping @Sendable (StorageEvent) -> Void
     ) {
-        (self.segments, self.walObjects, self.walFiles) = (segments, walObjects, walFiles)
+        (self.segments, self.walObjects, self.walFiles, self.failover) = (segments, walObjects, walFiles, failover)
         (self.catalog, self.repair, following, self.report) = (catalog, repair, repair.following, report)
         (grace, lateUploadMax) = (options.orphanGrace, options.lateUploadMax)
         ownWAL = Monitor(OwnWAL(searched: (0, 0, catalog.clock.monotonic())))
@@ -121,14 +124,16 @@ final class GarbageCollector: Sendable {
                 for number in try walFiles.numbers() where number <= flushed {
                     let file = WALFormat.fileName(number)
                     let read = { try walFiles.read(number) }
-                    try preserveIfRestored("wal/" + file, read: read) { try walFiles.setAside($0[...], of: file, at: 0) }
+                    try preserveIfRestored("wal/" + file, isUnexamined: number <= own.cleared, read: read) {
+                        try walFiles.setAside($0[...], of: file, at: 0)
+                    }
                     try walFiles.disk.remove(walFiles.path(number))
                 }
                 try walFiles.disk.syncDirectory(walFiles.folder)
             } else {
                 try deleteWAL(of: node, after: own.deleted, through: flushed, isEnded: false)
             }
-            own.deleted = flushed
+            (own.deleted, own.cleared) = (flushed, flushed)
         }
     }
 
@@ -160,24 +165,21 @@ final class GarbageCollector: Sendable {
             let isFinal = now - first >= lateUploadMax && format >= .lifecycle
             let list = BucketLog(objects: walObjects, node: node).numbers(behind:)
             let start = try progress.sweeps[node]?.after ?? NumberedObjects.remaining(through: last, list: list).after
-            let isComplete = try deleteWAL(of: node, after: isFinal || isExhaustive ? 0 : start, through: last, isEnded: true)
+            try deleteWAL(of: node, after: isFinal || isExhaustive ? 0 : start, through: last, isEnded: true)
             progress.sweeps[node] = (first, now, start)
-            if isFinal && isComplete { change.lifecycle.deletedWALs.append(node) }
+            if isFinal { change.lifecycle.deletedWALs.append(node) }
         }
         if !change.isEmpty { try catalog.commit(change) }
     }
 
-    /// - Returns: false if objects stay because they may be needed.
-    @discardableResult
-    private func deleteWAL(of node: UInt64, after start: UInt64, through last: UInt64, isEnded: Bool) throws -> Bool {
-        guard start < last else { return true }
+    private func deleteWAL(of node: UInt64, after start: UInt64, through last: UInt64, isEnded: Bool) throws {
+        guard start < last else { return }
         let wal = BucketLog(objects: walObjects, node: node)
-        let flushed = try wal.numbers(behind: start).filter { $0 <= last }
-        let kept = isEnded ? try soleCopies(among: flushed, of: wal) : []
-        let numbers = flushed.filter { !kept.contains($0) }
+        let numbers = try wal.numbers(behind: start).filter { $0 <= last }
+        let undecided = isEnded ? try failover.recoverMissingSegments(from: numbers, of: node) : []
         for number in numbers {
             let read = { [walObjects] in try walObjects.open(wal.name(number)).readAll() }
-            try preserveIfRestored(wal.name(number), read: read) { bytes in
+            try preserveIfRestored(wal.name(number), isUnexamined: undecided.contains(number), read: read) { bytes in
                 let copy = wal.quarantineName(number, offset: 0)
                 try MemoryReader(bytes: bytes, name: copy).copy(to: walObjects.overwrite(copy))
                 return copy
@@ -188,31 +190,18 @@ final class GarbageCollector: Sendable {
             if isEnded, try !wal.holdsRecords(number) { return }
             try walObjects.delete(wal.name(number))
         }
-        return kept.isEmpty
-    }
-
-    /// Returns the flushed WAL objects that may hold the entries of missing segments, as after a rollback of the bucket.
-    private func soleCopies(among numbers: [UInt64], of wal: BucketLog) throws -> Set<UInt64> {
-        let missing = catalog.state.withLock { $0.segments.missing }
-        if missing.isEmpty || numbers.isEmpty { return [] }
-        let erasures = try catalog.load().deletes.filter { $0.state == .received }.map(\.extent)
-        let kept = try numbers.filter { number in
-            let extents = try wal.extents(of: number)
-            let isBeingErased = extents.contains { erasures.contains(where: $0.overlaps) }
-            return !isBeingErased && extents.contains(where: missing.overlaps)
-        }
-        guard let first = kept.first else { return [] }
-        let message = "flushed WAL objects are kept, they may hold the lines of missing segments: see docs/how-to/recovery.md"
-        report(StorageEvent(.warning, message, ["objects": "\(kept.count)", "first": wal.name(first)]))
-        return Set(kept)
     }
 
     /// Copies a WAL file that was recorded as damaged and is intact now. An operator has put it back, and the flushed position does not cover it.
-    private func preserveIfRestored(_ name: String, read: () throws -> [UInt8], copy: ([UInt8]) throws -> String) throws {
-        guard catalog.state.withLock({ $0.segments.lifecycle.damagedWAL[name] != nil }) else { return }
+    ///
+    /// - Parameter isUnexamined: copies it in any case, because nothing shows that segments hold its entries.
+    private func preserveIfRestored(_ name: String, isUnexamined: Bool, read: () throws -> [UInt8], copy: ([UInt8]) throws -> String)
+        throws
+    {
+        guard isUnexamined || catalog.state.withLock({ $0.segments.lifecycle.damagedWAL[name] != nil }) else { return }
         let bytes = try read()
         let contents = WALReplay.read(bytes, file: name, limit: nil, isLast: false) { _, _ in }
-        guard contents.damage.isEmpty && contents.end > WALFormat.headerBytes else { return }
+        guard isUnexamined || (contents.damage.isEmpty && contents.end > WALFormat.headerBytes) else { return }
         let message = "a restored WAL file cannot be replayed in place, import it: see docs/how-to/recovery.md"
         report(StorageEvent(.warning, message, ["file": name, "kept": try copy(bytes)]))
     }
@@ -235,7 +224,8 @@ final class GarbageCollector: Sendable {
     private func deleteEarlierReservations(_ progress: inout Progress) throws {
         let reserved = catalog.ids.reserved
         guard reserved > progress.sweptReservation else { return }
-        for id in try IDReservation.list(in: segments) where id < reserved { try segments.delete(IDReservation.name(id)) }
+        let stored = IDReservation.ids(among: try segments.list(IDReservation.prefix))
+        for id in stored where id < reserved { try segments.delete(IDReservation.name(id)) }
         progress.sweptReservation = reserved
     }
 
@@ -284,8 +274,7 @@ final class GarbageCollector: Sendable {
         for (object, retirements) in due where failures.count < 3 {
             if grace > 0 && catalog.state.withLock({ $0.stopping }) { break }
             do {
-                let stored = try RetiredObject(object, retirements: retirements, missing: set.missing, objects: segments)
-                if try stored?.isCondemned() == false {
+                guard try isCondemned(object, by: retirements, in: set) else {
                     disputed.insert(object)
                     continue
                 }
@@ -308,6 +297,21 @@ final class GarbageCollector: Sendable {
         }
         if !disputed.isEmpty { try repair.run(disputed: disputed) }
         if let failure = failures.first { throw failure }
+    }
+
+    /// Returns false for an object that the reconciler has to judge.
+    private func isCondemned(_ object: UInt64, by retirements: [Retirement], in set: SegmentSet) throws(StorageError) -> Bool {
+        do throws(StorageError) {
+            guard let stored = try RetiredObject(object, retirements: retirements, missing: set.missing, objects: segments) else {
+                return true
+            }
+            return set.unexamined.contains(object) ? false : try stored.isCondemned()
+        } catch {
+            // An archived object must still expire. These retirements rely on no other copy, and date from a release with unique names.
+            let isFinal = retirements.allSatisfy { [.expired, .erased].contains($0.reason) && $0.objectBytes != nil }
+            if isFinal && set.missing.isEmpty { return true }
+            throw StorageError(.unavailable, "\(error.message); an object is read before it is deleted, so make it readable")
+        }
     }
 
     /// Returns the objects without a live segment that no query can be reading any more: newest first, those that have failed last.

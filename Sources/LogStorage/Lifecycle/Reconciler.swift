@@ -18,6 +18,8 @@ public struct Reconciliation {
     var undecidedSegments: [SegmentRecord] = []
     /// Retired objects that are needed, or are not the ones that were retired. They are judged like unknown ones.
     var spared: Set<UInt64> = []
+    /// Retired objects that could not be read. They stay retired, and delay nothing but their deletion.
+    var unexamined: Set<UInt64> = []
     /// The highest segment id that any object has or refers to, or that is reserved or retired.
     public var highestID: UInt64 = 0
     /// The highest WAL position that an adopted segment records.
@@ -81,7 +83,8 @@ public final class Reconciler {
         throws(StorageError) -> Reconciliation
     {
         let unknown = unknownObjects(catalog).filter { Self.isExamined($0, catalog, scope) }
-        let spared = try sparedObjects(catalog, scope, disputed: disputed, mayBeBehind: !unknown.isEmpty)
+        let verdicts = examineRetired(catalog, scope, disputed: disputed, mayBeBehind: !unknown.isEmpty)
+        let spared = Set(verdicts.filter { $0.value == .spared }.keys)
         let withdrawn = catalog.lifecycle.retired.values.filter { spared.contains($0.object) }.map(\.segment)
         var corrected = catalog
         for segment in withdrawn { corrected.lifecycle.retired[segment] = nil }
@@ -89,16 +92,17 @@ public final class Reconciler {
         let retiredAgain = result.change.lifecycle.retiring
         result.change.lifecycle.deletedSegments = Set(withdrawn).subtracting(retiredAgain.map(\.segment)).sorted()
         result.spared = spared.subtracting(retiredAgain.map(\.object))
+        result.unexamined = Set(verdicts.filter { $0.value == .unreadable }.keys)
         result.highestID = max(result.highestID, listing.highestReserved, catalog.lifecycle.retired.keys.max() ?? 0)
         return result
     }
 
-    /// Returns the retired objects that their retirements do not condemn.
+    private enum Verdict { case condemned, spared, unreadable }
+
+    /// Compares retired objects with their retirements.
     ///
     /// It reads only those that queries may lack, which keeps a start on a bucket short. The garbage collector reads every one.
-    private func sparedObjects(_ catalog: CatalogState, _ scope: Scope, disputed: Set<UInt64>, mayBeBehind: Bool)
-        throws(StorageError) -> Set<UInt64>
-    {
+    private func examineRetired(_ catalog: CatalogState, _ scope: Scope, disputed: Set<UInt64>, mayBeBehind: Bool) -> [UInt64: Verdict] {
         let missing = missing(catalog)
         let isInDoubt = mayBeBehind || !missing.isEmpty
         let dead = catalog.lifecycle.deadObjects(in: catalog.segments).filter { listed.contains($0.key) }
@@ -108,12 +112,14 @@ public final class Reconciler {
             let isOfWholeObject = retirements.contains { $0.extent == nil }
             return isInDoubt || isOfWholeObject || newest.contains(object) || disputed.contains(object)
         }
-        let spared = try OwnThread.map(Array(suspects), threads: 16) { [objects] id, retirements throws(StorageError) -> UInt64? in
-            let object = try RetiredObject(id, retirements: retirements, missing: missing, objects: objects)
+        let verdicts = OwnThread.map(Array(suspects), threads: 16) { [objects] id, retirements -> (UInt64, Verdict) in
             let restored = Self.mayHaveBeenAdopted(id, catalog, scope) ? catalog : nil
-            return try object?.isCondemned(restored: restored) == false ? id : nil
+            do {
+                let object = try RetiredObject(id, retirements: retirements, missing: missing, objects: objects)
+                return (id, try object?.isCondemned(restored: restored) == false ? .spared : .condemned)
+            } catch { return (id, .unreadable) }
         }
-        return Set(spared.compactMap { $0 })
+        return Dictionary(uniqueKeysWithValues: verdicts)
     }
 
     /// Returns whether a process with another catalog may have examined an object. A single node starts with any catalog that is put

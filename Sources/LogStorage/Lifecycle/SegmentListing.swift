@@ -9,8 +9,8 @@ public struct SegmentListing: Sendable {
     private static let partNames = 2000
 
     let ids: Set<UInt64>
-    /// The highest id that any process has reserved, or 0.
-    public let highestReserved: UInt64
+    /// The names below `ids/`.
+    private let markers: Set<String>
     /// The catalog as read before the listing; what it names had been written by then.
     let earlier: SegmentIndex
 
@@ -21,13 +21,20 @@ public struct SegmentListing: Sendable {
         let step = max(Self.partNames, known.count / 64)
         let ends = stride(from: step, to: known.count, by: step).map { SegmentRecord.objectName(known[$0]) }
         let parts = Array(zip([""] + ends, ends + [String?.none]))
-        let reserved = OwnThread.Job { () throws(ObjectStoreError) in try IDReservation.list(in: objects) }
+        let markerListing = OwnThread.Job { () throws(ObjectStoreError) in try objects.list(IDReservation.prefix) }
         do {
             let found = try OwnThread.map(parts, threads: 32) { start, end throws(ObjectStoreError) in
                 try objects.list("segments/", after: start, through: end).compactMap(SegmentRecord.id(ofObject:))
             }
             ids = Set(found.joined())
-            highestReserved = try reserved.wait().last ?? 0
         } catch { throw StorageError(.unavailable, "cannot list the segments: \(error)") }
+        do { markers = Set(try markerListing.wait()) } catch {
+            throw StorageError(.unavailable, "cannot list \(IDReservation.prefix): \(error)")
+        }
     }
+
+    /// The highest id that any process has reserved, or 0.
+    public var highestReserved: UInt64 { IDReservation.ids(among: Array(markers)).last ?? 0 }
+
+    func isCancelled(_ request: DeleteRecord) -> Bool { request.state == .received && markers.contains(request.cancellationName) }
 }

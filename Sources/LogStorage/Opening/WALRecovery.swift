@@ -104,8 +104,10 @@ struct WALRecovery {
     /// Leaves a file to the operator. It is recorded like a damaged one, so that queries carry a warning until it is dropped.
     private func quarantine(_ file: LeftoverWALFile, as name: String) throws {
         let kept = try logs.setAside(file.window.bytes(0..<file.window.size), of: WALFormat.fileName(file.number), at: 0)
+        var damage = WALDamage(name: name, extent: nil, at: store.clock.now())
+        damage.isQuarantined = true
         var change = CatalogChange()
-        change.lifecycle.damagedWAL = [WALDamage(name: name, extent: nil, at: store.clock.now())]
+        change.lifecycle.damagedWAL = [damage]
         try store.catalog.commit(change)
         let message = "a WAL file may hold both erased lines and the only copy of others, and is not replayed: see docs/how-to/recovery.md"
         store.report(StorageEvent(.error, message, ["file": name, "kept": kept]))

@@ -15,6 +15,8 @@ struct SegmentSet {
     var mergeMemory: [UInt64: Int] = [:]
     /// The named segments that the last reconciliation has not found in the store.
     var missing = SegmentIndex()
+    /// The retired objects that it has doubted and could not read.
+    var unexamined: Set<UInt64> = []
     /// Corrupt objects that the catalog does not know; nil until the store has been reconciled.
     var unidentified: Set<UInt64>?
     /// Unknown segments that may hold erased lines, and the only copy of others.

@@ -218,7 +218,7 @@ public final class DeleteRequests: Sendable {
                     + "creation (deletes.cancel_period); force=true keeps its remaining entries")
         }
         for record in pending {
-            try await blocking { [store] () throws(StorageError) in try store.erasure.removeDelete(record.id) }
+            try await blocking { [store] () throws(StorageError) in try store.erasure.cancel(record) }
             known.withLock { $0[record.tenant]?.removeAll { $0.record.id == record.id } }
         }
     }

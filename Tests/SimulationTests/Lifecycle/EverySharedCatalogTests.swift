@@ -80,7 +80,7 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func `the flushed WAL of an ended node stays while its segment is missing, unless it is being erased`(isErased: Bool) async throws {
+    func `the flushed WAL of an ended node replaces its missing segment, unless it may hold erased lines`(isErased: Bool) async throws {
         let cluster = ManualCluster()
         let (dead, survivor) = (try cluster.join(), try cluster.join())
         try await dead.push([(1, "line")])
@@ -88,12 +88,16 @@ import Testing
         try survivor.store.cluster.takeOver(dead.store.cluster.node)
         try cluster.bucket.delete(survivor.namedObjects[0])
         try survivor.store.repair.run()
-        if isErased { try survivor.requestDelete("line") }
+        let state: DeleteRecord.State = isErased ? .processed : .received
+        try survivor.store.erasure.put(DeleteRecord(id: "1", tenant: "t", query: "", start: 0, end: 9, created: 0, state: state))
+        cluster.bucket.rejectDeletes { $0 == name }
         try collectAll(survivor)
-        #expect(try cluster.bucket.contains(name) == !isErased)
-        #expect(survivor.events.contains { $0.values["first"] == name } == !isErased)
+        cluster.bucket.rejectDeletes { _ in false }
+        try collectAll(survivor)
         try survivor.drop()
-        try collectAll(survivor)
         #expect(try !cluster.bucket.contains(name))
+        #expect(try cluster.bucket.list("wal-damaged/").count == (isErased ? 1 : 0))
+        #expect(try survivor.lines() == (isErased ? [] : ["line"]))
+        #expect(survivor.store.metrics.segmentRows == (isErased ? 0 : 1), "recovered once, although its deletion has failed")
     }
 }

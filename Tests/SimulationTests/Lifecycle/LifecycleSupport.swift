@@ -22,6 +22,7 @@ let day = 24 * hour
 final class TestBucket: DeletableStore {
     private let objects = MemoryStore()
     private let rejects = Mutex<@Sendable (String) -> Bool>({ _ in false })
+    private let archived = Mutex(Set<String>())
     private let uploads = Mutex<@Sendable (String) -> Damage?>({ _ in nil })
     private let reads = Mutex<[String: Int]>([:])
     let markers = DeleteMarkers()
@@ -37,6 +38,7 @@ final class TestBucket: DeletableStore {
     }
 
     func damageUploads(_ rule: @escaping @Sendable (String) -> Damage?) { uploads.withLock { $0 = rule } }
+    func rejectReads(of names: Set<String>) { archived.withLock { $0 = names } }
     func rejectDeletes(where rule: @escaping @Sendable (String) -> Bool) { rejects.withLock { $0 = rule } }
 
     func write(_ name: String) throws(ObjectStoreError) -> any ObjectWriter {
@@ -49,7 +51,8 @@ final class TestBucket: DeletableStore {
 
     func overwrite(_ name: String) throws(ObjectStoreError) -> any ObjectWriter { try objects.overwrite(name) }
     func open(_ name: String) throws(ObjectStoreError) -> any ObjectReader {
-        ObservedReader(try objects.open(name)) { [self] in reads.withLock { $0[name, default: 0] += 1 } }
+        if archived.withLock({ $0.contains(name) }) { throw ObjectStoreError(.unavailable, "InvalidObjectState") }
+        return ObservedReader(try objects.open(name)) { [self] in reads.withLock { $0[name, default: 0] += 1 } }
     }
 
     func list(_ prefix: String, after name: String) throws(ObjectStoreError) -> [String] {

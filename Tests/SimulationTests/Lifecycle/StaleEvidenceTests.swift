@@ -126,6 +126,52 @@ import Testing
         #expect(try simulation.objects.list(IDReservation.prefix).count == 1)
     }
 
+    @Test(arguments: [Retirement.Reason.expired, .replaced])
+    func `an unreadable retired object delays at most its own deletion`(reason: Retirement.Reason) async throws {
+        let bucket = TestBucket()
+        let simulation = try SimulatedStore(bucket: bucket)
+        let name = try await simulation.flush("old", at: 1)
+        var change = CatalogChange()
+        change.retire(Array(simulation.store.cluster.segments), reason, at: simulation.time.now)
+        try simulation.store.catalog.commit(change)
+        bucket.rejectReads(of: [name])
+        try simulation.crash()
+        try await simulation.flush("new", at: day)
+        #expect(try simulation.lines() == ["new"] && simulation.warnings() == [])
+        simulation.turn(hour)
+        simulation.store.collector.collect()
+        #expect(try simulation.storedObjects.contains(name) == (reason == .replaced))
+        bucket.rejectReads(of: [])
+        for _ in 0..<2 { simulation.store.collector.collect() }
+        #expect(try simulation.storedObjects == simulation.namedObjects)
+    }
+
+    @Test func `an object that was unreadable at the start is still judged as if the catalog were old`() async throws {
+        let bucket = TestBucket()
+        let simulation = try SimulatedStore(bucket: bucket)
+        let name = try await simulation.flush("line", at: 1)
+        var older = CatalogState()
+        older.lifecycle.retired[1] = simulation.store.cluster.segments[id: 1].map { Retirement($0, .replaced, at: 0) }
+        bucket.rejectReads(of: [name])
+        try simulation.crash(with: MemoryCatalog(older))
+        bucket.rejectReads(of: [])
+        simulation.turn(hour)
+        simulation.store.collector.collect()
+        #expect(try simulation.lines() == ["line"])
+    }
+
+    @Test func `a cancelled delete request does not come back with an older catalog`() async throws {
+        let simulation = try SimulatedStore()
+        try await simulation.push([(1, "cancelled"), (2, "pending")])
+        try await simulation.flush()
+        for word in ["cancelled", "pending"] { try simulation.requestDelete(word) }
+        let older = try simulation.catalog.load()
+        try simulation.store.erasure.cancel(older.deletes[0])
+        try simulation.crash(with: MemoryCatalog(older))
+        try simulation.deletePass().run()
+        #expect(try simulation.lines() == ["cancelled"] && simulation.processedRequests == ["pending"])
+    }
+
     // MARK: WAL files
 
     /// Commits a flush, and leaves its WAL file as a crash would.
@@ -177,6 +223,18 @@ import Testing
         #expect(try simulation.lines() == lines && simulation.disk.paths(below: "d/wal/").isEmpty)
     }
 
+    @Test func `a WAL file that is put back while the server runs is quarantined`() async throws {
+        let simulation = try SimulatedStore()
+        try await simulation.push([(1, "one")])
+        let path = try #require(simulation.disk.paths(below: "d/wal/").first)
+        let bytes = try #require(simulation.disk.contents(path))
+        try await simulation.flush()
+        try simulation.disk.create(path).append(bytes)
+        try await simulation.flush("two", at: 2)
+        #expect(simulation.disk.paths(below: "d/wal").map(simulation.disk.contents) == [bytes])
+        #expect(simulation.events.contains { $0.values["kept"]?.hasPrefix("d/wal-damaged/") == true })
+    }
+
     @Test func `a WAL file that is put back after an erasure is left to the operator`() async throws {
         let simulation = try SimulatedStore()
         try await simulation.push([(1, "secret"), (2, "other")])
@@ -188,7 +246,7 @@ import Testing
         try #require(try simulation.processedRequests == ["secret"])
         try simulation.disk.create(path).append(bytes)
         try simulation.kill()
-        #expect(try simulation.lines() == ["other"] && simulation.warnings().count == 1)
+        #expect(try simulation.lines() == ["other"] && simulation.warnings().first?.contains("import it") == true)
         #expect(simulation.disk.paths(below: "d/wal-damaged/").map(simulation.disk.contents) == [bytes])
         try simulation.drop([String(path.dropFirst("d/".count))])
         #expect(simulation.warnings() == [])

@@ -37,8 +37,14 @@ def check_delivery(node: Node, model: Model, tail: Tail, opened: int) -> None:
     model.count("tail checks")
 
 
+def times_declared_dead(node: Node) -> int:
+    """On an overloaded machine, this also happens to a node that the test has not disturbed."""
+    return node.log.read_text(errors="replace").count("error this node was declared dead")
+
+
 def follow(node: Node, model: Model, _: random.Random) -> None:
     """Opens a tail. It must deliver or count every line that is pushed meanwhile, or end with a reason or with its node."""
+    deaths = times_declared_dead(node)
     try:
         tail = Tail(node.port, {"query": SELECTOR, "start": str(time.time_ns() + 3600 * SECOND)})
     except OSError:
@@ -53,7 +59,8 @@ def follow(node: Node, model: Model, _: random.Random) -> None:
             model.fault(f"the tail on {node.name} was closed with {tail.close_frame}")
     elif tail.ended.is_set():
         model.count("tails broken by a restart")
-        if not model.had_outage(node.name, since=opened - FENCING_SECONDS * SECOND):
+        was_disturbed = model.had_outage(node.name, since=opened - FENCING_SECONDS * SECOND)
+        if not was_disturbed and times_declared_dead(node) == deaths:
             model.fault(f"the tail on {node.name} ended without a reason, although that node did not restart")
     else:
         model.count("tails complete")

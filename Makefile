@@ -194,9 +194,10 @@ faults: outside-FAULTS build ## run the regression scripts for reported faults [
 
 ##@ Crashes and load
 
+# In a bucket, a delete request would wait an hour for s3.orphan_grace.
 crash: build-tests server ## kill the server repeatedly, and check for lost or duplicated lines [ROUNDS=500 SEED=n STORE=s3]
 	@SIGYN_CRASH_ROUNDS=$(ROUNDS) SIGYN_CRASH_SEED=$(SEED) \
-	  $(TIMED) crash $(WITH_STORE) $(SWIFT_TEST) --filter CrashTests
+	  $(TIMED) crash $(WITH_STORE) $(SWIFT_TEST) --filter CrashTests $(if $(STORE),--skip DeleteCrashTests)
 
 cluster-crash: build ## kill, pause and partition cluster nodes, and check for missing lines [ROUNDS=200 SEED=n TABLE=1]
 	@$(TIMED) "cluster crash" scripts/lib/with-s3 $(if $(filter-out 0,$(TABLE)),--table) scripts/setup/python scripts/test/cluster_crash.py --binaries $(BINARIES) \

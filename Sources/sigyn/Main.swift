@@ -2,6 +2,7 @@ import ArgumentParser
 import BuildInfo
 import Glibc
 import ServerSupport
+import SigynServer
 
 /// A Loki-compatible log store in one program.
 struct Sigyn: AsyncParsableCommand {
@@ -22,6 +23,7 @@ enum Main {
         // A client that goes away, or a pipe that closes, is an error to handle and no reason to die.
         signal(SIGPIPE, SIG_IGN)
         do {
+            try Restart.closeInheritedDescriptors()
             var command = try Sigyn.parseAsRoot()
             if var asynchronous = command as? any AsyncParsableCommand {
                 try await asynchronous.run()

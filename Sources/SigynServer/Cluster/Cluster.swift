@@ -208,31 +208,3 @@ final class Cluster: Sendable {
             "sigyn_checkpoint_failures_total", "Failed checkpoints of the shared catalog.", cluster?.session.failedCheckpoints ?? 0)
     }
 }
-
-/// Begins the program anew in its own process: for a server whose log somebody else has taken over.
-enum Restart {
-    private static let isUnderWay = Atomic(false)
-
-    static func now(_ log: Logger) {
-        // Several threads may learn of it at once.
-        if isUnderWay.exchange(true, ordering: .relaxed) { return }
-        log.error("this node was declared dead, and a peer has recovered its WAL: it restarts")
-        StandardError.flushBeforeExit()
-        // The new program would not know of a stop signal.
-        if Signals.restoreDefaults() { _exit(0) }
-        var signals = sigset_t()
-        sigemptyset(&signals)
-        pthread_sigmask(SIG_SETMASK, &signals, nil)
-        var arguments: [UnsafeMutablePointer<CChar>?] = CommandLine.arguments.map { strdup($0) }
-        arguments.append(nil)
-        // Whatever is open ends with this program: a client whose connection stayed would wait for nobody. Those that come meanwhile as well.
-        for _ in 0..<2 {
-            for name in (try? SystemDisk().list("/proc/self/fd")) ?? [] {
-                if let descriptor = Int32(name), descriptor > 2 { _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC) }
-            }
-        }
-        execv("/proc/self/exe", arguments)
-        // A supervisor starts it.
-        _exit(75)
-    }
-}

@@ -156,8 +156,26 @@ extension EndToEnd {
             try first.waitUntil { (try? first.push(line).status) == 204 }
             for server in [first, second] { #expect(try lines(server) == ["after", "before"]) }
             #expect(first.log.contains("it restarts"), "\(first.log)")
+            #expect(textOfFile("/proc/\(process.identifier)/environ")?.contains("_SIGYN_RESTARTED=1") == true)
             try first.stop()
             try second.stop()
+        }
+
+        /// The file stands for a connection that the previous program accepted at its last moment.
+        @Test(arguments: [false, true])
+        func `only a restarted program closes the descriptors that it inherits`(isRestarted: Bool) throws {
+            let file = folder.write("inherited", "")
+            let port = Loopback.freePort()
+            let serve = [Programs.sigyn, "serve", "--listen", "127.0.0.1:\(port)", "--data", "\(folder.path)/data"]
+            let child = try ChildProcess(
+                "/bin/bash", ["-c", #"exec "$@" 200<"$0""#, file] + serve,
+                environment: ["_SIGYN_RESTARTED": isRestarted ? "1" : nil],
+                output: "\(folder.path)/log", error: "\(folder.path)/log")
+            try child.waitUntil { (try? HTTPConnection(port: port).send("GET", "/ready").status) == 200 }
+            let isOpen = access("/proc/\(child.identifier)/fd/200", F_OK) == 0
+            #expect(isOpen == !isRestarted)
+            child.send(SIGTERM)
+            #expect(child.wait() == .status(0))
         }
 
         @Test func `a log on a disk is missed, and said to be, until its server is back or given up`() throws {

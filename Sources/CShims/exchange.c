@@ -151,6 +151,8 @@ static CURLcode set_envelope(CURL *c, const shim_exchange_request *r, struct cur
         if (strncmp(*line, "password:", 9) == 0) code = curl_easy_setopt(c, CURLOPT_PASSWORD, value);
         if (strncmp(*line, "tls:", 4) == 0) code = curl_easy_setopt(c, CURLOPT_USE_SSL, (long)CURLUSESSL_ALL);
     }
+    // libcurl would prefer any other mechanism that the server offers, even one that needs a Kerberos ticket or a cleartext password store.
+    curl_easy_setopt(c, CURLOPT_LOGIN_OPTIONS, "AUTH=PLAIN;AUTH=LOGIN");
     curl_easy_setopt(c, CURLOPT_HTTPHEADER, NULL);
     curl_easy_setopt(c, CURLOPT_MAIL_RCPT, *recipients);
     // QUIT is then part of this transfer. The overall timeout does not apply to it.
@@ -226,6 +228,13 @@ int shim_exchange_perform(shim_exchange *x, const shim_exchange_request *r, long
     CURLcode code = is_mail ? set_envelope(c, r, &recipients) : CURLE_OK;
     if (code == CURLE_OK) code = has_authorities ? curl_easy_perform(c) : perform_with_system_authorities(c, error);
     curl_easy_getinfo(c, CURLINFO_RESPONSE_CODE, status);
+    // The last response is that to EHLO, so the server offers neither PLAIN nor LOGIN.
+    if (is_mail && code == CURLE_LOGIN_DENIED && *status == 250) {
+        curl_easy_setopt(c, CURLOPT_LOGIN_OPTIONS, "AUTH=CRAM-MD5;AUTH=DIGEST-MD5;AUTH=NTLM");
+        error[0] = 0;
+        code = has_authorities ? curl_easy_perform(c) : perform_with_system_authorities(c, error);
+        curl_easy_getinfo(c, CURLINFO_RESPONSE_CODE, status);
+    }
     if (code != CURLE_OK && error[0] == 0) strncpy(error, curl_easy_strerror(code), SHIM_EXCHANGE_ERROR_MAX - 1);
     curl_slist_free_all(list);
     curl_slist_free_all(recipients);

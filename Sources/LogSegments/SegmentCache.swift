@@ -21,6 +21,7 @@ public final class SegmentCache: Sendable {
     /// What segments share, for as long as they are there.
     public let copies: KnownCopies
     public let summaries: LabelSummaries
+    private let suspects = Mutex<Set<UInt64>>([])
     private let blockBytesMax: Int
     private let indexes: BlockIndexCache?
     private let pools: Mutex<(caching: ScratchPool, plain: ScratchPool)>
@@ -89,7 +90,9 @@ public final class SegmentCache: Sendable {
         let id = segment.record.id
         if let known = readers.withLock({ $0.cached.value(id) ?? $0.alive[id]?.reader }) { return known }
         // Two queries may open one segment at the same time: harmless, and no lock is held over I/O.
-        let owner = SegmentReader.Owner(indexes: indexes) { [weak self] bytes in self?.resize(id, to: bytes) }
+        let owner = SegmentReader.Owner(
+            indexes: indexes, resized: { [weak self] bytes in self?.resize(id, to: bytes) },
+            foundCorrupt: { [weak self] in _ = self?.suspects.withLock { $0.insert(id) } })
         let reader = try scratch.with { (scratch) throws(StorageError) in
             try segment.open(scratch, memory: Reservation(in: memory), owner: owner)
         }
@@ -102,6 +105,9 @@ public final class SegmentCache: Sendable {
         }
         return reader
     }
+
+    /// Returns the segments that a read has found corrupt or missing since the last call.
+    public func takeSuspects() -> Set<UInt64> { suspects.withLock { exchange(&$0, with: []) } }
 
     private func resize(_ id: UInt64, to bytes: Int) {
         // Freed outside of the lock.

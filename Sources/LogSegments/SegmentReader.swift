@@ -12,6 +12,7 @@ public final class SegmentReader: Sendable {
         var indexes: BlockIndexCache?
         /// Told the reader's memory whenever it has changed.
         var resized: @Sendable (_ bytes: Int) -> Void
+        var foundCorrupt: @Sendable () -> Void
     }
 
     let name: String
@@ -60,6 +61,7 @@ public final class SegmentReader: Sendable {
         } catch {
             if case .unread(let reason)? = (error as? FormatError)?.problem { throw StorageError(.unavailable, reason) }
             opened?.invalidate()
+            owner?.foundCorrupt()
             throw .corruptSegment(name, error is FormatError ? " \(error)" : ": \(error)")
         }
         memory?.settle(at: directory.loadedBytes)
@@ -347,6 +349,7 @@ public final class SegmentReader: Sendable {
 
     private func corrupt(_ detail: String) -> StorageError {
         object.invalidate()
+        owner?.foundCorrupt()
         return .corruptSegment(name, detail)
     }
 

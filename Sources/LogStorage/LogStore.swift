@@ -35,6 +35,7 @@ public final class LogStore: Sendable {
     public let cluster: ClusterMember
     public let tails: Tails
     public let diskPlan: DiskPlan
+    public let damage: DamageWatch
 
     /// Opens the store in a folder, replaying the log; blocks until that is done.
     ///
@@ -134,9 +135,10 @@ public final class LogStore: Sendable {
         let tailReader = TailReader(
             neighbours: neighbours, walObjects: failover.walObjects, walBytesMax: options.peerWALBytesMax, clock: clock)
         tails = Tails(state: state, reader: tailReader, readings: peers.readings, clock: clock)
+        damage = DamageWatch(catalog: catalog)
         background = BackgroundWork(
             state: state, committer: committer, flusher: flusher, indexer: indexer, merger: merger, summarizer: summarizer,
-            catalog: catalog, eviction: eviction, diskPlan: diskPlan,
+            catalog: catalog, eviction: eviction, diskPlan: diskPlan, damage: damage,
             following: following, repair: repair, collector: collector, retention: retention, cluster: cluster, options: options,
             clock: clock, report: report)
 
@@ -253,8 +255,15 @@ public final class LogStore: Sendable {
         }
     }
 
+    /// Starts a flush, without waiting for it.
+    public func requestFlush() { committer.seal {} }
+
+    /// Whether WAL writes have been failing or hanging for some seconds.
+    public var isWALFailing: Bool { committer.isFailing }
+
     public var metrics: StorageMetrics {
         let (queued, reads) = (committer.queuedBytes, catalog.segmentObjects.scheduler?.counts ?? (running: 0, waiting: 0))
+        let damagedSegments = damage.damagedSegments.count
         return state.withLock { state in
             var metrics = state.metrics
             let heads = state.wal.heads
@@ -266,9 +275,7 @@ public final class LogStore: Sendable {
             metrics.isSizeLimitExceeded = state.sizeLimitExcess != nil
             let segments = state.segments.index
             metrics.retiredSegments = state.segments.lifecycle.retired.count
-            metrics.damagedObjects =
-                state.segments.unreadable.values.count(where: \.isCorrupt) + (state.segments.unidentified?.count ?? 0)
-                + state.segments.lifecycle.damagedWAL.count
+            metrics.damagedObjects = damagedSegments + (state.segments.unidentified?.count ?? 0) + state.segments.lifecycle.damagedWAL.count
             metrics.segments = segments.count
             metrics.segmentBytes = segments.totals.storedBytes
             metrics.segmentRawBytes = segments.totals.rawBytes

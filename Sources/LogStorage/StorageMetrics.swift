@@ -35,6 +35,8 @@ public struct StorageMetrics: Sendable, Equatable {
     public var orphansDeleted = 0
     public var maintenancePasses: [MaintenanceTask: Int] = [:]
     // Gauges
+    public var maintenance: [MaintenanceTask: TaskHealth] = [:]
+    public var flush = TaskHealth()
     public var headBytes = 0
     public var headEntries = 0
     public var headStreams = 0

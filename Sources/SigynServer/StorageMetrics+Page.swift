@@ -32,6 +32,10 @@ extension StorageMetrics {
         for task in MaintenanceTask.allCases {
             page.sample("sigyn_maintenance_passes_total", Double(maintenancePasses[task, default: 0]), ["task": task.rawValue])
         }
+        page.family("sigyn_maintenance_failing", .gauge, "1 if the last pass of compaction, catalog checks or garbage collection failed.")
+        for task in MaintenanceTask.allCases {
+            page.sample("sigyn_maintenance_failing", maintenance[task]?.error == nil ? 0 : 1, ["task": task.rawValue])
+        }
         page.gauge("sigyn_head_bytes", "Bytes of unflushed lines, metadata and labels.", Double(headBytes))
         page.gauge("sigyn_head_entries", "Unflushed entries.", Double(headEntries))
         page.gauge("sigyn_head_streams", "Streams with unflushed entries.", Double(headStreams))
@@ -47,7 +51,7 @@ extension StorageMetrics {
         page.gauge("sigyn_peer_cache_bytes", "Cached unflushed entries of other nodes.", Double(peerCacheBytes))
         page.gauge(
             "sigyn_damaged_objects",
-            "Corrupt or missing segments and WAL objects found by startup or compaction; queries report them as 500.",
+            "Corrupt or missing segments and WAL objects that a query, compaction or the hourly listing of the store has found.",
             Double(damagedObjects))
         page.gauge("sigyn_retention_held_bytes", "Stored bytes that only retention.grace_period keeps.", Double(retentionHeldBytes))
         page.gauge(

@@ -18,6 +18,7 @@ struct BackgroundWork: Sendable {
     let catalog: CatalogWriter
     let eviction: CacheEviction
     let diskPlan: DiskPlan
+    let damage: DamageWatch
     let following: Following
     let repair: CatalogRepair
     let collector: GarbageCollector
@@ -117,7 +118,11 @@ struct BackgroundWork: Sendable {
             try catalog.verifyOwnership()
             try following.follow()
             retention.publish(isCatalogCurrent: true)
-        } catch { report(StorageEvent(error.kind == .unavailable ? .warning : .error, "catalog check failed", ["error": error.message])) }
+            record(.catalog, error: nil)
+        } catch {
+            report(StorageEvent(error.kind == .unavailable ? .warning : .error, "catalog check failed", ["error": error.message]))
+            record(.catalog, error: error.message)
+        }
         removeRetiredPages()
         return true
     }
@@ -131,11 +136,19 @@ struct BackgroundWork: Sendable {
     /// Reconciles the store when due and deletes obsolete objects. Returns false when the store stops.
     func collectionPass() -> Bool {
         guard pause() else { return false }
+        var failure: String?
         do throws(StorageError) { try repair.runIfDue() } catch {
             report(StorageEvent(.warning, "cannot compare the store with the catalog, retrying", ["error": error.message]))
+            failure = error.message
         }
         collector.collect()
+        record(.collection, error: collector.takeFailure() ?? failure)
+        damage.verify()
         return true
+    }
+
+    private func record(_ task: MaintenanceTask, error: String?) {
+        state.withLock { $0.metrics.maintenance[task, default: TaskHealth()].record(error: error) }
     }
 
     /// Waits for the maintenance interval. Returns false when the store stops.
@@ -160,7 +173,7 @@ struct BackgroundWork: Sendable {
 
     /// Drops what has expired, merges what is due. Answers false when the store stops.
     func mergePass() -> Bool {
-        retention.dropExpired()
+        var failure = retention.dropExpired()
         for step in [merger.rewriteOne, merger.mergeSome, { try self.merger.moveSome() }, summarizer.summarizeNext] as [() throws -> Bool] {
             do {
                 while try step() {
@@ -170,9 +183,13 @@ struct BackgroundWork: Sendable {
             } catch {
                 if state.withLock({ $0.stopping }) { return false }
                 report(StorageEvent(.error, "merge failed", ["error": "\(error)"]))
+                failure = "\(error)"
                 collector.recordAbandoned()
             }
         }
+        // A pass that has skipped an unreadable segment does not show that merges work again.
+        let hasSkipped = state.withLock { $0.segments.unreadable.values.contains { !$0.isCorrupt } }
+        if failure != nil || !hasSkipped { record(.compaction, error: failure) }
         _ = state.wait(nanoseconds: options.maintenanceInterval) { $0.stopping || $0.isPolicyNew ? true : nil }
         return !state.withLock { $0.stopping }
     }

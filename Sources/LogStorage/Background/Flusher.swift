@@ -30,12 +30,14 @@ struct Flusher: Sendable {
                 let flushed = state.wal.completeFlush()
                 if state.cluster.node > 0 { state.wal.flushed.add(flushed, headBytesMax: options.headBytesMax, now: clock.monotonic()) }
                 state.metrics.flushes += 1
+                state.metrics.flush.record(error: nil)
                 state.metrics.flushedRawBytes += rawBytes
                 state.metrics.flushedStoredBytes += storedBytes
             }
         } catch {
             state.change { state in
                 state.metrics.flushFailures += 1
+                state.metrics.flush.record(error: error.message)
                 state.wal.flushFailure = error.message
             }
             throw StorageError(.unavailable, "flush failed: \(error.message)")

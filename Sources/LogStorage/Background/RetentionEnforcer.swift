@@ -76,15 +76,20 @@ public struct RetentionEnforcer: Sendable {
     }
 
     /// Retires the segments that have expired as a whole, and evicts what exceeds the size limit.
-    func dropExpired() {
+    ///
+    /// - Returns: the error, which has been logged.
+    @discardableResult
+    func dropExpired() -> String? {
         state.withLock { $0.isPolicyNew = false }
         publish()
         do throws(StorageError) {
             while try merger.maintain(removeSome), !state.withLock({ $0.stopping }) {}
         } catch {
-            if state.withLock({ $0.stopping }) { return }
+            if state.withLock({ $0.stopping }) { return nil }
             report(StorageEvent(.error, "retention failed", ["error": error.message]))
+            return error.message
         }
+        return nil
     }
 
     /// What one step removes.

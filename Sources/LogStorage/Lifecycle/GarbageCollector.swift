@@ -50,6 +50,7 @@ final class GarbageCollector: Sendable {
     private let report: @Sendable (StorageEvent) -> Void
     private let progress = Monitor(Progress())
     private let ownWAL: Monitor<OwnWAL>
+    private let lastFailure = Monitor<String?>(nil)
 
     init(
         segments: any DeletableStore, walObjects: any DeletableStore, walFiles: LogFolder?, catalog: CatalogWriter, repair: CatalogRepair,
@@ -111,8 +112,14 @@ final class GarbageCollector: Sendable {
     }
 
     private func logging(_ body: () throws -> Void) {
-        do { try body() } catch { report(StorageEvent(.warning, "cannot delete obsolete objects, retrying", ["error": "\(error)"])) }
+        do { try body() } catch {
+            report(StorageEvent(.warning, "cannot delete obsolete objects, retrying", ["error": "\(error)"]))
+            lastFailure.withLock { $0 = "\(error)" }
+        }
     }
+
+    /// Returns the last failure since the previous call.
+    func takeFailure() -> String? { lastFailure.withLock { $0.take() } }
 
     // MARK: WAL
 

@@ -96,24 +96,25 @@ let package = Package(
         module(
             "SigynServer", .warm,
             uses: [
-                "APIParameters", "BuildInfo", "CJOSE", "CShims", "Delivery", "HTTPServer", "HTTPTransport", "HTTPTypes", "IngestRules",
-                "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogRetention", "LogScan", "LogStorage",
-                "LogWAL", "Logging", "LokiAPI", "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient", "PlainSearch", "Ruler", "Rules",
-                "ServerConfig", "ServerSupport", "SharedCatalog", "StoreAdmin", "StoreTools", "TenantData", "WebPage", "WorkScheduling",
-                "YAMLInput", "Yams",
+                "APIParameters", "BuildInfo", "CJOSE", "CShims", "Delivery", "Documents", "HTTPServer", "HTTPTransport", "HTTPTypes",
+                "IngestRules", "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogRetention", "LogScan",
+                "LogStorage", "LogWAL", "Logging", "LokiAPI", "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient", "PlainSearch",
+                "Ruler", "Rules", "ServerConfig", "ServerSupport", "SharedCatalog", "StoreAdmin", "StoreTools", "TenantData", "WebPage",
+                "WorkScheduling", "YAMLInput", "Yams",
             ]),
         module(
             "TenantData", .warm,
             uses: [
-                "APIParameters", "BuildInfo", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogScan", "LogSnapshots",
-                "LogStorage", "Logging", "LokiAPI", "ServerConfig", "ServerSupport", "WorkScheduling",
+                "APIParameters", "BuildInfo", "Documents", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogScan",
+                "LogSnapshots", "LogStorage", "Logging", "LokiAPI", "ServerConfig", "ServerSupport", "WorkScheduling",
             ]),
         module(
             "Ruler", .cold,
             uses: [
-                "AWS", "BuildInfo", "Delivery", "HTTPTransport", "LogCatalog", "LogModel", "LogQL", "Logging", "LokiAPI", "ObjectStores",
-                "Rules", "ServerConfig", "ServerSupport", "WorkScheduling", "YAMLInput", "Yams",
+                "AWS", "BuildInfo", "Delivery", "Documents", "HTTPTransport", "LogCatalog", "LogModel", "LogQL", "Logging", "LokiAPI",
+                "ObjectStores", "Rules", "ServerConfig", "ServerSupport", "WorkScheduling", "YAMLInput", "Yams",
             ]),
+        module("Documents", .cold, uses: ["LogCatalog", "LogModel", "LogQL", "Logging", "LokiAPI", "ServerSupport"]),
         module(
             "StoreAdmin", .cold,
             uses: [
@@ -278,10 +279,10 @@ let package = Package(
         tests(
             "SigynServerTests",
             uses: [
-                "CShims", "Delivery", "HTTPServer", "HTTPTransport", "HTTPTypes", "LogCatalog", "LogEngine", "LogModel", "LogRetention",
-                "LogSegments", "LogStorage", "LogWAL", "Logging", "LokiAPI", "NIOCore", "NIOEmbedded", "ObjectStores", "PeerClient",
-                "Ruler", "Rules", "ServerConfig", "ServerSupport", "SigynServer", "TenantData", "TestSupport", "WorkScheduling",
-                "YAMLInput",
+                "CShims", "Delivery", "Documents", "HTTPServer", "HTTPTransport", "HTTPTypes", "LogCatalog", "LogEngine", "LogModel",
+                "LogRetention", "LogSegments", "LogStorage", "LogWAL", "Logging", "LokiAPI", "NIOCore", "NIOEmbedded", "ObjectStores",
+                "PeerClient", "Ruler", "Rules", "ServerConfig", "ServerSupport", "SigynServer", "TenantData", "TestSupport",
+                "WorkScheduling", "YAMLInput",
             ]),
         tests(
             "SimulationTests",

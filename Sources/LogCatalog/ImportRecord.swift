@@ -2,17 +2,11 @@ import LogModel
 
 /// The rule state that marks lines as imported or restored (docs/format/rules.md).
 public enum ImportRecord {
-    private static let prefix = "import/"
+    public static let prefix = "import/"
 
     /// - Parameter selector: empty for all streams.
     public static func key(tenant: String, author: String, selector: String) -> RuleGroupRecord.Key {
         RuleGroupRecord.Key(tenant: tenant, namespace: "", name: prefix + author + "/" + selector)
-    }
-
-    /// Nil for other rule state.
-    public static func selector(of key: RuleGroupRecord.Key) -> String? {
-        guard key.namespace.isEmpty, key.name.hasPrefix(prefix) else { return nil }
-        return key.name.split(separator: "/", omittingEmptySubsequences: false).last.map(String.init)
     }
 
     public static func body(first: Timestamp, last: Timestamp, until: Timestamp) -> String {

@@ -3,7 +3,7 @@ import LogModel
 import LogScan
 import LogSegments
 
-/// A scan in which a stream has one row for each timestamp: the one with the highest revision, which is its number of trailing spaces,
+/// A scan in which a stream has one row for each timestamp: the one with the highest ``SampleLine/revision(of:)``,
 /// and of those the one that arrived last. Between the nodes of a cluster, arrival is not the order of the pushes.
 struct LatestRowsScan: UnindexedScan {
     private struct Place: Hashable {
@@ -109,7 +109,7 @@ struct LatestRowsScan: UnindexedScan {
             Self.forEachRow(of: batch) { place, row in
                 guard places.contains(place) else { return }
                 defer { counts[place, default: 0] += 1 }
-                let revision = batch.lines[batch.lineRange(row)].reversed().prefix(while: { $0 == UInt8(ascii: " ") }).count
+                let revision = SampleLine.revision(of: Array(batch.lines[batch.lineRange(row)]))
                 guard revision >= revisions[place] ?? 0 else { return }
                 revisions[place] = revision
                 winners[place] = other == unit ? counts[place, default: 0] : nil

@@ -66,6 +66,8 @@ public final class DiskPlan: Sendable {
 
     public func freeBytes() throws(DiskError) -> Int { try space().freeBytes }
 
+    public var expendableBytes: Int { expendables.withLock { $0 }.reduce(0) { $0 + $1.bytes() } }
+
     public func add(_ expendable: Expendable) { expendables.withLock { $0.append(expendable) } }
 
     /// Deletes expendable data until `bytes` fit above the use's floor.

@@ -7,16 +7,10 @@ import WorkScheduling
 
 /// Evaluates one version of a group at its times, while the group is this node's.
 final class GroupLoop: Sendable {
-    /// What a loop works with.
-    struct Surroundings: Sendable {
+    struct Dependencies: Sendable {
         var evaluation: RuleEvaluation
         /// Returns the work for one evaluation.
         var work: @Sendable () -> Work
-        var currentAudience: @Sendable () -> Audience
-        var audience: Audience { currentAudience() }
-        var silences: @Sendable () -> [Silence]
-        /// The labels of the firing alerts of the tenant's other groups.
-        var firing: @Sendable () -> Set<Labels>
         var newestLine: @Sendable (AlertLines, TimeRange) async -> String?
         /// Reads what other nodes have changed in the catalog; false: that has failed.
         var follow: @Sendable () async -> Bool
@@ -27,32 +21,37 @@ final class GroupLoop: Sendable {
         var catchUpDelay: Int64
     }
 
+    private static let evaluationTimeMax: Int64 = 180 * .nanosecondsPerSecond
+
     let state: GroupState
     var interval: Int64 { slots.interval }
     private let slots: EvaluationSlots
-    private let around: Surroundings
+    private let dependencies: Dependencies
     private let evaluation: RuleEvaluation
     private let blindness: BlindnessWatch?
+    /// The monotonic time of its last evaluation, or at which it began to wait for the first.
+    private let progressAt = Mutex<Int64?>(nil)
     private let task = Mutex<Task<Void, Never>?>(nil)
 
     /// - Parameter interval: of groups that have none.
-    init(_ state: GroupState, interval: Int64, _ around: Surroundings, data: RuleData?, imports: ImportTable) {
+    init(_ state: GroupState, interval: Int64, _ dependencies: Dependencies, data: RuleData?, imports: ImportTable) {
         let (key, own) = (state.key, state.run.group.interval)
         slots = EvaluationSlots(interval: own > 0 ? own : interval, tenant: key.tenant, namespace: key.namespace, group: key.name)
-        (self.state, self.around) = (state, around)
-        var evaluation = around.evaluation
+        (self.state, self.dependencies) = (state, dependencies)
+        var evaluation = dependencies.evaluation
         if let data, state.run.group.maxLateness > 0 {
             evaluation.late = LateSource(data, interval: slots.interval) {
-                _ = await around.follow()
+                _ = await dependencies.follow()
                 return imports.all(of: key.tenant)
             }
         }
+        evaluation.gaps = data?.gaps
         self.evaluation = evaluation
-        var log = around.log
+        var log = dependencies.log
         for (name, value) in [("tenant", key.tenant), ("namespace", key.namespace), ("group", key.name)] {
             log[metadataKey: name] = "\(value)"
         }
-        blindness = data.map { [slots] in BlindnessWatch($0.probe, interval: slots.interval, clock: around.clock, log: log) }
+        blindness = data.map { [slots] in BlindnessWatch($0.probe, interval: slots.interval, clock: dependencies.clock, log: log) }
     }
 
     /// - Parameter old: the loop whose place this one takes; it is stopped.
@@ -72,16 +71,30 @@ final class GroupLoop: Sendable {
         await blindness?.stop()
     }
 
+    /// Whether this node should have finished another evaluation long ago.
+    var isStalled: Bool {
+        guard let since = progressAt.withLock({ $0 }), state.checkOwned(), !state.isRemoved else { return false }
+        let allowed = interval.saturatingAdd(dependencies.catchUpDelay).saturatingAdd(Self.evaluationTimeMax)
+        return dependencies.clock.monotonic() - since > allowed
+    }
+
+    private func noteProgress() { progressAt.withLock { $0 = dependencies.clock.monotonic() } }
+
     private func work() async {
         while !Task.isCancelled && !state.isFinished {
             // Lines may still be on their way that were pushed while nobody evaluated it.
             var isRestart = false
             if !state.checkOwned() && state.isOurs() {
-                isRestart = state.isFresh ? true : await around.follow()
+                isRestart = state.isFresh ? true : await dependencies.follow()
                 if isRestart { state.acquire() }
             }
+            noteProgress()
             if state.checkOwned() && !state.isEnded {
-                if state.isRemoved { await evaluate(at: around.clock.now(), isLate: false) } else { await evaluate(isRestart: isRestart) }
+                if state.isRemoved {
+                    await evaluate(at: dependencies.clock.now(), isCatchUp: false)
+                } else {
+                    await evaluate(isRestart: isRestart)
+                }
             }
             try? await Task.sleep(for: .seconds(1))
         }
@@ -91,43 +104,43 @@ final class GroupLoop: Sendable {
     private func evaluate(isRestart: Bool) async {
         var last = state.run.lastTime
         if let known = last {
-            var missed = slots.missed(after: known, until: around.clock.now(), age: around.catchUpMax)
+            var missed = slots.missed(after: known, until: dependencies.clock.now(), age: dependencies.catchUpMax)
             if isRestart, !missed.isEmpty {
-                guard (try? await Task.sleep(for: .nanoseconds(around.catchUpDelay))) != nil else { return }
-                missed = slots.missed(after: known, until: around.clock.now(), age: around.catchUpMax)
+                guard (try? await Task.sleep(for: .nanoseconds(dependencies.catchUpDelay))) != nil else { return }
+                missed = slots.missed(after: known, until: dependencies.clock.now(), age: dependencies.catchUpMax)
             }
             for time in missed {
                 if Task.isCancelled || !state.checkOwned() { return }
-                await evaluate(at: time, isLate: time != missed.last)
+                await evaluate(at: time, isCatchUp: time != missed.last)
                 last = time
             }
         }
         // The first of the consecutive evaluations in which all rules have failed, as during an outage of the catalog.
-        var blindSince: Timestamp?
+        var failingSince: Timestamp?
         while !Task.isCancelled, state.checkOwned() {
             guard let time = await nextTime(after: last) else { return }
             last = time
             guard var draft = await draft(at: time) else { continue }
-            let isBlind = draft.run.rules.allSatisfy { $0.health == .err }
-            if let since = blindSince, !isBlind {
-                for missed in slots.missed(after: since - 1, until: time - 1, age: around.catchUpMax) {
+            let allRulesFailed = draft.run.rules.allSatisfy { $0.health == .err }
+            if let since = failingSince, !allRulesFailed {
+                for missed in slots.missed(after: since - 1, until: time - 1, age: dependencies.catchUpMax) {
                     guard let again = await self.draft(at: missed), again.run.rules.contains(where: { $0.health == .ok }) else { continue }
-                    await finish(again, at: missed, isLate: true, watches: false)
+                    await finish(again, at: missed, isCatchUp: true, watches: false)
                 }
                 draft = await self.draft(at: time) ?? draft
             }
-            await finish(draft, at: time, isLate: false)
-            blindSince = isBlind ? blindSince ?? time : nil
+            await finish(draft, at: time, isCatchUp: false)
+            failingSince = allRulesFailed ? failingSince ?? time : nil
         }
     }
 
     /// Waits for the next time; those that have passed meanwhile are left out, so that alerts are never late by more than one.
     private func nextTime(after last: Timestamp?) async -> Timestamp? {
-        var now = around.clock.now()
+        var now = dependencies.clock.now()
         var time = slots.next(after: last ?? now)
         if time <= now {
             let passed = (now - time) / interval
-            around.metrics.missed(Int(passed))
+            dependencies.metrics.missed(Int(passed))
             return time + passed * interval
         }
         while time > now {
@@ -135,19 +148,19 @@ final class GroupLoop: Sendable {
             if time - now > interval { time = slots.next(after: now) }
             let pause = min(time - now, 5 * .nanosecondsPerSecond)
             guard (try? await Task.sleep(for: .nanoseconds(pause), tolerance: .zero)) != nil, state.checkOwned() else { return nil }
-            now = around.clock.now()
+            now = dependencies.clock.now()
         }
         return time
     }
 
-    private func evaluate(at time: Timestamp, isLate: Bool) async {
-        if let draft = await draft(at: time) { await finish(draft, at: time, isLate: isLate) }
+    private func evaluate(at time: Timestamp, isCatchUp: Bool) async {
+        if let draft = await draft(at: time) { await finish(draft, at: time, isCatchUp: isCatchUp) }
     }
 
     private func draft(at time: Timestamp) async -> GroupState.Draft? {
         if Task.isCancelled { return nil }
         let before = state.begin()
-        let evaluated = try? await around.work().run { [self] in
+        let evaluated = try? await dependencies.work().run { [self] in
             var draft = before
             draft.samples = await draft.run.evaluate(at: time, evaluation)
             return draft
@@ -157,32 +170,31 @@ final class GroupLoop: Sendable {
     }
 
     /// - Parameter watches: false for a time before the last one, which says nothing about the rules' health now.
-    private func finish(_ draft: GroupState.Draft, at time: Timestamp, isLate: Bool, watches: Bool = true) async {
+    private func finish(_ draft: GroupState.Draft, at time: Timestamp, isCatchUp: Bool, watches: Bool = true) async {
         var draft = draft
         state.addStorageFailures(to: &draft.run)
         logChanges(from: state.run, to: draft.run)
         if watches { draft.run.watchRules(namespace: state.key.namespace, at: time, interval: interval) }
-        draft.run.forgetAbandoned(firing: around.firing)
-        if !isLate { blindness?.update(&draft.run) }
-        // Another node may have accepted a silence a moment ago.
-        if draft.run.hasNews(for: around.audience, at: around.clock.now(), silences: around.silences()) { _ = await around.follow() }
-        draft.notifications = draft.run.notifications(
-            for: around.audience, at: time, interval: interval, isBackfill: isLate, silences: around.silences(), now: around.clock.now())
+        if !isCatchUp { blindness?.update(&draft.run) }
+        // Another node may have accepted a silence, or fired an alert with the same labels, a moment ago.
+        if state.planner(at: time, interval: interval, isCatchUp: isCatchUp).hasNews(in: draft.run) { _ = await dependencies.follow() }
+        draft.notifications = state.planner(at: time, interval: interval, isCatchUp: isCatchUp).plan(&draft.run)
         await addLines(to: &draft.notifications)
         if Task.isCancelled { return }
-        state.commit(draft, isBackfill: isLate)
-        around.metrics.evaluated(draft.run)
+        state.commit(draft, isCatchUp: isCatchUp)
+        dependencies.metrics.evaluated(draft.run)
+        noteProgress()
     }
 
     /// A notification does not wait long for its lines.
     private func addLines(to notifications: inout [Notification]) async {
         var found: [(query: AlertNotice.LineQuery, line: String?)] = []
-        let deadline = around.clock.monotonic() + min(interval, 5 * .nanosecondsPerSecond)
+        let deadline = dependencies.clock.monotonic() + min(interval, 5 * .nanosecondsPerSecond)
         for number in notifications.indices {
             let wanted = notifications[number].notices.enumerated().compactMap { place, notice in notice.lineQuery.map { (place, $0) } }
             for (place, query) in wanted.prefix(ChatMessage.entriesMax) {
-                if !found.contains(where: { $0.query == query }) && around.clock.monotonic() < deadline {
-                    found.append((query, await around.newestLine(query.lines, query.lines.times(at: query.time))?.cut(to: 4096)))
+                if !found.contains(where: { $0.query == query }) && dependencies.clock.monotonic() < deadline {
+                    found.append((query, await dependencies.newestLine(query.lines, query.lines.times(at: query.time))?.cut(to: 4096)))
                 }
                 notifications[number].notices[place].line = found.first { $0.query == query }?.line
             }
@@ -196,7 +208,7 @@ final class GroupLoop: Sendable {
                 "tenant": "\(key.tenant)", "namespace": "\(key.namespace)", "group": "\(key.name)", "rule": "\(new.rule.name)",
             ]
             if new.health == .err { metadata["error"] = "\(new.lastError.cut(to: 1000))" }
-            around.log.log(
+            dependencies.log.log(
                 level: new.health == .err ? .warning : .info, new.health == .err ? "cannot evaluate a rule" : "a rule has stopped failing",
                 metadata: metadata)
         }

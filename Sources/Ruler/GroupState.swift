@@ -7,8 +7,18 @@ import Rules
 /// A notification is stored in the catalog with the change of state that it announces, then sent, then removed. So whichever node continues the
 /// group sends what is left, in order. If the catalog fails it is sent all the same.
 final class GroupState: Sendable {
+    /// What decides, at each attempt, whether a waiting notification is still sent.
+    struct Context: Sendable {
+        var silences: @Sendable (_ tenant: String) -> [Silence] = { _ in [] }
+        /// Returns the alerts of the tenant's groups and reports, except those of this one.
+        var otherAlerts: @Sendable (RuleGroupRecord.Key) -> [Alert] = { _ in [] }
+    }
+
     private struct State {
         var run: GroupRun
+        var outbox = NotificationOutbox()
+        /// Those since the running evaluation has copied `run`.
+        var withdrawals: [Withdrawal] = []
         /// Increases when the rules are replaced, which voids a running evaluation.
         var version = 0
         /// Increases when this node begins or ceases to evaluate it, which voids its queued messages.
@@ -38,6 +48,7 @@ final class GroupState: Sendable {
         "cannot keep the series: the group is remote_write_only, and the server has no remote write. A restricted credential's group is so "
         + "unless each recording rule keeps the labels of an allowed selector in `by (…)`, or sets them in `labels`"
 
+    private let context: Context
     private let notifier: Notifier
     private let writer: RuleStateWriter
     private let clock: WallClock
@@ -45,17 +56,22 @@ final class GroupState: Sendable {
 
     init(
         _ run: GroupRun, _ key: RuleGroupRecord.Key, notifier: Notifier, writer: RuleStateWriter, clock: WallClock,
-        refreshOwner: (@Sendable () -> Void)? = nil, isOurs: @escaping @Sendable () -> Bool
+        context: Context = Context(), refreshOwner: (@Sendable () -> Void)? = nil, isOurs: @escaping @Sendable () -> Bool
     ) {
+        self.context = context
         self.refreshOwner = refreshOwner
         (self.key, self.notifier, self.writer, self.clock, self.isOurs) = (key, notifier, writer, clock, isOurs)
         state = Monitor(State(run: run))
     }
 
     var run: GroupRun { state.withLock { $0.run } }
+    var outbox: NotificationOutbox { state.withLock { $0.outbox } }
+    var text: String? { state.withLock { GroupSnapshot($0.run, outbox: $0.outbox) }.text }
+    /// Whether a report has nothing to store.
+    var isIdle: Bool { state.withLock { $0.run.announcedAlerts.isEmpty && !$0.outbox.hasDurable } }
     var isRemoved: Bool { state.withLock { $0.isRemoved } }
     var isEnded: Bool { state.withLock { $0.isEnded } }
-    var isFinished: Bool { state.withLock { $0.isEnded && $0.run.outbox.pending.isEmpty } }
+    var isFinished: Bool { state.withLock { $0.isEnded && $0.outbox.pending.isEmpty } }
     /// Whether the catalog has been told that it is finished.
     var isForgotten: Bool { state.withLock { $0.isForgotten } }
     /// Whether it has never been handed to or taken from another node.
@@ -73,21 +89,22 @@ final class GroupState: Sendable {
     }
 
     /// Takes the state that the catalog has, unless this node evaluates the group.
-    func show(_ memory: String) throws(FormatError) {
+    func restore(_ text: String) throws(FormatError) {
         try state.withLock { state throws(FormatError) in
-            if state.isOwned || state.source == memory { return }
-            state.source = memory
-            var run = state.run.reset
-            try run.remember(memory)
-            let isStale =
-                state.isRemoved && run.outbox.pending.isEmpty && run.lastTime ?? .min < clock.now().saturatingSubtract(Self.relevantFor)
-            (state.run, state.isEnded) = (isStale ? run.reset : run, false)
+            if state.isOwned || state.source == text { return }
+            state.source = text
+            let stored = try GroupSnapshot(restoring: text, into: state.run)
+            let isOld = stored.run.lastTime ?? .min < clock.now().saturatingSubtract(Self.relevantFor)
+            let isStale = state.isRemoved && stored.outbox.pending.isEmpty && isOld
+            state.run = isStale ? stored.run.reset : stored.run
+            state.outbox = stored.outbox
+            state.isEnded = false
         }
     }
 
     /// Begins to evaluate it here, and sends what was left.
     func acquire() {
-        state.withLock { ($0.isOwned, $0.tenure, $0.queued, $0.saved) = (true, $0.tenure + 1, 0, $0.run.outbox.lastSequence) }
+        state.withLock { ($0.isOwned, $0.tenure, $0.queued, $0.saved) = (true, $0.tenure + 1, 0, $0.outbox.lastSequence) }
         writer.results.add(state.withLock { $0.run.takeUnrecordedEnds() }, of: key)
         queueNew(inheritedAt: refreshOwner == nil ? nil : clock.monotonic())
     }
@@ -119,7 +136,23 @@ final class GroupState: Sendable {
         fileprivate var tenure: Int
     }
 
-    func begin() -> Draft { state.withLock { Draft(run: $0.run, version: $0.version, tenure: $0.tenure) } }
+    func begin() -> Draft {
+        state.withLock { state in
+            state.withdrawals = []
+            return Draft(run: state.run, version: state.version, tenure: state.tenure)
+        }
+    }
+
+    /// Returns a planner with the routes, silences and backlog of this moment.
+    func planner(at time: Timestamp, interval: Int64, isCatchUp: Bool = false) -> NotificationPlanner {
+        var planner = NotificationPlanner(notifier.routes(of: key.tenant), at: time, interval: interval)
+        planner.isCatchUp = isCatchUp
+        planner.outbox = outbox
+        planner.silences = context.silences(key.tenant)
+        planner.now = clock.now()
+        planner.otherAlerts = { [context, key] in context.otherAlerts(key) }
+        return planner
+    }
 
     /// Makes the recording rules unhealthy whose last samples could not be stored.
     func addStorageFailures(to run: inout GroupRun) {
@@ -131,15 +164,16 @@ final class GroupState: Sendable {
     }
 
     /// Takes the result of an evaluation, unless the group has changed or moved meanwhile.
-    func commit(_ draft: Draft, isBackfill: Bool) {
+    func commit(_ draft: Draft, isCatchUp: Bool) {
         let isNews = state.withLock { state -> Bool? in
             guard state.isOwned, state.version == draft.version, state.tenure == draft.tenure else { return nil }
-            writer.add(draft.samples, of: key, isBackfill: isBackfill)
+            writer.add(draft.samples, of: key, isCatchUp: isCatchUp)
             writer.results.add(draft.samples, of: key, group: draft.run.group)
             writer.results.add(draft.run.transitions(since: state.run, at: draft.run.lastTime ?? clock.now()), of: key)
             let before = exchange(&state.run, with: draft.run)
-            (state.run.outbox, state.isEnded) = (before.outbox, state.isRemoved)
-            state.run.outbox.add(draft.notifications)
+            for withdrawal in exchange(&state.withdrawals, with: []) { withdrawal.apply(to: &state.run) }
+            state.isEnded = state.isRemoved
+            state.outbox.add(draft.notifications)
             if state.isRemoved || draft.notifications.contains(where: \.isDurable) { return true }
             // An urgent write does not wait for samples that cannot be stored, so a crash would lose them.
             return draft.run.differsInState(from: before) && writer.results.errors(of: key).isEmpty
@@ -152,8 +186,8 @@ final class GroupState: Sendable {
     /// - Parameter inheritedAt: the monotonic time at which this node has found them in the catalog.
     private func queueNew(inheritedAt: Int64? = nil) {
         let (notifications, tenure) = state.withLock { state in
-            let after = exchange(&state.queued, with: state.run.outbox.lastSequence)
-            return (state.run.outbox.pending.filter { $0.sequence > after }, state.tenure)
+            let after = exchange(&state.queued, with: state.outbox.lastSequence)
+            return (state.outbox.pending.filter { $0.sequence > after }, state.tenure)
         }
         let (lane, deadline) = ([key.tenant, key.namespace, key.name].joined(separator: "\0"), clock.monotonic() + Self.saveWait)
         for notification in notifications {
@@ -168,6 +202,7 @@ final class GroupState: Sendable {
                     guard checkOwned() && state.withLock({ $0.tenure }) == tenure else { return .obsolete }
                     return inheritedAt.map { .inherited(seconds: Double(clock.monotonic() - $0) / 1e9) } ?? .ready
                 }
+                message.remaining = { [self] notices in withdraw(from: notices, to: receiver) }
                 message.onError = { [self] reason in changeOutbox(tenure) { $0.errors.updateValue(reason, forKey: receiver) == nil } }
                 notifier.send(message, to: receiver) { [self] in
                     changeOutbox(tenure) { $0.remove(sequence, for: receiver, at: clock.now()) }
@@ -176,9 +211,23 @@ final class GroupState: Sendable {
         }
     }
 
+    /// Returns the notices that no silence, pause, deletion or newer alert has made obsolete.
+    private func withdraw(from notices: [AlertNotice], to receiver: String) -> [AlertNotice] {
+        let withdrawal = Withdrawal(
+            notices, to: receiver, from: run, isReport: key.namespace.isEmpty, routes: notifier.routes(of: key.tenant),
+            silences: context.silences(key.tenant), now: clock.now()
+        ) { context.otherAlerts(key) }
+        guard withdrawal.changesAlerts else { return withdrawal.remaining }
+        state.withLock { state in
+            withdrawal.apply(to: &state.run)
+            state.withdrawals.append(withdrawal)
+        }
+        return withdrawal.remaining
+    }
+
     /// - Parameter change: returns whether it is worth storing.
     private func changeOutbox(_ tenure: Int, _ change: (inout NotificationOutbox) -> Bool) {
-        if state.withLock({ $0.tenure == tenure && (change(&$0.run.outbox) || $0.isEnded) }) { writer.save(self, atOnce: true) }
+        if state.withLock({ $0.tenure == tenure && (change(&$0.outbox) || $0.isEnded) }) { writer.save(self, atOnce: true) }
     }
 
     /// Returns the text for the catalog, which is empty once the group is finished, and what to call when it is stored.
@@ -186,11 +235,12 @@ final class GroupState: Sendable {
         guard checkOwned() else { return nil }
         let held = state.withLock { $0 }
         // The empty namespace has the reports of ``SelfAlertMonitor``.
-        let isFinished = key.namespace.isEmpty ? held.run.isIdle : held.isEnded && held.run.outbox.pending.isEmpty
-        guard let text = isFinished ? "" : held.run.memory else { return nil }
+        let isIdleReport = key.namespace.isEmpty && held.run.announcedAlerts.isEmpty && !held.outbox.hasDurable
+        let isFinished = isIdleReport || held.isEnded && held.outbox.pending.isEmpty
+        guard let text = isFinished ? "" : GroupSnapshot(held.run, outbox: held.outbox).text else { return nil }
         return (
             text,
-            { [self, tenure = held.tenure, sequence = held.run.outbox.lastSequence] in
+            { [self, tenure = held.tenure, sequence = held.outbox.lastSequence] in
                 state.change { if $0.tenure == tenure { ($0.saved, $0.isForgotten) = (sequence, text.isEmpty) } }
             }
         )

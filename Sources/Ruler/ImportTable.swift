@@ -1,70 +1,48 @@
+import Documents
 import LogCatalog
 import LogModel
 import Logging
 import LokiAPI
 import Rules
-import Synchronization
 import WorkScheduling
 
-/// Which lines were imported, so that late evaluation on any node does not notify them (docs/format/rules.md).
-final class ImportTable: Sendable {
-    typealias Key = RuleGroupRecord.Key
+extension ImportRange: Document {
+    /// - Parameter id: `NODE/SELECTOR`.
+    public init(id: String, stored text: String) throws {
+        let json = try JSONValue(parsing: text)
+        guard json["v"]?.integer == 1, let first = json["first"]?.integer, let last = json["last"]?.integer,
+            let until = json["until"]?.integer
+        else { throw FormatError(.invalid("expected version 1 with first, last and until"), at: 0) }
+        self.init(selector: String(id.drop { $0 != "/" }.dropFirst()), first: first, last: last, until: until)
+    }
 
+    public var stored: String { ImportRecord.body(first: first, last: last, until: until) }
+}
+
+/// Which lines were imported, so that late evaluation on any node does not notify them (docs/format/rules.md).
+struct ImportTable: Sendable {
     /// The time that a push may take from its record to its commit. A record is renewed when half of it is left.
     private static let pushTime: Int64 = 20 * .nanosecondsPerSecond
     /// Imports that are closer together share a record, since a rule may not have seen the first yet.
     private static let mergeTime: Int64 = 3600 * .nanosecondsPerSecond
 
-    private let store: RuleStore
-    private let log: Logger
-    private let known = Mutex<[Key: ImportRange]>([:])
-    /// The invalid records that were logged. Every change of the rule state reads them again.
-    private let reported = Mutex<Set<Key>>([])
+    private let table: DocumentTable<ImportRange>
 
-    init(store: RuleStore, log: Logger) {
-        self.store = store
-        self.log = log
-    }
+    init(store: DocumentStore, log: Logger) { table = DocumentTable(prefix: ImportRecord.prefix, store: store, log: log) }
 
-    func follow(_ state: RuleState) {
-        var found: [Key: ImportRange] = [:]
-        for (key, text) in state.memories where !text.isEmpty {
-            guard let selector = ImportRecord.selector(of: key) else { continue }
-            guard let json = try? JSONValue(parsing: text), json["v"]?.integer == 1, let first = json["first"]?.integer,
-                let last = json["last"]?.integer, let until = json["until"]?.integer
-            else {
-                if reported.withLock({ $0.insert(key).inserted }) {
-                    log.warning(
-                        "a stored import record is invalid, and has no effect",
-                        metadata: ["tenant": "\(key.tenant)", "name": "\(key.name)"])
-                }
-                continue
-            }
-            found[key] = ImportRange(selector: selector, first: first, last: last, until: until)
-        }
-        known.withLock { [found] in $0 = found }
-    }
-
-    func all(of tenant: String) -> [ImportRange] { known.withLock { $0.filter { $0.key.tenant == tenant }.map(\.value) } }
+    func all(of tenant: String) -> [ImportRange] { table.values(of: tenant) }
 
     /// Blocks until the record is durable.
     func record(_ times: ClosedRange<Timestamp>, selector: String, tenant: String, node: UInt64, now: Timestamp) throws(CatalogError) {
-        let key = ImportRecord.key(tenant: tenant, author: "\(node)", selector: selector)
+        let key = DocumentKey(tenant, "\(node)/\(selector)")
         var range = ImportRange(selector: selector, first: times.lowerBound, last: times.upperBound, until: now + Self.pushTime)
-        if let old = known.withLock({ $0[key] }), old.until > now - Self.mergeTime {
+        if let old = table.rows(of: tenant)[key.id] ?? nil, old.until > now - Self.mergeTime {
             range.first = min(range.first, old.first)
             range.last = max(range.last, old.last)
             if range.first == old.first && range.last == old.last && old.until > now + Self.pushTime / 2 { return }
         }
-        let expired = known.withLock { $0.filter { $0.value.until < now - 2 * RuleGroup.latenessMax }.map(\.key) }
-        var change = RuleChange()
-        for key in expired { change.remembering[key] = "" }
-        change.remembering[key] = ImportRecord.body(first: range.first, last: range.last, until: range.until)
-        try store.commit(change)
-        known.withLock { [range] known in
-            for key in expired { known[key] = nil }
-            known[key] = range
-        }
+        let expired = table.all.filter { $0.value?.until ?? now < now - 2 * RuleGroup.latenessMax }
+        try table.commit([key: range], removing: Array(expired.keys))
     }
 }
 
@@ -81,7 +59,7 @@ extension Ruler {
             }
         }
         if found.isEmpty { return }
-        try await change { [imports, found] () throws(APIError) in
+        try await documents.change { [imports, found] () throws(APIError) in
             for (selector, times) in found {
                 do throws(CatalogError) { try imports.record(times, selector: selector, tenant: tenant, node: node, now: now) } catch {
                     throw APIError(503, "cannot record the import for alerting rules: \(error.message)")

@@ -58,6 +58,7 @@ public final class Notifier: Sendable {
         let end = around.clock.monotonic() + nanoseconds
         let (active, removed) = members.withLock { ($0.active, $0.removed) }
         let queues = (active + removed).compactMap(\.sender?.queue)
+        for member in active + removed { member.heartbeat?.stop() }
         for member in removed { member.writer?.queue.stop(within: 0) }
         for queue in queues { queue.stop(within: nanoseconds) }
         for queue in queues { queue.waitUntilFinished(nanoseconds: max(0, end - around.clock.monotonic())) }
@@ -87,6 +88,7 @@ public final class Notifier: Sendable {
         var changed = members.withLock { $0 }
         let added = try changed.replace(with: receivers, at: around.clock.monotonic()) { receiver throws(DiskError) in
             let channel = ReceiverChannel(receiver, around)
+            if receiver.kind.isHeartbeat { return .heartbeat(HeartbeatSender(channel, clock: around.clock)) }
             if receiver.hasDiskQueue, let makeWriter { return .writer(try makeWriter(channel)) }
             return .sender(try NotificationSender(channel, pageURL: config.pageURL, clock: around.clock))
         }
@@ -94,25 +96,31 @@ public final class Notifier: Sendable {
         return added
     }
 
+    /// Lets the heartbeats be sent for a moment.
+    func confirmHealth() { for member in members.withLock({ $0.active }) { member.heartbeat?.confirmHealth() } }
+
     /// Forgets the removed receivers whose time is over.
     func prune() { members.withLock { $0.prune() } }
 
-    func audience(of tenant: String) -> Audience {
-        var audience = Audience()
-        (audience.resendDelay, audience.chatResendDelay) = (config.ruler.resendDelay, config.ruler.chatResendDelay)
-        audience.externalLabels = config.ruler.externalLabelSet
-        (audience.links.externalURL, audience.links.pageURL) = (config.ruler.externalBase, config.pageURL)
-        (audience.links.datasource, audience.links.tenant) = (config.ruler.datasourceUID, config.authEnabled ? tenant : nil)
+    func routes(of tenant: String) -> AlertRoutes {
+        var routes = AlertRoutes()
+        (routes.resendDelay, routes.directResendDelay) = (config.ruler.resendDelay, config.ruler.chatResendDelay)
+        routes.externalLabels = config.ruler.externalLabelSet
+        (routes.links.externalURL, routes.links.pageURL) = (config.ruler.externalBase, config.pageURL)
+        (routes.links.datasource, routes.links.tenant) = (config.ruler.datasourceUID, config.authEnabled ? tenant : nil)
         for receiver in senders.map(\.channel.receiver) where receiver.isFor(tenant) {
-            if !receiver.route.takesAll { audience.routes[receiver.name] = receiver.route }
+            if !receiver.route.takesAll { routes.byName[receiver.name] = receiver.route }
             if receiver.kind == .alertmanager {
-                audience.alertmanagers.append(receiver.name)
+                routes.alertmanagers.append(receiver.name)
             } else {
-                audience.chats.append(
-                    Audience.Chat(name: receiver.name, wantsResolved: receiver.wantsResolved, wantsContext: receiver.kind.isWebhook))
+                var direct = DirectReceiver(
+                    name: receiver.name, wantsResolved: receiver.wantsResolved, wantsContext: receiver.kind.isWebhook)
+                direct.hasIncidents = receiver.kind.hasIncidents
+                direct.groupBy = receiver.groupBy
+                routes.direct.append(direct)
             }
         }
-        return audience
+        return routes
     }
 
     /// - Parameter completion: called when the receiver needs it no more.
@@ -153,6 +161,7 @@ public final class Notifier: Sendable {
 
     private func test(_ endpoint: ReceiverChannel.Endpoint, tenant: String) -> ReceiverResponse {
         let name = endpoint.receiver.name
+        if endpoint.receiver.kind.isHeartbeat { return endpoint.post(HeartbeatSender.request) }
         if endpoint.receiver.hasDiskQueue {
             return endpoint.post(RemoteWriter.Request(tenant: tenant, body: WriteRequestBody.snappy([])).http)
         }

@@ -8,7 +8,7 @@ import Rules
 final class RuleResultQueue: Sendable {
     private struct Entry {
         var group: RuleGroupRecord.Key
-        /// Nil for alert history.
+        /// Nil for alert history, and for the end of a series.
         var series: String?
         var labels: Labels
         var time: Timestamp
@@ -27,6 +27,8 @@ final class RuleResultQueue: Sendable {
         /// By group and series, why its last samples are not stored.
         var errors: [RuleGroupRecord.Key: [String: String]] = [:]
         var failures = 0
+        /// By group, the names that its last evaluation has stored. Their series end even if the rule is gone.
+        var names: [RuleGroupRecord.Key: Set<String>] = [:]
     }
 
     /// So many entries wait while the store rejects writes.
@@ -44,10 +46,11 @@ final class RuleResultQueue: Sendable {
     /// Takes the samples of one evaluation.
     func add(_ samples: [RecordedSample], of key: RuleGroupRecord.Key, group: RuleGroup) {
         let names = Set(group.rules.filter { $0.kind == .record && !group.isRemoteWriteOnly }.map(\.name))
+        let previous = state.withLock { exchange(&$0.names[key], with: names.isEmpty ? nil : names) } ?? []
         let entries = samples.compactMap { sample -> Entry? in
-            guard !sample.isEnd, let name = sample.labels["__name__"], names.contains(name) else { return nil }
-            let line = InternalStream.line(ofSample: sample.value)
-            return Entry(group: key, series: name, labels: sample.streamLabels, time: sample.time, line: line)
+            guard let name = sample.labels["__name__"], names.contains(name) || sample.isEnd && previous.contains(name) else { return nil }
+            let line = sample.isEnd ? SampleLine.end : SampleLine.text(sample.value)
+            return Entry(group: key, series: sample.isEnd ? nil : name, labels: sample.streamLabels, time: sample.time, line: line)
         }
         let recorded = Set(entries.map(\.series))
         state.withLock { state in
@@ -59,8 +62,10 @@ final class RuleResultQueue: Sendable {
     }
 
     func add(_ transitions: [AlertTransition], of key: RuleGroupRecord.Key) {
+        // Self-alerts have no group, whichever node reports them.
+        let group = key.namespace.isEmpty ? "" : key.name
         let entries = transitions.map {
-            Entry(group: key, labels: $0.streamLabels, time: $0.time, line: $0.line(namespace: key.namespace, group: key.name))
+            Entry(group: key, labels: $0.streamLabels, time: $0.time, line: $0.line(namespace: key.namespace, group: group))
         }
         add(entries, tenant: key.tenant)
     }
@@ -134,6 +139,6 @@ extension Ruler {
     /// Makes internal streams durable, and returns the reason for each that it rejects for good.
     public typealias ResultStore = @Sendable (PushedEntries, _ tenant: String) async throws(StorageError) -> [Labels: String]
 
-    /// Sets where recorded series and alert history go; call it before ``load(conditions:ofTenants:)``.
+    /// Sets where recorded series and alert history go; call it before ``load(conditions:)``.
     public func storeResults(log: Logger, in store: @escaping ResultStore) { stateWriter.results.attach(store, log: log) }
 }

@@ -44,14 +44,14 @@ final class RuleStateWriter: Sendable {
     var failures: Int { state.withLock { $0.failures } + results.failures }
 
     /// ``save(_:atOnce:)`` has to follow.
-    func add(_ samples: [RecordedSample], of key: RuleGroupRecord.Key, isBackfill: Bool) {
+    func add(_ samples: [RecordedSample], of key: RuleGroupRecord.Key, isCatchUp: Bool) {
         if writers.isEmpty || samples.isEmpty { return }
         state.withLock { state in
-            if !isBackfill, let place = state.open[key] {
+            if !isCatchUp, let place = state.open[key] {
                 state.batches[place].samples += samples
                 return
             }
-            state.open[key] = isBackfill ? nil : state.batches.count
+            state.open[key] = isCatchUp ? nil : state.batches.count
             state.batches.append((key.tenant, samples))
         }
     }

@@ -28,6 +28,8 @@ public struct RuleView: Sendable {
     static let silenceOutside = APIError(403, "cannot set a silence beyond the allowed streams: add the matchers of an allowed selector\n")
 
     public let tenant: String
+    /// Whether it includes the self-alerts of the whole server, whichever tenant they are sent for.
+    public var showsServer = false
     private let restriction: Restriction?
 
     /// - Parameter restriction: nil shows everything.

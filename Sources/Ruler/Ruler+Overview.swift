@@ -1,3 +1,4 @@
+import Documents
 import LogCatalog
 import LogModel
 import LokiAPI
@@ -9,9 +10,10 @@ extension Ruler {
 
     private func overview(of states: [GroupState], _ view: RuleView, at now: Timestamp) -> AlertOverview {
         var overview = AlertOverview(
-            silences: silences.all(of: view.tenant), externalLabels: notifier.audience(of: view.tenant).externalLabels, now: now)
+            silences: silences.all(of: view.tenant), externalLabels: notifier.routes(of: view.tenant).externalLabels, now: now)
         for state in states { overview.addAlerts(of: state.run, namespace: state.key.namespace) }
         if view.showsAll { overview.addSelfAlerts(of: selfAlerts.reports(of: view.tenant).map(\.run)) }
+        if view.showsServer { overview.addSelfAlerts(of: selfAlerts.reports(of: nil).map(\.run), onlyOfServer: true) }
         return overview
     }
 
@@ -48,9 +50,9 @@ extension Ruler {
     public func edit(_ edit: RuleEdit, in view: RuleView, namespace: String, group name: String) async throws(APIError) {
         let key = Key(tenant: view.tenant, namespace: namespace, name: name)
         for attempt in 1...Self.editAttempts {
-            guard await follow() else { throw APIError(503, "cannot change a rule: the catalog is unavailable\n") }
+            guard await documents.follow() else { throw APIError(503, "cannot change a rule: the catalog is unavailable\n") }
             do throws(APIError) {
-                return try await change { [self] () throws(APIError) in try apply(edit, to: key, in: view) }
+                return try await documents.change { [self] () throws(APIError) in try apply(edit, to: key, in: view) }
             } catch {
                 guard attempt < Self.editAttempts, error.message.hasPrefix(CatalogError.changedConcurrently.message) else { throw error }
             }

@@ -15,10 +15,10 @@ extension Ruler {
         do throws(SyntaxError) { matchers = try Query.parseMatchers(text, allowEmpty: true) } catch { throw invalid }
         guard matchers.allSatisfy({ $0.operation == .equal }), Set(matchers.map(\.name)).count == matchers.count else { throw invalid }
         let labels = Labels(matchers.filter { !$0.value.isEmpty }.map { Label($0.name, $0.value) })
-        let audience = notifier.audience(of: tenant)
-        let names = audience.receivers(of: labels)
+        let routes = notifier.routes(of: tenant)
+        let names = routes.receivers(of: labels)
         let receivers = notifier.senders.map(\.channel.receiver).filter { receiver in
-            names.contains(receiver.name) && Relabeling.apply(receiver.relabeling, to: audience.outgoing(labels)) != nil
+            names.contains(receiver.name) && Relabeling.apply(receiver.relabeling, to: routes.outgoing(labels)) != nil
         }
         var object = JSONObject()
         object.objects("receivers", receivers) { receiver, object in
@@ -30,8 +30,8 @@ extension Ruler {
 
     /// Returns the labels of the firing alerts in `runs` that no receiver takes, except silenced ones.
     func unrouted(_ runs: [GroupRun], tenant: String, at now: Timestamp) -> [Labels] {
-        let (audience, silences) = (notifier.audience(of: tenant), silences.all(of: tenant))
-        return Set(runs.flatMap { $0.unrouted(for: audience, at: now, silences: silences) }).sorted()
+        let (routes, silences) = (notifier.routes(of: tenant), silences.all(of: tenant))
+        return Set(runs.flatMap { routes.unrouted(in: $0, at: now, silences: silences) }).sorted()
     }
 
     func writeRouting(to page: inout MetricsPage) {

@@ -9,8 +9,7 @@ extension Ruler {
     /// The body of `GET /sigyn/api/v1/receivers`. Notifications are counted from the groups' state, which all nodes share.
     public func receiversJSON(_ view: RuleView) -> [UInt8] {
         let tenant = view.tenant
-        let runs = (states(of: tenant, includesRemoved: true) + selfAlerts.reports(of: tenant)).map(\.run)
-        let shown = runs.filter { view.shows($0.group) }
+        let shown = (states(of: tenant, includesRemoved: true) + selfAlerts.reports(of: tenant)).filter { view.shows($0.run.group) }
         let outboxes = shown.map(\.outbox)
         var object = JSONObject()
         object.objects("receivers", notifier.channels.filter { $0.receiver.isFor(tenant) }) { channel, object in
@@ -21,11 +20,12 @@ extension Ruler {
             object.string("health", error == nil ? "ok" : "err")
             // A receiver's error may quote any alert of the tenant.
             object.string("lastError", error.map { view.showsAll ? $0 : "the last request has failed" } ?? "")
-            if channel.receiver.kind != .remoteWrite { object.int("waiting", outboxes.reduce(0) { $0 + $1.count(for: name) }) }
+            if channel.receiver.kind.takesAlerts { object.int("waiting", outboxes.reduce(0) { $0 + $1.count(for: name) }) }
             if let selector = channel.receiver.route.selector { object.string("matchers", selector) }
+            if let names = channel.receiver.groupBy { object.strings("groupBy", names) }
             if channel.receiver.route.isDefault { object.bool("default", true) }
         }
-        let unrouted = unrouted(shown, tenant: tenant, at: notifier.now)
+        let unrouted = unrouted(shown.map(\.run), tenant: tenant, at: notifier.now)
         if !unrouted.isEmpty { object.objects("unrouted", unrouted) { $1.labels("labels", $0) } }
         if !notifier.isCurrent { object.bool("reloadFailed", true) }
         return object.closed
@@ -34,11 +34,11 @@ extension Ruler {
     /// The body of `GET /sigyn/api/v1/silences`.
     public func silencesJSON(_ view: RuleView, at now: Timestamp) -> [UInt8] {
         let tenant = view.tenant
-        let audience = notifier.audience(of: tenant)
+        let routes = notifier.routes(of: tenant)
         let ofGroups = states(of: tenant).map(\.run).filter { view.shows($0.group) }.flatMap(\.activeLabels)
         let reports = view.showsAll ? selfAlerts.reports(of: tenant) : []
         let ofServer = Set(reports.flatMap(\.run.activeLabels)).subtracting(ofGroups)
-        let alerts = (ofGroups + ofServer).map(audience.outgoing)
+        let alerts = (ofGroups + ofServer).map(routes.outgoing)
         var object = JSONObject()
         object.objects("silences", silences.all(of: tenant).filter(view.shows)) { silence, object in
             silence.write(to: &object)
@@ -58,6 +58,8 @@ extension Ruler {
         page.gauge(
             "sigyn_rules_failing", "Rules whose last evaluation failed.",
             Double(held.reduce(0) { $0 + $1.rules.count { $0.health == .err } }))
+        let blind = held.reduce(0) { $0 + $1.rules.count { !$0.blindness.isEmpty } }
+        page.gauge("sigyn_rules_blind", "Rules that need a label or field that has vanished.", Double(blind))
         page.family("sigyn_alerts", .gauge, "Alerts, by state.")
         for state in [Alert.State.pending, .firing] {
             let count = held.reduce(0) { $0 + $1.rules.reduce(0) { $0 + $1.alerts.count { $0.state == state } } }

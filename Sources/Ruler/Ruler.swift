@@ -1,4 +1,5 @@
 import Delivery
+import Documents
 import LogCatalog
 import LogModel
 import LogQL
@@ -21,6 +22,16 @@ public final class Ruler: Sendable {
         var body: String?
     }
 
+    private final class Reference: Sendable {
+        private struct Weak { weak var ruler: Ruler? }
+        private let value = Mutex(Weak())
+
+        var ruler: Ruler? {
+            get { value.withLock { $0.ruler } }
+            set { value.withLock { $0.ruler = newValue } }
+        }
+    }
+
     typealias Key = RuleGroupRecord.Key
 
     private let config: Config
@@ -28,31 +39,29 @@ public final class Ruler: Sendable {
     private let scheduler: WorkScheduler
     private let clock: WallClock
     private let log: Logger
-    private let store: RuleStore
+    public let documents: DocumentStore
     let stateWriter: RuleStateWriter
     public let notifier: Notifier
     var writers: [RemoteWriter] { notifier.writers }
     public let silences: SilenceTable
-    public let searches: SavedSearchTable
     let selfAlerts: SelfAlertMonitor
     let metrics = RulerMetrics()
     let imports: ImportTable
-    /// By tenant, what late evaluation and the blindness check read. It is set before ``load(conditions:ofTenants:)``.
+    /// By tenant, what late evaluation and the blindness check read. It is set before ``load(conditions:)``.
     public let data = Mutex<(@Sendable (String) -> RuleData)?>(nil)
     private let newestLine: @Sendable (AlertLines, TimeRange, String) async -> String?
     private let query: @Sendable (MetricQuery, Timestamp, String) async -> RuleAnswer
     /// Which groups this server evaluates, of several; nil: it is fenced.
     private let work: @Sendable () -> SharedWork?
     private let refreshWork: (@Sendable () -> Void)?
-    /// Other servers change the groups, too.
-    private let isShared: Bool
+    private let context: GroupState.Context
+    /// Breaks the cycle between the ruler and its ``GroupState/Context``.
+    private let reference = Reference()
     private let groups = Mutex<[Key: Held]>([:])
     private let folder: Mutex<RuleFolder?>
     private let watch = Mutex<Task<Void, Never>?>(nil)
-    /// One change after the other: what is in the catalog is what is evaluated.
-    private let changes = Mutex(())
     private let isStopped = Atomic(false)
-    private let readings = Mutex<CatalogReadings?>(nil)
+    private let isLoaded = Atomic(false)
     /// The stored groups that cannot be parsed, so that each is reported once.
     private let invalid = Mutex<[Key: String]>([:])
     /// The state of groups whose file is invalid or absent here, and the monotonic time since which it has not changed.
@@ -61,12 +70,11 @@ public final class Ruler: Sendable {
     private static let filePatience: Int64 = 15 * 60 * .nanosecondsPerSecond
 
     /// - Parameters:
-    ///   - catalog: nil: the one in the data directory.
     ///   - query: a tenant's metric query at one time.
     ///   - newestLine: of a tenant's log query.
     /// - Throws: ``StorageError`` when what the configuration names cannot be used.
     public init(
-        _ config: Config, tenants: TenantTable, scheduler: WorkScheduler, log: Logger, catalog: (any RuleCatalog)?, diskPlan: DiskPlan,
+        _ config: Config, tenants: TenantTable, scheduler: WorkScheduler, log: Logger, documents: DocumentStore, diskPlan: DiskPlan,
         work: @escaping @Sendable () -> SharedWork?, refreshWork: (@Sendable () -> Void)?, clock: WallClock,
         query: @escaping @Sendable (MetricQuery, Timestamp, String) async -> RuleAnswer,
         newestLine: @escaping @Sendable (AlertLines, TimeRange, String) async -> String?
@@ -76,12 +84,10 @@ public final class Ruler: Sendable {
         self.scheduler = scheduler
         self.clock = clock
         (self.work, self.refreshWork) = (work, refreshWork)
-        isShared = catalog != nil
         self.query = query
         self.log = log
         self.newestLine = newestLine
-        let store = RuleStore(directory: config.storage.directory, shared: catalog)
-        let silences = SilenceTable(store: store, clock: clock, log: log)
+        let silences = SilenceTable(store: documents, clock: clock, log: log)
         let notifier: Notifier
         do {
             notifier = try Notifier(nil, config, ReceiverChannel.Surroundings(clock: clock, log: log)) { channel throws(DiskError) in
@@ -89,36 +95,34 @@ public final class Ruler: Sendable {
                 return try RemoteWriter(channel, disk: SystemDisk(), plan: diskPlan, directory: directory, bytesMax: config.ruler.queueMax)
             }
         } catch { throw StorageError(.cannotOpen, error is DiskError ? "cannot open the queue of recorded series: \(error)" : "\(error)") }
-        (self.store, self.silences, self.notifier) = (store, silences, notifier)
-        searches = SavedSearchTable(store: store, clock: clock, log: log)
+        (self.documents, self.silences, self.notifier) = (documents, silences, notifier)
+        context = GroupState.Context(
+            silences: { silences.all(of: $0) }, otherAlerts: { [reference] in reference.ruler?.alerts(beside: $0) ?? [] })
         stateWriter = RuleStateWriter(notifier.writers, interval: config.ruler.batchSendDeadline, log: log) {
             change throws(CatalogError) in
-            try store.commit(change)
+            try documents.commit(change)
         }
         selfAlerts = SelfAlertMonitor(
-            SelfAlertMonitor.Surroundings(
-                notifier: notifier, writer: stateWriter, silences: { silences.all(of: $0) }, work: work, refreshWork: refreshWork,
-                file: catalog == nil ? nil : SelfAlertFile(disk: SystemDisk(), directory: config.storage.directory, log: log),
+            SelfAlertMonitor.Dependencies(
+                notifier: notifier, writer: stateWriter, context: context, work: work, refreshWork: refreshWork,
+                file: documents.isShared ? SelfAlertFile(disk: SystemDisk(), directory: config.storage.directory, log: log) : nil,
                 authEnabled: config.authEnabled, clock: clock, log: log))
-        imports = ImportTable(store: store, log: log)
+        imports = ImportTable(store: documents, log: log)
         folder = Mutex(
             config.ruler.directory.isEmpty ? nil : RuleFolder(config.ruler.directory, authEnabled: config.authEnabled))
+        reference.ruler = self
     }
 
     // MARK: life
 
     /// Takes up what the catalog and the files have, and begins to evaluate it; blocks on the disk.
     ///
-    /// - Parameter conditions: the self-alerts of the whole server.
-    public func load(conditions: [ServerCondition], ofTenants: [TenantCondition] = []) throws(StorageError) {
-        let known: RuleState
-        do throws(CatalogError) { known = try store.load() } catch { throw StorageError(.cannotOpen, error.message) }
+    /// - Parameter conditions: polled every second, with the self-alerts that fire on any node.
+    public func load(conditions: @escaping @Sendable (_ firing: [Alert]) -> [ServerCondition]) throws(StorageError) {
         notifier.start()
-        changes.withLock { _ in
-            readFolder(memories: known.memories)
-            reconcile(known)
-        }
-        selfAlerts.start { [weak self] in self?.selfAlertSources(server: conditions, tenants: ofTenants) }
+        documents.subscribe { [weak self] in self?.reconcile($0) }
+        do throws(CatalogError) { try documents.reload() } catch { throw StorageError(.cannotOpen, error.message) }
+        selfAlerts.start { [weak self] in self?.selfAlertSources(conditions) }
         if config.ruler.directory.isEmpty { return }
         let pause = config.ruler.pollInterval
         watch.withLock { watch in
@@ -131,14 +135,22 @@ public final class Ruler: Sendable {
         }
     }
 
-    private func selfAlertSources(server: [ServerCondition], tenants: [TenantCondition]) -> SelfAlertSources {
-        SelfAlertSources(
+    private func selfAlertSources(_ conditions: ([Alert]) -> [ServerCondition]) -> SelfAlertSources {
+        let firing = selfAlerts.reports(of: nil).flatMap(\.run.announcedAlerts).filter { $0.state == .firing }
+        return SelfAlertSources(
             groups: states(of: nil, includesRemoved: true), invalidFiles: folder.withLock { $0?.invalidFiles ?? [] },
-            channels: notifier.channels, writers: writers, server: server, tenants: tenants)
+            channels: notifier.channels, writers: writers, server: conditions(firing))
+    }
+
+    /// The number of groups that this node should evaluate, and does not.
+    public var stalledGroups: Int { groups.withLock { $0.values.map(\.loop) }.count(where: \.isStalled) }
+
+    private func alerts(beside key: Key) -> [Alert] {
+        (states(of: key.tenant) + selfAlerts.reports(of: key.tenant)).filter { $0.key != key }.flatMap(\.run.allAlerts)
     }
 
     /// Blocks on the disk.
-    public func pollFolder() { changes.withLock { _ in readFolder(memories: [:]) } }
+    public func pollFolder() { documents.exclusively { readFolder(memories: [:]) } }
 
     private static func place(_ key: Key, _ reason: String) -> Logger.Metadata {
         ["tenant": "\(key.tenant)", "namespace": "\(key.namespace)", "group": "\(key.name)", "reason": "\(reason)"]
@@ -157,32 +169,9 @@ public final class Ruler: Sendable {
         }
     }
 
-    /// Takes groups and silences as other nodes have set them, and the state of the groups that others evaluate.
-    ///
-    /// - Returns: false if the catalog cannot be read, which the cluster's heartbeat reports.
-    @discardableResult
-    public func follow() async -> Bool {
-        if !isShared { return true }
-        let readings = readings.withLock { readings in
-            let made =
-                readings
-                ?? CatalogReadings { [weak self] () throws(StorageError) in
-                    guard let self else { return }
-                    do throws(CatalogError) { try changes.withLock { _ throws(CatalogError) in reconcile(try store.load()) } } catch {
-                        throw StorageError(wrapping: error)
-                    }
-                }
-            readings = made
-            return made
-        }
-        if case .success = await Blocking.waitForCatalog({ () throws(StorageError) in try readings.read() }) { return true }
-        return false
-    }
-
+    /// Takes groups as other nodes have set them, and the state of the groups that others evaluate.
     private func reconcile(_ known: RuleState) {
-        silences.follow(known)
-        searches.follow(known)
-        imports.follow(known)
+        if !isLoaded.exchange(true, ordering: .relaxed) { readFolder(memories: known.memories) }
         let stored = Set(known.groups.map(\.key))
         for record in known.groups {
             let held = groups.withLock { $0[record.key] }
@@ -200,7 +189,7 @@ public final class Ruler: Sendable {
             let state = held.loop.state
             let isOwned = state.checkOwned()
             if let memory = known.memories[key], !memory.isEmpty {
-                show(memory, to: state)
+                restore(memory, to: state)
             } else if state.isRemoved && (state.isFinished || !isOwned && !state.isOurs()),
                 let gone = groups.withLock({ $0.removeValue(forKey: key) })
             {
@@ -211,7 +200,7 @@ public final class Ruler: Sendable {
         for (key, memory) in known.memories where !key.namespace.isEmpty && !stored.contains(key) && groups.withLock({ $0[key] == nil }) {
             let since = unclaimed.withLock { $0[key].flatMap { $0.memory == memory ? $0.since : nil } } ?? clock.monotonic()
             // In a cluster, its file may not have reached this node yet.
-            let mayArrive = isShared && !config.ruler.directory.isEmpty && clock.monotonic() - since < Self.filePatience
+            let mayArrive = documents.isShared && !config.ruler.directory.isEmpty && clock.monotonic() - since < Self.filePatience
             if mayArrive || folder.withLock({ $0?.isInvalid(tenant: key.tenant, namespace: key.namespace) }) == true {
                 guard unclaimed.withLock({ $0.updateValue((memory, since), forKey: key) }) == nil else { continue }
                 log.warning("this node lacks the file of a rule group", metadata: Self.place(key, "its state is in the catalog"))
@@ -224,8 +213,8 @@ public final class Ruler: Sendable {
         if !isStopped.load(ordering: .relaxed) { selfAlerts.follow(known.memories) }
     }
 
-    private func show(_ memory: String, to state: GroupState) {
-        do throws(FormatError) { if !memory.isEmpty { try state.show(memory) } } catch {
+    private func restore(_ memory: String, to state: GroupState) {
+        do throws(FormatError) { if !memory.isEmpty { try state.restore(memory) } } catch {
             log.error("the state of a rule group is invalid, its alerts restart", metadata: Self.place(state.key, "\(error)"))
         }
     }
@@ -242,23 +231,20 @@ public final class Ruler: Sendable {
         let state =
             old?.state
             ?? GroupState(
-                run ?? GroupRun(empty: key.name), key, notifier: notifier, writer: stateWriter, clock: clock, refreshOwner: refreshWork,
-                isOurs: { [work] in work()?.isOurs("\(key.tenant)/\(key.namespace)/\(key.name)") == true })
+                run ?? GroupRun(empty: key.name), key, notifier: notifier, writer: stateWriter, clock: clock, context: context,
+                refreshOwner: refreshWork, isOurs: { [work] in work()?.isOurs("\(key.tenant)/\(key.namespace)/\(key.name)") == true })
         if old != nil || run == nil { state.replace(with: run, endsSeries: endsSeries) }
-        if old == nil, let memory { show(memory, to: state) }
-        let surroundings = GroupLoop.Surroundings(
+        if old == nil, let memory { restore(memory, to: state) }
+        let dependencies = GroupLoop.Dependencies(
             evaluation: RuleEvaluation(
                 clock: clock, externalLabels: config.ruler.externalLabelSet, externalURL: config.ruler.externalBase,
                 stateMemory: scheduler.pools.state
             ) { [query] metric, time in await query(metric, time, key.tenant) },
             work: { [scheduler, tenants] in scheduler.work(.rule, tenant: key.tenant, limits: tenants.limits(of: [key.tenant])) },
-            currentAudience: { [notifier] in notifier.audience(of: key.tenant) },
-            silences: { [silences] in silences.all(of: key.tenant) },
-            firing: { [weak self] in Set(self?.states(of: key.tenant).filter { $0.key != key }.flatMap(\.run.firingLabels) ?? []) },
-            newestLine: { [newestLine] in await newestLine($0, $1, key.tenant) }, follow: { [weak self] in await self?.follow() == true },
+            newestLine: { [newestLine] in await newestLine($0, $1, key.tenant) }, follow: { [documents] in await documents.follow() },
             metrics: metrics, clock: clock, log: log, catchUpMax: config.ruler.catchUpMax, catchUpDelay: config.ruler.catchUpDelay)
         let data = data.withLock { $0 }?(key.tenant)
-        let loop = GroupLoop(state, interval: config.ruler.evaluationInterval, surroundings, data: data, imports: imports)
+        let loop = GroupLoop(state, interval: config.ruler.evaluationInterval, dependencies, data: data, imports: imports)
         groups.withLock { $0[key] = Held(loop: loop, file: file, body: body) }
         loop.start(after: old)
     }
@@ -266,7 +252,7 @@ public final class Ruler: Sendable {
     /// Its series end, unless it is the tenant's last group, as in Loki. Chats are told that its alerts have ended.
     private func uninstall(_ key: Key) {
         // A single node has no other occasion to forget the groups that are finished.
-        if !isShared {
+        if !documents.isShared {
             for state in states(of: nil, includesRemoved: true) where state.isFinished && state.isForgotten {
                 groups.withLock { $0[state.key] = nil }
             }
@@ -349,7 +335,7 @@ public final class Ruler: Sendable {
     public func set(_ group: RuleGroup, in view: RuleView, namespace: String) async throws(APIError) {
         let key = Key(tenant: view.tenant, namespace: namespace, name: group.name)
         let run = try Self.compile(group, in: view)
-        try await change { [self] () throws(APIError) in try put(run, key, in: view) }
+        try await documents.change { [self] () throws(APIError) in try put(run, key, in: view) }
     }
 
     static func compile(_ group: RuleGroup, in view: RuleView) throws(APIError) -> GroupRun {
@@ -368,7 +354,7 @@ public final class Ruler: Sendable {
         return run
     }
 
-    /// Must run in ``change(_:)``.
+    /// Must run in ``DocumentStore/change(_:)``.
     func put(_ run: GroupRun, _ key: Key, in view: RuleView, expecting: [Key: String] = [:]) throws(APIError) {
         let replaced = states(of: key.tenant).first { $0.key == key }
         guard replaced.map({ view.shows($0.run.group) }) ?? (view.showsAll || invalid.withLock { $0[key] == nil }) else {
@@ -418,18 +404,18 @@ public final class Ruler: Sendable {
         // One that cannot be parsed can still be deleted.
         let keys = removed.map(\.key) + (view.showsAll ? invalid.withLock { $0.keys.filter(isNamed) } : [])
         if keys.isEmpty { return false }
-        try await change { [self] () throws(APIError) in try delete(keys, of: tenant, namespace) }
+        try await documents.change { [self] () throws(APIError) in try delete(keys, of: tenant, namespace) }
         return true
     }
 
-    /// Must run in ``change(_:)``.
+    /// Must run in ``DocumentStore/change(_:)``.
     func delete(_ keys: [Key], of tenant: String, _ namespace: String, expecting: [Key: String] = [:]) throws(APIError) {
         try refuseFiles(tenant, namespace)
         var change = RuleChange()
         change.removing = keys
         change.expecting = expecting
         // The state stays until the group's last notifications are sent.
-        for state in states(of: tenant) where keys.contains(state.key) { change.remembering[state.key] = state.run.memory }
+        for state in states(of: tenant) where keys.contains(state.key) { change.remembering[state.key] = state.text }
         try commit(change)
         invalid.withLock { for key in keys { $0[key] = nil } }
         for key in keys { uninstall(key) }
@@ -447,11 +433,6 @@ public final class Ruler: Sendable {
     }
 
     private func commit(_ change: RuleChange) throws(APIError) {
-        do throws(CatalogError) { try store.commit(change) } catch { throw APIError(503, error.message + "\n") }
-    }
-
-    /// Runs a change of the catalog that blocks.
-    public func change<T: Sendable>(_ body: @escaping @Sendable () throws(APIError) -> T) async throws(APIError) -> T {
-        try await Blocking.run { [self] () throws(APIError) in try changes.withLock { (_) throws(APIError) in try body() } }.get()
+        do throws(CatalogError) { try documents.commit(change) } catch { throw APIError(503, error.message + "\n") }
     }
 }

@@ -10,17 +10,19 @@ import WorkScheduling
 
 extension RuleQueries {
     /// The queries of late evaluation and of the blindness check, which wait in the tenant's queue for rules too.
-    func data(of tenant: String, in store: LogStore) -> RuleData {
+    func data(of tenant: String, in store: LogStore, gaps: IngestGapFinder) -> RuleData {
         let probe = LineProbe(
             newest: { query, time, limit in
-                try await run(.log(query), for: tenant) { try await $0.probe(query, in: time, limit: limit, over: $1, in: $2) }
+                try await run(.log(query), for: tenant) {
+                    try await $0.probe(query, in: time, limit: limit, origin: .derived, over: $1, in: $2)
+                }
             },
             streams: { matchers, time in
                 try await run(.log(LogQuery(matchers: matchers)), for: tenant, countsAsQueried: false) { queries, source, _ in
                     try await queries.streams(matchers, in: time, over: source)
                 }
             })
-        return RuleData(
+        var data = RuleData(
             arrivalMark: { store.arrivalMark(of: tenant) },
             history: { demand in
                 // After a failure everything is evaluated again, and those queries report it.
@@ -31,20 +33,26 @@ extension RuleQueries {
             range: { metric, start, step, count in
                 let request = MetricQueryRequest(query: metric, start: start, end: start + step * Int64(count - 1), step: step)
                 do {
-                    let result = try await run(.metric(metric), for: tenant) { try await $0.evaluate(request, over: $1, in: $2) }
+                    let result = try await run(.metric(metric), for: tenant) {
+                        try await $0.evaluate(request, origin: .rule, over: $1, in: $2)
+                    }
                     return Backtest.RangeResult(result, start: start, step: step, count: count)
                 } catch let error as APIError where error.status == 400 {
                     return .failed(error.message)
                 }
             }, probe: probe)
+        data.gaps = { await gaps.gaps(of: tenant, since: $0) }
+        return data
     }
 }
 
 extension QueryService {
     /// Returns the streams and times of a query's newest lines, in ascending order.
-    func probe(_ query: LogQuery, in time: TimeRange, limit: Int, over source: Source, in work: Work) async throws -> [LineProbe.Line] {
-        // Parsing applies the limits on queries.
-        let request = LogQueryRequest(query: try logQuery(query.description), time: time, limit: limit, categorizeLabels: true)
-        return try await newestLines(request, over: source, in: work).map { (stream: $0.labels, time: $0.entry.time) }
+    func probe(
+        _ query: LogQuery, in time: TimeRange, limit: Int, origin: QueryOrigin, over source: Source, in work: Work
+    ) async throws -> [LineProbe.Line] {
+        let request = LogQueryRequest(query: query, time: time, limit: limit, categorizeLabels: true)
+        let streams = try await lines(try check(request, isPaged: true, origin: origin), over: source, in: work)
+        return TailLine.ascending(streams).map { (stream: $0.labels, time: $0.entry.time) }
     }
 }

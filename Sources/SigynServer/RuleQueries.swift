@@ -1,3 +1,4 @@
+import LogEngine
 import LogModel
 import LogQL
 import LokiAPI
@@ -26,9 +27,10 @@ struct RuleQueries: Sendable {
     }
 
     @Sendable func answer(_ metric: MetricQuery, at time: Timestamp, for tenant: String) async -> RuleAnswer {
+        let request = MetricQueryRequest(query: metric, start: time, end: time, step: .nanosecondsPerSecond)
         do {
             let result = try await run(.metric(metric), for: tenant) { queries, source, work in
-                try await queries.evaluate(metric, at: time, over: source, in: work).0
+                try await queries.evaluate(request, origin: .rule, over: source, in: work)
             }
             return RuleAnswer(result)
         } catch let error as APIError {
@@ -38,9 +40,9 @@ struct RuleQueries: Sendable {
 
     /// Returns nil if none is found, also for an error: a notification does without.
     @Sendable func newestLine(_ lines: AlertLines, in time: TimeRange, for tenant: String) async -> String? {
-        let limit = lines.mayMatchOthers ? 50 : 1
+        let request = LogQueryRequest(query: lines.query, time: time, limit: lines.mayMatchOthers ? 50 : 1)
         let streams = try? await run(.log(lines.query), for: tenant) { queries, source, work in
-            try await queries.newestLines(lines.query, in: time, limit: limit, over: source, in: work)
+            try await queries.lines(try queries.check(request, origin: .derived), over: source, in: work)
         }
         let entries = streams?.filter { lines.includes($0.labels) }.compactMap(\.entries.first)
         return entries?.max { $0.time < $1.time }.map { String(decoding: $0.line, as: UTF8.self) }

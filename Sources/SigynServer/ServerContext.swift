@@ -36,6 +36,7 @@ final class ServerContext: Sendable {
     let proxies: TrustedProxies
     let running = RunningQueries()
     let rejections: RejectionLog
+    let outages = PushOutages(now: WallClock.system.now())
     let tenantMetrics: TenantMetrics
     let page: PageFiles
     /// Nil: plain HTTP.
@@ -121,9 +122,7 @@ final class ServerContext: Sendable {
     var notReadyReason: String? {
         switch phase {
         case .starting: "Sigyn is starting: the write-ahead log is being replayed"
-        case .ready(let services):
-            services.store.fault?.message ?? services.cluster?.notReadyReason(services.store)
-                ?? (services.store.cluster.cannotWrite ? "Sigyn cannot write its WAL: see its log for the cause" : nil)
+        case .ready(let services): services.notReadyReason
         case .stopping: "Sigyn is stopping"
         }
     }

@@ -1,3 +1,4 @@
+import Documents
 import LogCatalog
 import LogModel
 import LogRetention
@@ -28,6 +29,8 @@ final class Services: Sendable {
     let deletes: DeleteRequests
     let source: QueryDataSource
     let deleteWorker: DeleteWorker
+    let documents: DocumentStore
+    let searches: SavedSearchTable
     let ruler: Ruler
     let usage: UsageKeeper
     private let audit: AuditLog
@@ -40,8 +43,9 @@ final class Services: Sendable {
     init(_ context: ServerContext) throws(StorageError) {
         config = context.loaded.config
         let log = context.log
-        let catalog: any RuleCatalog
-        (store, cluster, catalog) = try Self.openStore(context, clock: clock)
+        (store, cluster) = try Self.openStore(context, clock: clock)
+        documents = DocumentStore(directory: config.storage.directory, shared: cluster?.session.catalog)
+        searches = SavedSearchTable(store: documents, clock: clock, log: log)
         audit = context.audit
         audit.attach(store)
         tenants = context.tenants
@@ -53,7 +57,7 @@ final class Services: Sendable {
             mayErase: { [tenants] in tenants.limits(of: $0).limits.deletionMode == "filter-and-delete" },
             removeQuotations: { [rejections = context.rejections] in rejections.removeMessages(of: $0) })
         store.erasure.followDeletes { [deletes] in deletes.follow($0) }
-        usage = try UsageKeeper(store: store, catalog: catalog, tenants: tenants, clock: clock, log: log)
+        usage = try UsageKeeper(store: store, documents: documents, tenants: tenants, clock: clock, log: log)
         context.tenantMetrics.admit(usage.storedBytes)
         let history = usage.history
         source = QueryDataSource(store: store, deletes: deletes, history: history, clock: clock, acceptsGaps: config.cluster.partialAnswers)
@@ -70,7 +74,7 @@ final class Services: Sendable {
         let completeSource = QueryDataSource(store: store, deletes: deletes, history: history, clock: clock, acceptsGaps: false)
         let rules = RuleQueries(queryService, context: context, source: completeSource, clock: clock)
         ruler = try Ruler(
-            config, tenants: tenants, scheduler: scheduler, log: log, catalog: cluster?.session.catalog, diskPlan: store.diskPlan,
+            config, tenants: tenants, scheduler: scheduler, log: log, documents: documents, diskPlan: store.diskPlan,
             work: { [store] in store.cluster.node == store.cluster.work.node ? store.cluster.work : nil },
             refreshWork: cluster == nil ? nil : Self.membershipRefresh(store, clock: clock), clock: clock, query: rules.answer,
             newestLine: rules.newestLine)
@@ -79,16 +83,27 @@ final class Services: Sendable {
             return Dictionary(uniqueKeysWithValues: excess.map { ($0, internalStreams.limitMessage(for: $0)) })
         }
         store.retention.checkSizeLimit()
-        ruler.data.withLock { [store] in $0 = { rules.data(of: $0, in: store) } }
+        let gaps = IngestGapFinder(outages: context.outages, store: store, cluster: cluster, config: config, clock: clock)
+        ruler.data.withLock { [store] in $0 = { rules.data(of: $0, in: store, gaps: gaps) } }
         intake.onImport.withLock { [ruler, store, clock] hook in
             hook = { [weak ruler] in try await ruler?.noteImport($0, tenant: $1, node: store.cluster.node, now: clock.now()) }
         }
-        try ruler.load(
-            conditions: ServerConditions.all(context, store: store, deletes: deletes, cluster: cluster),
-            ofTenants: [
-                TenantCondition("SigynTenantNearQuota") { [usage] in usage.quotaWarnings.map { ($0.tenant, $0.summary) } },
-                TenantCondition("SigynTenantNearSizeLimit") { [usage] in usage.sizeWarnings.map { ($0.tenant, $0.summary) } },
-            ])
+        let watch = Monitor(StorageWatch(store: store, cluster: cluster, config: config, clock: clock))
+        try ruler.load { [weak self, weak context] firing in
+            guard let self, let context else { return [] }
+            let (now, notReadyReason) = (clock.now(), notReadyReason)
+            let reading = HealthReading(
+                context: context, services: self, now: now, firing: firing,
+                storage: watch.withLock { $0.read(notReadyReason: notReadyReason, firing: firing) },
+                pushes: context.outages.episodes(at: now))
+            return HealthAlert.all.flatMap { $0.conditions(in: reading) }
+        }
+    }
+
+    /// Why a load balancer should avoid this node.
+    var notReadyReason: String? {
+        store.fault?.message ?? cluster?.notReadyReason(store)
+            ?? (store.cluster.cannotWrite ? "Sigyn cannot write its WAL: see its log for the cause" : nil)
     }
 
     /// Returns a call that waits two seconds for the catalog. After a failure it does not try for a while, so that an outage delays no alerts.
@@ -102,40 +117,30 @@ final class Services: Sendable {
         }
     }
 
-    private static func openStore(_ context: ServerContext, clock: WallClock) throws(StorageError) -> (LogStore, Cluster?, any RuleCatalog)
-    {
+    private static func openStore(_ context: ServerContext, clock: WallClock) throws(StorageError) -> (LogStore, Cluster?) {
         let (config, address, log) = (context.loaded.config, context.clusterAddress, context.log)
         var options = config.storageOptions
         (options.readMemory, options.maintenanceMemory) = (context.scheduler.pools.reads, context.scheduler.pools.maintenance)
         (options.openSegmentsMax, options.readRequestsMax) = (context.descriptors.segments, context.descriptors.bucketReads)
         func open(
             catalog: @escaping () throws(CatalogError) -> any Catalog, checkOwner: @escaping OwnerCheck, neighbours: Neighbours
-        ) throws -> (store: LogStore, rules: any RuleCatalog) {
-            var rules: (any RuleCatalog)?
-            let remembering = { () throws(CatalogError) -> any Catalog in
-                let opened = try catalog()
-                rules = opened as? any RuleCatalog
-                return opened
-            }
-            let store = try LogStore.open(
-                directory: config.storage.directory, objects: config.segmentStore(), catalog: remembering, neighbours: neighbours,
+        ) throws -> LogStore {
+            try LogStore.open(
+                directory: config.storage.directory, objects: config.segmentStore(), catalog: catalog, neighbours: neighbours,
                 checkOwner: checkOwner, options: options, clock: clock
             ) { StorageLog.write($0, to: log) }
-            guard let rules else { preconditionFailure("both kinds of catalog store rules") }
-            return (store, rules)
         }
         do {
             if config.catalog.store.isEmpty {
                 let ownership = try SingleNodeOwnership(config, log: log)
-                let (store, rules) = try open(catalog: ownership.openCatalog, checkOwner: ownership.check, neighbours: .singleNode)
-                return (store, nil, rules)
+                return (try open(catalog: ownership.openCatalog, checkOwner: ownership.check, neighbours: .singleNode), nil)
             }
             let cluster = try Cluster(config, address: address, clock: clock, log: log)
             let neighbours = cluster.neighbours(logs: try config.logStore(), keepsLog: config.keepsLog)
-            let (store, rules) = try open(catalog: cluster.session.join, checkOwner: cluster.session.checkOwner, neighbours: neighbours)
+            let store = try open(catalog: cluster.session.join, checkOwner: cluster.session.checkOwner, neighbours: neighbours)
             // Until the first heartbeat it would take all rule groups and merges for its own.
             store.cluster.share(among: [store.cluster.node] + store.cluster.neighbours.map(\.node))
-            return (store, cluster, rules)
+            return (store, cluster)
         } catch { throw error as? StorageError ?? StorageError(.cannotOpen, "\(error)") }
     }
 
@@ -152,7 +157,7 @@ final class Services: Sendable {
         deleteWorker.start(interval: config.storage.maintenanceInterval)
         audit.start()
         usage.start()
-        cluster?.start(store) { [ruler] in await ruler.follow() }
+        cluster?.start(store) { [documents] in await documents.follow() }
     }
 
     /// Brings what other nodes have changed in the catalog, such as their delete requests.

@@ -19,12 +19,16 @@ struct CheckCommand: ParsableCommand {
     @Flag(help: "Print the settings reference as Markdown instead (docs/reference/configuration.md).")
     var markdown = false
 
+    @Flag(help: "Print the Prometheus alert rules for this release instead (config/prometheus/sigyn.rules.yaml).")
+    var prometheusRules = false
+
     @Flag(help: "Read every segment and WAL object of the store instead; exits 1 if one is corrupt or missing.")
     var deep = false
 
     func run() throws {
         if template { return print(LoadedConfig.template(), terminator: "") }
         if markdown { return print(LoadedConfig.markdown(), terminator: "") }
+        if prometheusRules { return print(HealthAlert.prometheusRules, terminator: "") }
         let loaded = try options.load()
         if deep { return try checkSegments(loaded.config) }
         do throws(ServerError) { try Server(loaded).check() } catch { throw CommandFailure(sentence: error.description) }

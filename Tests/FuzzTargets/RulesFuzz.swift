@@ -49,9 +49,10 @@ private enum RulesRun {
                 var reader = JSONReader(body)
                 do { try reader.skip() } catch { return "\(error): \(String(decoding: body, as: UTF8.self))" }
             }
-            guard let saved = run.memory, var restored = try? GroupRun(group) else { return "no alert state" }
-            do { try restored.remember(saved) } catch { return "\(error): \(saved)" }
-            if restored.memory != saved { return "\(saved) is restored as \(restored.memory ?? "")" }
+            guard let saved = GroupSnapshot(run).text else { return "no alert state" }
+            let restored: String?
+            do { restored = try GroupSnapshot(restoring: saved, into: run).text } catch { return "\(error): \(saved)" }
+            if restored != saved { return "\(saved) is restored as \(restored ?? "")" }
         }
         return nil
     }
@@ -59,9 +60,9 @@ private enum RulesRun {
     /// Returns the notifications that are due, and the responses of the rule routes.
     private static func bodies(_ run: inout GroupRun, at time: Timestamp, interval: Int64) -> [[UInt8]] {
         var bodies = run.alertsJSON + [run.json(namespace: "n", interval: interval)].compactMap { $0 }
-        var audience = Audience()
-        (audience.alertmanagers, audience.chats) = (["a"], [Audience.Chat(name: "c", wantsContext: true)])
-        for notification in run.notifications(for: audience, at: time, interval: interval) {
+        var routes = AlertRoutes()
+        (routes.alertmanagers, routes.direct) = (["a"], [DirectReceiver(name: "c", wantsContext: true)])
+        for notification in NotificationPlanner(routes, at: time, interval: interval).plan(&run) {
             let message = ChatMessage(notification.notices)
             bodies += [AlertmanagerBody.json(notification.notices), WebhookBody.json(notification, tenant: "t", externalURL: "")]
             bodies += [message.slack, message.discord, message.teams]

@@ -147,7 +147,7 @@ import Testing
             world.answer(Self.query, time == 2 || time == 3 ? [("north", 1)] : [])
             _ = await run.evaluate(at: Int64(time) * Self.second, world.evaluation)
             told.append(
-                run.notices(for: .chat("x"), at: Int64(time) * Self.second, resendDelay: 3600 * Self.second, interval: Self.second).count)
+                run.notices(for: .direct("x"), at: Int64(time) * Self.second, resendDelay: 3600 * Self.second, interval: Self.second).count)
         }
         #expect(told == [0, 0, 1, 0, 1, 0, 0, 0, 0, 0])
     }
@@ -229,21 +229,20 @@ import Testing
             "name: g\nrules:\n- {alert: A, expr: '\(Self.query)', for: 5s, annotations: {a: \"x \\\"y\\\" \\u2028\"}}\n- {record: r, expr: '\(Self.query)'}"
         world.answer(Self.query, [("north", .nan), ("a\"b\\c\nü", 2)])
         var run = try run(yaml)
-        #expect(run.memory == nil)
+        #expect(GroupSnapshot(run).text == nil)
         for time in 0..<4 { _ = await run.evaluate(at: Int64(time) * 2 * Self.second, world.evaluation) }
         _ = run.notices(for: .alertmanager, at: 6 * Self.second, resendDelay: 60 * Self.second, interval: Self.second)
-        let memory = try #require(run.memory)
+        let memory = try #require(GroupSnapshot(run).text)
         var again = try self.run(yaml)
-        try again.remember(memory)
-        #expect(again.memory == memory && again.lastTime == 6 * Self.second && states(again) == states(run))
+        again = try GroupSnapshot(restoring: memory, into: again).run
+        #expect(GroupSnapshot(again).text == memory && again.lastTime == 6 * Self.second && states(again) == states(run))
         #expect(again.notices(for: .alertmanager, at: 7 * Self.second, resendDelay: 60 * Self.second, interval: Self.second).isEmpty)
         for end in stride(from: 0, to: memory.count, by: 7) {
-            var other = try self.run(yaml)
-            #expect(throws: FormatError.self) { try other.remember(String(memory.prefix(end))) }
-            #expect(other.memory == nil)
+            let other = try self.run(yaml)
+            #expect(throws: FormatError.self) { try GroupSnapshot(restoring: String(memory.prefix(end)), into: other) }
         }
         var changed = try self.run("name: g\nrules:\n- {record: r, expr: '\(Self.query)'}")
-        try changed.remember(memory)
+        changed = try GroupSnapshot(restoring: memory, into: changed).run
         #expect(await changed.evaluate(at: 8 * Self.second, world.evaluation).count { $0.isEnd } == 4)
     }
 
@@ -316,9 +315,9 @@ extension GroupRun {
     fileprivate mutating func notices(
         for receiver: AlertReceiver, at time: Timestamp, resendDelay: Int64, interval: Int64, externalLabels: Labels = Labels()
     ) -> [AlertNotice] {
-        var audience = Audience()
-        (audience.resendDelay, audience.chatResendDelay, audience.externalLabels) = (resendDelay, resendDelay, externalLabels)
-        if let name = receiver.chat { audience.chats = [Audience.Chat(name: name)] } else { audience.alertmanagers = ["a"] }
-        return notifications(for: audience, at: time, interval: interval).flatMap(\.notices)
+        var routes = AlertRoutes()
+        (routes.resendDelay, routes.directResendDelay, routes.externalLabels) = (resendDelay, resendDelay, externalLabels)
+        if receiver.isDirect { routes.direct = [DirectReceiver(name: "x")] } else { routes.alertmanagers = ["a"] }
+        return NotificationPlanner(routes, at: time, interval: interval).plan(&self).flatMap(\.notices)
     }
 }

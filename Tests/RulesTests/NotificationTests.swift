@@ -7,16 +7,18 @@ import Testing
 
 @Suite struct NotificationTests {
     private static let second = Timestamp.nanosecondsPerSecond
-    private var audience = Audience()
+    private var routes = AlertRoutes()
     private var run: GroupRun
     private var silences: [Silence] = []
+    private var outbox = NotificationOutbox()
+    private var others: [Alert] = []
     private var step: Int64 = 0
     private var report = GroupRun(empty: "")
     private var grouping = SelfAlertGrouping()
 
     init() throws {
         run = try Self.group("- {alert: A, expr: 'sum by (host) (rate({a=\"b\"}[1m]))'}")
-        audience.chats = [Audience.Chat(name: "chat", wantsContext: true)]
+        routes.direct = [DirectReceiver(name: "chat", wantsContext: true)]
     }
 
     private static func group(_ rules: String, limit: Int = 0) throws -> GroupRun {
@@ -30,15 +32,16 @@ import Testing
         _ = await run.evaluate(
             at: step * Self.second, RuleEvaluation(clock: WallClock { 0 }) { _, _ in samples.map(RuleAnswer.samples) ?? .failed("bad") })
         run.watchRules(namespace: "n", at: step * Self.second, interval: Self.second)
-        var restored = run.reset
-        try restored.remember(try #require(run.memory))
-        #expect(
-            restored.json(namespace: "n", interval: 1) == run.json(namespace: "n", interval: 1)
-                && restored.outbox.pending.count == run.outbox.pending.count)
-        run = restored
+        let restored = try GroupSnapshot(restoring: try #require(GroupSnapshot(run, outbox: outbox).text), into: run)
+        #expect(restored.run.json(namespace: "n", interval: 1) == run.json(namespace: "n", interval: 1))
+        #expect(restored.outbox.pending.count == outbox.pending.count)
+        run = restored.run
         let time = grouping.update(&report, conditions: run.ruleFailures, clock: WallClock { [step] in step * Self.second })
-        return run.notifications(for: audience, at: time, interval: Self.second, silences: silences)
-            + report.notifications(for: audience, at: time, interval: Self.second, silences: silences)
+        var planner = NotificationPlanner(routes, at: time, interval: Self.second)
+        planner.silences = silences
+        planner.outbox = outbox
+        planner.otherAlerts = { [others] in others }
+        return planner.plan(&run) + planner.plan(&report)
     }
 
     private mutating func told(_ steps: String?...) async throws -> [String] {
@@ -50,9 +53,9 @@ import Testing
         return texts
     }
 
-    private mutating func route(_ routes: [String: String]) throws {
-        audience.chats = routes.keys.sorted().map { Audience.Chat(name: $0) }
-        audience.routes = try routes.filter { $0.value != "all" }.mapValues { text in
+    private mutating func route(_ selectors: [String: String]) throws {
+        routes.direct = selectors.keys.sorted().map { DirectReceiver(name: $0) }
+        routes.byName = try selectors.filter { $0.value != "all" }.mapValues { text in
             text == "default" ? AlertRoute(isDefault: true) : AlertRoute(matching: try LabelMatching(try Query.parseMatchers(text)))
         }
     }
@@ -68,30 +71,30 @@ import Testing
     }
 
     @Test mutating func `an alert goes to the receivers that match it, or else to the default`() async throws {
-        audience.externalLabels = Labels([Label("region", "eu")])
+        routes.externalLabels = Labels([Label("region", "eu")])
         try route(["x": #"{host=~"a|b"}"#, "y": #"{host="b", region="eu"}"#, "rest": "default", "archive": "all"])
-        audience.alertmanagers = ["manager"]
-        audience.routes["manager"] = audience.routes["y"]
+        routes.alertmanagers = ["manager"]
+        routes.byName["manager"] = routes.byName["y"]
         #expect(try await routed("abc") == ["x": "+a+b", "y": "+b", "manager": "+b", "rest": "+c", "archive": "+a+b+c"])
-        #expect(!run.hasNews(for: audience, at: step * Self.second, silences: []))
+        #expect(!NotificationPlanner(routes, at: step * Self.second, interval: Self.second).hasNews(in: run))
         #expect(try await routed("b") == ["x": "-a", "rest": "-c", "archive": "-a-c"])
     }
 
     @Test mutating func `after a route has changed, the new receiver is told, and both get the resolution`() async throws {
         try route(["x": #"{host="a"}"#, "y": #"{host="z"}"#])
         #expect(try await routed("ab") == ["x": "+a"])
-        #expect(run.unrouted(for: audience, at: 0, silences: []).map { $0["host"] } == ["b"])
+        #expect(routes.unrouted(in: run, at: 0, silences: []).map { $0["host"] } == ["b"])
         try route(["x": #"{host="z"}"#, "y": "default"])
         #expect(try await routed("ab") == ["y": "+a+b"])
-        #expect(run.unrouted(for: audience, at: 0, silences: []).isEmpty)
+        #expect(routes.unrouted(in: run, at: 0, silences: []).isEmpty)
         #expect(try await routed("") == ["x": "-a", "y": "-a-b"])
     }
 
     @Test mutating func `the failure of the only receiver of self-alerts is sent to the others`() throws {
         try route(["pager": #"{severity="page"}"#, "chat": "default"])
         func failure(of name: String) -> Labels { Labels([Label("alertname", "SigynReceiverFailing"), Label("receiver", name)]) }
-        #expect(audience.receivers(of: failure(of: "pager")) == ["chat"] && audience.receivers(of: failure(of: "chat")) == ["pager"])
-        #expect(audience.receivers(of: Labels([Label("alertname", "SigynRuleFailing")])) == ["chat"])
+        #expect(routes.receivers(of: failure(of: "pager")) == ["chat"] && routes.receivers(of: failure(of: "chat")) == ["pager"])
+        #expect(routes.receivers(of: Labels([Label("alertname", "SigynRuleFailing")])) == ["chat"])
     }
 
     @Test mutating func `a silenced alert is sent when its silence ends, and a known one is resolved during it`() async throws {
@@ -119,7 +122,8 @@ import Testing
 
     @Test mutating func `a failure that an earlier release has announced is resolved once`() async throws {
         let labels = #"{"alertname":"SigynRuleFailing","namespace":"n","rule":"A","rule_group":"g"}"#
-        try run.remember(#"{"v":1,"time":3,"self":[{"labels":\#(labels),"state":"firing","active":1,"fired":3,"chat:chat":3}]}"#)
+        let text = #"{"v":1,"time":3,"self":[{"labels":\#(labels),"state":"firing","active":1,"fired":3,"chat:chat":3}]}"#
+        run = try GroupSnapshot(restoring: text, into: run).run
         #expect(try await told(nil, "", "") == ["", "-SigynRuleFailing", ""])
     }
 
@@ -150,10 +154,10 @@ import Testing
     }
 
     @Test mutating func `repeats do not pile up for a receiver with a backlog`() async throws {
-        (audience.alertmanagers, audience.chats, audience.resendDelay) = (["up", "down"], [], 0)
+        (routes.alertmanagers, routes.direct, routes.resendDelay) = (["up", "down"], [], 0)
         let first = try await next("a")
-        run.outbox.add(first)
-        #expect(first.map(\.receivers) == [["up", "down"]] && run.outbox.remove(1, for: "up", at: 0))
+        outbox.add(first)
+        #expect(first.map(\.receivers) == [["up", "down"]] && outbox.remove(1, for: "up", at: 0))
         let second = try await next("ab")
         #expect(second.map(\.receivers) == [["up"], ["down"]] && second.map(\.notices.count) == [2, 1])
     }
@@ -190,7 +194,7 @@ import Testing
         #expect(try await told("ab") == ["+a+b"])
         var empty = GroupRun(empty: "g")
         empty.inherit(run, at: Self.second + 1)
-        empty.forgetAbandoned { [Labels([Label("alertname", "A"), Label("host", "a")])] }
+        others = run.allAlerts.filter { $0.labels["host"] == "a" }
         run = empty
         #expect(try await told("") == ["-b"])
     }
@@ -244,7 +248,7 @@ import Testing
         }
         let text = try #require(try JSONValue(parsing: ChatMessage(notices).slack)["text"]?.string)
         #expect(text.hasPrefix("\u{1F525} *A* is firing (13)\n\u{2022} n=0  <http://x/#q=1&amp;to=2|lines>\n`line x"))
-        #expect(text.hasSuffix("\u{2022} n=9\n\u{2026} and 3 more"))
+        #expect(text.hasSuffix("\u{2022} n=9  <http://x/#q=1&amp;to=2|lines>\n\u{2026} and 3 more"))
     }
 
     @Test(arguments: SeededRandom.seeds(200)) func `a group reads back as it was written`(seed: UInt64) throws {

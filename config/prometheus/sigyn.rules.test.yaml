@@ -615,3 +615,64 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: sigyn, instance: a}
             exp_annotations: {summary: "The UserInfo endpoint fails, so users lose roles or get 503."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'sigyn_push_refused_entries_total{job="sigyn", instance="a", reason="quota"}', values: 0+5x40}
+      - {series: 'sigyn_push_entries_total{job="sigyn", instance="a"}', values: 0+9x15 135x25}
+    alert_rule_test:
+      - {alertname: SigynIngestionStopped, eval_time: 15m, exp_alerts: []}
+      - alertname: SigynIngestionStopped
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: page, job: sigyn}
+            exp_annotations: {summary: "A limit rejects every push."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'sigyn_disk_free_bytes{job="sigyn", instance="a"}', values: 1000-1x200}
+      - {series: 'sigyn_disk_reserve_bytes{job="sigyn", instance="a"}', values: 10x200}
+      - {series: 'sigyn_disk_free_bytes{job="sigyn", instance="b"}', values: 2000-1x200}
+      - {series: 'sigyn_disk_reserve_bytes{job="sigyn", instance="b"}', values: 10x200}
+    alert_rule_test:
+      - {alertname: SigynDiskFilling, eval_time: 30m, exp_alerts: []}
+      - alertname: SigynDiskFilling
+        eval_time: 120m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: sigyn, instance: a}
+            exp_annotations: {summary: "The data directory's disk will be full within a day."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'sigyn_maintenance_failing{job="sigyn", instance="a", task="collection"}', values: 0x19 1x20}
+      - {series: 'sigyn_maintenance_failing{job="sigyn", instance="b", task="collection"}', values: 0x23 1 0x16}
+    alert_rule_test:
+      - {alertname: SigynGarbageCollectionFailing, eval_time: 19m, exp_alerts: []}
+      - alertname: SigynGarbageCollectionFailing
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: sigyn, instance: a, task: collection}
+            exp_annotations: {summary: "Obsolete objects cannot be deleted; the server log has the reason."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'sigyn_maintenance_failing{job="sigyn", instance="a", task="catalog"}', values: 0x19 1x20}
+      - {series: 'sigyn_maintenance_failing{job="sigyn", instance="b", task="catalog"}', values: 0x23 1 0x16}
+    alert_rule_test:
+      - {alertname: SigynStoreUnreachable, eval_time: 19m, exp_alerts: []}
+      - alertname: SigynStoreUnreachable
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: sigyn, instance: a, task: catalog}
+            exp_annotations: {summary: "The bucket or the catalog cannot be used; the server log has the reason."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'sigyn_rules_blind{job="sigyn", instance="a"}', values: 0x17 1x22}
+    alert_rule_test:
+      - {alertname: SigynRulesBlind, eval_time: 19m, exp_alerts: []}
+      - alertname: SigynRulesBlind
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: sigyn}
+            exp_annotations: {summary: "Rules need a label or field that has vanished, so their alerts cannot fire."}

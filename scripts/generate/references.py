@@ -1,4 +1,4 @@
-"""Writes the references, man pages and config/sigyn.yaml:  scripts/generate/references.py BINARIES"""
+"""Writes the references, man pages, config/sigyn.yaml and the Prometheus rules:  scripts/generate/references.py BINARIES"""
 
 import subprocess
 import sys
@@ -19,6 +19,7 @@ def generate(binaries: Path) -> dict[str, str]:
     """Returns the content of each file by its path in the repository."""
     return {
         "config/sigyn.yaml": output(binaries / "sigyn", "check", "--template"),
+        "config/prometheus/sigyn.rules.yaml": output(binaries / "sigyn", "check", "--prometheus-rules"),
         "docs/reference/configuration.md": output(binaries / "sigyn", "check", "--markdown"),
         "docs/reference/logship-configuration.md": output(binaries / "logship", "check", "--markdown"),
         "docs/reference/commands.md": command_reference.page([output(binaries / name, "--experimental-dump-help") for name in PROGRAMS]),

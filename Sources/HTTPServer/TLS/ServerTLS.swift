@@ -80,6 +80,9 @@ public final class ServerTLS: Sendable {
         }
     }
 
+    /// The expiry of the certificate in use, in Unix seconds.
+    public var expirySeconds: Int { state.withLock { $0.identity.notAfter } }
+
     public func write(to page: inout MetricsPage) {
         let state = state.withLock { $0 }
         page.gauge(

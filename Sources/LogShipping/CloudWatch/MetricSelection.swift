@@ -4,11 +4,13 @@ import LogParsing
 import LokiAPI
 
 /// One statistic of a CloudWatch metric, for every resource that has exactly these dimensions.
-struct MetricSelection: Sendable {
+struct MetricSelection: Hashable, Sendable {
     var namespace = ""
     var name = ""
     var statistic = ""
     var dimensions: [String] = []
+
+    var description: String { "\(namespace) \(name) with the dimensions [\(dimensions.joined(separator: ", "))]" }
 
     static let settings: [Setting<MetricSelection>] = [
         Setting("namespace", .text, \.namespace, isRequired: true, "Such as `AWS/SQS`."),

@@ -18,7 +18,6 @@ final class MetricSource: Source {
     /// Progress is saved after each such part of a long range.
     private static let stepMax = 24 * hour
     private static let listingInterval = hour / 12
-    private static let ageRevisionMax: Int64 = 240
     private static let remedy = "begin at `start_from` again"
 
     private let options: MetricOptions
@@ -33,6 +32,8 @@ final class MetricSource: Source {
     private var sent: [MetricsClient.Query: [Timestamp: Sent]] = [:]
     /// Until then, a data point may have been sent before a restart.
     private var hasPolled = false
+    /// The names of the expectations that the last listing has not met.
+    private var unmatched: Set<String> = []
 
     init(_ options: MetricOptions, _ place: SourcePlace) throws {
         let clients = try AWSClients(options.aws)
@@ -65,8 +66,8 @@ final class MetricSource: Source {
     private func poll() throws(AWSError) {
         let now = flow.world.clock.now()
         let period = Int64(options.periodSeconds) * .nanosecondsPerSecond
-        // The current period is still filling.
-        let end = now / period * period
+        // CloudWatch returns partial values for the periods that are still filling.
+        let end = (now - Int64(min(options.delaySeconds, 86_400) * 1e9)) / period * period
         let open = now - Int64(options.lookBackSeconds * 1e9)
         if completeUntil < now - Self.ageMax - Self.hour {
             flow.world.say("source \(flow.name): skipping data points older than 14 days, for which CloudWatch lists no metrics")
@@ -98,12 +99,25 @@ final class MetricSource: Source {
         if let listing, isRecent, (0..<interval).contains(now - listing.time) { return listing.queries }
         let isRecent = isRecent && options.lookBackSeconds <= 7200
         var queries = Set<MetricsClient.Query>()
+        var empty = Set<MetricSelection>()
         for wanted in options.metrics where !flow.isOver {
             let found = try client.metrics(in: wanted.namespace, named: wanted.name, dimensions: wanted.dimensions, isRecent: isRecent)
             queries.formUnion(found.map { MetricsClient.Query($0, statistic: wanted.statistic) })
+            if found.isEmpty { empty.insert(wanted) }
         }
+        reportUnmatched(empty)
         listing = (Array(queries), now)
         return Array(queries)
+    }
+
+    private func reportUnmatched(_ empty: Set<MetricSelection>) {
+        let names = options.expectations.filter { $0.metrics.allSatisfy(empty.contains) }.map(\.name)
+        for name in names where !unmatched.contains(name) {
+            flow.world.say(
+                "source \(flow.name): CloudWatch in \(region) lists no recent metric for \(name); "
+                    + "check the region, the spelling, and that `dimensions` names all dimensions of the metric")
+        }
+        unmatched = Set(names)
     }
 
     private func send(_ points: [MetricsClient.Point], of query: MetricsClient.Query, rememberingFrom oldest: Timestamp) {
@@ -112,23 +126,18 @@ final class MetricSource: Source {
         labels.merge(query.labels)
         var known = sent.removeValue(forKey: query) ?? [:]
         var record = Record()
+        // The time orders the revisions across restarts without any state.
+        let seconds = Int(flow.world.clock.now() / .nanosecondsPerSecond)
         for point in points where known[point.time]?.value.bitPattern != point.value.bitPattern {
             let least = known[point.time].map { $0.revision + 1 } ?? (hasPolled ? nil : 0)
-            let revision = least.map { max($0, ageRevision(of: point.time)) } ?? 0
+            let revision = least.map { max($0, seconds) } ?? 0
             if point.time >= oldest { known[point.time] = Sent(value: point.value, revision: revision) }
             flow.begin(&record, labels: labels, time: point.time)
-            record.line = Array((InternalStream.line(ofSample: point.value) + String(repeating: " ", count: revision)).utf8)
+            record.line = Array(SampleLine.text(point.value, revision: revision).utf8)
             flow.take(&record)
         }
         sent[query] = known
         flow.tick()
-    }
-
-    /// The age of a data point in minutes, which orders its revisions across restarts without any state.
-    private func ageRevision(of time: Timestamp) -> Int {
-        let minute = Self.hour / 60
-        let age = min(flow.world.clock.now() - time, Int64(options.lookBackSeconds * 1e9) + 15 * minute)
-        return Int(min(max(0, age) / minute + (hasPolled ? 0 : 1), Self.ageRevisionMax))
     }
 
     private func save(completeUntil time: Timestamp) {

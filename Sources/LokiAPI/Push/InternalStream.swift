@@ -5,7 +5,6 @@ public enum InternalStream: String, CaseIterable, Sendable {
     case alertHistory = "__alert__"
     case series = "__metric__"
 
-    private static let samplePrefix = Array("value=".utf8)
     private static let historyPrefix = Array(#"{"state":"#.utf8)
 
     public var label: String { rawValue }
@@ -30,16 +29,13 @@ public enum InternalStream: String, CaseIterable, Sendable {
         }
     }
 
-    public static func line(ofSample value: Double) -> String { "value=" + GoNumber.general(value, limit: 21) }
-
     /// Returns whether all rows have the form of this kind. Other lines are logs that happen to have the label.
     func accepts(_ rows: Range<Int>, of columns: EntryColumns) -> Bool {
         rows.allSatisfy { row in
             let line = columns.lines[columns.lineRange(row)]
             guard columns.metadataRange(row).isEmpty else { return false }
             if self == .alertHistory { return line.starts(with: Self.historyPrefix) }
-            let words = line.dropFirst(Self.samplePrefix.count).split(separator: UInt8(ascii: " "))
-            return line.starts(with: Self.samplePrefix + (words.first ?? [])) && words.count == 1 && GoNumber.float(Array(words[0])) != nil
+            return SampleLine.isValid(line)
         }
     }
 }

@@ -13,6 +13,8 @@ final class NotificationSender: Sendable {
         var isBrief = false
         /// May block for a few seconds.
         var readiness: @Sendable () -> Readiness = { .ready }
+        /// Returns those of the notices that are still to be sent.
+        var remaining: @Sendable ([AlertNotice]) -> [AlertNotice] = { $0 }
         var onError: @Sendable (String) -> Void = { _ in }
         /// Called when it is dropped because its receiver was removed.
         var onExpiry: @Sendable () -> Void = {}
@@ -53,6 +55,7 @@ final class NotificationSender: Sendable {
     }
 
     private func send(_ message: Message) -> DeliveryOutcome<Message> {
+        var message = message
         if channel.isExpired {
             message.onExpiry()
             return .done
@@ -61,14 +64,20 @@ final class NotificationSender: Sendable {
         let receiver = endpoint.receiver
         let (isAlertmanager, count) = (receiver.kind == .alertmanager, message.notification.notices.count)
         if count > receiver.kind.alertsMax { return .replace(split(message, every: receiver.kind.alertsMax)) }
+        if receiver.kind.hasShortMessages && ChatMessage(message.notification.notices).lacksErrorLinks {
+            return .replace(split(message, every: (count + 1) / 2))
+        }
+        let (tenant, lane) = (message.tenant, message.lane)
         func attempt(_ request: Receiver.Rendering) -> ReceiverResponse {
-            channel.record(endpoint.send(request), tenant: message.tenant, lane: message.lane)
+            channel.record(endpoint.send(request), tenant: tenant, lane: lane)
         }
         var request: Receiver.Rendering?
         switch message.readiness() {
         case .inherited(let seconds) where seconds < receiver.timeoutSeconds:
             return .retry(.lane, afterSeconds: receiver.timeoutSeconds - seconds)
-        case .ready, .inherited: request = receiver.request(message, pageURL: pageURL, at: clock.now())
+        case .ready, .inherited:
+            message.notification.notices = message.remaining(message.notification.notices)
+            if !message.notification.notices.isEmpty { request = receiver.request(message, pageURL: pageURL, at: clock.now()) }
         case .obsolete: break
         }
         guard let request else {

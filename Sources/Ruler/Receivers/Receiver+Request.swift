@@ -54,7 +54,7 @@ extension Receiver {
             }
             if notices.isEmpty { return nil }
             (request.body, request.path) = (AlertmanagerBody.json(notices), "/api/v2/alerts")
-        case .remoteWrite: return nil
+        case .remoteWrite, .heartbeat: return nil
         }
         return request
     }

@@ -13,6 +13,7 @@ public struct Receiver: Sendable {
         case mail(MailMessage, requiresTLS: Bool)
         case webhook(WebhookTemplate)
         case remoteWrite
+        case heartbeat(interval: Int64, usesGET: Bool)
     }
 
     enum ChatForm: String, CaseIterable, Sendable {
@@ -39,6 +40,7 @@ public struct Receiver: Sendable {
     var relabeling: [Relabeling] = []
     var wantsResolved = true
     var route = AlertRoute()
+    var groupBy: [String]?
     /// False if its name comes from its position in the file.
     var isNamed = true
 
@@ -68,9 +70,15 @@ extension Receiver.Kind {
         case .mail: "email"
         case .webhook: "webhook"
         case .remoteWrite: "remote_write"
+        case .heartbeat: "heartbeat"
         }
     }
 
+    var isHeartbeat: Bool { if case .heartbeat = self { true } else { false } }
+    var takesAlerts: Bool { self != .remoteWrite && !isHeartbeat }
+    var hasIncidents: Bool { if case .pagerDuty = self { true } else { false } }
+    /// Whether its messages are too short for the links of ten errors.
+    var hasShortMessages: Bool { [.chat(.slack), .chat(.discord), .chat(.mattermost)].contains(self) }
     var isMail: Bool { if case .mail = self { true } else { false } }
 
     /// Whether its body lists every alert, including the rule's unchanged ones.
@@ -82,7 +90,7 @@ extension Receiver.Kind {
         case .alertmanager: AlertmanagerBody.alertsMax
         case .webhook: WebhookTemplate.alertsMax
         case .pagerDuty: 1
-        case .chat, .sns, .mail, .remoteWrite: .max
+        case .chat, .sns, .mail, .remoteWrite, .heartbeat: .max
         }
     }
 }

@@ -12,6 +12,9 @@ public final class ReceiverChannel: Sendable {
         var attempts = 0
         /// Its message was dropped, so its lane may never send again. Any success of its tenant ends it.
         var isSettled = false
+        var isThrottled = false
+        /// As of ``ReceiverChannel/status``: it is more than a hiccup, or than the throttling of a burst.
+        var isLasting = false
     }
 
     struct Status: Sendable {
@@ -67,7 +70,15 @@ public final class ReceiverChannel: Sendable {
     var endpoint: Endpoint { configured.withLock { $0.endpoint } }
     public var receiver: Receiver { endpoint.receiver }
     var isExpired: Bool { configured.withLock { $0.expiry }.map { $0 <= around.clock.monotonic() } ?? false }
-    var status: Status { current.withLock { $0 } }
+    var status: Status {
+        var status = current.withLock { $0 }
+        let now = around.clock.now()
+        for (lane, failure) in status.failures {
+            let seconds: Int64 = failure.isThrottled ? 120 : 10
+            status.failures[lane]?.isLasting = failure.attempts >= 3 && now - failure.since >= seconds * .nanosecondsPerSecond
+        }
+        return status
+    }
 
     /// Applies to the following attempts, and cancels an expiry.
     func configure(_ receiver: Receiver) {
@@ -95,6 +106,7 @@ public final class ReceiverChannel: Sendable {
             status.failures[lane, default: first].attempts += 1
             status.failures[lane]?.reason = response.reason
             status.failures[lane]?.isSettled = false
+            status.failures[lane]?.isThrottled = response.kind == .limited
             return isNew
         }
         if isNew {

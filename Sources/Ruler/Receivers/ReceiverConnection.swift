@@ -89,7 +89,10 @@ final class ReceiverConnection: Sendable {
             headers.append(header)
         }
         if url.hasSuffix("/") && !request.path.isEmpty { url.removeLast() }
-        var http = HTTPRequest(.post, url + request.path, headers: headers, body: request.body, timeoutSeconds: receiver.timeoutSeconds)
+        let usesGET = if case .heartbeat(_, true) = receiver.kind { true } else { false }
+        var http = HTTPRequest(
+            usesGET ? .get : .post, url + request.path, headers: headers, body: usesGET ? [] : request.body,
+            timeoutSeconds: receiver.timeoutSeconds)
         http.connectTimeoutSeconds = min(receiver.timeoutSeconds, 5)
         return http
     }
@@ -103,7 +106,7 @@ final class ReceiverConnection: Sendable {
         let body = String(decoding: http.body.prefix(2000), as: UTF8.self)
         var response = ReceiverResponse(kind: ResponseClass(status: http.status, body: body), status: http.status)
         switch receiver.kind {
-        case .chat, .webhook: response.kind = ResponseClass(status: http.status, body: body, mayReturnPages: true)
+        case .chat, .webhook, .heartbeat: response.kind = ResponseClass(status: http.status, body: body, mayReturnPages: true)
         // SNS returns 400 for throttling, expired credentials and errors of KMS, too.
         case .sns: response.kind = body.contains("<MessageId>") ? .accepted : body.contains("InvalidParameter") ? .rejected : .failed
         case .alertmanager, .remoteWrite, .pagerDuty, .mail: break

@@ -7,20 +7,24 @@ struct ReceiverSet: Sendable {
     enum Member: Sendable {
         case sender(NotificationSender)
         case writer(RemoteWriter)
+        case heartbeat(HeartbeatSender)
 
         var sender: NotificationSender? { if case .sender(let sender) = self { sender } else { nil } }
         var writer: RemoteWriter? { if case .writer(let writer) = self { writer } else { nil } }
+        var heartbeat: HeartbeatSender? { if case .heartbeat(let heartbeat) = self { heartbeat } else { nil } }
 
         var channel: ReceiverChannel {
             switch self {
             case .sender(let sender): sender.channel
             case .writer(let writer): writer.channel
+            case .heartbeat(let heartbeat): heartbeat.channel
             }
         }
 
         func start() {
             sender?.start()
             writer?.start()
+            heartbeat?.start()
         }
     }
 
@@ -63,6 +67,7 @@ struct ReceiverSet: Sendable {
         for member in ended {
             member.sender?.queue.stop(within: 0)
             member.writer?.queue.stop(within: 0)
+            member.heartbeat?.stop()
         }
     }
 }
@@ -75,6 +80,7 @@ private enum Succession: CaseIterable {
     case sameName
 
     func holds(from old: Receiver, to new: Receiver) -> Bool {
+        if old.kind.isHeartbeat != new.kind.isHeartbeat { return false }
         // The name is that of its directory.
         if old.hasDiskQueue || new.hasDiskQueue { return old.kind == new.kind && old.name == new.name }
         // A tenant's waiting notifications must not reach a receiver that is not for it.

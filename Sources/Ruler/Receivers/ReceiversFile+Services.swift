@@ -5,7 +5,7 @@ import ServerConfig
 import YAMLInput
 import Yams
 
-/// The keys of the receivers file for routes, PagerDuty, e-mail and templated webhooks.
+/// The keys of the receivers file for routes, grouping, PagerDuty, e-mail, templated webhooks and heartbeats.
 extension ReceiversFile {
     /// A selector, or as in Alertmanager a list of matchers that must all hold.
     func matching(_ node: Node) throws(ConfigError) -> LabelMatching {
@@ -23,6 +23,32 @@ extension ReceiversFile {
         }
         if matchers.isEmpty { throw error(node, expected) }
         do throws(RegexError) { return try LabelMatching(matchers) } catch { throw self.error(node, "invalid matchers: \(error)") }
+    }
+
+    func groupBy(_ node: Node) throws(ConfigError) -> [String] {
+        let names = try items(node).map(text)
+        let areNames = names.allSatisfy { name in
+            !name.isEmpty && !name.contains { $0.isWhitespace || ",=\"{}".contains($0) } && name != DirectReceiver.allLabels
+        }
+        guard !node.isNull, areNames || names == [DirectReceiver.allLabels] else {
+            throw error(
+                node, "invalid group_by: expected label names such as [alertname, service_name], [] for one group, or ['...'] for none")
+        }
+        return names
+    }
+
+    func heartbeat(_ keys: Node.Mapping) throws(ConfigError) -> Receiver.Kind {
+        var interval: Int64 = 60 * .nanosecondsPerSecond
+        if let value = keys["interval"] {
+            guard let duration = DurationText.parse(try text(value)), duration >= .nanosecondsPerSecond else {
+                throw error(value, "invalid interval: expected a duration of at least 1s, such as 1m")
+            }
+            interval = duration
+        }
+        guard let value = keys["method"] else { return .heartbeat(interval: interval, usesGET: false) }
+        let method = try text(value).uppercased()
+        guard ["GET", "POST"].contains(method) else { throw error(value, "invalid method: expected POST or GET") }
+        return .heartbeat(interval: interval, usesGET: method == "GET")
     }
 
     func pagerDuty(_ keys: Node.Mapping, in node: Node) throws(ConfigError) -> Receiver.Kind {

@@ -22,17 +22,20 @@ import Yams
 ///       - {url: "smtp://mail.example:587", from: sigyn@example.com, to: [ops@example.com], default: true}
 ///     webhooks:
 ///       - {url: https://hooks.example, body: '{"text": "{{ .Text }}"}'}
+///     heartbeats:
+///       - {url: https://checks.example/ping/ID, interval: 1m}
 ///     alert_relabel_configs: [{regex: pod, action: labeldrop}]
 ///
 /// What is wrong is said with its place and never with its value: it may be a secret.
 struct ReceiversFile: ConfigNodeReader {
     private enum Section: String, CaseIterable {
-        case alertmanagers, chats, sns, pagerduty, email, webhooks
+        case alertmanagers, chats, sns, pagerduty, email, webhooks, heartbeats
         case remoteWrite = "remote_write"
 
         /// Default names are this and a number.
         var prefix: String {
-            [.alertmanagers: "alertmanager", .chats: "chat", .webhooks: "webhook", .remoteWrite: "write"][self] ?? rawValue
+            [.alertmanagers: "alertmanager", .chats: "chat", .webhooks: "webhook", .remoteWrite: "write", .heartbeats: "heartbeat"][self]
+                ?? rawValue
         }
 
         /// The keys that make up a receiver's kind.
@@ -42,6 +45,7 @@ struct ReceiversFile: ConfigNodeReader {
             case .pagerduty: ["routing_key", "routing_key_file"]
             case .email: ["from", "to", "require_tls"]
             case .webhooks: ["body", "content_type"]
+            case .heartbeats: ["interval", "method"]
             case .alertmanagers, .chats, .remoteWrite: []
             }
         }
@@ -73,6 +77,7 @@ struct ReceiversFile: ConfigNodeReader {
         switch section {
         case .alertmanagers: break
         case .remoteWrite: receiver.kind = .remoteWrite
+        case .heartbeats: receiver.kind = try heartbeat(keys)
         case .chats: receiver.kind = .chat(.slack)
         case .webhooks: receiver.kind = try webhook(keys, in: node)
         case .pagerduty:
@@ -94,7 +99,7 @@ struct ReceiversFile: ConfigNodeReader {
     private func receiver(_ node: Node, _ standardName: String, _ section: Section) throws(ConfigError) -> Receiver {
         let keys = try mapping(node, "a receiver must be a mapping with keys such as url")
         var receiver = try initial(node, keys, standardName, section)
-        let (isChat, isTopic, isMail, getsAlerts) = (section == .chats, section == .sns, section == .email, section != .remoteWrite)
+        let (isChat, isTopic, isMail, getsAlerts) = (section == .chats, section == .sns, section == .email, receiver.kind.takesAlerts)
         if ["basic_auth", "bearer_token", "bearer_token_file"].count(where: { keys[$0] != nil }) > 0 && (isTopic || keys["sigv4"] != nil) {
             throw error(node, "a receiver that is signed for AWS cannot have basic_auth or a bearer token")
         }
@@ -107,7 +112,7 @@ struct ReceiversFile: ConfigNodeReader {
                 guard isFolder, !receiver.name.hasPrefix(".") else { throw error(value, "invalid name: expected letters, digits and -") }
             case "url": receiver.url = .text(Secret(url: try text(value), isWebhook: true))
             case "url_file": receiver.url = try secretFile(value)
-            case "tenants": for item in try list(value) { receiver.tenants.append(try text(item)) }
+            case "tenants" where section != .heartbeats: for item in try list(value) { receiver.tenants.append(try text(item)) }
             case "timeout":
                 guard let duration = DurationText.parse(try text(value)), duration > 0 else {
                     throw error(value, "invalid timeout: expected a duration such as 10s")
@@ -125,7 +130,8 @@ struct ReceiversFile: ConfigNodeReader {
             case let own where section.ownKeys.contains(own): break
             case "matchers" where getsAlerts: receiver.route.matching = try matching(value)
             case "default" where getsAlerts: receiver.route.isDefault = try flag(value)
-            case "write_relabel_configs" where !getsAlerts: receiver.relabeling = try relabeling(value)
+            case "group_by" where getsAlerts && section != .alertmanagers: receiver.groupBy = try groupBy(value)
+            case "write_relabel_configs" where section == .remoteWrite: receiver.relabeling = try relabeling(value)
             case "send_resolved" where getsAlerts && section != .alertmanagers: receiver.wantsResolved = try flag(value)
             case "form" where isChat:
                 form = Receiver.ChatForm(rawValue: try text(value))

@@ -10,10 +10,10 @@ import Rules
 final class SelfAlertMonitor: Sendable {
     typealias Key = RuleGroupRecord.Key
 
-    struct Surroundings: Sendable {
+    struct Dependencies: Sendable {
         var notifier: Notifier
         var writer: RuleStateWriter
-        var silences: @Sendable (_ tenant: String) -> [Silence]
+        var context = GroupState.Context()
         /// Nil: this node is fenced.
         var work: @Sendable () -> SharedWork?
         var refreshWork: (@Sendable () -> Void)?
@@ -44,11 +44,11 @@ final class SelfAlertMonitor: Sendable {
     /// Sets the time for which an Alertmanager keeps an alert, as a group's interval does.
     private static let nominalInterval: Int64 = 60 * .nanosecondsPerSecond
 
-    private let around: Surroundings
+    private let dependencies: Dependencies
     private let state = Monitor(State())
     private let thread = Monitor((isRunning: false, isStopping: false))
 
-    init(_ around: Surroundings) { self.around = around }
+    init(_ dependencies: Dependencies) { self.dependencies = dependencies }
 
     /// - Parameter tenant: nil: of all.
     func reports(of tenant: String?) -> [GroupState] {
@@ -60,7 +60,6 @@ final class SelfAlertMonitor: Sendable {
     /// - Parameter sources: nil ends the checks.
     func start(sources: @escaping @Sendable () -> SelfAlertSources?) {
         restoreFile()
-        if !around.notifier.canNotify && reports(of: nil).isEmpty { return }
         thread.withLock { $0.isRunning = true }
         OwnThread.start { [self] in
             defer { thread.change { $0.isRunning = false } }
@@ -78,7 +77,7 @@ final class SelfAlertMonitor: Sendable {
 
     /// Takes the reports from a catalog that has just been read, and adopts those that are now this node's.
     func follow(_ memories: [Key: String]) {
-        let node = around.work()?.node
+        let node = dependencies.work()?.node
         state.withLock { state in
             for (key, text) in memories where state.reports[key] == nil && !text.isEmpty {
                 if let author = Self.author(of: key) { state.reports[key] = Report(state: makeState(key, author: author)) }
@@ -88,7 +87,7 @@ final class SelfAlertMonitor: Sendable {
                 let isOwned = report.state.checkOwned()
                 state.reports[key]?.stored = text
                 if text.isEmpty {
-                    if Self.author(of: key) != node && (!isOwned || report.state.run.isIdle) { state.reports[key] = nil }
+                    if Self.author(of: key) != node && (!isOwned || report.state.isIdle) { state.reports[key] = nil }
                 } else if !isOwned {
                     load(text, into: report.state)
                 }
@@ -98,11 +97,12 @@ final class SelfAlertMonitor: Sendable {
 
     /// Plans and queues the notifications that are due. Blocks on the disk.
     func check(_ sources: SelfAlertSources) {
-        guard let work = around.work() else { return }
+        guard let work = dependencies.work() else { return }
         let known = reports(of: nil)
-        let ruleFailures = sources.ruleFailures()
-        let shared = sources.sharedConditions(reports: known, authEnabled: around.authEnabled, at: around.clock.now())
-        let ownReports = state.withLock { state in
+        if sources.isHealthy { dependencies.notifier.confirmHealth() }
+        let ruleFailures = sources.ruleFailures(routes: dependencies.notifier.routes(of:))
+        let shared = sources.sharedConditions(reports: known, authEnabled: dependencies.authEnabled, at: dependencies.clock.now())
+        let (conditions, reports) = state.withLock { state in
             let conditions = ruleFailures.merging(deferring(shared, work: work, &state), uniquingKeysWith: +)
             for (tenant, found) in conditions where found.contains(where: { $0.state == .due }) {
                 let key = Self.key(tenant: tenant, author: work.node)
@@ -111,15 +111,17 @@ final class SelfAlertMonitor: Sendable {
                 report.acquire()
                 state.reports[key] = Report(state: report)
             }
-            let byTenant = Dictionary(grouping: state.reports.values.map(\.state), by: \.key.tenant)
-            for (key, var report) in state.reports where report.state.checkOwned() {
-                let others = (byTenant[key.tenant] ?? []).filter { $0 !== report.state }
-                update(&report, conditions: conditions[key.tenant] ?? [], others: others, isAdopted: Self.author(of: key) != work.node)
-                state.reports[key] = report
-            }
-            return state.reports.values.filter { Self.author(of: $0.state.key) == work.node }
+            return (conditions, state.reports)
         }
-        guard let file = around.file else { return }
+        // Outside of the lock, because a plan reads the other reports.
+        let byTenant = Dictionary(grouping: reports.values.map(\.state), by: \.key.tenant)
+        for (key, var report) in reports where report.state.checkOwned() {
+            let others = (byTenant[key.tenant] ?? []).filter { $0 !== report.state }
+            update(&report, conditions: conditions[key.tenant] ?? [], others: others, isAdopted: Self.author(of: key) != work.node)
+            state.withLock { [report] in $0.reports[key]?.grouping = report.grouping }
+        }
+        let ownReports = reports.values.filter { Self.author(of: $0.state.key) == work.node }
+        guard let file = dependencies.file else { return }
         var unsaved: [String: String] = [:]
         for report in ownReports {
             if let text = report.state.snapshot()?.text, !text.isEmpty, text != report.stored { unsaved[report.state.key.tenant] = text }
@@ -128,7 +130,6 @@ final class SelfAlertMonitor: Sendable {
     }
 
     private func update(_ report: inout Report, conditions: [SelfAlertCondition], others: [GroupState], isAdopted: Bool) {
-        let tenant = report.state.key.tenant
         let claimed = Set(others.flatMap(\.run.announcedAlerts).filter { $0.state == .firing }.map(\.labels))
         let conditions = conditions.map { condition in
             var condition = condition
@@ -137,11 +138,9 @@ final class SelfAlertMonitor: Sendable {
         }
         var draft = report.state.begin()
         let before = draft.run.announcedAlerts
-        let time = report.grouping.update(&draft.run, conditions: conditions, clock: around.clock)
-        draft.notifications = draft.run.notifications(
-            for: around.notifier.audience(of: tenant), at: time, interval: Self.nominalInterval, silences: around.silences(tenant),
-            now: around.clock.now())
-        if !draft.notifications.isEmpty || draft.run.announcedAlerts != before { report.state.commit(draft, isBackfill: false) }
+        let time = report.grouping.update(&draft.run, conditions: conditions, clock: dependencies.clock)
+        draft.notifications = report.state.planner(at: time, interval: Self.nominalInterval).plan(&draft.run)
+        if !draft.notifications.isEmpty || draft.run.announcedAlerts != before { report.state.commit(draft, isCatchUp: false) }
     }
 
     /// Lets the responsible node announce a condition first, so that a cluster sends it once.
@@ -149,7 +148,7 @@ final class SelfAlertMonitor: Sendable {
         _ conditions: [String: [SelfAlertCondition]], work: SharedWork, _ state: inout State
     ) -> [String: [SelfAlertCondition]] {
         let before = exchange(&state.deferredSince, with: [:])
-        let now = around.clock.monotonic()
+        let now = dependencies.clock.monotonic()
         var result = conditions
         for (tenant, found) in conditions {
             for (place, condition) in found.enumerated() where condition.state == .due {
@@ -165,18 +164,18 @@ final class SelfAlertMonitor: Sendable {
 
     /// What the previous process could not store in the catalog becomes this node's report.
     private func restoreFile() {
-        guard let node = around.work()?.node, let unsaved = around.file?.read() else { return }
+        guard let node = dependencies.work()?.node, let unsaved = dependencies.file?.read() else { return }
         for (tenant, text) in unsaved {
             let report = makeState(Self.key(tenant: tenant, author: node), author: node)
             load(text, into: report)
             state.withLock { $0.reports[report.key] = Report(state: report) }
-            around.writer.save(report, atOnce: true)
+            dependencies.writer.save(report, atOnce: true)
         }
     }
 
     private func load(_ text: String, into report: GroupState) {
-        do throws(FormatError) { try report.show(text) } catch {
-            around.log.error(
+        do throws(FormatError) { try report.restore(text) } catch {
+            dependencies.log.error(
                 "the stored self-alerts are invalid, and will not be resolved",
                 metadata: ["tenant": "\(report.key.tenant)", "error": "\(error)"])
         }
@@ -185,12 +184,22 @@ final class SelfAlertMonitor: Sendable {
 
     private func makeState(_ key: Key, author: UInt64) -> GroupState {
         GroupState(
-            GroupRun(empty: key.name), key, notifier: around.notifier, writer: around.writer, clock: around.clock,
-            refreshOwner: around.refreshWork,
-            isOurs: { [work = around.work] in
+            GroupRun(empty: key.name), key, notifier: dependencies.notifier, writer: dependencies.writer, clock: dependencies.clock,
+            context: dependencies.context, refreshOwner: dependencies.refreshWork,
+            isOurs: { [work = dependencies.work] in
                 guard let work = work() else { return false }
                 return author == work.node || (!work.living.contains(author) && work.isOurs("\(key.tenant)//\(key.name)"))
             })
+    }
+
+    /// Returns the firing self-alerts of the reports in a catalog.
+    static func firing(in state: RuleState) throws(FormatError) -> [Alert] {
+        var alerts: [Labels: Alert] = [:]
+        for (key, text) in state.memories where author(of: key) != nil && !text.isEmpty {
+            let run = try GroupSnapshot(restoring: text, into: GroupRun(empty: key.name)).run
+            for alert in run.announcedAlerts where alert.state == .firing { alerts[alert.labels] = alert }
+        }
+        return alerts.values.sorted { $0.labels < $1.labels }
     }
 
     /// No rule group can have the empty namespace.

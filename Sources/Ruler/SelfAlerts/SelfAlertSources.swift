@@ -5,31 +5,17 @@ import Rules
 import ServerConfig
 import ServerSupport
 
-/// A problem of the whole server, which is sent as a self-alert whether or not any rule exists.
-///
-///     ServerCondition("SigynStoreLost") { [store] in store.fault?.message }
+/// A problem that the server around the ruler has found, whether or not any rule exists.
 public struct ServerCondition: Sendable {
-    let name: String
-    let summary: @Sendable () -> String?
+    public var condition: SelfAlertCondition
+    /// The tenant whose receivers get it; nil: it concerns the whole server.
+    public var tenant: String?
+    /// It means that pushes are not stored, or that rules are not evaluated.
+    public var stopsHeartbeat = false
 
-    /// - Parameters:
-    ///   - name: the `alertname`.
-    ///   - summary: polled every second from the start of the ruler; nil resolves the alert, also one from before a restart.
-    public init(_ name: String, summary: @escaping @Sendable () -> String?) {
-        self.name = name
-        self.summary = summary
-    }
-}
-
-/// A problem of single tenants, which is sent as a self-alert to the receivers of each.
-public struct TenantCondition: Sendable {
-    let name: String
-    let summaries: @Sendable () -> [(tenant: String, summary: String)]
-
-    /// - Parameter summaries: polled as that of a ``ServerCondition`` is; the alert of a tenant that is not in it resolves.
-    public init(_ name: String, summaries: @escaping @Sendable () -> [(tenant: String, summary: String)]) {
-        self.name = name
-        self.summaries = summaries
+    public init(_ condition: SelfAlertCondition, tenant: String? = nil) {
+        self.condition = condition
+        self.tenant = tenant
     }
 }
 
@@ -41,23 +27,30 @@ struct SelfAlertSources: Sendable {
         var error: String
     }
 
-    /// A receiver counts as failing after this many attempts, and this time.
-    private static let receiverPatience = (attempts: 3, nanoseconds: 10 * Timestamp.nanosecondsPerSecond)
-
     /// Of all nodes, including removed groups that still have notifications to send.
     var groups: [GroupState] = []
     var invalidFiles: [InvalidFile] = []
     var channels: [ReceiverChannel] = []
     var writers: [RemoteWriter] = []
     var server: [ServerCondition] = []
-    var tenants: [TenantCondition] = []
+
+    /// Whether pushes are stored, rules are evaluated, and their alerts can reach somebody.
+    var isHealthy: Bool {
+        let runs = groups.filter { !$0.isRemoved }.map(\.run.rules).filter { !$0.isEmpty }
+        let isUnavailable = runs.contains { $0.allSatisfy { $0.health == .err && $0.isUnavailable } }
+        let allRulesFail = !runs.isEmpty && runs.joined().allSatisfy { $0.health == .err }
+        let failures = channels.filter(\.receiver.kind.takesAlerts).map(\.status.failures.values)
+        let allReceiversFail = !failures.isEmpty && failures.allSatisfy { $0.contains { $0.isLasting && !$0.isSettled } }
+        return !server.contains(where: \.stopsHeartbeat) && !isUnavailable && !allRulesFail && !allReceiversFail
+    }
 
     /// By tenant, the failing and blind rules. Only the node that evaluates a group announces them.
-    func ruleFailures() -> [String: [SelfAlertCondition]] {
+    func ruleFailures(routes: (_ tenant: String) -> AlertRoutes) -> [String: [SelfAlertCondition]] {
         var found: [String: [SelfAlertCondition]] = [:]
         for group in groups where !group.isRemoved {
             let run = group.run
             for var condition in run.ruleFailures + run.blindRules(namespace: group.key.namespace) {
+                guard condition.isReported(to: routes(group.key.tenant)) else { continue }
                 if !group.checkOwned() { condition.state = .observed }
                 found[group.key.tenant, default: []].append(condition)
             }
@@ -71,25 +64,20 @@ struct SelfAlertSources: Sendable {
     func sharedConditions(reports: [GroupState], authEnabled: Bool, at now: Timestamp) -> [String: [SelfAlertCondition]] {
         var found: [String: [SelfAlertCondition]] = [:]
         for file in invalidFiles {
-            let labels = Labels([Label("alertname", "SigynRuleFileInvalid"), Label("namespace", file.namespace)])
+            let labels = Labels([Label("alertname", SelfAlertCondition.ruleFileInvalid), Label("namespace", file.namespace)])
             let summary = "Invalid rule file: \(file.error.cut(to: 1000))"
             found[file.tenant, default: []].append(SelfAlertCondition(labels, summary: summary, state: .due, since: now))
         }
         for channel in channels {
-            for (tenant, condition) in failures(of: channel, reports: reports, at: now) { found[tenant, default: []].append(condition) }
+            for (tenant, condition) in failures(of: channel, reports: reports, at: now) {
+                let tenants = channel.receiver.kind.isHeartbeat ? operatorTenants(authEnabled: authEnabled) : [tenant]
+                for tenant in tenants { found[tenant, default: []].append(condition) }
+            }
         }
         for source in server {
-            guard let summary = source.summary() else { continue }
-            var condition = SelfAlertCondition(Labels([Label("alertname", source.name)]), summary: summary, state: .due, since: now)
-            condition.isUrgent = true
-            for tenant in operatorTenants(authEnabled: authEnabled) { found[tenant, default: []].append(condition) }
-        }
-        for source in tenants {
-            for (tenant, summary) in source.summaries() {
-                let labels = Labels([Label("alertname", source.name), Label("tenant", tenant)])
-                let condition = SelfAlertCondition(labels, summary: summary, state: .due, since: now)
-                let recipients = tenant == Config.Audit.tenant ? operatorTenants(authEnabled: authEnabled) : [tenant]
-                for recipient in recipients { found[recipient, default: []].append(condition) }
+            let owner = source.tenant == Config.Audit.tenant ? nil : source.tenant
+            for tenant in owner.map({ [$0] }) ?? operatorTenants(authEnabled: authEnabled) {
+                found[tenant, default: []].append(source.condition)
             }
         }
         return found
@@ -98,8 +86,8 @@ struct SelfAlertSources: Sendable {
     /// The tenants in whose name server conditions are sent: one, unless every receiver is restricted to others.
     private func operatorTenants(authEnabled: Bool) -> Set<String> {
         let standard = TenantHeader.withoutAuthentication
-        let receivers = channels.map(\.receiver).filter { $0.kind != .remoteWrite }
-        if !authEnabled || receivers.contains(where: { $0.isFor(standard) }) { return [standard] }
+        let receivers = channels.map(\.receiver).filter(\.kind.takesAlerts)
+        if !authEnabled || receivers.isEmpty || receivers.contains(where: { $0.isFor(standard) }) { return [standard] }
         return Set(receivers.compactMap(\.tenants.first))
     }
 
@@ -119,14 +107,13 @@ struct SelfAlertSources: Sendable {
             for report in reports { add(report.key.tenant, reason: "recorded series are waiting", state: .observed) }
         }
         for group in groups + reports {
-            let run = group.run
-            guard let reason = run.outbox.errors[name], run.outbox.count(for: name) > 0 || !run.firingLabels.isEmpty else { continue }
+            let outbox = group.outbox
+            guard let reason = outbox.errors[name], outbox.count(for: name) > 0 || !group.run.firingLabels.isEmpty else { continue }
             add(group.key.tenant, reason: reason, state: .observed)
         }
         for tenant in Set(status.failures.values.map(\.tenant)) {
             guard let failure = status.failure(of: tenant) else { continue }
-            let isDue = failure.attempts >= Self.receiverPatience.attempts && now - failure.since >= Self.receiverPatience.nanoseconds
-            add(tenant, reason: failure.reason, state: isDue ? .due : .observed)
+            add(tenant, reason: failure.reason, state: failure.isLasting ? .due : .observed)
         }
         return found
     }

@@ -60,8 +60,8 @@ extension GroupRun {
         rules.flatMap { run in
             run.blindness.map { finding in
                 let pairs = [
-                    ("alertname", "SigynRuleBlind"), ("namespace", namespace), ("rule_group", group.name), ("rule", run.rule.name),
-                    ("field", finding.name),
+                    ("alertname", SelfAlertCondition.ruleBlind), ("namespace", namespace), ("rule_group", group.name),
+                    ("rule", run.rule.name), ("field", finding.name),
                 ]
                 let summary = "Rule \(run.rule.name) is blind: \(finding.message)"
                 let labels = Labels(pairs.map { Label($0, $1) })

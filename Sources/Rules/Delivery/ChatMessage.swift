@@ -28,11 +28,28 @@ public struct ChatMessage: Sendable {
 
     private var firing: Int { notices.count { !$0.isResolved } }
 
+    /// With `group_by`, or for one cause, a message can have the alerts of several rules.
+    private var names: [String] {
+        var seen: Set<String> = []
+        return notices.map(\.name).filter { seen.insert($0).inserted }
+    }
+
+    private var name: String { names.joined(separator: ", ") }
+
+    /// Whether it should be sent in parts, because it names errors whose links do not fit into the smallest of the chats' limits.
+    public var lacksErrorLinks: Bool {
+        let errors = notices.filter { $0.labels.has(AlertNotice.errorLabel) && !$0.isResolved }
+        guard !errors.isEmpty, (2...Self.entriesMax).contains(notices.count) else { return false }
+        let shown = fitted({ $0 }, fits: { text($0, .slack).utf8.count <= 2000 })
+        return shown.count { !$0.links.isEmpty } < firing
+    }
+
     private func title(_ markup: ChatMarkup) -> String {
-        let name = markup.bold((notices.first?.name ?? "").cut(to: 100))
+        let name = markup.bold(name.cut(to: 100))
+        let verb = names.count > 1 ? "are" : "is"
         let reason = notices.first?.annotation(AlertNotice.reasonAnnotation).map { " (\($0))" } ?? ""
         return firing > 0
-            ? "\u{1F525} \(name) is firing" + (notices.count > 1 ? " (\(firing))" : "") : "\u{2705} \(name) is resolved" + reason
+            ? "\u{1F525} \(name) \(verb) firing" + (notices.count > 1 ? " (\(firing))" : "") : "\u{2705} \(name) \(verb) resolved" + reason
     }
 
     private var subjectPrefix: String { firing > 0 ? "[FIRING:\(firing)] " : "[RESOLVED] " }
@@ -40,30 +57,49 @@ public struct ChatMessage: Sendable {
     /// One line, with the summary of a single alert.
     var subject: String {
         let summary = notices.count == 1 && !isBrief ? notices[0].summary.map { ": " + $0 } : nil
-        return subjectPrefix + ChatMarkup.plain.code(((notices.first?.name ?? "") + (summary ?? "")).cut(to: 150))
+        return subjectPrefix + ChatMarkup.plain.code((name + (summary ?? "")).cut(to: 150))
     }
 
-    /// - Parameter detailed: the number of entries that have their line and links.
-    private func entries(count: Int, detailed: Int, textMax: Int) -> [Entry] {
-        notices.prefix(count).enumerated().map { number, notice in
+    /// How many entries a rendering has, and how many of them have each of the optional parts.
+    private struct Layout {
+        var count: Int
+        /// With their line and all links.
+        var detailed: Int
+        /// With the link to their lines.
+        var linked: Int
+        var textMax: Int
+    }
+
+    private func entries(_ layout: Layout) -> [Entry] {
+        let isMixed = names.count > 1
+        return notices.prefix(layout.count).enumerated().map { number, notice in
             let labels = notice.labelText
+            let held = notice.annotation(Alert.heldAnnotation).map { " (held open: \($0))" } ?? ""
+            let summary = (isMixed ? notice.name + ": " : "") + notice.summaryOrLabels + held
+            let isDetailed = number < layout.detailed
+            let isBare = layout.textMax <= 100 && layout.linked > layout.detailed
             return Entry(
                 isResolvedAmongFiring: notice.isResolved && firing > 0,
-                summary: notice.summaryOrLabels.cut(to: textMax), period: notice.period?.cut(to: 100),
-                labels: notice.summary == nil || labels.isEmpty ? nil : labels.cut(to: textMax),
-                line: number < detailed && !notice.isResolved ? notice.line?.cut(to: min(textMax, Self.lineMax)) : nil,
-                links: number < detailed ? notice.links : [])
+                summary: summary.cut(to: layout.textMax), period: notice.period?.cut(to: 100),
+                labels: notice.summary == nil || labels.isEmpty || isBare ? nil : labels.cut(to: layout.textMax),
+                line: isDetailed && !notice.isResolved ? notice.line?.cut(to: min(layout.textMax, Self.lineMax)) : nil,
+                links: isDetailed ? notice.links : number < layout.linked ? Array(notice.links.prefix(1)) : [])
         }
     }
 
-    /// Returns the most complete rendering that fits. Details go before alerts do, and the first alert keeps its details longest.
+    /// Returns the most complete rendering that fits. Lines go before the links to them, and those before alerts. The first alert keeps its
+    /// details longest.
     private func fitted<Body>(_ render: ([Entry]) -> Body, fits: (Body) -> Bool) -> Body {
         let count = isBrief ? 0 : min(notices.count, Self.entriesMax)
         let counts = stride(from: count, to: 0, by: -1)
-        let layouts =
-            counts.map { (count, $0, 1000) } + [(count, 1, 300)] + counts.map { ($0, 1, 100) } + counts.map { ($0, 0, 100) }
-        for (count, detailed, textMax) in layouts {
-            let body = render(entries(count: count, detailed: detailed, textMax: textMax))
+        var layouts = counts.map { Layout(count: count, detailed: $0, linked: count, textMax: 1000) }
+        layouts += [(1, 300), (1, 100), (0, 100)].map { Layout(count: count, detailed: $0, linked: count, textMax: $1) }
+        layouts += counts.map { Layout(count: count, detailed: $0, linked: 0, textMax: 1000) }
+        layouts.append(Layout(count: count, detailed: 1, linked: 0, textMax: 300))
+        layouts += counts.map { Layout(count: $0, detailed: 1, linked: 0, textMax: 100) }
+        layouts += counts.map { Layout(count: $0, detailed: 0, linked: 0, textMax: 100) }
+        for layout in layouts {
+            let body = render(entries(layout))
             if fits(body) { return body }
         }
         return render([])
@@ -73,17 +109,17 @@ public struct ChatMessage: Sendable {
 
     /// - Parameter lengthMax: in UTF-8 bytes, which no service's count of characters exceeds.
     func text(_ markup: ChatMarkup, lengthMax: Int) -> String {
-        fitted { entries in
-            let lines = entries.flatMap { entry in
-                let texts = [markup.text(entry.summary), entry.period.map(markup.text), entry.labels.map(markup.code)].compactMap(\.self)
-                let parts = texts + entry.links.map { markup.link(title: $0.title, url: $0.url) }
-                return ["\u{2022} " + (entry.isResolvedAmongFiring ? "\u{2705} resolved: " : "") + parts.joined(separator: "  ")]
-                    + [entry.line.map(markup.code)].compactMap(\.self)
-            }
-            return ([title(markup)] + lines + [footer(entries.count)].compactMap(\.self)).joined(separator: "\n")
-        } fits: {
-            $0.utf8.count <= lengthMax
+        fitted({ text($0, markup) }, fits: { $0.utf8.count <= lengthMax })
+    }
+
+    private func text(_ entries: [Entry], _ markup: ChatMarkup) -> String {
+        let lines = entries.flatMap { entry in
+            let texts = [markup.text(entry.summary), entry.period.map(markup.text), entry.labels.map(markup.code)].compactMap(\.self)
+            let parts = texts + entry.links.map { markup.link(title: $0.title, url: $0.url) }
+            return ["\u{2022} " + (entry.isResolvedAmongFiring ? "\u{2705} resolved: " : "") + parts.joined(separator: "  ")]
+                + [entry.line.map(markup.code)].compactMap(\.self)
         }
+        return ([title(markup)] + lines + [footer(entries.count)].compactMap(\.self)).joined(separator: "\n")
     }
 
     /// Many services accept this form. Its limit is the lowest of theirs, Discord's.
@@ -142,7 +178,7 @@ public struct ChatMessage: Sendable {
 
     /// The parameters of SNS's `Publish`. A subject is less than 100 characters of printable ASCII, and an SMS at most 1,600 bytes.
     public var sns: [(name: String, value: String)] {
-        let name = (notices.first?.name ?? "").unicodeScalars.prefix(70).map { (0x20...0x7E).contains($0.value) ? String($0) : "?" }
+        let name = name.unicodeScalars.prefix(70).map { (0x20...0x7E).contains($0.value) ? String($0) : "?" }
             .joined()
         var message = JSONObject()
         message.string("default", text(.plain, lengthMax: 32_000))

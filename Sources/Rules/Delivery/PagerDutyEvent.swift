@@ -14,7 +14,7 @@ public enum PagerDutyEvent {
         var object = JSONObject()
         object.string("routing_key", routingKey)
         object.string("event_action", notice.isResolved ? "resolve" : "trigger")
-        object.string("dedup_key", "sigyn/\(tenant)/\(notice.fingerprint)")
+        object.string("dedup_key", "sigyn/\(tenant)/\(notice.incidentKey)")
         if notice.isResolved { return object.closed }
         object.object("payload") { payload in
             // The maximum is 1,024 characters, and this is at most 1,003 bytes.

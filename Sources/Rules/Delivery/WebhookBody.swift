@@ -1,19 +1,19 @@
 import LogModel
 import LokiAPI
 
-/// Version 4 of Alertmanager's webhook, grouped by `alertname`, with `tenant` and each alert's `value`, `line` and `silenceURL` added.
+/// Version 4 of Alertmanager's webhook, grouped by `alertname` or `group_by`, with `tenant` and each alert's `value`, `line` and `silenceURL` added.
 public enum WebhookBody {
     public static func json(_ notification: Notification, tenant: String, externalURL: String) -> [UInt8] {
         let all = notification.notices + notification.context
-        let name = all.first?.name ?? ""
+        let group = notification.shownGroupLabels.pairs
         var object = JSONObject()
         object.string("version", "4")
-        object.string("groupKey", "{}:{alertname=\(GoQuote.quoted(name))}")
+        object.string("groupKey", "{}:{" + group.map { "\($0.name)=\(GoQuote.quoted($0.value))" }.joined(separator: ", ") + "}")
         object.int("truncatedAlerts", notification.omitted)
         object.string("status", all.allSatisfy(\.isResolved) ? "resolved" : "firing")
         object.string("receiver", "sigyn")
         object.string("tenant", tenant)
-        object.pairs("groupLabels", [Label("alertname", name)])
+        object.pairs("groupLabels", group)
         object.pairs("commonLabels", all.common(\.labels.pairs))
         object.pairs("commonAnnotations", all.common(\.annotations))
         object.string("externalURL", externalURL)

@@ -90,7 +90,7 @@ public struct WebhookTemplate: Equatable, Sendable {
             "Receiver": .string(receiver), "Tenant": .string(tenant), "ExternalURL": .string(externalURL),
             "Status": .string(all.allSatisfy(\.isResolved) ? "resolved" : "firing"),
             "Title": .string(message.subject), "Text": .string(message.text(.plain, lengthMax: 4000)),
-            "GroupLabels": .labelSet(Labels([Label("alertname", all.first?.name ?? "")])),
+            "GroupLabels": .labelSet(notification.shownGroupLabels),
             "CommonLabels": .labelSet(Labels(all.common(\.labels.pairs))),
             "CommonAnnotations": .labelSet(Labels(all.common(\.annotations))),
             "Alerts": .list(TemplateList(all.map(Self.value))),

@@ -156,6 +156,10 @@ public struct RuleGroupReader: Sendable {
         if group.maxLateness > RuleGroup.latenessMax {
             throw RuleMistake("invalid max_lateness: expected at most 7d", group: group.name, line: fields.line)
         }
+        if group.interval > 0 && group.maxLateness / group.interval > LateRule.stepsMax {
+            let text = "max_lateness spans more than \(LateRule.stepsMax) evaluations, so its alerting rules will fail: raise the interval"
+            warnings.append(RuleMistake(text, group: group.name, line: fields.line))
+        }
         for name in group.labels.map(\.name) where !RuleNames.isLabel(name) {
             throw RuleMistake("invalid label name: \(name)", group: group.name, line: fields.line)
         }

@@ -26,7 +26,7 @@ struct LateRule: Sendable {
         var isNews: Bool
     }
 
-    private static let stepsMax: Int64 = 25_000
+    static let stepsMax: Int64 = 25_000
     /// A ratio that further lines could refute waits for one evaluation if its window has less than this share of the usual lines.
     private static let waitingShare = 0.75
 
@@ -107,6 +107,11 @@ struct LateRule: Sendable {
         if let knownErrors, let (step, reason) = timeline.errors.filter({ knownErrors[$0.key] == nil }).min(by: { $0.key < $1.key }) {
             failure = ("at \(Self.text(step)), after late lines: \(reason)", tick.time + 2 * tick.interval)
         }
+        // An error of single steps is reported once. One of all of them means that late lines are never seen.
+        let pastSteps = (tick.time - start) / tick.interval
+        if pastSteps > 2, timeline.errors.count >= pastSteps, let reason = timeline.errors.max(by: { $0.key < $1.key })?.value {
+            throw RuleRun.Failure(query: "at all earlier steps: \(reason)")
+        }
         if let failure, tick.time <= failure.until { throw RuleRun.Failure(query: failure.reason) }
         return timeline.series
     }
@@ -122,9 +127,10 @@ struct LateRule: Sendable {
         let lookback = Self.lookback(of: compiled.aggregations, tick)
         for imported in await tick.source.imports() where selectors.contains(imported.selector) {
             let lastStep = imported.last.saturatingAdd(lookback)
-            if imported.first <= lastStep && max(imported.until, lastStep) > state.checkedAt ?? tick.time - tick.interval {
-                muted.append(imported.first...lastStep)
-            }
+            let previousEvaluation = state.checkedAt ?? (tick.time - tick.interval)
+            let affectsSteps = imported.first <= lastStep
+            let isUnseen = max(imported.until, lastStep) > previousEvaluation
+            if affectsSteps && isUnseen { muted.append(imported.first...lastStep) }
         }
         for steps in muted {
             for (labels, period) in unknown where state.series[labels]?.firing == nil || !isNamed(period, labels) {

@@ -11,7 +11,7 @@ struct LateSeries: Equatable, Sendable {
 
         func overlaps(_ other: Period) -> Bool { first <= other.last && other.first <= last }
 
-        /// Applies `for` and `keep_firing_for` as ``AlertBook`` does to consecutive evaluations.
+        /// Applies `for` and `keep_firing_for` as ``ActiveAlerts`` does to consecutive evaluations.
         ///
         /// - Parameter points: the steps at which the query returns the series, in ascending order.
         static func all(in points: [Timeline.Point], of rule: Rule, interval: Int64) -> [Period] {

@@ -16,6 +16,8 @@ public struct AlertNotice: Equatable, Sendable {
     public var link = ""
     /// The web UI with a silence for it filled in; empty if it is resolved, and for Alertmanagers.
     public var silenceURL = ""
+    /// The key of the incident that it shares with other alerts.
+    public var incident: String?
     /// The newest line behind it.
     public var line: String?
     /// How that line is found; it is not stored.
@@ -28,6 +30,8 @@ public struct AlertNotice: Equatable, Sendable {
 
     /// The annotation that says why an alert has ended although its condition may still hold.
     static let reasonAnnotation = "sigyn_reason"
+    /// The label of an alert about one error.
+    static let errorLabel = "error_fingerprint"
 
     public init(labels: Labels, annotations: [Label], value: Double, startsAt: Timestamp, endsAt: Timestamp, isResolved: Bool) {
         (self.labels, self.annotations, self.value) = (labels, annotations, value)
@@ -43,14 +47,13 @@ public struct AlertNotice: Equatable, Sendable {
             endsAt: alert.resolvedAt ?? validUntil, isResolved: alert.state == .resolved)
     }
 
-    var name: String { labels["alertname"] ?? "" }
+    var name: String { labels["alertname"] ?? "Alerts" }
 
     func annotation(_ name: String) -> String? { annotations.first { $0.name == name }?.value }
 
-    /// Alertmanager's: FNV-1a over the sorted names and values, each followed by 0xFF.
-    var fingerprint: String {
-        Self.hash(labels.pairs.flatMap { [$0.name, $0.value] })
-    }
+    var fingerprint: String { labels.fingerprint }
+
+    var incidentKey: String { incident ?? fingerprint }
 
     static func hash(_ texts: [String]) -> String {
         let bytes = texts.flatMap { text -> [UInt8] in Array(text.utf8) + [0xFF] }
@@ -59,7 +62,12 @@ public struct AlertNotice: Equatable, Sendable {
     }
 }
 
-/// One message: the alerts of one rule for chats, or those of a group for Alertmanagers.
+extension Labels {
+    /// Alertmanager's: FNV-1a over the sorted names and values, each followed by 0xFF.
+    var fingerprint: String { AlertNotice.hash(pairs.flatMap { [$0.name, $0.value] }) }
+}
+
+/// One message: the alerts of one rule or of one value of `group_by` for direct receivers, or those of a group for Alertmanagers.
 public struct Notification: Equatable, Sendable {
     /// The names of those that have not accepted it yet.
     public var receivers: [String]
@@ -67,6 +75,8 @@ public struct Notification: Equatable, Sendable {
     /// The rule's other alerts that still fire, which a webhook lists too. At most ``contextMax``; `omitted` counts the rest.
     public var context: [AlertNotice] = []
     public var omitted = 0
+    /// The values of the receivers' `group_by`.
+    public var groupLabels: Labels?
     /// For Alertmanagers, the nanoseconds for which a firing alert counts; 0 for chats.
     public var validity: Int64 = 0
     /// Its place in a ``NotificationOutbox``.
@@ -78,6 +88,13 @@ public struct Notification: Equatable, Sendable {
 
     /// An Alertmanager gets repeats every minute, so they need not survive a restart.
     public var isDurable: Bool { validity == 0 || notices.contains { !$0.isRepeat } }
+
+    /// The labels by which a webhook's alerts are grouped.
+    var shownGroupLabels: Labels { groupLabels ?? Labels([Label("alertname", (notices + context).first?.name ?? "")]) }
+
+    func hasSameContent(as other: Notification) -> Bool {
+        groupLabels == other.groupLabels && validity == other.validity && notices == other.notices && context == other.context
+    }
 
     /// The same whenever this notification is sent again.
     public var identity: String { AlertNotice.hash(notices.map { "\($0.fingerprint) \($0.endsAt) \($0.isResolved)" }) }

@@ -14,6 +14,9 @@ public struct NotificationOutbox: Equatable, Sendable {
 
     public init() {}
 
+    /// Whether a restart would have something to send.
+    public var hasDurable: Bool { pending.contains(where: \.isDurable) }
+
     public func count(for receiver: String) -> Int { pending.count { $0.receivers.contains(receiver) } }
 
     public mutating func add(_ notifications: [Notification]) {
@@ -47,6 +50,7 @@ extension NotificationOutbox {
             object.strings("to", notification.receivers)
             object.int("validity", Int(notification.validity))
             object.int("omitted", notification.omitted)
+            if let labels = notification.groupLabels { object.pairs("group", labels.pairs) }
             object.objects("alerts", notification.notices) { $0.write(to: &$1) }
             object.objects("context", notification.context) { $0.write(to: &$1) }
         }
@@ -62,6 +66,7 @@ extension NotificationOutbox {
             notification.context = try member.required("context", \.array).map(AlertNotice.init)
             notification.validity = try member.required("validity", \.integer)
             notification.omitted = Int(try member.required("omitted", \.integer))
+            if member["group"] != nil { notification.groupLabels = Labels(try member.pairs("group")) }
             add([notification])
         }
     }
@@ -79,6 +84,7 @@ extension AlertNotice {
         object.string("link", link)
         if !silenceURL.isEmpty { object.string("silence", silenceURL) }
         if let line { object.string("line", line) }
+        if let incident { object.string("incident", incident) }
     }
 
     fileprivate init(_ json: JSONValue) throws(FormatError) {
@@ -88,5 +94,6 @@ extension AlertNotice {
             endsAt: try json.required("ends", \.integer), isResolved: json["resolved"] == .boolean(true))
         (isRepeat, link, line) = (json["repeat"] == .boolean(true), try json.required("link", \.string), json["line"]?.string)
         silenceURL = json["silence"]?.string ?? ""
+        incident = json["incident"]?.string
     }
 }

@@ -35,7 +35,7 @@ public struct SelfAlertGrouping: Sendable {
             let starting = current.filter { firing[$0.labels] == nil && $0.state != .observed }
             let isDue = starting.contains { $0.state == .due }
             let ending = (firingByCause[cause] ?? []).filter { !present.contains($0.labels) }
-            found += continuing.map(\.alert)
+            found += continuing.compactMap { $0.summary == nil ? firing[$0.labels] : $0.alert }
             if !isDue && ending.isEmpty { continue }
 
             let since = held[cause] ?? clock.monotonic()

@@ -12,25 +12,42 @@ public struct SelfAlertCondition: Sendable {
     }
 
     public static let receiverFailing = "SigynReceiverFailing"
+    public static let ruleFailing = "SigynRuleFailing"
+    public static let ruleBlind = "SigynRuleBlind"
+    public static let ruleFileInvalid = "SigynRuleFileInvalid"
 
     public var labels: Labels
-    public var summary: String
+    /// Nil keeps the annotations of the announced alert.
+    public var summary: String?
+    /// Further annotations.
+    public var details: [Label] = []
     public var state: State
     public var since: Timestamp
     /// Conditions with the same cause share their notifications.
     public var cause: String
     /// Alertmanagers are told without a delay.
     public var isUrgent = false
+    /// It concerns no single tenant.
+    public var isOfServer = false
+    /// At a pager, conditions with the same name here are one incident.
+    public var incident: String?
 
     /// Creates a condition that shares its cause with no other.
-    public init(_ labels: Labels, summary: String, state: State, since: Timestamp) {
+    public init(_ labels: Labels, summary: String?, state: State, since: Timestamp) {
         (self.labels, self.summary, self.state, self.since) = (labels, summary, state, since)
         cause = labels.description
     }
 
+    /// Whether it is worth an alert. The stand-in for the alerts of a failing rule is so only if that rule pages.
+    public func isReported(to routes: AlertRoutes) -> Bool { labels[RuleFailure.label] != "rule_failing" || routes.pages(labels) }
+
     var alert: Alert {
-        var alert = Alert(labels: labels, annotations: [Label("summary", summary)], value: 1, activeAt: since)
-        alert.series = Labels([Label("cause", cause)] + (isUrgent ? [Label("urgent", "true")] : []))
+        let annotations = ([Label("summary", summary ?? "")] + details).sorted()
+        var alert = Alert(labels: labels, annotations: annotations, value: 1, activeAt: since)
+        alert.series["cause"] = cause
+        alert.series["urgent"] = isUrgent ? "true" : nil
+        alert.series["server"] = isOfServer ? "true" : nil
+        alert.series["incident"] = incident
         return alert
     }
 }
@@ -39,6 +56,8 @@ public struct SelfAlertCondition: Sendable {
 extension Alert {
     var cause: String { series["cause"] ?? "" }
     var isUrgent: Bool { series.has("urgent") }
+    var isOfServer: Bool { series.has("server") }
+    var sharedIncident: String? { series["incident"] }
 }
 
 extension AlertNotice {
@@ -47,34 +66,51 @@ extension AlertNotice {
 }
 
 extension GroupRun {
-    /// Notes which rules have failed in the evaluation at `time`; the third failure in a row is due.
+    /// Notes which rules have failed in the evaluation at `time`. The third failure in a row is due; too many series are so after the
+    /// rule's `for`.
     public mutating func watchRules(namespace: String, at time: Timestamp, interval: Int64) {
-        let found = rules.filter { $0.health == .err }.map { rule in
-            let pairs = [("alertname", "SigynRuleFailing"), ("namespace", namespace), ("rule_group", group.name), ("rule", rule.rule.name)]
-            let summary = "Rule \(rule.rule.name) cannot be evaluated: \(rule.lastError.cut(to: 1000))"
+        var found: [Alert] = []
+        var overflowing: [Labels: Int64] = [:]
+        for run in rules where run.health == .err {
+            let name = run.rule.name
+            let pairs = [
+                ("alertname", SelfAlertCondition.ruleFailing), ("namespace", namespace), ("rule_group", group.name), ("rule", name),
+            ]
+            let summary = "Rule \(name) cannot be evaluated: \(run.lastError.cut(to: 1000))"
             var condition = SelfAlertCondition(Labels(pairs.map { Label($0, $1) }), summary: summary, state: .pending, since: time)
             // Errors that differ only in a count or a position have the same cause.
-            condition.cause = rule.isUnavailable ? "unavailable" : rule.lastError.cut(to: 200).filter { !$0.isNumber }
-            return condition.alert
+            condition.cause = run.isUnavailable ? "unavailable" : run.lastError.cut(to: 200).filter { !$0.isNumber }
+            condition.incident = run.failure?.overflow == nil ? "failing " + condition.cause : Incidents.overflow(of: name)
+            found.append(condition.alert)
+            guard let failure = run.failure else { continue }
+            condition.labels = failure.labels
+            condition.labels[RuleFailure.label] = failure.overflow == nil ? "rule_failing" : "too_many_series"
+            if let overflow = failure.overflow {
+                condition.summary = overflow
+                condition.cause = Incidents.overflow(of: name)
+                overflowing[condition.labels] = run.rule.pendingTime
+            }
+            found.append(condition.alert)
         }
-        _ = selfAlerts.take(found, at: time, pendingTime: interval.saturatingMultiply(by: 2), keepFiringTime: 0)
+        _ = failures.take(found, at: time, pendingTime: interval.saturatingMultiply(by: 2), keepFiringTime: 0)
+        for (labels, pendingTime) in overflowing {
+            failures.update(labels) { if time.saturatingSubtract($0.activeAt) >= pendingTime { $0.state = .firing } }
+        }
     }
 
     /// The rules that are failing.
     public var ruleFailures: [SelfAlertCondition] {
-        selfAlerts.active.map { alert in
+        failures.active.map { alert in
             // 0.3.0 announced these from the group, which therefore also resolves them.
-            let state: SelfAlertCondition.State = !alert.toldAt.isEmpty ? .observed : alert.state == .firing ? .due : .pending
+            let state: SelfAlertCondition.State = !alert.lastSentAt.isEmpty ? .observed : alert.state == .firing ? .due : .pending
             var condition = SelfAlertCondition(
                 alert.labels, summary: alert.annotations.first?.value ?? "", state: state, since: alert.activeAt)
             condition.cause = alert.cause
+            condition.incident = alert.sharedIncident
             return condition
         }
     }
 
     /// The self-alerts that ``SelfAlertGrouping`` has released, including those that have resolved recently.
     public var announcedAlerts: [Alert] { announced.all }
-
-    /// Whether a run of self-alerts has nothing to remember.
-    public var isIdle: Bool { announced.alerts.isEmpty && !outbox.pending.contains(where: \.isDurable) }
 }

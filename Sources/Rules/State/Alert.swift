@@ -1,26 +1,24 @@
 import LogModel
 
-/// Who is told of alerts, each at a pace of its own.
+/// A receiver, as an alert records what was sent to it.
 public struct AlertReceiver: RawRepresentable, Hashable, Sendable {
-    /// How the catalog names it.
+    /// Its name in the catalog.
     public var rawValue: String
 
-    private static let chats = "chat:"
+    private static let directPrefix = "chat:"
 
-    /// Nil for what is none.
     public init?(rawValue: String) {
-        guard rawValue == "alertmanager" || rawValue.hasPrefix(Self.chats) else { return nil }
+        guard rawValue == "alertmanager" || rawValue.hasPrefix(Self.directPrefix) else { return nil }
         self.rawValue = rawValue
     }
 
-    /// All of them together hear again and again of what goes on, and decide whom to tell.
+    /// All Alertmanagers together.
     public static let alertmanager = AlertReceiver(rawValue: "alertmanager")!
 
-    /// People: they hear of what begins, what is over, and now and then of what goes on.
-    public static func chat(_ name: String) -> AlertReceiver { AlertReceiver(rawValue: chats + name)! }
+    /// See ``DirectReceiver``.
+    public static func direct(_ name: String) -> AlertReceiver { AlertReceiver(rawValue: directPrefix + name)! }
 
-    /// The name of a chat; nil: it is none.
-    public var chat: String? { rawValue.hasPrefix(Self.chats) ? String(rawValue.dropFirst(Self.chats.count)) : nil }
+    var isDirect: Bool { self != .alertmanager }
 }
 
 /// One alert: an element that the query of a rule answers.
@@ -46,8 +44,11 @@ public struct Alert: Equatable, Sendable {
     public var missingSince: Timestamp?
     /// Of a late alert, the evaluation time that has its value and its lines.
     public var valueAt: Timestamp?
-    /// When each kind of receiver was last told.
-    public var toldAt: [AlertReceiver: Timestamp] = [:]
+    public var lastSentAt: [AlertReceiver: Timestamp] = [:]
+    /// By receiver, the key of the incident that it shares with other alerts.
+    var incidents: [AlertReceiver: String] = [:]
+    /// It has resolved, but its incident stays open for another alert. It is kept until that ends too.
+    var isResolutionDeferred = false
 
     public init(labels: Labels, annotations: [Label], value: Double, activeAt: Timestamp) {
         self.labels = labels
@@ -59,24 +60,39 @@ public struct Alert: Equatable, Sendable {
     /// For so long it is told that an alert is over: who was away hears it too.
     static let resolvedAge: Int64 = 15 * 60 * .nanosecondsPerSecond
 
-    /// Whether the receiver has been told of its current state.
-    func isKnown(to receiver: AlertReceiver) -> Bool { toldAt[receiver].map { $0 >= resolvedAt ?? firedAt ?? .min } ?? false }
+    /// The annotation that says why an alert still fires although its query does not return it.
+    static let heldAnnotation = "sigyn_held"
 
-    /// Returns it as resolved, if a chat believes that it fires. An Alertmanager lets it expire instead, as with Loki.
+    var name: String { labels["alertname"] ?? "" }
+
+    public func annotation(_ name: String) -> String? { annotations.first { $0.name == name }?.value }
+
+    /// - Parameter value: nil removes it.
+    mutating func annotate(_ name: String, _ value: String?) {
+        annotations.removeAll { $0.name == name }
+        if let value { annotations = (annotations + [Label(name, value)]).sorted() }
+    }
+
+    /// Whether its current state has been sent to the receiver.
+    func isKnown(to receiver: AlertReceiver) -> Bool { lastSentAt[receiver].map { $0 >= resolvedAt ?? firedAt ?? .min } ?? false }
+
+    /// Returns it as resolved, if a direct receiver awaits that. An Alertmanager lets it expire instead, as with Loki.
     func abandoned(at time: Timestamp, reason: String) -> Alert? {
-        guard state == .firing, toldAt.keys.contains(where: { $0.chat != nil }) else { return nil }
+        if isResolutionDeferred { return self }
+        guard state == .firing, lastSentAt.keys.contains(where: \.isDirect) else { return nil }
         var ended = self
-        (ended.state, ended.resolvedAt) = (.resolved, time)
-        ended.annotations = (annotations + [Label(AlertNotice.reasonAnnotation, reason)]).sorted()
+        ended.state = .resolved
+        ended.resolvedAt = time
+        ended.annotate(Self.heldAnnotation, nil)
+        ended.annotate(AlertNotice.reasonAnnotation, reason)
         return ended
     }
 
-    /// Whether it is time to tell of it.
     func isDue(for receiver: AlertReceiver, at time: Timestamp, resendDelay: Int64) -> Bool {
         if state == .pending { return false }
-        guard let last = toldAt[receiver] else { return receiver == .alertmanager || state == .firing }
+        guard let last = lastSentAt[receiver] else { return receiver == .alertmanager || state == .firing }
         if let changedAt = resolvedAt ?? firedAt, changedAt > last { return true }
-        if receiver.chat != nil, state == .resolved { return false }
+        if receiver.isDirect, state == .resolved { return false }
         return time.saturatingSubtract(last) > resendDelay
     }
 }

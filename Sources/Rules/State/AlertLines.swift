@@ -37,6 +37,19 @@ public struct AlertLines: Equatable, Sendable {
         }
     }
 
+    /// For a link to one error, without the stages that its fingerprint makes redundant. A message then has room for several.
+    var shortened: AlertLines {
+        func isFilter(_ stage: Stage, on name: String) -> Bool {
+            if case .labelFilter(.string(let matcher)) = stage { matcher.name == name && matcher.operation == .equal } else { false }
+        }
+        guard query.stages.contains(where: { isFilter($0, on: AlertNotice.errorLabel) }) else { return self }
+        var lines = self
+        lines.query.stages.removeAll { stage in
+            if case .search = stage { true } else { isFilter(stage, on: "error_title") }
+        }
+        return lines
+    }
+
     /// Of the lines that were counted at this time.
     public func times(at time: Timestamp) -> TimeRange {
         // Such ranges may be longer than there are times.

@@ -46,9 +46,10 @@ public struct AlertOverview {
     }
 
     /// Several nodes may report the same alert.
-    public mutating func addSelfAlerts(of reports: [GroupRun]) {
-        var seen: Set<Labels> = []
-        for alert in reports.flatMap(\.announced.active) where seen.insert(alert.labels).inserted { items.append(item(alert)) }
+    public mutating func addSelfAlerts(of reports: [GroupRun], onlyOfServer: Bool = false) {
+        var seen = Set(items.filter { $0.origin == nil }.map(\.alert.labels))
+        let alerts = reports.flatMap(\.announced.active).filter { !onlyOfServer || $0.isOfServer }
+        for alert in alerts where seen.insert(alert.labels).inserted { items.append(item(alert)) }
     }
 
     /// - Parameter readOnlyReason: nil if the caller can change these rules.

@@ -47,7 +47,7 @@ extension RecordedSample {
 /// What a group stores in Sigyn itself.
 extension GroupRun {
     private var firingAlerts: [Labels: Alert] {
-        let firing = rules.flatMap { $0.book.alerts.values.filter { $0.state == .firing } }
+        let firing = allAlerts.filter { $0.state == .firing }
         return Dictionary(firing.map { ($0.labels, $0) }) { first, _ in first }
     }
 

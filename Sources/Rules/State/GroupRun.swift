@@ -5,7 +5,7 @@ import LogQL
 ///
 ///     var run = try GroupRun(group)
 ///     let samples = await run.evaluate(at: time, evaluation)      // for remote write
-///     run.outbox.add(run.notifications(for: audience, at: time, interval: interval))
+///     outbox.add(NotificationPlanner(routes, at: time, interval: interval).plan(&run))
 public struct GroupRun: Sendable {
     public let group: RuleGroup
     public internal(set) var rules: [RuleRun]
@@ -16,15 +16,14 @@ public struct GroupRun: Sendable {
     public internal(set) var lastTime: Timestamp?
     /// Series of rules that are gone: they end with the next evaluation.
     var orphans: Set<Labels> = []
-    /// Alerts that have left without resolving, until chats are told.
+    /// Alerts that have left without resolving, until their resolutions are planned.
     var abandoned: [Alert] = []
     /// The ends of alerts whose rules were paused, changed or removed, until the node that evaluates the group writes their history.
     var unrecordedEnds: [AlertTransition] = []
     /// See ``watchRules(namespace:at:interval:)``.
-    var selfAlerts = AlertBook()
+    var failures = ActiveAlerts()
     /// Of a run without rules, the self-alerts that ``SelfAlertGrouping`` has released.
-    var announced = AlertBook()
-    public var outbox = NotificationOutbox()
+    var announced = ActiveAlerts()
 
     /// - Throws: ``RuleMistake`` for a rule that could not have been read.
     public init(_ group: RuleGroup) throws(RuleMistake) {
@@ -73,12 +72,20 @@ public struct GroupRun: Sendable {
     }
 
     /// The labels of its pending and firing alerts, including those about its own failures.
-    public var activeLabels: [Labels] { (rules.flatMap(\.alerts) + selfAlerts.active + announced.active).map(\.labels) }
+    public var activeLabels: [Labels] {
+        let ownFailures = failures.active.filter { !$0.labels.has(RuleFailure.label) }
+        return (rules.flatMap(\.alerts) + ownFailures + announced.active).map(\.labels)
+    }
+
+    public var firingLabels: [Labels] { rules.flatMap(\.alerts).filter { $0.state == .firing }.map(\.labels) }
+
+    /// The alerts that receivers may know of, including those that have resolved recently, in no order.
+    public var allAlerts: [Alert] { rules.flatMap(\.book.alerts.values) + announced.alerts.values }
 
     /// Whether alerts have appeared, changed their state or gone, or rules have begun or ceased to fail.
     public func differsInState(from other: GroupRun) -> Bool {
         func states(_ run: GroupRun) -> [[Labels: Alert.State]] {
-            (run.rules.map(\.book) + [run.selfAlerts, run.announced]).map { $0.alerts.mapValues(\.state) }
+            (run.rules.map(\.book) + [run.failures, run.announced]).map { $0.alerts.mapValues(\.state) }
         }
         return rules.map(\.health) != other.rules.map(\.health) || states(self) != states(other)
             || rules.map(\.blindness) != other.rules.map(\.blindness)
@@ -93,25 +100,30 @@ public struct GroupRun: Sendable {
 
     mutating func abandon(_ alerts: [Alert], at time: Timestamp) {
         let paused = Set(group.rules.filter(\.isPaused).map(\.name))
-        for alert in alerts where alert.state == .firing {
+        for alert in alerts {
             let reason = paused.contains(alert.labels["alertname"] ?? "") ? "the rule was paused" : "the rule was changed or removed"
             if let ended = alert.abandoned(at: time, reason: reason) { abandoned.append(ended) }
-            unrecordedEnds.append(AlertTransition(endOf: alert, at: time))
+            if alert.state == .firing { unrecordedEnds.append(AlertTransition(endOf: alert, at: time)) }
         }
     }
 
     /// Takes the place of an older version of the group: rules of the same name and labels go on where they were.
     public mutating func inherit(_ old: GroupRun, at time: Timestamp) {
         var left = old.rules
-        (abandoned, selfAlerts, outbox) = (old.abandoned, old.selfAlerts, old.outbox)
+        (abandoned, failures) = (old.abandoned, old.failures)
         unrecordedEnds = old.unrecordedEnds
         for index in rules.indices {
             guard let known = left.firstIndex(where: { rules[index].isSuccessor(of: $0) }) else { continue }
             rules[index].inherit(left.remove(at: known), at: time)
             abandoned += exchange(&rules[index].book.abandoned, with: [])
         }
-        abandon(left.flatMap(\.alerts), at: time)
+        abandon(left.flatMap(\.book.all), at: time)
         orphans = left.reduce(into: old.orphans) { $0.formUnion($1.series) }
+        // Series that were never stored must not end stored ones, which may be those of other streams.
+        if old.group.isRemoteWriteOnly && !group.isRemoteWriteOnly && !rules.isEmpty {
+            orphans = []
+            for index in rules.indices { rules[index].series = [] }
+        }
         evaluatedAt = old.evaluatedAt
         seconds = old.seconds
         lastTime = old.lastTime

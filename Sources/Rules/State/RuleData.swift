@@ -2,7 +2,7 @@ import LogModel
 import LogQL
 import LogScan
 
-/// Reads one tenant's logs for late evaluation and for the blindness check.
+/// Reads one tenant's logs for late evaluation and for the blindness check, and knows which are missing.
 public struct RuleData: Sendable {
     /// The current position in the tenant's ``Arrivals``.
     public var arrivalMark: @Sendable () -> UInt64
@@ -10,6 +10,8 @@ public struct RuleData: Sendable {
     public var history: @Sendable (RowDemand) async -> SnapshotHistory?
     public var range: Backtest.RangeQuery
     public var probe: LineProbe
+    /// See ``RuleEvaluation/gaps``.
+    public var gaps: @Sendable (_ since: Timestamp) async -> [IngestGap] = { _ in [] }
 
     public init(
         arrivalMark: @escaping @Sendable () -> UInt64, history: @escaping @Sendable (RowDemand) async -> SnapshotHistory?,

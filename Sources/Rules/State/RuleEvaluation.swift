@@ -30,6 +30,10 @@ public struct RuleEvaluation: Sendable {
     public var stateMemory: MemoryPool
     /// Nil: `max_lateness` has no effect.
     public var late: LateSource?
+    /// Returns the gaps that have lasted until this time or later. Nil in backtests and rule tests, which notify nobody.
+    public var gaps: (@Sendable (_ since: Timestamp) async -> [IngestGap])?
+
+    var isLive: Bool { gaps != nil }
 
     public init(
         clock: WallClock, externalLabels: Labels = Labels(), externalURL: String = "", stateMemory: MemoryPool = MemoryPool(),

@@ -12,11 +12,13 @@ public struct RuleRun: Sendable {
     /// "" while it is well.
     public internal(set) var lastError = ""
     /// The last evaluation has failed because of the server or its storage.
-    var isUnavailable = false
+    public internal(set) var isUnavailable = false
+    /// Set while an alerting rule fails; it is not stored.
+    var failure: RuleFailure?
     /// When its last evaluation began, by the clock.
     public internal(set) var evaluatedAt: Timestamp?
     public internal(set) var seconds = 0.0
-    var book = AlertBook()
+    var book = ActiveAlerts()
     /// What the last evaluation without an error has written.
     var series: Set<Labels> = []
     var late = LateRule()
@@ -32,12 +34,18 @@ public struct RuleRun: Sendable {
     struct Failure: Error {
         var reason: String
         var isUnavailable = false
+        /// The result has more series than `max_query_series` or the group's `limit` allows.
+        var isOverLimit = false
 
-        init(_ reason: String) { self.reason = reason }
+        init(_ reason: String, isOverLimit: Bool = false) {
+            self.reason = reason
+            self.isOverLimit = isOverLimit
+        }
 
         init(query reason: String, isUnavailable: Bool = false) {
             self.reason = "rule evaluation failed: " + reason
             self.isUnavailable = isUnavailable
+            isOverLimit = reason.hasPrefix("maximum number of series")
         }
     }
 
@@ -74,13 +82,24 @@ public struct RuleRun: Sendable {
         seconds = Double(max(0, evaluation.clock.now() - start)) / 1e9
         switch outcome {
         case .success(let samples):
-            (health, lastError) = (.ok, "")
+            (health, lastError, failure) = (.ok, "", nil)
             return samples
         case .failure(let failure):
             (health, lastError, isUnavailable) = (.err, failure.reason, failure.isUnavailable)
             late.state = lateBefore
+            if rule.kind == .alert && evaluation.isLive { await note(failure, at: time.saturatingSubtract(offset), evaluation) }
             return nil
         }
+    }
+
+    /// Whether its alerts are sent. Those of a rule with an error of its own expire in an Alertmanager, as with Loki.
+    var isNotifying: Bool { rule.kind == .alert && (health == .ok || health == .err && (isUnavailable || failure?.overflow != nil)) }
+
+    private mutating func note(_ error: Failure, at time: Timestamp, _ evaluation: RuleEvaluation) async {
+        failure = await RuleFailure(compiled, isOverLimit: error.isOverLimit, previous: failure, at: time, evaluation)
+        guard isNotifying else { return }
+        let reason = "the rule cannot be evaluated: " + error.reason.cut(to: 200)
+        for alert in alerts where alert.state == .firing { book.update(alert.labels) { $0.annotate(Alert.heldAnnotation, reason) } }
     }
 
     /// Returns false if the state has grown and does not fit. The factor covers its copies as JSON, in the catalog and in notifications.
@@ -170,11 +189,13 @@ public struct RuleRun: Sendable {
             alerts[alerts.count - 1].valueAt = finding?.step
         }
         let (pendingTime, keepFiringTime) = findings == nil ? (rule.pendingTime, rule.keepFiringTime) : (0, 0)
-        let active = book.take(alerts, at: time, pendingTime: pendingTime, keepFiringTime: keepFiringTime)
+        let ending = book.ending(without: seen, at: time, keepFiringTime: keepFiringTime)
+        let held = await compiled.held(ending, at: time.saturatingSubtract(offset), evaluation)
+        let active = book.take(alerts, at: time, pendingTime: pendingTime, keepFiringTime: keepFiringTime, held: held)
         for (alert, finding) in zip(alerts, findings ?? []) where finding.isNews { book.renew(alert, at: time) }
         if limit > 0, active > limit {
             book.clear(at: time, reason: "the rule has exceeded its limit")
-            throw Failure("exceeded limit of \(limit) with \(active) alerts")
+            throw Failure("exceeded limit of \(limit) with \(active) alerts", isOverLimit: true)
         }
         return book.active.flatMap { stateSamples(of: $0, at: time.saturatingSubtract(offset)) }
     }
@@ -200,6 +221,7 @@ public struct RuleRun: Sendable {
         stateMemory = old.stateMemory
         health = old.health
         lastError = old.lastError
+        failure = old.failure
         evaluatedAt = old.evaluatedAt
         seconds = old.seconds
         book.waitAgain(at: time, pendingTime: rule.pendingTime)

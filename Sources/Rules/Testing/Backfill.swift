@@ -4,8 +4,8 @@ import LokiAPI
 
 /// Computes the samples that a recording rule would have stored in the past: the same code, at the same times.
 ///
-/// It leaves out those that exist within half an interval. So a repetition adds nothing, and never replaces a sample by one from logs that
-/// have partly expired.
+/// Unless it has a ``revision``, it leaves out those that exist within half an interval. So a repetition adds nothing, and never replaces a
+/// sample by one from logs that have partly expired.
 public struct Backfill: Sendable {
     public struct Counts: Equatable, Sendable {
         public var stored = 0
@@ -13,6 +13,9 @@ public struct Backfill: Sendable {
     }
 
     private static let batchSamples = 10_000
+
+    /// Replaces the samples that exist, which must have lower revisions. It never removes one.
+    public var revision: Int?
 
     private let group: RuleGroup
     private let rule: Rule
@@ -43,13 +46,13 @@ public struct Backfill: Sendable {
         var run = try GroupRun(group)
         var counts = Counts()
         var batch: [Labels: EntryColumns] = [:]
-        var flushed = 0
+        var batched = 0
         func flush() throws {
             if !batch.isEmpty { try store(exchange(&batch, with: [:]).map { StreamBatch(labels: $0.key, entries: $0.value) }) }
-            flushed = counts.stored
+            batched = 0
         }
         for time in stride(from: slots.next(after: range.start), through: range.end, by: Int(slots.interval)) {
-            let samples = await run.evaluate(at: time, evaluation).filter { !$0.isEnd }
+            let samples = await run.evaluate(at: time, evaluation)
             let stored = await results.result(storedSamples, at: time.saturatingSubtract(group.queryOffset))
             if let failure = await results.failure { throw failure }
             guard run.rules[0].health != .err, case .samples(let found) = stored else {
@@ -60,14 +63,18 @@ public struct Backfill: Sendable {
             let existing = Set(found.map(\.labels))
             for sample in samples {
                 let labels = sample.streamLabels
-                guard !existing.contains(labels) else {
-                    counts.existing += 1
+                let exists = existing.contains(labels)
+                if sample.isEnd {
+                    if !exists { batch[labels, default: EntryColumns()].append(time: sample.time, line: SampleLine.end) }
                     continue
                 }
-                batch[labels, default: EntryColumns()].append(time: sample.time, line: InternalStream.line(ofSample: sample.value))
-                counts.stored += 1
+                if exists { counts.existing += 1 } else { counts.stored += 1 }
+                guard !exists || revision != nil else { continue }
+                let line = SampleLine.text(sample.value, revision: revision ?? 0)
+                batch[labels, default: EntryColumns()].append(time: sample.time, line: line)
+                batched += 1
             }
-            if counts.stored - flushed >= Self.batchSamples { try flush() }
+            if batched >= Self.batchSamples { try flush() }
         }
         try flush()
         return counts

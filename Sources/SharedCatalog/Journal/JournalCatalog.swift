@@ -271,9 +271,10 @@ public final class JournalCatalog: Catalog, RuleCatalog {
         let node = node
         return commit { (state) throws(CatalogError) in
             for (key, expected) in change.expecting {
-                let stored = state.groups[key]?.body ?? ""
+                let isDocument = key.namespace.isEmpty
+                let stored = (isDocument ? state.memories[key] : state.groups[key]?.body) ?? ""
                 // After an unknown outcome, the change itself may be stored already.
-                let wanted = change.putting.first { $0.key == key }?.body ?? ""
+                let wanted = (isDocument ? change.remembering[key] : change.putting.first { $0.key == key }?.body) ?? ""
                 guard stored == expected || stored == wanted else { throw .changedConcurrently }
             }
             var entry = self.entry(change.putting.isEmpty && change.removing.isEmpty ? "state of rules" : "rules", of: node, in: state)

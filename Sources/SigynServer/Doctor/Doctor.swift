@@ -82,6 +82,11 @@ public struct Doctor {
         if !config.ruler.receiversFile.isEmpty {
             check("alert receivers, \(config.ruler.receiversFile)") { () throws(ConfigError) in _ = try [Receiver](config.ruler) }
         }
+        if !config.ruler.directory.isEmpty {
+            let errors = Ruler.ruleFileErrors(config)
+            for error in errors { add(.wrong, "invalid rule file, whose rules the server does not load: \(error)") }
+            if errors.isEmpty { add(.fine, "rule files, \(config.ruler.directory)") }
+        }
     }
 
     private mutating func certificate() {

@@ -3,6 +3,8 @@ import LogModel
 import LogStorage
 import LokiAPI
 import ObjectStores
+import Ruler
+import Rules
 import ServerConfig
 import SharedCatalog
 import StoreAdmin
@@ -31,6 +33,7 @@ struct StoreDiagnosis {
     private mutating func openSingleNode() throws -> StoreAdmin? {
         let store = try SingleNodeStore(loaded.config)
         let (catalog, count) = (try store.verifiedCatalog(), try store.objects.list("segments/").count)
+        if catalog != nil { selfAlerts { try SQLiteCatalog.readRules(path: store.catalogPath) } }
         if let prefix = store.prefix {
             add(.fine, "\(store.location) is reachable, and has \(count) objects")
             if let problem = try ConditionProbe.problem(of: prefix, needsIfMatch: false) {
@@ -50,6 +53,7 @@ struct StoreDiagnosis {
         add(.fine, "\(store.location) is reachable, and enforces conditional writes")
         if case .lost = condition { add(.warning, "the shared catalog is missing: the next start rebuilds it from the bucket") }
         guard case .present(let catalog) = condition else { return nil }
+        selfAlerts { try catalog.rules() }
         do { findings += try PeerDiagnosis(loaded.config, catalog: catalog, clock: clock).findings } catch {
             add(.warning, "cannot call the nodes: \(error)")
         }
@@ -67,6 +71,17 @@ struct StoreDiagnosis {
                 "node \(node) has left WAL objects that the catalog does not know to be flushed: `sigyn catalog rebuild` recovers them")
         }
         return StoreAdmin(loaded.config, objects: store.objects, shared: catalog, clock: clock)
+    }
+
+    /// They are warnings, because a server that has stopped cannot resolve them.
+    private mutating func selfAlerts(_ read: () throws -> RuleState) {
+        do {
+            for alert in try Ruler.firingSelfAlerts(in: try read()).prefix(5 * Self.findingsMax) {
+                let since = RFC3339.text(alert.activeAt - alert.activeAt % .nanosecondsPerSecond)
+                let name = alert.labels["alertname"] ?? ""
+                add(.warning, "the server has reported \(name) since \(since): \(alert.annotation("summary") ?? "")")
+            }
+        } catch { add(.warning, "cannot read the self-alerts: \(error)") }
     }
 
     private mutating func examine(_ admin: StoreAdmin) throws {

@@ -69,6 +69,7 @@ final class PushIntake: Sendable {
     let onImport = Mutex<(@Sendable (PushedEntries, _ tenant: String) async throws -> Void)?>(nil)
     private let hook: IngestHook
     private let rejections: RejectionLog
+    private let outages: PushOutages
     private let metrics: ServerMetrics
     private let tenantMetrics: TenantMetrics
     private let bounds: BoundMetrics
@@ -86,6 +87,7 @@ final class PushIntake: Sendable {
         self.ledger = ledger
         hook = IngestHook(context)
         rejections = context.rejections
+        outages = context.outages
         metrics = context.metrics
         tenantMetrics = context.tenantMetrics
         bounds = context.bounds
@@ -210,6 +212,7 @@ final class PushIntake: Sendable {
         }
         let (entries, bytes) = (push.entries.count, push.entries.byteCount)
         unstoredBytes -= bytes
+        if entries > 0 { outages.stored(tenant: tenant, at: clock.now()) }
         metrics.pushed(entries: entries, bytes: bytes, bodyBytes: bodyBytes)
         tenantMetrics.pushed(tenant, entries: entries, bytes: bytes)
         return refusal
@@ -218,7 +221,9 @@ final class PushIntake: Sendable {
     /// Stores the streams that are within the limits of streams or series, and returns why others are not.
     private func append(_ push: inout DecodedPush, _ attempt: Attempt, now: Timestamp) async throws(StorageError) -> APIError? {
         guard attempt.isInternal else {
-            let (refusal, refused) = admission.removeRefused(&push, attempt.limits, tenant: attempt.tenant, store: store, now: now)
+            let (refusal, refused) = admission.removeRefused(&push, attempt.limits, tenant: attempt.tenant, store: store, now: now) {
+                outages.rejected($0, tenant: attempt.tenant, streams: [$1], at: now)
+            }
             metrics.refusedEntries(refused, reason: "stream_limited")
             try await deletes.append(push.entries, tenant: attempt.tenant)
             return refusal
@@ -235,5 +240,6 @@ final class PushIntake: Sendable {
     private func record(_ reason: RejectionReason, entries: Int, _ message: String, _ attempt: Attempt) {
         let source = Rejection.Source(attempt.request, tenant: attempt.tenant, credential: attempt.identity.name, reason: reason)
         rejections.record(source, entries: entries, message: message, now: clock.now())
+        outages.rejected(reason, tenant: attempt.tenant, at: clock.now())
     }
 }

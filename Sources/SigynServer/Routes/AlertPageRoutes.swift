@@ -1,3 +1,4 @@
+import Documents
 import HTTPServer
 import HTTPTypes
 import LogModel
@@ -26,7 +27,7 @@ enum AlertPageRoutes {
     private static func overview(_ call: Call) async throws -> Reply {
         let view = try view(call)
         let services = try call.ready()
-        await services.ruler.follow()
+        await services.documents.follow()
         let mayChange = call.scope.identity.permissions.contains(.rules)
         let body = services.ruler.overviewJSON(view, mayChange: mayChange, at: services.clock.now())
         // A view hides what it has had no time to check.

@@ -1,4 +1,5 @@
 import Delivery
+import Documents
 import HTTPServer
 import HTTPTypes
 import LogModel
@@ -21,7 +22,7 @@ enum AlertingRoutes {
             let view = call.ruleView(tenant)
             if call.request.method == .get { return json(ruler.silencesJSON(view, at: try call.ready().clock.now())) }
             let body = Array(call.body.readableBytesView)
-            let silence = try await ruler.change { () throws(APIError) in try ruler.silences.set(body, in: view) }
+            let silence = try await ruler.documents.change { () throws(APIError) in try ruler.silences.set(body, in: view) }
             call.trace.update { facts in
                 facts.object = silence.id
                 facts.query = silence.selector
@@ -33,7 +34,7 @@ enum AlertingRoutes {
         },
         Route("/sigyn/api/v1/silences/*", [.delete], .admin, toChange: .rules) { call in
             let ((ruler, tenant), id) = (try await ruler(call, changesSilences: true), call.name)
-            try await ruler.change { () throws(APIError) in try ruler.silences.expire(id, in: call.ruleView(tenant)) }
+            try await ruler.documents.change { () throws(APIError) in try ruler.silences.expire(id, in: call.ruleView(tenant)) }
             return Reply(.noContent)
         },
     ]
@@ -65,7 +66,7 @@ enum AlertingRoutes {
         guard call.server.loaded.config.ruler.enableAPI else { throw APIError.pageNotFound }
         guard call.tenants.count == 1 else { throw APIError(400, "X-Scope-OrgID must name one tenant\n") }
         let ruler = try call.ready().ruler
-        let isCurrent = await ruler.follow()
+        let isCurrent = await ruler.documents.follow()
         // A silence that another node has added or edited would look unknown or unchanged.
         if changesSilences && !isCurrent { throw APIError(503, "cannot change a silence: the catalog is unavailable\n") }
         return (ruler, call.tenants[0])

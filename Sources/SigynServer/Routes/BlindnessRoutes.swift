@@ -18,7 +18,7 @@ enum BlindnessRoutes {
         do throws(SyntaxError) { query = try Query(parsing: text) } catch { throw APIError(400, error.description) }
         let source = call.source(countsAsQueried: false)
         let probe = LineProbe(
-            newest: { try await queries.probe($0, in: $1, limit: $2, over: source, in: call.work) },
+            newest: { try await queries.probe($0, in: $1, limit: $2, origin: .openEnded, over: source, in: call.work) },
             streams: { try await queries.streams($0, in: $1, over: source) })
         var check = BlindnessCheck(probe, now: try call.ready().clock.now(), for: .preview)
         let findings = try await check.findings(of: query)

@@ -93,7 +93,11 @@ struct Call: Sendable {
 
     /// The rules and silences of a tenant that the caller may see.
     func ruleView(_ tenant: String) -> RuleView {
-        if scope.seesAll(of: tenant) { return RuleView(tenant, restriction: nil) }
+        if scope.seesAll(of: tenant) {
+            var view = RuleView(tenant, restriction: nil)
+            view.showsServer = scope.mayReadAuditLog
+            return view
+        }
         let restriction = RuleView.Restriction(
             coversQuery: { [scope] in scope.covers($0, of: tenant, delay: $1) }, coversSelector: scope.streams(of: tenant).covers)
         return RuleView(tenant, restriction: restriction)

@@ -65,10 +65,13 @@ enum DrilldownRoutes {
     static func patterns(_ call: Call, acceptsStages: Bool = false) async throws -> Reply {
         let services = try call.ready()
         let parameters = try PatternParameters(try call.form(), now: services.clock.now())
-        let query =
-            acceptsStages ? try call.queries().logQuery(parameters.query) : LogQuery(matchers: try Selector.matchers(parameters.query))
+        let text = parameters.query
+        let query = acceptsStages ? try QueryService.logQuery(text) : LogQuery(matchers: try Selector.matchers(text))
+        let queries = try call.queries()
+        let lines = try queries.checkScan(
+            query, text: text, in: parameters.range, plain: call.isPlain, origin: acceptsStages ? .request : .index)
         let source = call.source(in: parameters.range, isLabelled: false)
-        let found = try await call.queries().patterns(parameters, query: query, plain: call.isPlain, over: source, in: call.work)
+        let found = try await queries.patterns(of: lines, step: parameters.step, over: source, in: call.work)
         let patterns = found.series.map {
             DrilldownResponses.Pattern(text: $0.pattern, level: $0.level, times: $0.times, counts: $0.counts, exclusions: $0.exclusions)
         }

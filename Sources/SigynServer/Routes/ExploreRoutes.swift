@@ -25,7 +25,7 @@ enum ExploreRoutes {
         var export = try queries.export(try ExportParameters(try call.form(), now: services.clock.now()), plain: call.isPlain)
         call.trace.delivered(lines: 0, bytes: 0)
         // Before the status is sent, so that a mistake in the request gets its own.
-        let (first, statistics) = try await queries.page(export.page, over: call.source(), in: call.work)
+        let (first, statistics) = try await queries.page(of: export, over: call.source(), in: call.work)
         export.advance(by: first, statistics)
         if !export.status.isEnd { call.account.recordStart() }
         let watch = call.watch()
@@ -41,8 +41,8 @@ enum ExploreRoutes {
                     (page, work) = (EntryPage(), queries.work(.query, tenant: call.tenants.joined(separator: "|")))
                     do {
                         try await watch.check()
-                        let next = try await call.trace.run(work) { [work, request = export.page] in
-                            try await queries.page(request, over: call.source(), in: work)
+                        let next = try await call.trace.run(work) { [work, export] in
+                            try await queries.page(of: export, over: call.source(), in: work)
                         }
                         page = next.0
                         export.advance(by: page, next.1)
@@ -79,7 +79,7 @@ enum ExploreRoutes {
                 metric, start, step, count in
                 do throws(APIError) {
                     let request = MetricQueryRequest(query: metric, start: start, end: start + step * Int64(count - 1), step: step)
-                    let result = try await queries.evaluate(request, over: call.source(in: range), in: call.work)
+                    let result = try await queries.evaluate(request, origin: .request, over: call.source(in: range), in: call.work)
                     return Backtest.RangeResult(result, start: start, step: step, count: count)
                 } catch {
                     guard error.status == 400, call.work.budget.failure == nil else { throw error }

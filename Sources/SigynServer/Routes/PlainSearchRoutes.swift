@@ -1,6 +1,7 @@
 import APIParameters
 import HTTPServer
 import HTTPTypes
+import LogEngine
 import LogModel
 import LogQL
 import LogScan
@@ -75,8 +76,11 @@ private struct CallLogs: SearchedLogs {
     let now: Timestamp
 
     func newestLines(_ query: String, in range: TimeRange, limit: Int) async throws -> [ResultStream] {
-        try await call.queries().newestLines(
-            query, in: range, limit: limit, for: call.scope, now: now, over: call.source(countsAsQueried: false), in: call.work)
+        let queries = try call.queries()
+        let request = LogQueryRequest(query: try QueryService.logQuery(query), time: range, limit: limit)
+        let isCheap = request.query.stages.isEmpty && limit == 1
+        let checked = try queries.check(request, text: query, isPaged: true, origin: isCheap ? .openEnded : .request)
+        return try await queries.lines(checked, over: call.source(countsAsQueried: false), in: call.work)
     }
 
     func streamLabels(valuesOf name: String?, in range: TimeRange) async throws -> [String] {

@@ -36,7 +36,7 @@ struct RouteTable: Sendable {
         let start = ContinuousClock.now
         let (route, reply) = await routed(request)
         if reply.status == .notFound && ElasticsearchRoutes.mayCarryDocuments(request) {
-            recordRejection(ElasticsearchRoutes.unsupported, of: request, tenant: "", credential: "")
+            recordRejection(ElasticsearchRoutes.unsupported, of: request, tenant: "", identity: nil)
         }
         count(route?.path ?? "other", request, reply, since: start)
         return reply
@@ -90,7 +90,7 @@ struct RouteTable: Sendable {
 
     /// Records a request that has not passed the gate.
     private func audit(_ error: APIError, reason: String, at gate: Gate, identity: Identity? = nil, name: String = "") {
-        if gate.route.work == .push { recordRejection(error, of: gate.request, tenant: "", credential: identity?.name ?? "") }
+        if gate.route.work == .push { recordRejection(error, of: gate.request, tenant: "", identity: identity) }
         guard server.audit.isOn else { return }
         var record = AuditRecord(.refusal, at: gate)
         record.identity = identity
@@ -103,9 +103,13 @@ struct RouteTable: Sendable {
     }
 
     /// Records a push that has not reached the intake.
-    private func recordRejection(_ error: APIError, of request: RouteRequest, tenant: String, credential: String) {
-        let source = Rejection.Source(request, tenant: tenant, credential: credential, reason: RejectionReason(status: error.status))
-        server.rejections.record(source, entries: 0, message: error.message, now: WallClock.system.now())
+    ///
+    /// - Parameter identity: nil if the sender is unknown, who must not be able to raise or hold alerts.
+    private func recordRejection(_ error: APIError, of request: RouteRequest, tenant: String, identity: Identity?) {
+        let (reason, now) = (RejectionReason(status: error.status), WallClock.system.now())
+        let source = Rejection.Source(request, tenant: tenant, credential: identity?.name ?? "", reason: reason)
+        server.rejections.record(source, entries: 0, message: error.message, now: now)
+        if identity != nil { server.outages.rejected(reason, tenant: tenant, at: now) }
     }
 
     /// Runs a route as ``Work`` of its class: no handler can be reached any other way.
@@ -134,7 +138,7 @@ struct RouteTable: Sendable {
         } catch {
             let error = failure(error, request)
             if route.work == .push && error.status != 499 && (!hasBody || trace.scope.tenants.count > 1) {
-                recordRejection(error, of: request, tenant: trace.scope.tenants.first ?? "", credential: trace.scope.identity.name)
+                recordRejection(error, of: request, tenant: trace.scope.tenants.first ?? "", identity: trace.scope.identity)
             }
             return route.errorReply?(error, request) ?? Reply(error)
         }

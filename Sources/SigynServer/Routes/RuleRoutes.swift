@@ -1,3 +1,4 @@
+import Documents
 import HTTPServer
 import HTTPTypes
 import LokiAPI
@@ -84,7 +85,7 @@ enum RuleRoutes {
     /// With what other servers have changed.
     private static func ruler(_ call: Call) async throws -> Ruler {
         let ruler = try call.ready().ruler
-        await ruler.follow()
+        await ruler.documents.follow()
         return ruler
     }
 

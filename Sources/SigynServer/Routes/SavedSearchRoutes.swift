@@ -1,9 +1,9 @@
+import Documents
 import HTTPServer
 import HTTPTypes
 import LogModel
 import LokiAPI
 import NIOCore
-import Ruler
 import TenantData
 import WorkScheduling
 
@@ -26,11 +26,11 @@ struct SavedSearchRoutes {
 
     private func list(_ call: Call) async throws -> Reply {
         let view = try view(call)
-        let ruler = try call.ready().ruler
-        var warnings = await ruler.follow() ? [] : ["the catalog is unavailable, so recent changes may be missing"]
-        warnings += ruler.searches.unreadable(in: view).map { "cannot read the \(kind.noun) \($0): delete it, or save it again" }
+        let services = try call.ready()
+        var warnings = await services.documents.follow() ? [] : ["the catalog is unavailable, so recent changes may be missing"]
+        warnings += services.searches.unreadable(in: view).map { "cannot read the \(kind.noun) \($0): delete it, or save it again" }
         let mayChange = call.scope.identity.permissions.contains(.rules)
-        let searches = ruler.searches.all(in: view).map { $0.json(isEditable: mayChange && view.mayChange($0)) }
+        let searches = services.searches.all(in: view).map { $0.json(isEditable: mayChange && view.mayChange($0)) }
         // A view hides what it has had no time to check.
         try Budget.check()
         return reply(.members([(collection, .array(searches)), ("warnings", .array(warnings.map { .text($0) }))]))
@@ -38,10 +38,11 @@ struct SavedSearchRoutes {
 
     private func save(_ call: Call) async throws -> Reply {
         let view = try view(call)
-        let ruler = try await currentRuler(call)
+        let services = try await currentServices(call)
         let body = Array(call.body.readableBytesView)
         let author = call.scope.identity.name
-        let search = try await ruler.change { () throws(APIError) in try ruler.searches.set(body, author: author, in: view) }
+        let search = try await services.documents.change { () throws(APIError) in try services.searches.set(body, author: author, in: view)
+        }
         call.trace.update { facts in
             facts.object = search.id
             facts.queries = search.queries
@@ -51,9 +52,9 @@ struct SavedSearchRoutes {
 
     private func remove(_ call: Call) async throws -> Reply {
         let view = try view(call)
-        let ruler = try await currentRuler(call)
+        let services = try await currentServices(call)
         let id = call.name
-        try await ruler.change { () throws(APIError) in try ruler.searches.remove(id, in: view) }
+        try await services.documents.change { () throws(APIError) in try services.searches.remove(id, in: view) }
         return Reply(.noContent)
     }
 
@@ -64,10 +65,10 @@ struct SavedSearchRoutes {
     }
 
     /// The limits and the checks of a change need the searches that other nodes have saved.
-    private func currentRuler(_ call: Call) async throws(APIError) -> Ruler {
-        let ruler = try call.ready().ruler
-        guard await ruler.follow() else { throw APIError(503, "cannot change a \(kind.noun): the catalog is unavailable\n") }
-        return ruler
+    private func currentServices(_ call: Call) async throws(APIError) -> Services {
+        let services = try call.ready()
+        guard await services.documents.follow() else { throw APIError(503, "cannot change a \(kind.noun): the catalog is unavailable\n") }
+        return services
     }
 
     private func reply(_ json: JSONValue) -> Reply { .json(Array(json.text.utf8)) }

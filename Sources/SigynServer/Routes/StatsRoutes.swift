@@ -31,7 +31,7 @@ enum StatsRoutes {
         let (result, statistics) = try await queries.stats(
             clause, of: logQL, in: parameters.range, step: form["step"] == nil ? nil : parameters.step, plain: call.isPlain,
             over: call.source(), in: call.work)
-        let metricQueries = clause.metricQueries(of: try queries.logQuery(logQL), units: result.units, limit: result.limit)
+        let metricQueries = clause.metricQueries(of: try QueryService.logQuery(logQL), units: result.units, limit: result.limit)
         let body = json(result, statistics, of: clause, logQL: logQL, metricQueries: metricQueries)
         return .json(Array(body.text.utf8))
     }

@@ -16,7 +16,7 @@ import WorkScheduling
 final class TailService: Sendable {
     /// One tail that was let in.
     struct Tail: Sendable {
-        fileprivate let query: LogQuery
+        fileprivate let query: CheckedQuery<LogQueryRequest>
         fileprivate let demands: (history: RowDemand, live: RowDemand)
         fileprivate let queries: QueryService
         fileprivate let parameters: TailParameters
@@ -78,7 +78,7 @@ final class TailService: Sendable {
     func admit(_ parameters: TailParameters, for trace: QueryTrace, flags: EncodingFlags, queries: QueryService, watch: AccessWatch)
         throws(APIError) -> Tail
     {
-        let (query, history, live) = try queries.tailed(parameters)
+        let (query, history, live) = try queries.tailed(parameters, flags: flags)
         return Tail(
             query: query, demands: (history, live), queries: queries, parameters: parameters, flags: flags, trace: trace, watch: watch,
             place: try places.take(trace.scope.tenants[0], of: trace.scope.limits.maxConcurrentTailRequests))
@@ -157,7 +157,7 @@ final class TailService: Sendable {
     private func follow(_ feed: TailFeed, _ tail: Tail, into outbox: TailOutbox, _ work: Work) async -> End {
         do {
             return try await work.run {
-                var live = try LiveTail(tail.query, categorizeLabels: tail.flags.categorizeLabels)
+                var live = try LiveTail(tail.query.request.query, categorizeLabels: tail.flags.categorizeLabels)
                 live.identifiesEntries = tail.parameters.history != nil
                 while let delivery = await feed.next() {
                     work.budget.setTimeout(Self.deliveryTimeout)
@@ -192,19 +192,19 @@ final class TailService: Sendable {
     private func sendHistory(_ tail: Tail, from held: Subscription, to socket: WebSocketConnection) async throws -> End? {
         guard let snapshot = held.snapshot.withLock({ $0.take() }) else { return nil }
         let (queries, source): (_, QueryService.Source) = (tail.queries, { _ in QueryService.Input(snapshot) })
-        let request = queries.history(tail.query, tail.parameters, flags: tail.flags)
-        var export = tail.parameters.history == .all ? queries.export(request, after: nil) : nil
+        var export: EntryExport?
+        do { if tail.parameters.history == .all { export = try queries.exportAll(tail.query) } } catch { return Self.failed(error) }
         repeat {
             let work = queries.work(.query, tenant: tail.tenant)
             defer { withExtendedLifetime(work) {} }
             let history: [TailLine]
             do {
-                if let next = export?.page {
-                    let (page, statistics) = try await work.run { try await queries.page(next, over: source, in: work) }
+                if let next = export {
+                    let (page, statistics) = try await work.run { try await queries.page(of: next, over: source, in: work) }
                     export?.advance(by: page, statistics)
                     history = page.lines
                 } else {
-                    history = try await work.run { try await queries.newestLines(request, over: source, in: work) }
+                    history = TailLine.ascending(try await work.run { try await queries.lines(tail.query, over: source, in: work) })
                 }
             } catch { return Self.failed(error) }
             for start in stride(from: 0, to: history.count, by: TailBacklog.messageLinesMax) {

@@ -48,7 +48,8 @@ struct RulePreview {
         call.trace.update { $0.query = form["selector"] ?? Self.allStreams.description }
         do throws(ConfigError) { rule = try IngestRuleReader.preview(settings) } catch { throw APIError(400, error.problem + "\n") }
         // Limits and blocked queries apply to the selector as it was written.
-        _ = try call.queries().logQuery(form["selector"] ?? Self.allStreams.description)
+        let text = form["selector"] ?? Self.allStreams.description
+        _ = try call.queries().checkScan(try QueryService.logQuery(text), text: text, in: .all, plain: false, origin: .openEnded)
         query = rule.selector?.query ?? Self.allStreams
         time = try DetectedLabelsParameters(form, now: try call.ready().clock.now()).range
         let entriesMax = call.scope.limits.maxEntriesLimitPerQuery
@@ -61,7 +62,8 @@ struct RulePreview {
         let (levels, bytes) = try await call.queries().totals(of: query, in: time, over: source, in: call.work)
         let selected = (lines: levels.values.reduce(0, +), bytes: bytes)
         let request = LogQueryRequest(query: query, time: time, limit: limit, categorizeLabels: true)
-        let lines = try await call.queries().newestLines(request, over: source, in: call.work)
+        let queries = try call.queries()
+        let lines = TailLine.ascending(try await queries.lines(try queries.check(request, origin: .derived), over: source, in: call.work))
         let trials = try lines.reversed().map(trial)
 
         var object = JSONObject()

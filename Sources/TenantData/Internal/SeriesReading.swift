@@ -1,7 +1,6 @@
 import LogEngine
 import LogModel
 import LogQL
-import LokiAPI
 import ServerConfig
 
 /// The optimizations for charts of series. None changes a result.
@@ -26,25 +25,5 @@ enum SeriesReading {
         guard !request.plain, aggregations.allSatisfy({ $0.range <= copiedLength && $0.log.wholeRangeStage == nil }) else { return .series }
         return copies.first { copy in request.step % copy.period == 0 && aggregations.allSatisfy { $0.offset % copy.period == 0 } }?.part
             ?? .series
-    }
-
-    /// Returns the query with `logfmt value` for `logfmt`. Samples have no other field, and the engine then reads their column of
-    /// numbers instead of parsing each line.
-    static func namingValue(in query: MetricQuery) -> MetricQuery {
-        switch query {
-        case .range(var range):
-            let isSeries = InternalStream.selected(by: range.log.matchers) == [.series]
-            guard isSeries, range.log.stages.first == .logfmt(LogfmtStage()) else { return query }
-            range.log.stages[0] = .logfmt(LogfmtStage(extractions: [LabelExtraction(name: "value", path: "value")]))
-            return .range(range)
-        case .vector(var vector):
-            vector.inner = namingValue(in: vector.inner)
-            return .vector(vector)
-        case .binary(var binary):
-            binary.left = namingValue(in: binary.left)
-            binary.right = namingValue(in: binary.right)
-            return .binary(binary)
-        case .labelReplace, .labelJoin, .function, .literal, .constantVector: return query
-        }
     }
 }

@@ -11,13 +11,16 @@ public struct EntryExport: Sendable {
     private static let batchBytes = 8 << 20
 
     public private(set) var status = ExportResponse.Status()
+    let query: CheckedQuery<LogQueryRequest>
     private var request: LogQueryRequest
     private let limit: Int
     private let batchMax: Int
     private var scannedBytes = 0
 
     /// - Parameter batchMax: `max_entries_limit_per_query`.
-    init(_ request: LogQueryRequest, after cursor: EntryCursor?, batchMax: Int) {
+    init(_ query: CheckedQuery<LogQueryRequest>, after cursor: EntryCursor?, batchMax: Int) {
+        let request = query.request
+        self.query = query
         (self.request, limit, status.next) = (request, request.limit, cursor)
         self.batchMax = batchMax > 0 ? min(batchMax, Self.batchMax) : Self.batchMax
         // Sorted entries cannot be continued, so they are one batch, which the query's memory bounds.
@@ -26,7 +29,7 @@ public struct EntryExport: Sendable {
     }
 
     /// The request for the next batch.
-    public var page: PageRequest {
+    var page: PageRequest {
         var page = PageRequest(request, after: status.next)
         page.scannedBytes = scannedBytes
         return page

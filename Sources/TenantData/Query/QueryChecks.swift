@@ -3,14 +3,37 @@ import LogQL
 import LokiAPI
 import ServerConfig
 
-/// The limits that a query is held against before the engine gets it; the engine holds it against the others.
+/// The limits that apply before the engine gets a query; the engine applies the others.
 struct QueryChecks: Sendable {
     let limits: Config.Limits
     /// For queries that read only internal streams; nil: the same.
     var internalLimits: Config.Limits?
 
+    /// Applies every limit from which the origin is not exempt.
+    ///
+    /// - Parameters:
+    ///   - text: as the client has written it; nil if there is none.
+    ///   - range: nil for an instant query, which the lookback restricts without an error.
+    /// - Returns: the range that may be read.
+    /// - Throws: ``APIError`` 400 for the first limit that the query exceeds.
+    func apply(
+        to query: Query, text: String?, over range: TimeRange?, entries: Int?, origin: QueryOrigin, trace: QueryTrace?, now: Timestamp
+    ) throws(APIError) -> TimeRange? {
+        let scoped = applying(to: query)
+        if origin != .derived { try checkSize(query, limit: entries) }
+        if origin.hasSelectorLimits { try scoped.checkSelectors(query) }
+        if origin.canBeBlocked { try checkBlocked(query, text: text ?? query.description, trace: trace) }
+        guard var range else { return nil }
+        switch origin {
+        case .request, .index: range.start = try scoped.start(range, now: now)
+        case .openEnded: range.start = max(range.start, min(range.end, scoped.oldest(now: now) ?? .min))
+        case .rule, .derived: break
+        }
+        return range
+    }
+
     /// Returns the checks of the range and the selectors of this query.
-    func applying(to query: Query) -> QueryChecks {
+    private func applying(to query: Query) -> QueryChecks {
         guard let internalLimits else { return self }
         let selectors = query.logQueries.map(\.matchers)
         let isInternal = !selectors.isEmpty && selectors.allSatisfy { !InternalStream.selected(by: $0).isEmpty }
@@ -19,7 +42,7 @@ struct QueryChecks: Sendable {
 
     /// - Parameter limit: entries asked for, nil where there is no such thing.
     /// - Throws: ``APIError`` 400 for the first limit that the query does not keep.
-    func check(_ query: Query, limit: Int?) throws(APIError) {
+    private func checkSize(_ query: Query, limit: Int?) throws(APIError) {
         try checkMatchers(query.logQueries.reduce(0) { $0 + $1.matchers.count })
         switch query {
         case .log:
@@ -37,7 +60,7 @@ struct QueryChecks: Sendable {
     }
 
     /// Applies `required_labels` and `minimum_labels_number`, with Loki's messages.
-    func checkSelectors(_ query: Query) throws(APIError) {
+    private func checkSelectors(_ query: Query) throws(APIError) {
         guard !limits.requiredLabels.isEmpty || limits.minimumLabelsNumber > 0 else { return }
         for names in query.logQueries.map({ $0.matchers.map(\.name) }) {
             let present = names.joined(separator: ", ")
@@ -56,7 +79,7 @@ struct QueryChecks: Sendable {
     }
 
     /// Applies `blocked_queries`, also to each subquery on its own.
-    func checkBlocked(_ query: Query, text: @autoclosure () -> String, trace: QueryTrace?) throws(APIError) {
+    private func checkBlocked(_ query: Query, text: @autoclosure () -> String, trace: QueryTrace?) throws(APIError) {
         if limits.blockedQueries.isEmpty { return }
         func isBlocked(_ query: Query, text: String) -> Bool {
             limits.blockedQueries.contains { $0.blocks(query, text: text, tagsHeader: trace?.claims.tags) }

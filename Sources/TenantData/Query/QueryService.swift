@@ -31,11 +31,11 @@ public struct QueryService: Sendable {
 
     private let scheduler: WorkScheduler
     private var limits: QueryLimits
-    private var checks: QueryChecks
-    private var trace: QueryTrace?
+    private(set) var checks: QueryChecks
+    private(set) var trace: QueryTrace?
     private let parts: KeptParts
     private let metrics: ServerMetrics
-    private let clock: WallClock
+    let clock: WallClock
     /// A block, compressed and decoded.
     private let workerBytes: Int
     private let distributor: @Sendable (QueryData) -> (any QueryDistributor)?
@@ -99,42 +99,28 @@ public struct QueryService: Sendable {
     public func range(
         _ parameters: RangeQueryParameters, flags: EncodingFlags, mode: Mode, over source: Source, in work: Work
     ) async throws(APIError) -> QueryResponse {
-        let query = try parse(parameters.query, limit: parameters.limit)
-        let start = try checks.applying(to: query).start(parameters.range, now: clock.now())
-        switch query {
+        let text = parameters.query
+        switch try Self.parse(text) {
         case .log(let log):
             let request = LogQueryRequest(
-                query: log, time: TimeRange(start: start, end: parameters.end), limit: parameters.limit,
+                query: log, time: parameters.range, limit: parameters.limit,
                 direction: parameters.direction == .forward ? .forward : .backward, interval: parameters.interval,
                 categorizeLabels: flags.categorizeLabels, plain: mode.isPlain)
-            let outcome = try await run(try Self.plan(request), mode, source, work)
+            let outcome = try await run(try check(request, text: text, origin: .request), mode, source, work)
             if case .streams(let streams) = outcome.0 { countReturned(streams) }
             var response = Self.response(outcome, flags)
             response.isSorted = log.sortKeys != nil
             return response
         case .metric(let metric):
-            var request = MetricQueryRequest(query: metric, start: start, end: parameters.end, step: parameters.step, plain: mode.isPlain)
+            var request = MetricQueryRequest(
+                query: metric, start: parameters.range.start, end: parameters.end, step: parameters.step, plain: mode.isPlain)
             request.direction = parameters.direction == .forward ? .forward : .backward
-            return Self.response(
-                try await SeriesReading.$part.withValue(SeriesReading.part(for: request)) {
-                    await run(request, mode, source, work)
-                }.get())
-        }
-    }
-
-    private func run(_ request: MetricQueryRequest, _ mode: Mode, _ source: Source, _ work: Work) async
-        -> Result<(QueryResult, QueryStatistics), APIError>
-    {
-        var ofSeries = request
-        if !request.plain { ofSeries.query = SeriesReading.namingValue(in: request.query) }
-        let plan: QueryPlan
-        let seriesPlan: QueryPlan?
-        do throws(QueryError) {
-            plan = try QueryPlan(request)
-            seriesPlan = ofSeries.query == request.query ? nil : try QueryPlan(ofSeries)
-        } catch { return .failure(APIError(error)) }
-        do throws(APIError) { return .success(try await run(plan, mode, source, work, seriesPlan: seriesPlan)) } catch {
-            return .failure(error)
+            let checked = try check(request, text: text, origin: .request)
+            let outcome = await SeriesReading.$part.withValue(SeriesReading.part(for: checked.request)) {
+                () async -> Result<(QueryResult, QueryStatistics), APIError> in
+                do throws(APIError) { return .success(try await run(checked, mode, source, work)) } catch { return .failure(error) }
+            }
+            return Self.response(try outcome.get())
         }
     }
 
@@ -142,48 +128,26 @@ public struct QueryService: Sendable {
     public func instant(_ parameters: InstantQueryParameters, mode: Mode, over source: Source, in work: Work) async throws(APIError)
         -> QueryResponse
     {
-        guard case .metric(let metric) = try parse(parameters.query, limit: nil) else { throw APIError.instantLogQuery }
+        guard case .metric(let metric) = try Self.parse(parameters.query) else { throw APIError.instantLogQuery }
         var request = InstantQueryRequest(query: metric, time: parameters.time, plain: mode.isPlain)
         request.direction = parameters.direction == .forward ? .forward : .backward
-        return Self.response(try await run(try Self.plan(request), mode, source, work))
+        return Self.response(try await run(try check(request, text: parameters.query, origin: .request), mode, source, work))
     }
 
-    /// The query of a rule, in its tenant's line for rules: numbers at one time.
+    /// Numbers at evenly spaced times; a vector if there is only one.
     public func evaluate(
-        _ metric: MetricQuery, at time: Timestamp, over source: Source, in work: Work
-    ) async throws(APIError) -> (QueryResult, QueryStatistics) {
-        try checks.check(.metric(metric), limit: nil)
-        try checks.checkBlocked(.metric(metric), text: Query.metric(metric).description, trace: trace)
-        return try await run(try Self.plan(InstantQueryRequest(query: metric, time: time)), Mode(), source, work)
+        _ request: MetricQueryRequest, origin: QueryOrigin, over source: Source, in work: Work
+    ) async throws(APIError) -> QueryResult {
+        guard request.start == request.end else { return try await run(try check(request, origin: origin), Mode(), source, work).0 }
+        let instant = InstantQueryRequest(query: request.query, time: request.start)
+        return try await run(try check(instant, origin: origin), Mode(), source, work).0
     }
 
-    /// The query of a rule at evenly spaced times, for a backtest.
-    public func evaluate(_ request: MetricQueryRequest, over source: Source, in work: Work) async throws(APIError) -> QueryResult {
-        try checks.check(.metric(request.query), limit: nil)
-        try checks.applying(to: .metric(request.query)).checkSelectors(.metric(request.query))
-        try checks.checkBlocked(.metric(request.query), text: Query.metric(request.query).description, trace: trace)
-        _ = try checks.applying(to: .metric(request.query)).start(TimeRange(start: request.start, end: request.end), now: clock.now())
-        if request.start == request.end { return try await evaluate(request.query, at: request.start, over: source, in: work).0 }
-        let plan: QueryPlan
-        do throws(QueryError) { plan = try QueryPlan(request) } catch { throw APIError(error) }
-        return try await run(plan, Mode(), source, work).0
-    }
-
-    /// The newest lines of a query.
-    public func newestLines(_ log: LogQuery, in time: TimeRange, limit: Int, over source: Source, in work: Work) async throws(APIError)
-        -> [ResultStream]
-    {
-        let (result, _) = try await run(try Self.plan(LogQueryRequest(query: log, time: time, limit: limit)), Mode(), source, work)
-        guard case .streams(let streams) = result else { return [] }
+    public func lines(
+        _ query: CheckedQuery<LogQueryRequest>, over source: Source, in work: Work
+    ) async throws(APIError) -> [ResultStream] {
+        guard !query.request.time.isEmpty, case .streams(let streams) = try await run(query, Mode(), source, work).0 else { return [] }
         return streams
-    }
-
-    private static func plan(_ request: LogQueryRequest) throws(APIError) -> QueryPlan {
-        do throws(QueryError) { return try QueryPlan(request) } catch { throw APIError(error) }
-    }
-
-    private static func plan(_ request: InstantQueryRequest) throws(APIError) -> QueryPlan {
-        do throws(QueryError) { return try QueryPlan(request) } catch { throw APIError(error) }
     }
 
     /// `/api/prom/query`: lines in the old form, which has no other results.
@@ -192,16 +156,13 @@ public struct QueryService: Sendable {
     public func streams(
         _ parameters: RangeQueryParameters, matching pattern: String?, over source: Source, in work: Work
     ) async throws(APIError) -> ([ResultStream], QueryStatistics) {
-        guard case .log(var log) = try parse(parameters.query, limit: parameters.limit) else {
-            throw APIError(400, "legacy endpoints only support streams result type")
-        }
+        var log = try Self.logQuery(parameters.query, otherwise: "legacy endpoints only support streams result type")
         if let pattern {
             log.stages.append(.lineFilter(LineFilter(operation: .matches, alternatives: [.text(Array(pattern.utf8))])))
         }
-        let time = TimeRange(start: try checks.start(parameters.range, now: clock.now()), end: parameters.end)
         let request = LogQueryRequest(
-            query: log, time: time, limit: parameters.limit, direction: parameters.direction == .forward ? .forward : .backward)
-        let (result, statistics) = try await run(try Self.plan(request), Mode(), source, work)
+            query: log, time: parameters.range, limit: parameters.limit, direction: parameters.direction == .forward ? .forward : .backward)
+        let (result, statistics) = try await run(try check(request, text: parameters.query, origin: .request), Mode(), source, work)
         guard case .streams(let streams) = result else { return ([], statistics) }
         countReturned(streams)
         return (streams, statistics)
@@ -211,67 +172,55 @@ public struct QueryService: Sendable {
         trace?.update { $0.linesReturned = streams.reduce(0) { $0 + $1.entries.count } }
     }
 
-    /// `/tail`: the query, held against the limits, and what its history and its live part need from peers.
-    public func tailed(_ parameters: TailParameters) throws(APIError) -> (query: LogQuery, history: RowDemand, live: RowDemand) {
-        guard case .log(let query) = try parse(parameters.query, limit: parameters.limit) else {
-            throw APIError(400, "only log selector is supported")
-        }
-        // What only the engine refuses, such as a template, is refused now.
-        let history = try Self.plan(
-            LogQueryRequest(query: query, time: TimeRange(start: parameters.start, end: .max), limit: parameters.limit))
-        do throws(QueryError) { return (query, history.rowDemand, try LiveTail(query, categorizeLabels: false).rowDemand) } catch {
+    /// `/tail`: the query for its history, and what its history and its live part need from peers.
+    public func tailed(
+        _ parameters: TailParameters, flags: EncodingFlags
+    ) throws(APIError) -> (query: CheckedQuery<LogQueryRequest>, history: RowDemand, live: RowDemand) {
+        let log = try Self.logQuery(parameters.query, otherwise: "only log selector is supported")
+        var request = LogQueryRequest(
+            query: log, time: TimeRange(start: parameters.start, end: .max), limit: parameters.limit,
+            categorizeLabels: flags.categorizeLabels)
+        request.identifiesEntries = parameters.history != nil
+        let checked = try check(request, text: parameters.query, origin: .openEnded)
+        // What only the engine rejects, such as a template, is rejected now.
+        do throws(QueryError) { return (checked, checked.plan.rowDemand, try LiveTail(log, categorizeLabels: false).rowDemand) } catch {
             throw APIError(error)
         }
     }
 
-    /// The query for what a tail begins with.
-    public func history(_ query: LogQuery, _ parameters: TailParameters, flags: EncodingFlags) -> LogQueryRequest {
-        let start = checks.oldest(now: clock.now()).map { max($0, parameters.start) } ?? parameters.start
-        var request = LogQueryRequest(
-            query: query, time: TimeRange(start: start, end: .max), limit: parameters.limit, categorizeLabels: flags.categorizeLabels)
-        request.identifiesEntries = parameters.history != nil
-        if parameters.history == .all { (request.limit, request.direction) = (.max, .forward) }
-        return request
-    }
-
-    /// The same, ascending by time.
-    public func newestLines(_ request: LogQueryRequest, over source: Source, in work: Work) async throws(APIError) -> [TailLine] {
-        guard case .streams(let streams) = try await run(try Self.plan(request), Mode(), source, work).0 else { return [] }
-        return TailLine.ascending(streams)
-    }
-
     /// `/export`: checks the query, and returns what pages through it.
     public func export(_ parameters: ExportParameters, plain: Bool) throws(APIError) -> EntryExport {
-        let log = try logQuery(parameters.query)
-        let start = try checks.applying(to: .log(log)).start(parameters.range, now: clock.now())
-        let time = TimeRange(start: start, end: parameters.range.end)
         let request = LogQueryRequest(
-            query: log, time: time, limit: parameters.limit ?? .max, direction: parameters.direction == .forward ? .forward : .backward,
-            categorizeLabels: true, plain: plain)
-        return export(request, after: parameters.cursor)
+            query: try Self.logQuery(parameters.query), time: parameters.range, limit: parameters.limit ?? .max,
+            direction: parameters.direction == .forward ? .forward : .backward, categorizeLabels: true, plain: plain)
+        let checked = try check(request, text: parameters.query, isPaged: true, origin: .request)
+        return EntryExport(checked, after: parameters.cursor, batchMax: checks.limits.maxEntriesLimitPerQuery)
     }
 
-    public func export(_ request: LogQueryRequest, after cursor: EntryCursor?) -> EntryExport {
-        EntryExport(request, after: cursor, batchMax: checks.limits.maxEntriesLimitPerQuery)
+    /// Returns what pages through all entries of a query, oldest first, whatever its limit.
+    public func exportAll(_ query: CheckedQuery<LogQueryRequest>) throws(APIError) -> EntryExport {
+        var request = query.request
+        request.limit = .max
+        request.direction = .forward
+        return EntryExport(try check(request, origin: .derived), after: nil, batchMax: checks.limits.maxEntriesLimitPerQuery)
     }
 
-    /// One batch of an export.
-    public func page(_ request: PageRequest, over source: Source, in work: Work) async throws(APIError) -> (EntryPage, QueryStatistics) {
-        let plan: QueryPlan
-        do throws(QueryError) { plan = try request.plan } catch { throw APIError(error) }
-        return try await measured([plan], plan.rowDemand, source, work) { (engine, input) async throws(QueryError) in
-            try await engine.runPage(request, over: input.snapshot, distributor: input.data.flatMap(distributor))
+    /// The next batch of an export.
+    public func page(of export: EntryExport, over source: Source, in work: Work) async throws(APIError) -> (EntryPage, QueryStatistics) {
+        let page = try export.query.page(export.page)
+        return try await measured([page], page.plan.rowDemand, source, work) { (engine, input) async throws(QueryError) in
+            try await engine.runPage(page.request, over: input.snapshot, distributor: input.data.flatMap(distributor))
         }
     }
 
     /// `/delete/count`: one page of the count of what a delete request would erase. As for the request itself, no query limit applies.
     public func count(_ parameters: DeleteParameters, over source: Source, in work: Work) async throws(APIError) -> DeleteCount {
         let tombstone = try DeleteRequests.tombstone(parameters.query, parameters.start, parameters.end)
-        let all = try Self.plan(LogQueryRequest(query: tombstone.query, time: tombstone.time, limit: .max))
+        let all = try check(LogQueryRequest(query: tombstone.query, time: tombstone.time, limit: .max), origin: .derived)
         var unlimited = self
         unlimited.limits.bytesRead = 0
         work.budget.setTimeout(max(Self.countTimeout, checks.limits.queryTimeout))
-        let (counted, statistics) = try await unlimited.measured([all], all.rowDemand, source, work) {
+        let (counted, statistics) = try await unlimited.measured([all], all.plan.rowDemand, source, work) {
             (engine, input) async throws(QueryError) in try await engine.count(tombstone, over: input.snapshot)
         }
         let now = clock.now()
@@ -286,36 +235,39 @@ public struct QueryService: Sendable {
 
     private static let countTimeout: Int64 = 600 * .nanosecondsPerSecond
 
-    public func logQuery(_ text: String) throws(APIError) -> LogQuery {
-        guard case .log(let log) = try parse(text, limit: nil) else { throw APIError(400, "expected a log query: remove the aggregation") }
+    public static func logQuery(
+        _ text: String, otherwise message: String = "expected a log query: remove the aggregation"
+    ) throws(APIError) -> LogQuery {
+        guard case .log(let log) = try parse(text) else { throw APIError(400, message) }
         return log
     }
 
-    private func parse(_ text: String, limit: Int?) throws(APIError) -> Query {
-        let query: Query
-        do throws(SyntaxError) { query = try Query(parsing: text) } catch { throw APIError(400, error.description) }
-        try checks.check(query, limit: limit)
-        try checks.applying(to: query).checkSelectors(query)
-        try checks.checkBlocked(query, text: text, trace: trace)
-        return query
+    private static func parse(_ text: String) throws(APIError) -> Query {
+        do throws(SyntaxError) { return try Query(parsing: text) } catch { throw APIError(400, error.description) }
+    }
+
+    /// Checks a query whose lines are all read, but not returned.
+    public func checkScan(
+        _ log: LogQuery, text: String? = nil, in time: TimeRange, plain: Bool, origin: QueryOrigin
+    ) throws(APIError) -> CheckedQuery<LogQueryRequest> {
+        try check(LogQueryRequest(query: log, time: time, limit: .max, plain: plain), text: text, isPaged: true, origin: origin)
     }
 
     /// `/index/volume` and `/index/volume_range`: bytes by groups of streams.
     public func volume(
         _ parameters: VolumeParameters, matchers: [Matcher], plain: Bool, over source: Source, in work: Work
     ) async throws(APIError) -> QueryResponse {
+        // Directories know most of it.
+        let sample = LogQueryRequest(query: LogQuery(matchers: matchers), time: parameters.range, limit: 1, plain: plain)
+        let checked = try check(sample, origin: .index)
         var request = VolumeRequest(
-            matchers: matchers, time: parameters.range, step: parameters.step, targetLabels: parameters.targetLabels)
-        try checks.check(.log(LogQuery(matchers: matchers)), limit: nil)
-        request.time.start = try checks.start(parameters.range, now: clock.now())
+            matchers: matchers, time: checked.request.time, step: parameters.step, targetLabels: parameters.targetLabels)
         request.aggregation = parameters.aggregatesLabels ? .labels : .series
         request.plain = plain
         request.limit = checks.limits.volumeMaxSeries == 0 ? parameters.limit : min(parameters.limit, checks.limits.volumeMaxSeries)
         let asked = request
-        // Directories know most of it.
-        let sample = try Self.plan(LogQueryRequest(query: LogQuery(matchers: matchers), time: asked.time, limit: 1, plain: plain))
         return Self.response(
-            try await measured([sample], RowDemand(matchers, in: asked.time, .lengths), source, work) {
+            try await measured([checked], RowDemand(matchers, in: asked.time, .lengths), source, work) {
                 (engine, input) async throws(QueryError) in
                 try await engine.runVolume(asked, over: input.snapshot)
             })
@@ -325,14 +277,12 @@ public struct QueryService: Sendable {
     public func stats(
         _ clause: StatsClause, of logQL: String, in range: TimeRange, step: Int64?, plain: Bool, over source: Source, in work: Work
     ) async throws(APIError) -> (StatsResult, QueryStatistics) {
-        let log = try logQuery(logQL)
-        let time = TimeRange(start: try checks.applying(to: .log(log)).start(range, now: clock.now()), end: range.end)
+        let all = try checkScan(try Self.logQuery(logQL), text: logQL, in: range, plain: plain, origin: .request)
         let request: StatsRequest
-        do throws(QueryError) { request = try StatsRequest(log, clause: clause, time: time, step: step, plain: plain) } catch {
-            throw APIError(error)
-        }
-        let all = try Self.plan(LogQueryRequest(query: log, time: time, limit: .max, plain: plain))
-        return try await measured([all], all.rowDemand, source, work) { (engine, input) async throws(QueryError) in
+        do throws(QueryError) {
+            request = try StatsRequest(all.request.query, clause: clause, time: all.request.time, step: step, plain: plain)
+        } catch { throw APIError(error) }
+        return try await measured([all], all.plan.rowDemand, source, work) { (engine, input) async throws(QueryError) in
             try await engine.runStats(request, over: input.snapshot)
         }
     }
@@ -341,29 +291,25 @@ public struct QueryService: Sendable {
     public func fields(
         _ parameters: DetectedFieldsParameters, plain: Bool, over source: Source, in work: Work
     ) async throws(APIError) -> [LogAnalysis.DetectedField] {
-        guard case .log(let log) = try parse(parameters.query, limit: parameters.lineLimit) else {
-            throw APIError(400, "only log selector is supported")
-        }
-        let time = TimeRange(start: try checks.start(parameters.range, now: clock.now()), end: parameters.range.end)
-        let request = FieldRequest(query: log, time: time, lineLimit: parameters.lineLimit, plain: plain)
-        let sample = try Self.plan(LogQueryRequest(query: log, time: time, limit: parameters.lineLimit, plain: plain))
-        return try await measured([sample], sample.rowDemand, source, work) { (engine, input) async throws(QueryError) in
+        let log = try Self.logQuery(parameters.query, otherwise: "only log selector is supported")
+        let newest = LogQueryRequest(query: log, time: parameters.range, limit: parameters.lineLimit, plain: plain)
+        let sample = try check(newest, text: parameters.query, origin: .request)
+        let request = FieldRequest(query: sample.request.query, time: sample.request.time, lineLimit: parameters.lineLimit, plain: plain)
+        return try await measured([sample], sample.plan.rowDemand, source, work) { (engine, input) async throws(QueryError) in
             try await engine.detectFields(request, over: input.snapshot)
         }.0
     }
 
     /// `/patterns`: patterns of lines, counted by step.
+    ///
+    /// - Parameter configure: changes the defaults of the request, such as the size of its sample.
     public func patterns(
-        _ parameters: PatternParameters, query: LogQuery, plain: Bool, over source: Source, in work: Work
+        of lines: CheckedQuery<LogQueryRequest>, step: Int64, over source: Source, in work: Work,
+        configure: (inout PatternRequest) -> Void = { _ in }
     ) async throws(APIError) -> LinePatterns {
-        let time = TimeRange(start: try checks.start(parameters.range, now: clock.now()), end: parameters.range.end)
-        try checks.check(.log(query), limit: nil)
-        return try await patterns(PatternRequest(query: query, time: time, step: parameters.step, plain: plain), over: source, in: work)
-    }
-
-    func patterns(_ request: PatternRequest, over source: Source, in work: Work) async throws(APIError) -> LinePatterns {
-        let all = try Self.plan(LogQueryRequest(query: request.query, time: request.time, limit: .max, plain: request.plain))
-        return try await measured([all], all.rowDemand, source, work) { (engine, input) async throws(QueryError) in
+        var request = PatternRequest(query: lines.request.query, time: lines.request.time, step: step, plain: lines.request.plain)
+        configure(&request)
+        return try await measured([lines], lines.plan.rowDemand, source, work) { (engine, input) async throws(QueryError) in
             try await engine.minePatterns(request, over: input.snapshot)
         }.0
     }
@@ -372,37 +318,30 @@ public struct QueryService: Sendable {
     public func changes(
         _ parameters: CompareParameters, plain: Bool, over source: Source, in work: Work
     ) async throws(APIError) -> LineChanges {
-        func side(_ text: String, _ range: TimeRange) throws(APIError) -> ChangeRequest.Side {
-            ChangeRequest.Side(query: try logQuery(text), time: TimeRange(start: try checks.start(range, now: clock.now()), end: range.end))
-        }
         var base = parameters.baseRange
         // The time before is as long as a query may be.
         let (earliest, overflow) = base.end.subtractingReportingOverflow(checks.limits.maxQueryLength)
         if checks.limits.maxQueryLength > 0 && base.end == parameters.range.start && !overflow { base.start = max(base.start, earliest) }
-        var changes = ChangeRequest(
-            lines: try side(parameters.query, parameters.range), base: try side(parameters.baseQuery, base),
-            limit: parameters.limit, plain: plain)
-        changes.now = clock.now()
-        let request = changes
-        let samples = try [request.lines, request.base].map { (side) throws(APIError) in
-            try Self.plan(LogQueryRequest(query: side.query, time: side.time, limit: .max, plain: plain))
+        let checked = try [(parameters.query, parameters.range), (parameters.baseQuery, base)].map { text, range throws(APIError) in
+            try checkScan(try Self.logQuery(text), text: text, in: range, plain: plain, origin: .request)
         }
-        let sides = [request.lines, request.base]
+        let sides = checked.map { ChangeRequest.Side(query: $0.request.query, time: $0.request.time) }
+        var request = ChangeRequest(lines: sides[0], base: sides[1], limit: parameters.limit, plain: plain)
+        request.now = clock.now()
         let time = TimeRange(start: min(sides[0].time.start, sides[1].time.start), end: max(sides[0].time.end, sides[1].time.end))
         let selections = sides.flatMap(\.query.withSubqueries).map { RowDemand.Selection($0.matchers) }
         let demand = RowDemand(selections: selections, in: time, .lines)
-        return try await measured(samples, demand, source, work) { (engine, input) async throws(QueryError) in
+        return try await measured(checked, demand, source, work) { (engine, input) async throws(QueryError) in
             try await engine.findChanges(request, over: input.snapshot)
         }.0
     }
 
-    /// - Parameter seriesPlan: runs instead if the snapshot has no logs.
     private func run(
-        _ plan: QueryPlan, _ mode: Mode, _ source: Source, _ work: Work, seriesPlan: QueryPlan? = nil
+        _ query: CheckedQuery<some Sendable>, _ mode: Mode, _ source: Source, _ work: Work
     ) async throws(APIError) -> (QueryResult, QueryStatistics) {
-        try await measured([plan], plan.rowDemand, source, work) { (engine, input) async throws(QueryError) in
+        try await measured([query], query.plan.rowDemand, source, work) { (engine, input) async throws(QueryError) in
             try await (mode.takesParts ? engine.answeringPartly : engine).run(
-                input.hasLogs ? plan : seriesPlan ?? plan, over: input.snapshot, explains: mode.explains,
+                input.hasLogs ? query.plan : query.seriesPlan ?? query.plan, over: input.snapshot, explains: mode.explains,
                 distributor: input.data.flatMap(distributor))
         }
     }
@@ -429,13 +368,13 @@ public struct QueryService: Sendable {
         return QueryResponse(outcome.0, statistics: outcome.1, encodingFlags: flags, warnings: warnings)
     }
 
-    /// Estimates what the plans would read, waits among the heavy queries if it has to, runs it and counts it.
+    /// Estimates what the queries would read, waits among the heavy queries if it has to, runs it and counts it.
     private func measured<T>(
-        _ plans: [QueryPlan], _ demand: RowDemand, _ source: Source, _ work: Work,
+        _ queries: [CheckedQuery<some Sendable>], _ demand: RowDemand, _ source: Source, _ work: Work,
         _ body: (QueryEngine, Input) async throws(QueryError) -> (T, QueryStatistics)
     ) async throws(APIError) -> (T, QueryStatistics) {
         guard let ticket = Work.ticket else { preconditionFailure("a query runs without admission") }
-        let (planned, bytes) = try estimate(plans, try await source(demand), ticket)
+        let (planned, bytes) = try estimate(queries.map(\.plan), try await source(demand), ticket)
         trace?.update { facts in
             facts.range = facts.range ?? demand.time
             facts.estimatedBytes = bytes

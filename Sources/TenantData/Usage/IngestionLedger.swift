@@ -1,4 +1,4 @@
-import LogCatalog
+import Documents
 import LogModel
 import Synchronization
 
@@ -30,10 +30,6 @@ public final class IngestionLedger: Sendable {
         var day: Int64 = 0
         var counts: [String: Count] = [:]
     }
-
-    private static let rowPrefix = "ingested/"
-    /// Keeps sums of stored counts far from an overflow.
-    private static let countMax: Int64 = 1 << 50
 
     private let clock: WallClock
     private let state = Mutex(State())
@@ -88,13 +84,13 @@ public final class IngestionLedger: Sendable {
     }
 
     /// Returns the rows of the tenants with a quota whose unsaved bytes are at least a part of it.
-    func unsavedRows(of node: UInt64, part: Double, quota: (String) -> Int) -> [UsageRow.Key: String] {
+    func unsavedRows(of node: UInt64, part: Double, quota: (String) -> Int) -> [DocumentKey: IngestedBytes] {
         let state = today { $0 }
-        var rows: [UsageRow.Key: String] = [:]
+        var rows: [DocumentKey: IngestedBytes] = [:]
         for (tenant, count) in state.counts where count.own != count.saved {
             let quota = quota(tenant)
             guard quota > 0, Double(abs(count.own - count.saved)) >= part * Double(quota) else { continue }
-            rows[UsageRow.key(tenant, Self.rowPrefix + "\(node)")] = UsageRow.text(["day": state.day, "bytes": Int64(count.own)])
+            rows[DocumentKey(tenant, "\(node)")] = IngestedBytes(day: state.day, bytes: count.own)
         }
         return rows
     }
@@ -102,22 +98,13 @@ public final class IngestionLedger: Sendable {
     /// Takes the counts that the catalog has, and returns the rows to remove.
     ///
     /// - Parameter isStart: the node's own row is that of its previous run.
-    func merge(_ rows: [UsageRow.Key: String], node: UInt64, isStart: Bool, report: UsageRow.Report) -> [UsageRow.Key] {
-        var stored: [(key: UsageRow.Key, day: Int64, bytes: Int)] = []
-        var obsolete: [UsageRow.Key] = []
-        for (key, text) in rows where key.namespace.isEmpty && key.name.hasPrefix(Self.rowPrefix) {
-            do throws(FormatError) {
-                let numbers = try UsageRow.numbers(["day", "bytes"], in: text)
-                stored.append((key, numbers[0], Int(min(numbers[1], Self.countMax))))
-            } catch {
-                report(key, error)
-                obsolete.append(key)
-            }
-        }
+    func merge(_ rows: [DocumentKey: IngestedBytes?], node: UInt64, isStart: Bool) -> [DocumentKey] {
+        let stored = rows.compactMap { key, row in row.map { (key: key, day: $0.day, bytes: $0.bytes) } }
+        let obsolete = rows.filter { $0.value == nil }.map(\.key)
         return today { state in
             var others: [String: Int] = [:]
             for row in stored where row.day == state.day {
-                if row.key.name == Self.rowPrefix + "\(node)" {
+                if row.key.id == "\(node)" {
                     state.counts[row.key.tenant, default: Count()].saved = row.bytes
                     if isStart { state.counts[row.key.tenant]?.own = row.bytes }
                 } else {

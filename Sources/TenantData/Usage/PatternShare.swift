@@ -56,11 +56,14 @@ extension QueryService {
     public func patternShares(of selector: [Matcher], in time: TimeRange, over source: Source, in work: Work) async throws(APIError)
         -> [PatternShare]
     {
-        var request = PatternRequest(query: LogQuery(matchers: selector), time: time, step: UTCDay.nanoseconds, limit: .max)
-        request.blocksMax = Self.sampledBlocks
-        request.rowsMax = Self.sampledLines
+        let lines = try checkScan(LogQuery(matchers: selector), in: time, plain: false, origin: .derived)
         let before = work.budget.memory.bytes
         defer { work.budget.memory.release(max(0, work.budget.memory.bytes - before)) }
-        return PatternShare.ranking(try await patterns(request, over: source, in: work).series)
+        let found = try await patterns(of: lines, step: UTCDay.nanoseconds, over: source, in: work) { request in
+            request.limit = .max
+            request.blocksMax = Self.sampledBlocks
+            request.rowsMax = Self.sampledLines
+        }
+        return PatternShare.ranking(found.series)
     }
 }

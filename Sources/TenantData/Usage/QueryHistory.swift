@@ -1,4 +1,4 @@
-import LogCatalog
+import Documents
 import LogModel
 import LogScan
 import Synchronization
@@ -20,8 +20,6 @@ public final class QueryHistory: Sendable {
     private static let resolution: Int64 = 600 * .nanosecondsPerSecond
     /// Operators with the values that make them match any value.
     private static let anyValue: Set = ["=~.+", "=~.*", "!="]
-    private static let rowName = "queried"
-    private static let sinceKey = UsageRow.key("@usage", "queried-since")
 
     private let state: Mutex<State>
 
@@ -48,37 +46,40 @@ public final class QueryHistory: Sendable {
 
     func selectors(of tenant: String) -> QueriedSelectors { state.withLock { $0.tenants[tenant] } ?? QueriedSelectors() }
 
-    /// Whether ``merge(_:now:report:)`` may have something to store.
+    /// Whether ``merge(_:now:)`` may have something to store.
     func needsSaving(hasData: Bool) -> Bool { state.withLock { !$0.changed.isEmpty || hasData && !$0.isSinceStored } }
 
-    /// Takes what the catalog has, and returns the rows that it should have instead.
+    /// Takes what the catalog has, and returns the rows to write and to remove.
     ///
     /// Two nodes may overwrite each other's row. So a tenant counts as changed until a later call finds the row complete.
-    func merge(_ rows: [UsageRow.Key: String], now: Timestamp, report: UsageRow.Report) -> [UsageRow.Key: String] {
+    func merge(
+        _ rows: [DocumentKey: QueriedDocument?], now: Timestamp
+    ) -> (updates: [DocumentKey: QueriedDocument], removed: [DocumentKey]) {
         var stored: [String: QueriedSelectors] = [:]
         var storedSince: Timestamp?
-        for (key, text) in rows where key.namespace.isEmpty {
-            do throws(FormatError) {
-                if key.name == Self.rowName { stored[key.tenant] = try QueriedSelectors(text: text) }
-                if key == Self.sinceKey { storedSince = try UsageRow.numbers(["since"], in: text)[0] }
-            } catch {
-                report(key, error)
-                // Queries are lost, so the history begins anew.
+        for (key, row) in rows {
+            switch row {
+            case .selectors(let selectors): stored[key.tenant] = selectors
+            case .since(let time): storedSince = time
+            case nil:
+                // Queries are lost, so the history restarts.
                 state.withLock { $0.since = now }
-                return [key: "", Self.sinceKey: UsageRow.text(["since": now])]
+                return ([QueriedDocument.sinceKey: .since(now)], [key])
             }
         }
-        var updates: [UsageRow.Key: String] = [:]
+        var updates: [DocumentKey: QueriedDocument] = [:]
+        var removed: [DocumentKey] = []
         for tenant in Set(stored.keys).union(state.withLock { $0.tenants.keys }) {
             guard let merged = merge(stored[tenant] ?? QueriedSelectors(), of: tenant, now: now) else { continue }
-            updates[UsageRow.key(tenant, Self.rowName)] = merged.times.isEmpty ? "" : merged.text
+            let key = DocumentKey(tenant, "")
+            if merged.times.isEmpty { removed.append(key) } else { updates[key] = .selectors(merged) }
         }
         state.withLock { state in
             state.since = storedSince ?? state.since
             state.isSinceStored = storedSince != nil
-            if storedSince == nil { updates[Self.sinceKey] = UsageRow.text(["since": state.since]) }
+            if storedSince == nil { updates[QueriedDocument.sinceKey] = .since(state.since) }
         }
-        return updates
+        return (updates, removed)
     }
 
     /// Returns the tenant's selectors if the stored ones are out of date.

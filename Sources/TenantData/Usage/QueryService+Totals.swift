@@ -22,7 +22,7 @@ extension QueryService {
             do throws(SyntaxError) { parsed = try Query(parsing: text) } catch { throw APIError(400, error.description) }
             guard case .metric(let metric) = parsed else { throw APIError(400, "expected a log query") }
             let request = MetricQueryRequest(query: metric, start: end, end: end, step: Self.millisecond)
-            guard case .vector(let samples) = try await evaluate(request, over: source, in: work) else { return [:] }
+            guard case .vector(let samples) = try await evaluate(request, origin: .request, over: source, in: work) else { return [:] }
             return Dictionary(samples.map { ($0.labels["detected_level"] ?? "unknown", Int(exactly: $0.value) ?? 0) }, uniquingKeysWith: +)
         }
         return (try await totals("count_over_time"), try await totals("bytes_over_time").values.reduce(0, +))

@@ -1,3 +1,4 @@
+import Documents
 import LogCatalog
 import LogModel
 import LogSnapshots
@@ -34,25 +35,28 @@ public final class UsageKeeper: Sendable {
     public let ledger: IngestionLedger
     public let history: QueryHistory
     private let store: LogStore
-    private let catalog: any RuleCatalog
+    private let documents: DocumentStore
+    private let ingested: DocumentTable<IngestedBytes>
+    private let queried: DocumentTable<QueriedDocument>
     private let tenants: TenantTable
     private let clock: WallClock
     private let log: Logger
     private let state = Monitor(State())
 
     /// Reads what earlier runs have stored; blocks.
-    public init(store: LogStore, catalog: any RuleCatalog, tenants: TenantTable, clock: WallClock, log: Logger) throws(StorageError) {
+    public init(store: LogStore, documents: DocumentStore, tenants: TenantTable, clock: WallClock, log: Logger) throws(StorageError) {
         self.store = store
-        self.catalog = catalog
+        self.documents = documents
+        ingested = DocumentTable(prefix: "ingested/", store: documents, log: log)
+        queried = DocumentTable(prefix: "queried", store: documents, log: log)
         self.tenants = tenants
         self.clock = clock
         self.log = log
         ledger = IngestionLedger(clock: clock)
         history = QueryHistory(now: clock.now())
-        let rows: [UsageRow.Key: String]
-        do throws(CatalogError) { rows = try catalog.rules().memories } catch { throw StorageError(.cannotOpen, error.message) }
-        _ = ledger.merge(rows, node: store.cluster.node, isStart: true, report: report)
-        _ = history.merge(rows, now: clock.now(), report: report)
+        do throws(CatalogError) { try documents.reload() } catch { throw StorageError(.cannotOpen, error.message) }
+        _ = ledger.merge(ingested.all, node: store.cluster.node, isStart: true)
+        _ = history.merge(queried.all, now: clock.now())
         observeSegments()
         if store.cluster.node == 0 { countStoredToday() }
     }
@@ -78,32 +82,29 @@ public final class UsageKeeper: Sendable {
 
     /// Takes what other nodes have stored; blocks.
     public func refresh() throws(StorageError) {
-        let rows: [UsageRow.Key: String]
-        do throws(CatalogError) { rows = try catalog.rules().memories } catch { throw StorageError(wrapping: error) }
-        _ = ledger.merge(rows, node: store.cluster.node, isStart: false, report: report)
-        _ = history.merge(rows, now: clock.now(), report: report)
+        do throws(CatalogError) { try documents.reload() } catch { throw StorageError(wrapping: error) }
+        _ = ledger.merge(ingested.all, node: store.cluster.node, isStart: false)
+        _ = history.merge(queried.all, now: clock.now())
     }
 
     /// One round; blocks. A failure is logged, and the next round tries again.
     func synchronize(savesAll: Bool) {
         observeSegments()
         let node = store.cluster.node
-        var change = RuleChange()
-        change.remembering = ledger.unsavedRows(of: node, part: savesAll ? 0 : Self.urgentPart, quota: quota)
+        let unsaved = ledger.unsavedRows(of: node, part: savesAll ? 0 : Self.urgentPart, quota: quota)
         let savesHistory = savesAll && history.needsSaving(hasData: !store.tenants().isEmpty)
         // Also for tenants that this node has not seen yet, whose first push it must check against the counts of its peers.
         let followsPeers = node > 0 && tenants.hasQuotas
-        guard store.fault == nil, savesHistory || followsPeers || !change.isEmpty else { return }
+        guard store.fault == nil, savesHistory || followsPeers || !unsaved.isEmpty else { return }
         do throws(CatalogError) {
-            var rows = try catalog.rules().memories
-            if savesHistory { change.remembering.merge(history.merge(rows, now: clock.now(), report: report)) { $1 } }
-            for key in ledger.merge(rows, node: node, isStart: false, report: report) where change.remembering[key] == nil {
-                change.remembering[key] = ""
+            if documents.isShared { try documents.reload() }
+            try documents.exclusively { () throws(CatalogError) in
+                try ingested.commit(unsaved, removing: ledger.merge(ingested.all, node: node, isStart: false))
+                _ = ledger.merge(ingested.all, node: node, isStart: false)
+                guard savesHistory else { return }
+                let (updates, removed) = history.merge(queried.all, now: clock.now())
+                try queried.commit(updates, removing: removed)
             }
-            if change.isEmpty { return }
-            try catalog.commit(change).get()
-            rows.merge(change.remembering) { $1 }
-            _ = ledger.merge(rows.filter { !$0.value.isEmpty }, node: node, isStart: false, report: report)
         } catch { log.warning("cannot store usage in the catalog, retrying", metadata: ["error": "\(error)"]) }
     }
 
@@ -173,10 +174,5 @@ public final class UsageKeeper: Sendable {
             bytes[tenant] = max(sum, bytes[tenant] ?? 0)
         }
         ledger.observe(storedBytes: bytes, on: day, isOwn: true)
-    }
-
-    private func report(_ key: UsageRow.Key, _ error: FormatError) {
-        log.error(
-            "stored usage is invalid, and is reset", metadata: ["tenant": "\(key.tenant)", "row": "\(key.name)", "error": "\(error)"])
     }
 }

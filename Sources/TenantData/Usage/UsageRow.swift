@@ -1,15 +1,10 @@
+import Documents
 import LogCatalog
 import LogModel
 
-/// Usage is stored in the catalog as rule state in the empty namespace, which earlier releases keep and ignore (docs/format/usage.md).
+/// The JSON of the usage documents (docs/format/usage.md).
 enum UsageRow {
-    typealias Key = RuleGroupRecord.Key
-    /// Reports a row that cannot be read. It then counts as absent.
-    typealias Report = (Key, FormatError) -> Void
-
     private static let version: Int64 = 1
-
-    static func key(_ tenant: String, _ name: String) -> Key { Key(tenant: tenant, namespace: "", name: name) }
 
     static func parse(_ text: String) throws(FormatError) -> JSONValue {
         let json = try JSONValue(parsing: text)
@@ -30,5 +25,48 @@ enum UsageRow {
         json.set("v", version)
         for (name, number) in numbers { json.set(name, number) }
         return json.value.text
+    }
+}
+
+/// The bytes that one node has accepted for a tenant on a UTC day. Its ID is the node's number.
+struct IngestedBytes {
+    var day: Int64
+    var bytes: Int
+}
+
+extension IngestedBytes: Document {
+    /// Keeps sums of stored counts far from an overflow.
+    private static let bytesMax: Int64 = 1 << 50
+
+    init(id: String, stored text: String) throws {
+        let numbers = try UsageRow.numbers(["day", "bytes"], in: text)
+        self.init(day: numbers[0], bytes: Int(min(numbers[1], Self.bytesMax)))
+    }
+
+    var stored: String { UsageRow.text(["day": day, "bytes": Int64(bytes)]) }
+}
+
+/// A part of the ``QueryHistory``.
+enum QueriedDocument: Document {
+    /// A tenant's queries. The ID is empty.
+    case selectors(QueriedSelectors)
+    /// The time from which all queries are known.
+    case since(Timestamp)
+
+    static let sinceKey = DocumentKey("@usage", "-since")
+
+    init(id: String, stored text: String) throws {
+        if id == Self.sinceKey.id {
+            self = .since(try UsageRow.numbers(["since"], in: text)[0])
+        } else {
+            self = .selectors(try QueriedSelectors(text: text))
+        }
+    }
+
+    var stored: String {
+        switch self {
+        case .selectors(let selectors): selectors.text
+        case .since(let time): UsageRow.text(["since": time])
+        }
     }
 }

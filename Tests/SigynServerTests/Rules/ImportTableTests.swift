@@ -1,3 +1,4 @@
+import Documents
 import LogCatalog
 import Logging
 import Synchronization
@@ -7,16 +8,18 @@ import Testing
 @testable import Ruler
 
 @Suite struct ImportTableTests {
-    @Test func `an invalid record has no effect, and is one warning`() {
+    @Test func `an invalid record has no effect, and is logged once`() throws {
         let (folder, kept) = (TemporaryFolder(), RecordingLog.Lines())
         let log = Logger(label: "test") { _ in RecordingLog(kept: kept) }
-        let table = ImportTable(store: RuleStore(directory: folder.path, shared: nil), log: log)
-        var state = RuleState()
-        state.memories[ImportRecord.key(tenant: "t", author: "1", selector: "")] = "{"
-        state.memories[ImportRecord.key(tenant: "t", author: "2", selector: "")] = ImportRecord.body(first: 1, last: 2, until: 3)
-        for _ in 0..<3 { table.follow(state) }
+        let store = DocumentStore(directory: folder.path, shared: nil)
+        let table = ImportTable(store: store, log: log)
+        var change = RuleChange()
+        change.remembering[ImportRecord.key(tenant: "t", author: "1", selector: "")] = "{"
+        change.remembering[ImportRecord.key(tenant: "t", author: "2", selector: "")] = ImportRecord.body(first: 1, last: 2, until: 3)
+        try store.commit(change)
+        for _ in 0..<3 { try store.reload() }
         let (validCount, lines) = (table.all(of: "t").count, kept.lines.withLock { $0 })
         #expect(validCount == 1)
-        #expect(lines == ["warning a stored import record is invalid, and has no effect import/1/ t"])
+        #expect(lines.count == 1 && lines[0].hasPrefix("error a row of the catalog is invalid") && lines[0].contains("import/1/"))
     }
 }

@@ -11,17 +11,17 @@ import Testing
         let now = Mutex(UTCDay.end(20_000) - 1)
         let ledger = IngestionLedger(clock: WallClock { now.withLock { $0 } })
         try ledger.charge(60, to: "a", quota: 100)
-        let rows = ledger.unsavedRows(of: 1, part: 0) { _ in 100 }
+        let rows = ledger.unsavedRows(of: 1, part: 0) { _ in 100 }.mapValues(Optional.some)
         let peer = IngestionLedger(clock: WallClock { now.withLock { $0 } })
-        #expect(peer.merge(rows, node: 2, isStart: false) { _, error in Issue.record(error) }.isEmpty)
+        #expect(peer.merge(rows, node: 2, isStart: false).isEmpty)
         let exceeded = IngestionLedger.QuotaExceeded(tenant: "a", usedBytes: 60, quota: 100, resets: UTCDay.start(20_001))
         #expect(throws: exceeded) { try peer.charge(41, to: "a", quota: 100) }
         try peer.charge(40, to: "a", quota: 100)
         now.withLock { $0 += 1 }
-        _ = peer.merge(rows, node: 2, isStart: false) { _, error in Issue.record(error) }
+        _ = peer.merge(rows, node: 2, isStart: false)
         try peer.charge(100, to: "a", quota: 100)
         now.withLock { $0 += UTCDay.nanoseconds }
-        #expect(peer.merge(rows, node: 2, isStart: false) { _, error in Issue.record(error) } == Array(rows.keys))
+        #expect(peer.merge(rows, node: 2, isStart: false) == Array(rows.keys))
     }
 
     @Test func `a flood of selectors stays bounded, and no queried stream looks unqueried`() throws {

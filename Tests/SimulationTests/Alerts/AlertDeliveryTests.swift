@@ -115,15 +115,14 @@ private final class AlertWorld: @unchecked Sendable {
             let state = GroupState(
                 try GroupRun(group), key, notifier: notifier, writer: writer, clock: simulation.clock, refreshOwner: {},
                 isOurs: { node.isOwner })
-            if let memory = memories[key] { try state.show(memory) }
+            if let memory = memories[key] { try state.restore(memory) }
             state.acquire()
             node.groups.append(state)
         }
-        audience = notifier.audience(of: "t")
         let number = UInt64(nodes.count + 1)
         let monitor = SelfAlertMonitor(
-            SelfAlertMonitor.Surroundings(
-                notifier: notifier, writer: writer, silences: { _ in [] },
+            SelfAlertMonitor.Dependencies(
+                notifier: notifier, writer: writer,
                 work: { node.isOwner ? SharedWork(node: number, living: [number]) : nil }, refreshWork: {}, file: nil, authEnabled: true,
                 clock: simulation.clock, log: log))
         monitor.follow(memories)
@@ -135,8 +134,6 @@ private final class AlertWorld: @unchecked Sendable {
         }
         nodes.append(node)
     }
-
-    private var audience = Audience()
 
     /// Backfills what the node has not evaluated yet, as its loops do.
     private func evaluate(through step: Int) {
@@ -151,8 +148,8 @@ private final class AlertWorld: @unchecked Sendable {
                 }
                 _ = draft.run.rules[0].book.take(found, at: time(at), pendingTime: 0, keepFiringTime: 0)
                 (draft.run.rules[0].health, draft.run.lastTime) = (.ok, time(at))
-                draft.notifications = draft.run.notifications(for: audience, at: time(at), interval: Self.second, isBackfill: at < step)
-                group.commit(draft, isBackfill: at < step)
+                draft.notifications = group.planner(at: time(at), interval: Self.second, isCatchUp: at < step).plan(&draft.run)
+                group.commit(draft, isCatchUp: at < step)
             }
         }
     }
@@ -191,7 +188,7 @@ private final class AlertWorld: @unchecked Sendable {
                     simulation.sleep(Self.second - (simulation.now - start) % Self.second)
                 }
             } catch { faults.append("\(error)") }
-            if nodes.last?.groups.contains(where: { $0.run.outbox.pending.contains(where: \.isDurable) }) != false {
+            if nodes.last?.groups.contains(where: { $0.outbox.hasDurable }) != false {
                 faults.append("notifications are left")
             }
             for node in nodes {

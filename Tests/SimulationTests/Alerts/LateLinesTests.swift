@@ -73,7 +73,7 @@ private final class LateWorld: @unchecked Sendable {
     /// A new process, which does not know what has arrived before.
     func boot(from memory: String?) throws {
         run = try GroupRun(group)
-        if let memory { try run.remember(memory) }
+        if let memory { run = try GroupSnapshot(restoring: memory, into: run).run }
         arrivals = Arrivals(since: 0)
         evaluation = RuleEvaluation(clock: WallClock { 0 }) { [unowned self] metric, time in
             guard case .samples(let steps)? = try? await range(metric, time, minute, 1) else { return .failed("bad line") }
@@ -100,9 +100,10 @@ private final class LateWorld: @unchecked Sendable {
             now += minute
             if isDown { continue }
             _ = await run.evaluate(at: now, evaluation)
-            var audience = Audience()
-            audience.chats = [Audience.Chat(name: "chat")]
-            for notice in run.notifications(for: audience, at: now, interval: minute).flatMap(\.notices) where !notice.isResolved {
+            var routes = AlertRoutes()
+            routes.direct = [DirectReceiver(name: "chat")]
+            let planned = NotificationPlanner(routes, at: now, interval: minute).plan(&run)
+            for notice in planned.flatMap(\.notices) where !notice.isResolved {
                 let whole = [notice.annotation("sigyn_period_start"), notice.annotation("sigyn_period_end")].compactMap(\.self)
                 for period in (notice.annotation("sigyn_periods") ?? whole.joined(separator: " to ")).split(separator: ", ") {
                     let times = period.split(separator: " to ").compactMap { TimeText.rfc3339(String($0)) }
@@ -146,7 +147,7 @@ private final class LateWorld: @unchecked Sendable {
                 downUntil = at + Int.random(in: 0...6, using: &random)
             }
             await world.tick(isDown: at < downUntil)
-            stored.append(world.run.memory)
+            stored.append(GroupSnapshot(world.run).text)
         }
         let episodes = try await world.backtest()
         #expect(episodes.count >= 4)

@@ -85,8 +85,8 @@ private final class SelfAlertWorld: @unchecked Sendable {
             for (key, text) in change.remembering { self.memories[key] = text.isEmpty ? nil : text }
         }
         let monitor = SelfAlertMonitor(
-            SelfAlertMonitor.Surroundings(
-                notifier: notifier, writer: writer, silences: { _ in [] }, work: { self.work(of: node) }, refreshWork: {},
+            SelfAlertMonitor.Dependencies(
+                notifier: notifier, writer: writer, work: { self.work(of: node) }, refreshWork: {},
                 file: SelfAlertFile(disk: SystemDisk(), directory: folder.path, log: log), authEnabled: false, clock: clock, log: log))
         node.groups = try (0..<groupCount).map { number in
             var group = RuleGroup(name: "g\(number)")
@@ -97,7 +97,7 @@ private final class SelfAlertWorld: @unchecked Sendable {
         }
         node.follow = {
             for group in node.groups where !group.checkOwned() {
-                #expect(throws: Never.self) { try self.memories[group.key].map(group.show) }
+                #expect(throws: Never.self) { try self.memories[group.key].map(group.restore) }
                 if group.isOurs() { group.acquire() }
             }
             monitor.follow(self.memories)
@@ -113,7 +113,10 @@ private final class SelfAlertWorld: @unchecked Sendable {
             let file = SelfAlertSources.InvalidFile(tenant: "fake", namespace: "f.yaml", error: "invalid")
             return SelfAlertSources(
                 groups: node.groups, invalidFiles: self.isFileInvalid ? [file] : [], channels: notifier.channels,
-                server: [ServerCondition("SigynServerProblem") { self.serverProblem }])
+                server: [self.serverProblem].compactMap(\.self).map { summary in
+                    let labels = Labels([Label("alertname", "SigynServerProblem")])
+                    return ServerCondition(SelfAlertCondition(labels, summary: summary, state: .due, since: clock.now()))
+                })
         }
     }
 
@@ -149,7 +152,7 @@ private final class SelfAlertWorld: @unchecked Sendable {
         draft.run.rules[0].lastError = error ?? ""
         draft.run.rules[0].isUnavailable = isCatalogDown
         draft.run.watchRules(namespace: "n", at: simulation.now, interval: Int64(intervalSeconds) * Self.second)
-        group.commit(draft, isBackfill: false)
+        group.commit(draft, isCatchUp: false)
     }
 
     /// Runs `body` on a simulated clock, and returns the lists of messages that it has collected.

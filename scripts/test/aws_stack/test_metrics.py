@@ -50,8 +50,12 @@ class MetricsTest(ProcessTest):
 
         put(10, 1)
         put(10, 50, {"Name": "Resource", "Value": "checkout:live"})
-        agent = self.ship(cloud.url, services=["lambda"])
+        # This minute is still filling.
+        put(1, 7)
+        agent = self.ship(cloud.url, services=["lambda", "rds"], delay="8m")
         self.until(self.points, equals=[(10, 1)])
+        log = (self.directory / "logship.log").read_text()
+        self.assertEqual((log.count("no recent metric"), log.count("for the service rds")), (1, 1))
         self.assertEqual(stored(self.server)[0][0],
                          {"__metric__": "aws_lambda_errors_sum", "function_name": "checkout", "region": REGION})
         put(20, 4)
@@ -64,7 +68,7 @@ class MetricsTest(ProcessTest):
         agent.stop(kill=True)
         put(25, 6)
         put(20, -1)
-        self.ship(cloud.url, services=["lambda"], start_from="1m")
+        self.ship(cloud.url, services=["lambda"], start_from="1m", delay="8m")
         self.until(self.points, equals=[(10, 1), (20, 4), (25, 6)])
 
     def test_paging_throttling_and_the_default_metrics(self):

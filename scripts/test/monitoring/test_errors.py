@@ -6,9 +6,11 @@ directory, all line numbers and the data changed. errors/messages.txt is compose
 
 import json
 import random
+import re
 import string
 import time
 from pathlib import Path
+from urllib.parse import unquote_plus
 
 from client import DAY, LOKI, MINUTE, SECOND, SIGYN
 from listener import Receiver
@@ -123,6 +125,22 @@ class ErrorsTest(SharingTest):
         self.push(entries([new, "ERROR the disk is full"], 0))
         self.until(lambda: len(receiver.alerts()) > 1)
         self.assertEqual([alert["labels"]["error_title"] for alert in receiver.alerts() if "line" in alert][1:], ["the disk is full"])
+
+    def test_a_chat_links_to_each_of_several_errors(self):
+        chat = self.closing(Receiver())
+        self.start(ruler__chat_url=chat.url, ruler__external_url="https://logs.example")
+        names = ["cache", "queue", "index", "mailer", "bank", "ledger", "printer", "archive"]
+        lines = [f"ERROR the {name} is unavailable" for name in names]
+        self.push(entries(["ERROR an old one"], 2 * DAY), entries(lines, SECOND))
+        rules = self.write("errors.yaml", RULES.replace("interval: 1m", "interval: 1s"))
+        self.run_program("logq", "rules", "load", rules, "--addr", self.client.url, "--bearer-token", TOKEN_PREFIX + "admin", status=0)
+
+        def queries():
+            return [unquote_plus(text) for body in chat.bodies() for text in re.findall(r"#q=([^&]+)&amp;from[^|]+\|lines>", body["text"])]
+
+        self.until(lambda: len(queries()), equals=len(lines))
+        self.assertCountEqual([self.client.lines(query) for query in queries()], [[line] for line in lines])
+        self.assertLessEqual(len(chat.bodies()), 4)
 
     def test_a_late_error_is_new(self):
         self.start()

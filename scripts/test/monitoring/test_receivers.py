@@ -1,6 +1,7 @@
 """Routing, PagerDuty, e-mail, templated webhooks and reloading, with a real SMTP server; and docs/how-to/on-call.md."""
 import email
 import email.policy
+import hmac
 import logging
 import ssl
 import time
@@ -26,9 +27,9 @@ class Endpoint(Receiver):
 
 
 class Mailbox:
-    """An SMTP server with the login sigyn:secret. `mode` is starttls, implicit or plain."""
+    """An SMTP server with the login sigyn:secret, which also offers mechanisms that fail. `mode` is starttls, implicit or plain."""
 
-    def __init__(self, test, mode):
+    def __init__(self, test, mode, **more):
         self.envelopes, self.objection = [], None
         context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
         context.load_cert_chain(test.certificate, test.key)
@@ -38,13 +39,22 @@ class Mailbox:
             "plain": {},
         }[mode]
         controller = Controller(self, hostname=LOOPBACK, port=free_port(), server_hostname="localhost", ready_timeout=PATIENCE,
-                                authenticator=self.authenticate, **options)
+                                authenticator=self.authenticate, **options, **more)
         controller.start()
         test.addCleanup(controller.stop)
         self.url = f"{'smtps' if mode == 'implicit' else 'smtp'}://{LOOPBACK}:{controller.port}"
 
     def authenticate(self, _server, _session, _envelope, _mechanism, login):
         return AuthResult(success=(login.login, login.password) == (b"sigyn", b"secret"), handled=False)
+
+    async def auth_GSSAPI(self, _server, _arguments):
+        return AuthResult(success=False, handled=False)
+
+    auth_NTLM = auth_DIGEST__MD5 = auth_GSSAPI
+
+    async def auth_CRAM__MD5(self, server, _arguments):
+        response = await server.challenge_auth("challenge")
+        return AuthResult(success=response == b"sigyn " + hmac.new(b"secret", b"challenge", "md5").hexdigest().encode(), handled=False)
 
     async def handle_RCPT(self, _server, _session, envelope, address, _options):
         if address.startswith("unknown@"):
@@ -212,6 +222,13 @@ class MailTests(ReceiverTest):
             self.assertIn("[RESOLVED] Shop", resolved.message["Subject"])
             self.assertNotEqual(firing.message["Message-ID"], resolved.message["Message-ID"])
 
+    def test_servers_with_one_usable_mechanism(self):
+        excluded = {"login": ["PLAIN", "CRAM-MD5"], "cram": ["PLAIN", "LOGIN", "DIGEST-MD5"]}
+        boxes = {name: Mailbox(self, "starttls", auth_exclude_mechanism=others) for name, others in excluded.items()}
+        self.start(email=[self.mail(name, box) for name, box in boxes.items()])
+        for name in boxes:
+            self.assert_response(self.client.send("POST", f"{SIGYN}receivers/{name}/test"), 204)
+
     def test_failures_name_their_cause(self):
         secure, plain = Mailbox(self, "starttls"), Mailbox(self, "plain")
         self.start(email=[self.mail("untrusted", secure, tls=None), self.mail("no-tls", plain),
@@ -252,11 +269,14 @@ class ManualTests(ManualTest):
     def test_set_up_on_call(self):
         page, endpoint = "how-to/on-call.md", self.closing(Endpoint())
         receivers = block(page, "yaml", "pagerduty:").replace("https://hooks.example/…", endpoint.url + "team")
+        heartbeat = self.closing(Receiver())
+        receivers = receivers.replace("https://checks.example/…", heartbeat.url)
         self.write("receivers.yaml", receivers.replace("    routing_key:", f"    url: {endpoint.url}pager\n    routing_key:"))
         self.environment["SIGYN_RULER_EVALUATION_INTERVAL"] = "500ms"
         self.start(block(page, "yaml", "ruler:"))
         self.shell(block(page, "sh", "receivers test"))
         self.assertEqual(endpoint.attempts, ["pager", "team"])
+        self.until(lambda: len(heartbeat.received) >= 2, "the test and the first heartbeat arrive")
         self.write("on-call.yaml", block(page, "yaml", "groups:"))
         self.assertRegex(self.shell(block(page, "sh", "rules load")), r"(?s)pager +pagerduty\n.*team +slack\n")
         self.shell(block(page, "sh", "drill"))

@@ -3,7 +3,7 @@
 import json
 import random
 import time
-from itertools import pairwise
+from itertools import pairwise, product
 
 from accidents import shim
 from client import DAY, HOUR, LOKI, MINUTE, SECOND, SIGYN, timestamp
@@ -156,12 +156,14 @@ class SeriesTest(SharingTest):
 
     def test_the_highest_revision_counts_whichever_node_has_it(self):
         clients, now, rng = [User(node, tenant="a") for node in self.cluster(2)], time.time_ns(), random.Random(3)
-        for revision in range(4):
+        # 0.5.0 has written trailing spaces.
+        for revision, suffix in enumerate(["", " ", " revision=2", " revision=10"]):
             for client, hosts in zip(rng.sample(clients, 2), ("a", "b")):
-                client.push([sample(now, f"{revision % 2}" + " " * revision, host=hosts)]).checked("the push")
+                client.push([sample(now, f"{revision % 2}{suffix}", host=hosts)]).checked("the push")
             for _ in range(2):
                 self.assertEqual(clients[0].number(f'sum({values("load", "sum")})'), 2 * (revision % 2))
                 self.assertEqual(clients[1].number('sum(count_over_time({__metric__="load"}[5m]))'), 2)
+                self.assertEqual(clients[1].number(f'count(sum by (revision) ({values("load", "last")}) or vector(0))'), 1)
                 rng.choice(clients).flush()
 
     def test_the_latest_value_counts_and_long_charts_are_exact(self):
@@ -189,6 +191,60 @@ class SeriesTest(SharingTest):
             self.assertEqual(fast["result"], plain["result"])
             read.append(fast["stats"]["summary"]["totalLinesProcessed"])
         self.assertTrue(read[0] < read[1] < read[2], read)
+
+    def test_a_series_ends_when_its_rule_stops_returning_it(self):
+        client = User(self.node(), tenant="a")
+        record(client, 'label_replace(vector(3), "pod", "old", "", "")')
+        total = f'sum({values("app:lines")})'
+        self.until(lambda: client.number(total), equals=3)
+        record(client, 'label_replace(vector(4), "pod", "new", "", "")')
+        self.until(lambda: client.number(total), equals=4)
+        self.assertEqual(client.number(f'sum({values("app:lines", "min")})'), 7)
+        self.assertEqual({line for *_, line in entries(client, '{__metric__="app:lines"}')}, {"value=3", "value=4"})
+
+    def test_ends_and_revisions_equal_a_model_in_both_modes(self):
+        client, rng = User(self.node(), tenant="a"), random.Random(4)
+        start = time.time_ns() // HOUR * HOUR - 3 * HOUR
+        model = {(pod, minute): rng.choice([None, rng.randrange(99)]) for pod in "abc" for minute in range(120) if rng.random() < 0.4}
+
+        def line(value):
+            return ("sigyn_end=-1e308" if value is None else f"value={value}") + rng.choice(["", " revision=7"])
+
+        lines = [(start + minute * MINUTE, {"__metric__": "load", "pod": pod}, line(value)) for (pod, minute), value in model.items()]
+        client.push(lines).checked("the push")
+        windows = {(pod, step): [model[pod, minute] for minute in range(step - 4, step + 1) if (pod, minute) in model]
+                   for pod in "abc" for step in range(121)}
+        samples = {key: [value for value in window if value is not None] for key, window in windows.items()}
+        expected = {
+            values("load"): {key: window[-1] for key, window in windows.items() if window and window[-1] is not None},
+            values("load", "sum"): {key: sum(found) for key, found in samples.items() if found},
+            'count_over_time({__metric__="load"}[5m])': {key: len(found) for key, found in samples.items() if found},
+        }
+        for _ in range(2):
+            for (query, points), is_plain in product(expected.items(), "01"):
+                form = {"query": query, "start": start, "end": start + 2 * HOUR, "step": "1m"}
+                result = client.get(LOKI + "query_range", headers={"X-Sigyn-Plain": is_plain}, **form)["data"]["result"]
+                self.assertEqual([set(series["metric"]) for series in result], [{"__metric__", "pod"}] * 3)
+                self.assertEqual({(series["metric"]["pod"], (at - start // SECOND) // 60): int(value)
+                                  for series in result for at, value in series["values"]}, points, query)
+            client.flush()
+
+    def test_series_of_different_names_match(self):
+        client, now = User(self.node(), tenant="a"), time.time_ns()
+        client.push([sample(now, 2, "errors", pod="a"), sample(now, 8, "requests", pod="a"), sample(now, 5, "requests", pod="b")])
+        errors, requests = values("errors"), values("requests")
+        both = values("errors").replace('="errors"', '=~"errors|requests"')
+        for query, expected in [(f"{errors} / {requests}", 0.25), (f"({errors} + {requests}) / {errors} > 1", 5),
+                                (f"{requests} unless {errors}", 5), (f"{errors} or {requests}", 15), (f"{both} / {both}", 3)]:
+            self.assertEqual(client.number(query), expected, query)
+
+    def test_every_route_exempts_them_from_the_query_length(self):
+        client = User(self.node(), tenant="a")
+        client.push([sample(time.time_ns(), 1)]).checked("the push")
+        routes = [LOKI + name for name in ("query_range", "detected_fields", "patterns", "index/volume")]
+        for path in [*routes, SIGYN + "export", SIGYN + "patterns", LOKI + "compare", "/api/prom/query"]:
+            for selector, status in ('{__metric__="load"}', 200), ('{app="shop"}', 400):
+                self.assertEqual(client.send("GET", path, query=selector, since="90d", step="1d").status, status, path)
 
     def test_the_limit_shows_in_the_response_and_the_health(self):
         client, now = User(self.node(series__count_max=2), tenant="a"), time.time_ns()
@@ -256,13 +312,14 @@ class SeriesTest(SharingTest):
         client.push([(now - index * 7 * SECOND, {"app": "shop"}, "paid") for index in range(1200)]).checked("the logs")
         expression = 'sum by (app) (count_over_time({app="shop"}[1m]))'
         rules = [{"record": "app:lines", "expr": expression, "labels": {"team": "web"}},
-                 {"record": "twice", "expr": values("app:lines") + " * 2"}]
+                 {"record": "twice", "expr": values("app:lines") + " * 2"},
+                 {"record": "off", "expr": expression, "labels": {"sigyn_paused": "true"}}]
         path = self.write("shop.yaml", {"groups": [{"name": "group", "interval": "1m", "rules": rules}]})
 
-        def backfill(hours):
+        def backfill(hours, *flags):
             times = [timestamp(now // SECOND * SECOND - ago * HOUR) for ago in (hours, 0)]
-            done = self.run_program("logq", "rules", "backfill", path, "--from", times[0], "--to", times[1], status=0, LOKI_ADDR=server.url,
-                                    LOKI_ORG_ID="a", LOKI_BEARER_TOKEN=TOKEN_PREFIX + "admin")
+            done = self.run_program("logq", "rules", "backfill", path, "--from", times[0], "--to", times[1], *flags, status=0,
+                                    LOKI_ADDR=server.url, LOKI_ORG_ID="a", LOKI_BEARER_TOKEN=TOKEN_PREFIX + "admin")
             return [line.split() for line in done.stdout.splitlines()[1:]]
 
         self.assertEqual(backfill(1), [["app:lines", "60", "0"], ["twice", "60", "0"]])
@@ -272,6 +329,10 @@ class SeriesTest(SharingTest):
         for (at, _, line), (_, _, twice) in list(zip(found, doubled))[::17]:
             count = int(client.get(LOKI + "query", query=expression, time=at)["data"]["result"][0]["value"][1])
             self.assertEqual((line, twice), (f"value={count}", f"value={2 * count}"))
+        before = client.number(values("twice", "sum", "3h"))
+        client.push([(now - 30 * MINUTE, {"app": "shop"}, "a late line")]).checked("the push")
+        self.assertEqual(backfill(1, "--replace"), [["app:lines", "0", "60"], ["twice", "0", "60"]])
+        self.assertEqual(client.number(values("twice", "sum", "3h")), before + 2)
 
     def test_a_rule_alerts_on_a_series_and_its_history_is_stored(self):
         client = User(self.node(), tenant="a")

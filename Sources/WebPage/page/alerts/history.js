@@ -64,7 +64,7 @@ export async function loadHistory(from, to, signal) {
 export function withCurrent(episodes, alerts, from, to) {
     const key = (/** @type {Episode} */ {name, namespace, group, labels}) => JSON.stringify([name, namespace, group, labelText(labels)]);
     const open = new Set(episodes.filter(({end}) => end === null).map(key));
-    const current = alerts.filter(({state, namespace}) => state !== "pending" && namespace).map(({labels, namespace, group, activeAt}) =>
+    const current = alerts.filter(({state}) => state !== "pending").map(({labels, namespace = "", group = "", activeAt}) =>
         ({labels, name: labels.alertname, namespace, group, start: instant(activeAt), end: null}));
     const firing = new Set(current.map(key)), isPresent = to > nowNanoseconds() - 60n * second;
     const stored = episodes.flatMap((episode) => {

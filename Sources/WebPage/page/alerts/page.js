@@ -50,8 +50,11 @@ function alertRow({state, labels, annotations, value, activeAt, silencedUntil, l
         `value ${number(Number(value))}`, labelText(labels),
         silencedUntil && `silenced until ${spoken(instant(silencedUntil), page.zone)}`,
     ];
-    const warning = isUnrouted && el("p", {class: "wrong"}, "No receiver takes this alert, so nobody is notified.");
-    return row(state, [el("b", {}, labels.alertname), el("p", {}, annotations.summary ?? annotations.description), el("small", {}, facts.filter(Boolean).join(" · ")), warning], [
+    const warning = [
+        isUnrouted && "No receiver takes this alert, so nobody is notified.",
+        annotations.sigyn_held && `Held open: ${annotations.sigyn_held}.`,
+    ].filter(Boolean).map((text) => el("p", {class: "wrong"}, text));
+    return row(state, [el("b", {}, labels.alertname), el("p", {}, annotations.summary ?? annotations.description), el("small", {}, facts.filter(Boolean).join(" · ")), ...warning], [
         lines && button("Lines", () => page.show(lines, period ?? {from: instant(linesFrom), to: nowNanoseconds()})),
         state !== "silenced" && button("Silence", () => openSilence({selector: selector(labels)}, page), !page.mayChange),
     ]);

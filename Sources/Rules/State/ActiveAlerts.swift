@@ -1,7 +1,7 @@
 import LogModel
 
 /// The alerts of one rule: a pure value, so that every order of events is tested without a clock.
-struct AlertBook: Equatable, Sendable {
+struct ActiveAlerts: Equatable, Sendable {
     /// By their labels.
     private(set) var alerts: [Labels: Alert] = [:]
     /// Those that have left without resolving, until the group takes them.
@@ -13,16 +13,18 @@ struct AlertBook: Equatable, Sendable {
 
     /// Takes in what the query has answered now.
     ///
+    /// - Parameter held: the alerts that must not resolve, with the reason.
     /// - Returns: how many are pending or firing.
-    mutating func take(_ found: [Alert], at time: Timestamp, pendingTime: Int64, keepFiringTime: Int64) -> Int {
+    mutating func take(_ found: [Alert], at time: Timestamp, pendingTime: Int64, keepFiringTime: Int64, held: [Labels: String] = [:]) -> Int
+    {
         for alert in found {
             if var known = alerts[alert.labels], known.state != .resolved {
                 (known.value, known.valueAt, known.series) = (alert.value, alert.valueAt, alert.series)
                 known.annotations = alert.annotations
                 known.missingSince = nil
                 alerts[alert.labels] = known
-            } else {
-                alerts[alert.labels] = alert
+            } else if let replaced = alerts.updateValue(alert, forKey: alert.labels), replaced.isResolutionDeferred {
+                abandoned.append(replaced)
             }
         }
         let there = Set(found.map(\.labels))
@@ -35,13 +37,15 @@ struct AlertBook: Equatable, Sendable {
                     alerts[labels] = nil
                     continue
                 case .resolved:
-                    if let resolvedAt = alert.resolvedAt, time.saturatingSubtract(resolvedAt) > Alert.resolvedAge { alerts[labels] = nil }
+                    let isOld = time.saturatingSubtract(alert.resolvedAt ?? time) > Alert.resolvedAge
+                    if isOld && !alert.isResolutionDeferred { alerts[labels] = nil }
                     continue
                 case .firing:
                     let since = alert.missingSince ?? time
+                    alert.annotate(Alert.heldAnnotation, held[labels])
                     if keepFiringTime > 0, time.saturatingSubtract(since) < keepFiringTime {
                         alert.missingSince = since
-                    } else {
+                    } else if held[labels] == nil {
                         alert.state = .resolved
                         alert.resolvedAt = time
                         alerts[labels] = alert
@@ -77,7 +81,8 @@ struct AlertBook: Equatable, Sendable {
             if let ended = alert.abandoned(at: time, reason: "the rule was changed") { abandoned.append(ended) }
             alerts[labels]?.state = .pending
             alerts[labels]?.firedAt = nil
-            alerts[labels]?.toldAt = [:]
+            alerts[labels]?.lastSentAt = [:]
+            alerts[labels]?.incidents = [:]
         }
     }
 
@@ -87,5 +92,17 @@ struct AlertBook: Equatable, Sendable {
         alerts[alert.labels]?.firedAt = time
     }
 
-    mutating func told(_ receiver: AlertReceiver, of labels: Labels, at time: Timestamp?) { alerts[labels]?.toldAt[receiver] = time }
+    /// Returns the firing alerts that ``take(_:at:pendingTime:keepFiringTime:held:)`` would resolve.
+    func ending(without found: Set<Labels>, at time: Timestamp, keepFiringTime: Int64) -> [Alert] {
+        alerts.values.filter { alert in
+            let missingFor = time.saturatingSubtract(alert.missingSince ?? time)
+            return alert.state == .firing && !found.contains(alert.labels) && missingFor >= keepFiringTime
+        }
+    }
+
+    mutating func update(_ labels: Labels, _ change: (inout Alert) -> Void) {
+        guard var alert = alerts[labels] else { return }
+        change(&alert)
+        alerts[labels] = alert
+    }
 }

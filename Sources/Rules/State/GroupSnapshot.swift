@@ -1,12 +1,33 @@
 import LogModel
 import LokiAPI
 
-/// What a group must know again after a restart, as text of the catalog: docs/format/catalog.md.
+/// What a group must know again after a restart, as text of the catalog: docs/format/rules.md.
 ///
 ///     {"v":1,"time":1795690800000000000,"rules":[{"kind":"alert","name":"Slow","labels":{},"alerts":[…],"series":[{…}]}]}
+public struct GroupSnapshot: Sendable {
+    public var run: GroupRun
+    public var outbox: NotificationOutbox
+
+    public init(_ run: GroupRun, outbox: NotificationOutbox = NotificationOutbox()) {
+        self.run = run
+        self.outbox = outbox
+    }
+
+    /// Continues where the group was; rules that have changed since restart, and their series end.
+    ///
+    /// - Parameter rules: the group's current rules.
+    public init(restoring text: String, into rules: GroupRun) throws(FormatError) {
+        run = rules.reset
+        outbox = NotificationOutbox()
+        outbox = try run.restore(text)
+    }
+
+    /// Nil: the group was never evaluated.
+    public var text: String? { run.snapshot(outbox: outbox) }
+}
+
 extension GroupRun {
-    /// Nil: it was never evaluated.
-    public var memory: String? {
+    fileprivate func snapshot(outbox: NotificationOutbox) -> String? {
         guard let lastTime else { return nil }
         var object = JSONObject()
         object.int("v", 1)
@@ -15,9 +36,9 @@ extension GroupRun {
         let timings = [(evaluatedAt, seconds)] + rules.map { ($0.evaluatedAt, $0.seconds) }
         object.raw("timings", Self.list(timings.map { Array("[\($0.map(String.init) ?? "null"),\($1)]".utf8) }))
         if let outbox = outbox.json { object.raw("outbox", outbox) }
-        object.raw("rules", Self.list(rules.map(\.memory)))
-        for (name, alerts) in [("abandoned", abandoned), ("self", selfAlerts.all), ("announced", announced.all)] where !alerts.isEmpty {
-            object.raw(name, Self.list(alerts.map(\.memory)))
+        object.raw("rules", Self.list(rules.map(\.snapshot)))
+        for (name, alerts) in [("abandoned", abandoned), ("self", failures.all), ("announced", announced.all)] where !alerts.isEmpty {
+            object.raw(name, Self.list(alerts.map(\.snapshot)))
         }
         if !orphans.isEmpty { object.raw("orphans", Self.list(orphans.sorted().map(Self.object))) }
         return String(decoding: object.closed, as: UTF8.self)
@@ -33,13 +54,10 @@ extension GroupRun {
         return object.closed
     }
 
-    /// Goes on where the group was; rules that have changed since begin anew, and their series end.
-    ///
-    /// - Throws: ``FormatError`` for what is no memory of a group: nothing of it is taken.
-    public mutating func remember(_ text: String) throws(FormatError) {
+    fileprivate mutating func restore(_ text: String) throws(FormatError) -> NotificationOutbox {
         var reader = JSONReader(Array(text.utf8))
         var time: Timestamp?
-        var known: [RuleMemory] = []
+        var known: [RuleSnapshot] = []
         var orphans: Set<Labels> = []
         var announced: [Alert] = []
         var (timings, outbox, abandoned, selfAlerts) = (JSONValue.null, NotificationOutbox(), [Alert](), [Alert]())
@@ -50,13 +68,13 @@ extension GroupRun {
             case "time": time = Int64(try reader.int())
             case "rules":
                 try reader.openArray()
-                while try reader.nextElement() { known.append(try RuleMemory(&reader, number: known.count)) }
+                while try reader.nextElement() { known.append(try RuleSnapshot(&reader, number: known.count)) }
             case "timings": timings = try JSONValue(next: &reader)
             case "outbox": outbox = try NotificationOutbox(JSONValue(next: &reader))
-            case "abandoned": abandoned = try RuleMemory.alerts(&reader)
-            case "self": selfAlerts = try RuleMemory.alerts(&reader)
-            case "announced": announced = try RuleMemory.alerts(&reader)
-            case "orphans": orphans = Set(try RuleMemory.sets(&reader))
+            case "abandoned": abandoned = try RuleSnapshot.alerts(&reader)
+            case "self": selfAlerts = try RuleSnapshot.alerts(&reader)
+            case "announced": announced = try RuleSnapshot.alerts(&reader)
+            case "orphans": orphans = Set(try RuleSnapshot.sets(&reader))
             default: try reader.skip()
             }
         }
@@ -64,35 +82,36 @@ extension GroupRun {
         func timing(_ number: Int) -> (Timestamp?, Double) {
             (timings[number]?[0]?.integer, timings[number]?[1].flatMap { Double($0.text) } ?? 0)
         }
-        (lastTime, self.outbox, self.abandoned, self.selfAlerts) = (time, outbox, abandoned, AlertBook(selfAlerts))
-        self.announced = AlertBook(announced)
+        (lastTime, self.abandoned, failures) = (time, abandoned, ActiveAlerts(selfAlerts))
+        self.announced = ActiveAlerts(announced)
         (evaluatedAt, seconds) = timing(0)
         for index in rules.indices {
             let rule = rules[index].rule
             let found = known.firstIndex { $0.kind == rule.kind.rawValue && $0.name == rule.name && $0.labels == Labels(rule.labels) }
             guard let found else { continue }
-            let memory = known.remove(at: found)
-            rules[index].book = AlertBook(memory.alerts)
-            rules[index].series = memory.series
-            rules[index].late.state = memory.late
-            rules[index].blindness = memory.blindness
-            let (start, seconds) = timing(memory.number + 1)
-            (rules[index].evaluatedAt, rules[index].seconds, rules[index].lastError) = (start, seconds, memory.error ?? "")
-            rules[index].health = start == nil ? .unknown : memory.error == nil ? .ok : .err
+            let stored = known.remove(at: found)
+            rules[index].book = ActiveAlerts(stored.alerts)
+            rules[index].series = stored.series
+            rules[index].late.state = stored.late
+            rules[index].blindness = stored.blindness
+            let (start, seconds) = timing(stored.number + 1)
+            (rules[index].evaluatedAt, rules[index].seconds, rules[index].lastError) = (start, seconds, stored.error ?? "")
+            rules[index].health = start == nil ? .unknown : stored.error == nil ? .ok : .err
         }
         abandon(known.flatMap(\.alerts), at: time ?? 0)
         self.orphans = known.reduce(into: orphans) { $0.formUnion($1.series) }
+        return outbox
     }
 }
 
 extension RuleRun {
-    fileprivate var memory: [UInt8] {
+    fileprivate var snapshot: [UInt8] {
         var object = JSONObject()
         object.string("kind", rule.kind.rawValue)
         object.string("name", rule.name)
         object.pairs("labels", rule.labels)
         if health == .err { object.string("error", lastError) }
-        if !book.all.isEmpty { object.raw("alerts", GroupRun.list(book.all.map(\.memory))) }
+        if !book.all.isEmpty { object.raw("alerts", GroupRun.list(book.all.map(\.snapshot))) }
         if let late = late.state.json { object.raw("late", late) }
         if !blindness.isEmpty { object.raw("blind", GroupRun.list(blindness.map(\.json))) }
         if !series.isEmpty { object.raw("series", GroupRun.list(series.sorted().map(GroupRun.object))) }
@@ -101,7 +120,7 @@ extension RuleRun {
 }
 
 extension Alert {
-    fileprivate var memory: [UInt8] {
+    fileprivate var snapshot: [UInt8] {
         var object = JSONObject()
         object.pairs("labels", labels.pairs)
         object.pairs("annotations", annotations)
@@ -113,7 +132,9 @@ extension Alert {
         for (name, time) in [("fired", firedAt), ("resolved", resolvedAt), ("missing", missingSince), ("value_at", valueAt)] {
             if let time { object.int(name, Int(time)) }
         }
-        for (receiver, time) in toldAt.sorted(by: { $0.key.rawValue < $1.key.rawValue }) { object.int(receiver.rawValue, Int(time)) }
+        for (receiver, time) in lastSentAt.sorted(by: { $0.key.rawValue < $1.key.rawValue }) { object.int(receiver.rawValue, Int(time)) }
+        if !incidents.isEmpty { object.pairs("incidents", incidents.map { Label($0.key.rawValue, $0.value) }.sorted()) }
+        if isResolutionDeferred { object.bool("deferred", true) }
         return object.closed
     }
 
@@ -122,9 +143,9 @@ extension Alert {
         try reader.openObject()
         while let key = try reader.nextKey() {
             switch key {
-            case "labels": labels = Labels(try RuleMemory.pairs(&reader))
-            case "of": series = Labels(try RuleMemory.pairs(&reader))
-            case "annotations": annotations = try RuleMemory.pairs(&reader)
+            case "labels": labels = Labels(try RuleSnapshot.pairs(&reader))
+            case "of": series = Labels(try RuleSnapshot.pairs(&reader))
+            case "annotations": annotations = try RuleSnapshot.pairs(&reader)
             case "value": value = Double(try reader.string()) ?? .nan
             case "state": state = State(rawValue: try reader.string()) ?? .pending
             case "active": activeAt = Int64(try reader.int())
@@ -132,15 +153,20 @@ extension Alert {
             case "resolved": resolvedAt = Int64(try reader.int())
             case "value_at": valueAt = Int64(try reader.int())
             case "missing": missingSince = Int64(try reader.int())
+            case "deferred": isResolutionDeferred = try JSONValue(next: &reader) == .boolean(true)
+            case "incidents":
+                for pair in try RuleSnapshot.pairs(&reader) {
+                    if let receiver = AlertReceiver(rawValue: pair.name) { incidents[receiver] = pair.value }
+                }
             default:
-                if let receiver = AlertReceiver(rawValue: key) { toldAt[receiver] = Int64(try reader.int()) } else { try reader.skip() }
+                if let receiver = AlertReceiver(rawValue: key) { lastSentAt[receiver] = Int64(try reader.int()) } else { try reader.skip() }
             }
         }
     }
 }
 
-/// One rule of a group's memory.
-private struct RuleMemory {
+/// One rule of a group's snapshot.
+private struct RuleSnapshot {
     let number: Int
     var error: String?
     var kind = ""

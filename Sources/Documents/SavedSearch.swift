@@ -4,7 +4,7 @@ import LokiAPI
 import ServerSupport
 
 /// A query, or a dashboard of queries, that a tenant's users share under a name (docs/format/saved-searches.md).
-public struct SavedSearch: Sendable {
+public struct SavedSearch: Document {
     public enum Kind: String, CaseIterable, Sendable {
         case search, dashboard
 
@@ -76,7 +76,7 @@ public struct SavedSearch: Sendable {
         return panels
     }
 
-    init(stored text: String) throws(FormatError) {
+    public init(id: String, stored text: String) throws(FormatError) {
         let bytes = Array(text.utf8)
         guard ChecksummedJSON.isIntact(bytes) else { throw FormatError(.invalid("checksum mismatch"), at: 0) }
         let json = try JSONValue(parsing: bytes)
@@ -95,7 +95,7 @@ public struct SavedSearch: Sendable {
 
     private var panelMembers: [(name: String, value: JSONValue)] { panels.map { [(name: "panels", value: JSONValue.array($0))] } ?? [] }
 
-    var stored: String {
+    public var stored: String {
         let members: [(name: String, value: JSONValue)] = [
             ("v", .number("\(Self.version)")), ("name", .text(name)), ("query", .text(query)), ("view", view), ("author", .text(author)),
             ("policy", .text(policy)), ("updated", .number("\(updated)")),

@@ -1,0 +1,110 @@
+import LogCatalog
+import LogModel
+import Logging
+import Synchronization
+
+/// A value that a ``DocumentTable`` stores as text.
+public protocol Document: Sendable {
+    init(id: String, stored text: String) throws
+    var stored: String { get }
+}
+
+public struct DocumentKey: Hashable, Sendable {
+    public var tenant: String
+    public var id: String
+
+    public init(_ tenant: String, _ id: String) {
+        self.tenant = tenant
+        self.id = id
+    }
+}
+
+/// The documents of one kind, of all tenants (docs/format/rules.md#documents). Each is a row of the
+/// catalog, which backups, moves and the nodes of a cluster share.
+public final class DocumentTable<Value: Document>: Sendable {
+    private struct Row {
+        let text: String
+        /// Nil: it is corrupt, or of a newer release.
+        let value: Value?
+    }
+
+    private let prefix: String
+    private let store: DocumentStore
+    private let log: Logger
+    /// By tenant and ID.
+    private let rows = Mutex<[String: [String: Row]]>([:])
+
+    /// It is empty until the store's next reading.
+    ///
+    /// - Parameter prefix: the name of a row is this and the ID.
+    public init(prefix: String, store: DocumentStore, log: Logger) {
+        self.prefix = prefix
+        self.store = store
+        self.log = log
+        store.subscribe { [weak self] in self?.update(from: $0) }
+    }
+
+    /// By ID; nil for a row that cannot be read.
+    public func rows(of tenant: String) -> [String: Value?] {
+        rows.withLock { $0[tenant] ?? [:] }.mapValues(\.value)
+    }
+
+    public func values(of tenant: String) -> [Value] { rows(of: tenant).values.compactMap(\.self) }
+
+    /// Of all tenants; nil for a row that cannot be read.
+    public var all: [DocumentKey: Value?] {
+        var all: [DocumentKey: Value?] = [:]
+        for (tenant, rows) in rows.withLock({ $0 }) {
+            for (id, row) in rows { all.updateValue(row.value, forKey: DocumentKey(tenant, id)) }
+        }
+        return all
+    }
+
+    /// Blocks until the change is durable. It must run in ``DocumentStore/exclusively(_:)``.
+    ///
+    /// - Parameter isConditional: fails with `changedConcurrently` if another node has changed one
+    ///   of these rows since the last reading.
+    public func commit(
+        _ values: [DocumentKey: Value], removing removed: [DocumentKey] = [],
+        isConditional: Bool = false
+    ) throws(CatalogError) {
+        var changed = values.mapValues { Row(text: $0.stored, value: $0) }
+        for key in removed where changed[key] == nil { changed[key] = Row(text: "", value: nil) }
+        let before = rows.withLock { $0 }
+        var change = RuleChange()
+        for (key, row) in changed {
+            let name = RuleGroupRecord.Key(tenant: key.tenant, namespace: "", name: prefix + key.id)
+            change.remembering[name] = row.text
+            if isConditional { change.expecting[name] = before[key.tenant]?[key.id]?.text ?? "" }
+        }
+        try store.commit(change)
+        rows.withLock { [changed] rows in
+            for (key, row) in changed {
+                rows[key.tenant, default: [:]][key.id] = row.text.isEmpty ? nil : row
+            }
+        }
+    }
+
+    private func update(from state: RuleState) {
+        let before = rows.withLock { $0 }
+        var current: [String: [String: Row]] = [:]
+        for (key, text) in state.memories where key.namespace.isEmpty && !text.isEmpty {
+            guard key.name.hasPrefix(prefix) else { continue }
+            let id = String(key.name.dropFirst(prefix.count))
+            let known = before[key.tenant]?[id]
+            current[key.tenant, default: [:]][id] = known?.text == text ? known : parse(text, id, key)
+        }
+        rows.withLock { [current] in $0 = current }
+    }
+
+    private func parse(_ text: String, _ id: String, _ key: RuleGroupRecord.Key) -> Row {
+        do {
+            return Row(text: text, value: try Value(id: id, stored: text))
+        } catch {
+            log.error(
+                "a row of the catalog is invalid, and has no effect",
+                metadata: ["tenant": "\(key.tenant)", "row": "\(key.name)", "error": "\(error)"])
+            return Row(text: text, value: nil)
+        }
+    }
+}

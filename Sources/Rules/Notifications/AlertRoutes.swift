@@ -1,0 +1,96 @@
+import LogModel
+import LogQL
+
+/// The alerts that one receiver takes. Without matchers, and unless it is a default, it takes all.
+public struct AlertRoute: Sendable {
+    public var matching: LabelMatching?
+    /// It takes the alerts that no receiver's matchers select.
+    public var isDefault = false
+
+    public init(matching: LabelMatching? = nil, isDefault: Bool = false) { (self.matching, self.isDefault) = (matching, isDefault) }
+
+    public var takesAll: Bool { matching == nil && !isDefault }
+    public var selector: String? { matching.map { LogQuery(matchers: $0.matchers).description } }
+}
+
+/// A receiver that is not an Alertmanager: a chat, a pager, e-mail, SNS or a webhook.
+public struct DirectReceiver: Sendable {
+    /// The value of `group_by` that makes every alert a group of its own.
+    public static let allLabels = "..."
+
+    public var name: String
+    public var wantsResolved: Bool
+    /// See ``Notification/context``.
+    public var wantsContext: Bool
+    /// Each notice opens or closes an incident.
+    public var hasIncidents = false
+    /// Nil: the alerts of a rule share their notifications.
+    public var groupBy: [String]?
+
+    public init(name: String, wantsResolved: Bool = true, wantsContext: Bool = false) {
+        self.name = name
+        self.wantsResolved = wantsResolved
+        self.wantsContext = wantsContext
+    }
+
+    /// Returns nil without `group_by`.
+    func groupLabels(of labels: Labels) -> Labels? {
+        guard let groupBy else { return nil }
+        return groupBy == [Self.allLabels] ? labels : Labels(labels.pairs.filter { groupBy.contains($0.name) })
+    }
+}
+
+/// The receivers of one tenant's alerts, and which alerts each takes.
+public struct AlertRoutes: Sendable {
+    public var alertmanagers: [String] = []
+    public var direct: [DirectReceiver] = []
+    /// A receiver that is not listed takes every alert.
+    public var byName: [String: AlertRoute] = [:]
+    public var resendDelay: Int64 = 60 * .nanosecondsPerSecond
+    public var directResendDelay: Int64 = 4 * 3600 * .nanosecondsPerSecond
+    public var externalLabels = Labels()
+    public var links = AlertLinks()
+
+    public init() {}
+
+    /// Returns the alert's labels with the external labels that it lacks.
+    public func outgoing(_ labels: Labels) -> Labels {
+        externalLabels.isEmpty ? labels : Labels(externalLabels.pairs + labels.pairs)
+    }
+
+    /// Returns the names of the receivers that take an alert.
+    public func receivers(of labels: Labels) -> [String] {
+        let labels = outgoing(labels)
+        let all = alertmanagers + direct.map(\.name)
+        guard labels["alertname"] == SelfAlertCondition.receiverFailing, let failing = labels["receiver"] else {
+            return select(from: all, labels)
+        }
+        // A failing receiver is not told about itself, which must not leave its failure unreported.
+        let others = all.filter { $0 != failing }
+        let selected = select(from: others, labels)
+        return selected.isEmpty && select(from: all, labels) == [failing] ? others : selected
+    }
+
+    private func select(from names: [String], _ labels: Labels) -> [String] {
+        let matched = names.filter { byName[$0]?.matching?.matches(labels) == true }
+        return names.filter { name in
+            let route = byName[name] ?? AlertRoute()
+            return route.takesAll || matched.contains(name) || route.isDefault && matched.isEmpty
+        }
+    }
+
+    func sends(_ labels: Labels, to name: String) -> Bool { byName.isEmpty || receivers(of: labels).contains(name) }
+
+    /// Whether an alert wakes somebody: by its severity, or because a pager's matchers select it.
+    func pages(_ labels: Labels) -> Bool {
+        if ["page", "critical"].contains(labels["severity"]?.lowercased()) { return true }
+        return direct.contains { $0.hasIncidents && byName[$0.name]?.matching?.matches(outgoing(labels)) == true }
+    }
+
+    /// Returns the labels of the firing alerts and self-alerts that no receiver takes, except silenced ones.
+    public func unrouted(in run: GroupRun, at time: Timestamp, silences: [Silence]) -> [Labels] {
+        if byName.isEmpty { return [] }
+        let firing = run.allAlerts.filter { $0.state == .firing }.map(\.labels)
+        return firing.filter { receivers(of: $0).isEmpty && !silences.cover(outgoing($0), at: time) }
+    }
+}

@@ -1,0 +1,169 @@
+import LogModel
+
+/// The part of a ``NotificationPlanner``'s work that concerns one direct receiver.
+struct DirectPlan {
+    private struct Item {
+        var source: AlertSource
+        var alert: Alert
+        var isRepeat = false
+    }
+
+    /// What the alerts of one notification have in common.
+    private enum Batch: Hashable {
+        case source(AlertSource)
+        case group(Labels)
+    }
+
+    private let planner: NotificationPlanner
+    private let receiver: DirectReceiver
+    private let record: AlertReceiver
+    /// The run before any direct receiver's plan has changed it.
+    private let before: GroupRun
+
+    private var routes: AlertRoutes { planner.routes }
+
+    init(_ planner: NotificationPlanner, receiver: DirectReceiver, before: GroupRun) {
+        self.planner = planner
+        self.receiver = receiver
+        self.before = before
+        record = .direct(receiver.name)
+    }
+
+    func notifications(_ run: inout GroupRun) -> [Notification] {
+        let firing = run.sources.flatMap { sendFiring(of: $0, in: &run) }
+        let resolved = sendResolved(in: &run)
+        let due = firing + (receiver.wantsResolved ? resolved : [])
+        if due.isEmpty { return [] }
+        let order = Dictionary(uniqueKeysWithValues: run.sources.enumerated().map { ($1, $0) })
+        let sorted = due.sorted {
+            (order[$0.source] ?? -1, $0.alert.labels) < (order[$1.source] ?? -1, $1.alert.labels)
+        }
+        let open = run.sources.flatMap { source in
+            let alerts = run.alerts(of: source) { $0.state == .firing && $0.lastSentAt[record] != nil }
+            return alerts.map { Item(source: source, alert: $0, isRepeat: true) }
+        }
+        let dueByBatch = Dictionary(grouping: sorted, by: batch)
+        let openByBatch = Dictionary(grouping: open, by: batch)
+        var seen: Set<Batch> = []
+        return sorted.map(batch).filter { seen.insert($0).inserted }.map { batch in
+            notification(batch, due: dueByBatch[batch] ?? [], open: openByBatch[batch] ?? [])
+        }
+    }
+
+    // MARK: what is due
+
+    private func sendFiring(of source: AlertSource, in run: inout GroupRun) -> [Item] {
+        let due = run.alerts(of: source) { $0.state == .firing && planner.isDue($0, for: receiver) }
+        guard let name = due.first?.name else { return [] }
+        let overflow = Incidents.key(named: Incidents.overflow(of: name), routes)
+        let open = run.alerts(of: source) { $0.state == .firing && $0.lastSentAt[record] != nil }
+        var room = Incidents.perRuleMax - open.count { $0.incidents[record] == nil }
+        // Otherwise an outage would open another incident for each series that recovers.
+        if open.contains(where: { $0.incidents[record] == overflow }) { room = 0 }
+        return due.map { alert in
+            var sent = alert
+            if receiver.hasIncidents && alert.lastSentAt[record] == nil {
+                let name = source.rule == nil ? alert.sharedIncident : nil
+                let named = name.map { Incidents.key(named: $0, routes) }
+                let shared = Incidents.groupKey(of: alert, at: receiver, routes) ?? named
+                sent.incidents[record] = shared ?? (room > 0 ? nil : overflow)
+                room -= 1
+            }
+            sent.lastSentAt[record] = planner.time
+            run.update(alert.labels, of: source) { $0 = sent }
+            return Item(source: source, alert: sent, isRepeat: alert.isKnown(to: record))
+        }
+    }
+
+    /// Returns the resolutions that close an incident. That of an alert whose incident another one
+    /// keeps open is dropped if this group will close it, and otherwise deferred: two groups that
+    /// resolve at once may each still see the other firing.
+    private func sendResolved(in run: inout GroupRun) -> [Item] {
+        let abandoned = Set(run.abandoned.map(\.name)).sorted().map(AlertSource.abandoned)
+        let ended = (abandoned + run.sources).flatMap { source in
+            let alerts = before.alerts(of: source) { $0.state == .resolved && isUnresolvedThere($0, source) }
+            return alerts.map { Item(source: source, alert: $0) }
+        }
+        if ended.isEmpty { return [] }
+        let own = Incidents(run.allAlerts, at: receiver, routes)
+        let others = Incidents(planner.otherAlerts(), at: receiver, routes)
+        var decided: Set<String> = []
+        var closing: [Item] = []
+        for item in ended {
+            let (alert, key) = (item.alert, key(of: item.alert))
+            let canWait = !abandoned.contains(item.source)
+            let isClosed = alert.isResolutionDeferred && others[key].closedAt >= alert.resolvedAt ?? .max
+            let isHandedOver = own[key].isOpen || !canWait && others[key].isOpen
+            if isHandedOver || isClosed && !others[key].isFiring || !decided.insert(key).inserted {
+                run.update(alert.labels, of: item.source) { $0.lastSentAt[record] = nil }
+            } else if canWait && (own[key].isFiring || others[key].isFiring) {
+                run.update(alert.labels, of: item.source) { $0.isResolutionDeferred = true }
+            } else {
+                run.update(alert.labels, of: item.source) { $0.lastSentAt[record] = planner.time }
+                closing.append(item)
+            }
+        }
+        return closing
+    }
+
+    private func isUnresolvedThere(_ alert: Alert, _ source: AlertSource) -> Bool {
+        // An alert can be abandoned in the instant in which it was sent.
+        if case .abandoned = source, !alert.isResolutionDeferred { return alert.lastSentAt[record] != nil }
+        return planner.isDue(alert, for: receiver)
+    }
+
+    private func key(of alert: Alert) -> String {
+        alert.incidents[record] ?? routes.outgoing(alert.labels).fingerprint
+    }
+
+    // MARK: notifications
+
+    private func batch(of item: Item) -> Batch {
+        receiver.groupLabels(of: routes.outgoing(item.alert.labels)).map(Batch.group) ?? .source(item.source)
+    }
+
+    /// - Parameter open: the batch's firing alerts that the receiver has been sent, now or before.
+    private func notification(_ batch: Batch, due: [Item], open: [Item]) -> Notification {
+        var notification = Notification(receivers: [receiver.name], notices: [])
+        if case .group(let labels) = batch { notification.groupLabels = labels }
+        notification.notices = receiver.hasIncidents ? incidentNotices(due, open: open) : due.map(notice)
+        guard receiver.wantsContext else { return notification }
+        let changed = Set(due.map(\.alert.labels))
+        let unchanged = open.filter { !changed.contains($0.alert.labels) }
+        notification.context = unchanged.prefix(Notification.contextMax).map(notice)
+        notification.omitted = unchanged.count - notification.context.count
+        return notification
+    }
+
+    /// Returns one notice for each incident.
+    private func incidentNotices(_ due: [Item], open: [Item]) -> [AlertNotice] {
+        let members = Dictionary(grouping: open) { key(of: $0.alert) }
+        var seen: Set<String> = []
+        return due.filter { seen.insert(key(of: $0.alert)).inserted }.map { item in
+            let firing = members[key(of: item.alert)] ?? []
+            guard item.alert.state == .firing, firing.count > 1 else { return notice(item) }
+            return AlertNotice(summarizing: firing.map(bareNotice), link: routes.links.alertsPage)
+        }
+    }
+
+    private func bareNotice(_ item: Item) -> AlertNotice {
+        var notice = AlertNotice(item.alert, externalLabels: routes.externalLabels, validUntil: planner.time)
+        notice.isRepeat = item.isRepeat
+        notice.incident = item.alert.incidents[record]
+        notice.link = routes.links.pageURL
+        return notice
+    }
+
+    private func notice(_ item: Item) -> AlertNotice {
+        var notice = bareNotice(item)
+        guard let rule = item.source.rule,
+            let lines = AlertLines(before.rules[rule].compiled, series: item.alert.series)
+        else { return notice }
+        let time = (item.alert.valueAt ?? notice.endsAt).saturatingSubtract(before.group.queryOffset)
+        notice.link = routes.links.link(to: lines, at: time)
+        if lines.isExact && !notice.isResolved {
+            notice.lineQuery = AlertNotice.LineQuery(lines: lines, time: time)
+        }
+        return notice
+    }
+}

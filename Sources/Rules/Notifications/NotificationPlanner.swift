@@ -1,0 +1,123 @@
+import LogModel
+
+/// Decides what is sent after one evaluation of a group.
+///
+/// Every change of state is included. Repeats are left out for a receiver that has a backlog, and
+/// while the group catches up.
+public struct NotificationPlanner {
+    /// A short failure is no reason to involve an Alertmanager's routing.
+    private static let selfAlertDelay: Int64 = 60 * .nanosecondsPerSecond
+
+    let routes: AlertRoutes
+    let time: Timestamp
+    private let interval: Int64
+    public var isCatchUp = false
+    /// The notifications of the group that still wait.
+    public var outbox = NotificationOutbox()
+    public var silences: [Silence] = []
+    /// Silences apply as of this moment.
+    public var now: Timestamp
+    /// Returns the ``GroupRun/allAlerts`` of the tenant's other groups.
+    public var otherAlerts: () -> [Alert] = { [] }
+
+    /// - Parameter time: of the evaluation.
+    public init(_ routes: AlertRoutes, at time: Timestamp, interval: Int64) {
+        self.routes = routes
+        self.time = time
+        self.interval = interval
+        now = time
+    }
+
+    /// Whether the plan depends on what other nodes may just have changed: silences and alerts.
+    public func hasNews(in run: GroupRun) -> Bool {
+        routes.direct.contains { receiver in
+            !run.abandoned.isEmpty
+                || run.allAlerts.contains { isDue($0, for: receiver) && !$0.isResolutionDeferred }
+        }
+    }
+
+    /// Returns what is due, and records it as sent: the caller adds it to the outbox.
+    public func plan(_ run: inout GroupRun) -> [Notification] {
+        var planned: [Notification] = []
+        for notification in planAlertmanagers(&run) { Self.add(notification, to: &planned) }
+        let before = run
+        for source in run.sources {
+            for alert in run.alerts(of: source, where: \.isResolutionDeferred) {
+                run.update(alert.labels, of: source) { $0.isResolutionDeferred = false }
+            }
+        }
+        for receiver in routes.direct {
+            let plan = DirectPlan(self, receiver: receiver, before: before)
+            for notification in plan.notifications(&run) { Self.add(notification, to: &planned) }
+        }
+        run.abandoned = []
+        for index in planned.indices { planned[index].addSilenceURLs(routes.links) }
+        return planned
+    }
+
+    /// A silenced alert stays due. One that was sent is resolved even while it is silenced, or after
+    /// its route has changed.
+    func isDue(_ alert: Alert, for receiver: DirectReceiver) -> Bool {
+        let key = AlertReceiver.direct(receiver.name)
+        guard alert.isDue(for: key, at: time, resendDelay: routes.directResendDelay) else { return false }
+        if alert.state == .resolved { return true }
+        if alert.isKnown(to: key) && !wantsRepeats(receiver.name) { return false }
+        let isSilenced = silences.cover(routes.outgoing(alert.labels), at: now)
+        return !isSilenced && routes.sends(alert.labels, to: receiver.name)
+    }
+
+    private func wantsRepeats(_ receiver: String) -> Bool {
+        let sinceRecovery = time.saturatingSubtract(outbox.recoveredAt[receiver] ?? .min)
+        let hasJustRecovered = sinceRecovery <= min(routes.resendDelay, routes.directResendDelay)
+        return !isCatchUp && !hasJustRecovered && outbox.count(for: receiver) == 0
+    }
+
+    /// Receivers that get the same notification share it.
+    private static func add(_ notification: Notification, to planned: inout [Notification]) {
+        var notification = notification
+        let receiver = notification.receivers[0]
+        notification.notices.removeAll { $0.isAboutFailure(of: receiver) }
+        if notification.notices.isEmpty { return }
+        // Joining an earlier one must not overtake what this receiver has been given since.
+        let first = planned.lastIndex { $0.receivers.contains(receiver) }.map { $0 + 1 } ?? 0
+        if let same = planned[first...].firstIndex(where: notification.hasSameContent) {
+            planned[same].receivers += notification.receivers
+        } else {
+            planned.append(notification)
+        }
+    }
+
+    private func planAlertmanagers(_ run: inout GroupRun) -> [Notification] {
+        if routes.alertmanagers.isEmpty { return [] }
+        let validity = 4 * min(max(interval, routes.resendDelay), EvaluationSlots.intervalMax)
+        let repeats = routes.alertmanagers.contains(where: wantsRepeats)
+        var notices: [AlertNotice] = []
+        for source in run.sources {
+            let query = source.rule.map { run.rules[$0].compiled.shownQuery }
+            let link = query.map(routes.links.explore) ?? routes.links.pageURL
+            let due = run.alerts(of: source) { isDueForAlertmanagers($0, isSelfAlert: query == nil) }
+            for alert in due where repeats || !alert.isKnown(to: .alertmanager) {
+                let validUntil = time.saturatingAdd(validity)
+                var notice = AlertNotice(alert, externalLabels: routes.externalLabels, validUntil: validUntil)
+                notice.isRepeat = alert.isKnown(to: .alertmanager)
+                notice.link = link
+                notices.append(notice)
+                run.update(alert.labels, of: source) { $0.lastSentAt[.alertmanager] = time }
+            }
+        }
+        return routes.alertmanagers.map { name in
+            let repeats = wantsRepeats(name)
+            let routed = notices.filter { (repeats || !$0.isRepeat) && routes.sends($0.labels, to: name) }
+            var notification = Notification(receivers: [name], notices: routed)
+            notification.validity = validity
+            return notification
+        }
+    }
+
+    private func isDueForAlertmanagers(_ alert: Alert, isSelfAlert: Bool) -> Bool {
+        guard alert.isDue(for: .alertmanager, at: time, resendDelay: routes.resendDelay) else { return false }
+        guard isSelfAlert && alert.lastSentAt[.alertmanager] == nil else { return true }
+        let isEarly = !alert.isUrgent && time.saturatingSubtract(alert.activeAt) <= Self.selfAlertDelay
+        return !isEarly && alert.state != .resolved
+    }
+}

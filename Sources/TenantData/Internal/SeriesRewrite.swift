@@ -1,0 +1,100 @@
+import LogModel
+import LogQL
+import LokiAPI
+
+/// Gives queries over stored series the meaning that they have in Prometheus (decision 0068).
+///
+/// A revision is no label, and an end marker no sample. `last_over_time` returns nothing for a
+/// series that has ended, and series of different names match in a binary operation.
+struct SeriesRewrite {
+    /// Whether the selectors can match only series. The result then has fewer stages, which the
+    /// engine evaluates on the column of numbers.
+    var readsOnlySeries = false
+
+    private static let plainLogfmt = Stage.logfmt(LogfmtStage())
+    private static let dropRevision = Stage.drop([LabelSelection(name: SampleLine.revisionField)])
+    private static let dropEnds = Stage.lineFilter(
+        LineFilter(operation: .notContains, alternatives: [.text(Array(SampleLine.end.utf8))]))
+
+    func rewritten(_ log: LogQuery) -> LogQuery {
+        guard Self.isSeries(log) else { return log }
+        return LogQuery(matchers: log.matchers, stages: [Self.dropEnds] + log.stages)
+    }
+
+    func rewritten(_ query: MetricQuery) -> MetricQuery {
+        switch query {
+        case .range(let range):
+            return Self.isSeries(range.log) ? rewritten(range) : query
+        case .vector(var vector):
+            vector.inner = rewritten(vector.inner)
+            return .vector(vector)
+        case .binary(var binary):
+            binary.matching = Self.matching(of: binary)
+            binary.left = rewritten(binary.left)
+            binary.right = rewritten(binary.right)
+            return .binary(binary)
+        case .labelReplace(var replace):
+            replace.inner = rewritten(replace.inner)
+            return .labelReplace(replace)
+        case .labelJoin(var join):
+            join.inner = rewritten(join.inner)
+            return .labelJoin(join)
+        case .function(var call):
+            call.inner = rewritten(call.inner)
+            return .function(call)
+        case .literal, .constantVector:
+            return query
+        }
+    }
+
+    private func rewritten(_ original: RangeAggregation) -> MetricQuery {
+        var range = original
+        let isParsed = range.log.stages.first == Self.plainLogfmt
+        let unwrapsValue = range.unwrap?.label == SampleLine.valueField
+        let isLast = range.operation == .lastOverTime && range.grouping == nil
+        let seesEnds = isParsed && unwrapsValue && isLast && range.unwrap?.conversion == Unwrap.Conversion.none
+        if isParsed { range.log.stages.replaceSubrange(0...0, with: parser(seesEnds: seesEnds)) }
+        // `unwrap` skips a line without its label.
+        let skipsEnds = unwrapsValue && original.log.stages.first?.isLogfmt == true
+        if !skipsEnds { range.log = rewritten(range.log) }
+        guard seesEnds else { return .range(range) }
+        let end = MetricQuery.literal(SampleLine.endValue)
+        return .binary(BinaryOperation(op: .notEqual, left: .range(range), right: end))
+    }
+
+    /// The stages that replace `logfmt`.
+    ///
+    /// - Parameter seesEnds: an end marker gets a value too.
+    private func parser(seesEnds: Bool) -> [Stage] {
+        let value = SampleLine.valueField
+        guard readsOnlySeries else {
+            let rename = LabelFormat(name: value, source: .label(SampleLine.endField))
+            return [Self.plainLogfmt, Self.dropRevision] + (seesEnds ? [.labelFormat([rename])] : [])
+        }
+        if seesEnds { return [.pattern("<_>=<\(value)> <_>")] }
+        return [.logfmt(LogfmtStage(extractions: [LabelExtraction(name: value, path: value)]))]
+    }
+
+    /// Ignores the name if the sides select different ones. `or` keeps it, to return both sides.
+    private static func matching(of binary: BinaryOperation) -> BinaryOperation.Matching? {
+        let label = InternalStream.series.label
+        let sides = [binary.left, binary.right].map(\.rangeAggregations)
+        let names = sides.map { side in
+            Set(side.filter { isSeries($0.log) }.flatMap(\.log.matchers).filter { $0.name == label })
+        }
+        let areExact = names.joined().allSatisfy { $0.operation == .equal }
+        let areVectors = !sides.contains(where: \.isEmpty)
+        guard names[0] != names[1], areExact, areVectors, binary.op != .or else { return binary.matching }
+        var matching = binary.matching ?? BinaryOperation.Matching(on: false, labels: [])
+        if !matching.on && !matching.labels.contains(label) { matching.labels.append(label) }
+        return matching
+    }
+
+    private static func isSeries(_ log: LogQuery) -> Bool {
+        InternalStream.selected(by: log.matchers) == [.series]
+    }
+}
+
+extension Stage {
+    fileprivate var isLogfmt: Bool { if case .logfmt = self { true } else { false } }
+}

@@ -17,6 +17,7 @@ final class GroupLoop: Sendable {
         var metrics: RulerMetrics
         var clock: WallClock
         var log: Logger
+        var startedAt: Timestamp
         var catchUpMax: Int64
         var catchUpDelay: Int64
     }
@@ -45,7 +46,18 @@ final class GroupLoop: Sendable {
                 return imports.all(of: key.tenant)
             }
         }
-        evaluation.gaps = data?.gaps
+        evaluation.testedLabels = { [state, clock = dependencies.clock] in
+            let planner = state.planner(at: clock.now(), interval: interval)
+            return planner.routes.testedLabels(silences: planner.silences, at: planner.now)
+        }
+        evaluation.gaps = { [state, slots, startedAt = dependencies.startedAt] since in
+            let rejected = await data?.gaps(since) ?? []
+            guard let last = state.inheritedTime, last < startedAt, since <= startedAt else { return rejected }
+            var gap = IngestGap(stream: nil, reason: "it was not running")
+            // It may have been running until the next evaluation was due.
+            gap.downtime = TimeRange(start: min(last.saturatingAdd(slots.interval), startedAt), end: startedAt)
+            return rejected + [gap]
+        }
         self.evaluation = evaluation
         var log = dependencies.log
         for (name, value) in [("tenant", key.tenant), ("namespace", key.namespace), ("group", key.name)] {

@@ -28,6 +28,10 @@ final class GroupState: Sendable {
         /// It is removed, and its last notifications have been planned.
         var isEnded = false
         var isForgotten = false
+        /// False: remote write gets no end markers.
+        var endsSeries = true
+        /// The last evaluation before this node has first taken the group.
+        var inheritedTime: Timestamp?
         /// The sequence numbers of the last notifications that were queued, and stored.
         var queued = 0
         var saved = 0
@@ -70,6 +74,7 @@ final class GroupState: Sendable {
     /// Whether a report has nothing to store.
     var isIdle: Bool { state.withLock { $0.run.announcedAlerts.isEmpty && !$0.outbox.hasDurable } }
     var isRemoved: Bool { state.withLock { $0.isRemoved } }
+    var inheritedTime: Timestamp? { state.withLock { $0.inheritedTime } }
     var isEnded: Bool { state.withLock { $0.isEnded } }
     var isFinished: Bool { state.withLock { $0.isEnded && $0.outbox.pending.isEmpty } }
     /// Whether the catalog has been told that it is finished.
@@ -104,6 +109,7 @@ final class GroupState: Sendable {
 
     /// Begins to evaluate it here, and sends what was left.
     func acquire() {
+        state.withLock { $0.inheritedTime = $0.inheritedTime ?? $0.run.lastTime }
         state.withLock { ($0.isOwned, $0.tenure, $0.queued, $0.saved) = (true, $0.tenure + 1, 0, $0.outbox.lastSequence) }
         writer.results.add(state.withLock { $0.run.takeUnrecordedEnds() }, of: key)
         queueNew(inheritedAt: refreshOwner == nil ? nil : clock.monotonic())
@@ -116,7 +122,7 @@ final class GroupState: Sendable {
         state.withLock { state in
             var run = fresh ?? GroupRun(empty: key.name)
             run.inherit(state.run, at: clock.now())
-            if !endsSeries { run.forgetEndedSeries() }
+            state.endsSeries = endsSeries
             if state.isRemoved { run.forgetLastTime() }
             if state.isOwned {
                 writer.results.add(run.transitions(since: state.run, at: clock.now()), of: key)
@@ -167,7 +173,7 @@ final class GroupState: Sendable {
     func commit(_ draft: Draft, isCatchUp: Bool) {
         let isNews = state.withLock { state -> Bool? in
             guard state.isOwned, state.version == draft.version, state.tenure == draft.tenure else { return nil }
-            writer.add(draft.samples, of: key, isCatchUp: isCatchUp)
+            writer.add(draft.samples.filter { state.endsSeries || !$0.isEnd }, of: key, isCatchUp: isCatchUp)
             writer.results.add(draft.samples, of: key, group: draft.run.group)
             writer.results.add(draft.run.transitions(since: state.run, at: draft.run.lastTime ?? clock.now()), of: key)
             let before = exchange(&state.run, with: draft.run)

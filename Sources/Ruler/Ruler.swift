@@ -39,6 +39,7 @@ public final class Ruler: Sendable {
     private let scheduler: WorkScheduler
     private let clock: WallClock
     private let log: Logger
+    private let startedAt: Timestamp
     public let documents: DocumentStore
     let stateWriter: RuleStateWriter
     public let notifier: Notifier
@@ -83,6 +84,7 @@ public final class Ruler: Sendable {
         self.tenants = tenants
         self.scheduler = scheduler
         self.clock = clock
+        startedAt = clock.now()
         (self.work, self.refreshWork) = (work, refreshWork)
         self.query = query
         self.log = log
@@ -242,14 +244,15 @@ public final class Ruler: Sendable {
             ) { [query] metric, time in await query(metric, time, key.tenant) },
             work: { [scheduler, tenants] in scheduler.work(.rule, tenant: key.tenant, limits: tenants.limits(of: [key.tenant])) },
             newestLine: { [newestLine] in await newestLine($0, $1, key.tenant) }, follow: { [documents] in await documents.follow() },
-            metrics: metrics, clock: clock, log: log, catchUpMax: config.ruler.catchUpMax, catchUpDelay: config.ruler.catchUpDelay)
+            metrics: metrics, clock: clock, log: log, startedAt: startedAt, catchUpMax: config.ruler.catchUpMax,
+            catchUpDelay: config.ruler.catchUpDelay)
         let data = data.withLock { $0 }?(key.tenant)
         let loop = GroupLoop(state, interval: config.ruler.evaluationInterval, dependencies, data: data, imports: imports)
         groups.withLock { $0[key] = Held(loop: loop, file: file, body: body) }
         loop.start(after: old)
     }
 
-    /// Its series end, unless it is the tenant's last group, as in Loki. Chats are told that its alerts have ended.
+    /// Its alerts and series end. As in Loki, remote write gets no end markers for a tenant's last group.
     private func uninstall(_ key: Key) {
         // A single node has no other occasion to forget the groups that are finished.
         if !documents.isShared {

@@ -121,6 +121,7 @@ private struct PagerWorld {
         var world = try PagerWorld(groups: 2)
         try await world.step([[1], []])
         try world.silence(#"{pod="p1"}"#, seconds: 9999)
+        try await world.step([[1], [1]])
         for _ in 0..<1000 { try await world.step([[], [1]]) }
         #expect(world.open.count == 1)
         for _ in 0..<2 { try await world.step([[], []]) }

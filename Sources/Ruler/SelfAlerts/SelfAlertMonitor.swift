@@ -101,7 +101,8 @@ final class SelfAlertMonitor: Sendable {
         let known = reports(of: nil)
         if sources.isHealthy { dependencies.notifier.confirmHealth() }
         let ruleFailures = sources.ruleFailures(routes: dependencies.notifier.routes(of:))
-        let shared = sources.sharedConditions(reports: known, authEnabled: dependencies.authEnabled, at: dependencies.clock.now())
+        let shared = sources.sharedConditions(
+            reports: known, authEnabled: dependencies.authEnabled, routes: dependencies.notifier.routes(of:), at: dependencies.clock.now())
         let (conditions, reports) = state.withLock { state in
             let conditions = ruleFailures.merging(deferring(shared, work: work, &state), uniquingKeysWith: +)
             for (tenant, found) in conditions where found.contains(where: { $0.state == .due }) {

@@ -61,7 +61,9 @@ struct SelfAlertSources: Sendable {
     /// By tenant, the conditions that several nodes may see at once.
     ///
     /// - Parameter reports: the stored self-alerts of all nodes.
-    func sharedConditions(reports: [GroupState], authEnabled: Bool, at now: Timestamp) -> [String: [SelfAlertCondition]] {
+    func sharedConditions(
+        reports: [GroupState], authEnabled: Bool, routes: (_ tenant: String) -> AlertRoutes, at now: Timestamp
+    ) -> [String: [SelfAlertCondition]] {
         var found: [String: [SelfAlertCondition]] = [:]
         for file in invalidFiles {
             let labels = Labels([Label("alertname", SelfAlertCondition.ruleFileInvalid), Label("namespace", file.namespace)])
@@ -76,9 +78,15 @@ struct SelfAlertSources: Sendable {
         }
         for source in server {
             let owner = source.tenant == Config.Audit.tenant ? nil : source.tenant
-            for tenant in owner.map({ [$0] }) ?? operatorTenants(authEnabled: authEnabled) {
-                found[tenant, default: []].append(source.condition)
+            var tenants = owner.map { [$0] } ?? operatorTenants(authEnabled: authEnabled)
+            let labels = source.condition.labels
+            // A page must not be lost because the pager serves named tenants, and another receiver all.
+            if authEnabled && owner == nil && labels["severity"] == "page" {
+                let isUnrouted = tenants.allSatisfy { routes($0).receivers(of: labels).isEmpty }
+                let others = Set(channels.compactMap(\.receiver.tenants.first)).filter { !routes($0).receivers(of: labels).isEmpty }
+                if isUnrouted && !others.isEmpty { tenants = others }
             }
+            for tenant in tenants { found[tenant, default: []].append(source.condition) }
         }
         return found
     }

@@ -81,6 +81,13 @@ public struct AlertRoutes: Sendable {
 
     func sends(_ labels: Labels, to name: String) -> Bool { byName.isEmpty || receivers(of: labels).contains(name) }
 
+    /// See ``RuleEvaluation/testedLabels``. Each costs a query of a rule that is over the series limit, so there are few.
+    public func testedLabels(silences: [Silence], at time: Timestamp) -> [String] {
+        let ofRoutes = Set(byName.values.compactMap(\.matching).flatMap(\.matchers).map(\.name) + direct.flatMap { $0.groupBy ?? [] })
+        let ofSilences = Set(silences.filter { $0.state(at: time) == .active }.flatMap(\.matching.matchers).map(\.name))
+        return Array((ofRoutes.sorted() + ofSilences.subtracting(ofRoutes).sorted()).prefix(16))
+    }
+
     /// Whether an alert wakes somebody: by its severity, or because a pager's matchers select it.
     func pages(_ labels: Labels) -> Bool {
         if ["page", "critical"].contains(labels["severity"]?.lowercased()) { return true }

@@ -8,7 +8,7 @@ public struct NotificationPlanner {
     /// A short failure is no reason to involve an Alertmanager's routing.
     private static let selfAlertDelay: Int64 = 60 * .nanosecondsPerSecond
 
-    let routes: AlertRoutes
+    public let routes: AlertRoutes
     let time: Timestamp
     private let interval: Int64
     public var isCatchUp = false

@@ -39,7 +39,7 @@ public struct SelfAlertCondition: Sendable {
     }
 
     /// Whether it is worth an alert. The stand-in for the alerts of a failing rule is so only if that rule pages.
-    public func isReported(to routes: AlertRoutes) -> Bool { labels[RuleFailure.label] != "rule_failing" || routes.pages(labels) }
+    public func isReported(to routes: AlertRoutes) -> Bool { labels[RuleFailure.label] != RuleFailure.failing || routes.pages(labels) }
 
     var alert: Alert {
         let annotations = ([Label("summary", summary ?? "")] + details).sorted()
@@ -67,9 +67,9 @@ extension AlertNotice {
 
 extension GroupRun {
     /// Notes which rules have failed in the evaluation at `time`. The third failure in a row is due; too many series are so after the
-    /// rule's `for`.
+    /// rule's `for`, or at once if its alerts were firing.
     public mutating func watchRules(namespace: String, at time: Timestamp, interval: Int64) {
-        var found: [Alert] = []
+        var found = rules.flatMap(\.keptStandIns)
         var overflowing: [Labels: Int64] = [:]
         for run in rules where run.health == .err {
             let name = run.rule.name
@@ -80,21 +80,27 @@ extension GroupRun {
             var condition = SelfAlertCondition(Labels(pairs.map { Label($0, $1) }), summary: summary, state: .pending, since: time)
             // Errors that differ only in a count or a position have the same cause.
             condition.cause = run.isUnavailable ? "unavailable" : run.lastError.cut(to: 200).filter { !$0.isNumber }
-            condition.incident = run.failure?.overflow == nil ? "failing " + condition.cause : Incidents.overflow(of: name)
+            let overflows = run.failure?.overflows ?? []
+            condition.incident = overflows.isEmpty ? "failing " + condition.cause : Incidents.overflow(of: name)
             found.append(condition.alert)
-            guard let failure = run.failure else { continue }
-            condition.labels = failure.labels
-            condition.labels[RuleFailure.label] = failure.overflow == nil ? "rule_failing" : "too_many_series"
-            if let overflow = failure.overflow {
-                condition.summary = overflow
+            guard let labels = run.failure?.labels else { continue }
+            condition.labels = Labels(labels.pairs + [Label(RuleFailure.label, RuleFailure.failing)])
+            if overflows.isEmpty { found.append(condition.alert) }
+            for overflow in overflows {
+                condition.labels = Labels(overflow.labels.pairs + labels.pairs + [Label(RuleFailure.label, RuleFailure.overflowing)])
+                condition.summary = overflow.summary
                 condition.cause = Incidents.overflow(of: name)
-                overflowing[condition.labels] = run.rule.pendingTime
+                overflowing[condition.labels] = run.wasFiring ? 0 : run.rule.pendingTime
+                found.append(condition.alert)
             }
-            found.append(condition.alert)
         }
         _ = failures.take(found, at: time, pendingTime: interval.saturatingMultiply(by: 2), keepFiringTime: 0)
         for (labels, pendingTime) in overflowing {
-            failures.update(labels) { if time.saturatingSubtract($0.activeAt) >= pendingTime { $0.state = .firing } }
+            failures.update(labels) { alert in
+                guard alert.state == .pending, time.saturatingSubtract(alert.activeAt) >= pendingTime else { return }
+                alert.state = .firing
+                alert.firedAt = time
+            }
         }
     }
 
@@ -104,7 +110,8 @@ extension GroupRun {
             // 0.3.0 announced these from the group, which therefore also resolves them.
             let state: SelfAlertCondition.State = !alert.lastSentAt.isEmpty ? .observed : alert.state == .firing ? .due : .pending
             var condition = SelfAlertCondition(
-                alert.labels, summary: alert.annotations.first?.value ?? "", state: state, since: alert.activeAt)
+                alert.labels, summary: alert.annotation("summary") ?? "", state: state, since: alert.activeAt)
+            condition.details = alert.annotations.filter { $0.name != "summary" }
             condition.cause = alert.cause
             condition.incident = alert.sharedIncident
             return condition

@@ -54,6 +54,11 @@ public struct GroupRun: Sendable {
         for index in rules.indices {
             let found = await rules[index].evaluate(at: time, offset: group.queryOffset, limit: group.limit, evaluation, tick)
             abandoned += exchange(&rules[index].book.abandoned, with: [])
+            let name = rules[index].rule.name
+            let standIns = failures.sorted {
+                $0.state == .firing && $0.name == name && $0.labels[RuleFailure.label] == RuleFailure.overflowing
+            }
+            rules[index].keptStandIns = await rules[index].keeping(standIns, at: time.saturatingSubtract(group.queryOffset), evaluation)
             guard let found else { continue }
             let now = Set(found.map(\.labels))
             ended.formUnion(rules[index].series.subtracting(now))
@@ -91,9 +96,6 @@ public struct GroupRun: Sendable {
             || rules.map(\.blindness) != other.rules.map(\.blindness)
             || rules.map(\.late.state.definition) != other.rules.map(\.late.state.definition)
     }
-
-    /// The series of removed rules get no end marks.
-    public mutating func forgetEndedSeries() { orphans = [] }
 
     /// Evaluations before now are not backfilled.
     public mutating func forgetLastTime() { lastTime = nil }

@@ -32,6 +32,8 @@ public struct RuleEvaluation: Sendable {
     public var late: LateSource?
     /// Returns the gaps that have lasted until this time or later. Nil in backtests and rule tests, which notify nobody.
     public var gaps: (@Sendable (_ since: Timestamp) async -> [IngestGap])?
+    /// Returns the names of the labels that the tenant's routes test, and then those that its silences do.
+    public var testedLabels: @Sendable () -> [String] = { [] }
 
     var isLive: Bool { gaps != nil }
 

@@ -15,6 +15,10 @@ public struct RuleRun: Sendable {
     public internal(set) var isUnavailable = false
     /// Set while an alerting rule fails; it is not stored.
     var failure: RuleFailure?
+    /// See ``keeping(_:at:_:)``.
+    var keptStandIns: [Alert] = []
+    /// Whether alerts were firing when the last evaluation began.
+    var wasFiring = false
     /// When its last evaluation began, by the clock.
     public internal(set) var evaluatedAt: Timestamp?
     public internal(set) var seconds = 0.0
@@ -61,6 +65,7 @@ public struct RuleRun: Sendable {
     ) async -> [RecordedSample]? {
         let start = evaluation.clock.now()
         isUnavailable = false
+        wasFiring = book.alerts.values.contains { $0.state == .firing }
         if tick == nil { late = LateRule() }
         let lateBefore = late.state
         let outcome: Result<[RecordedSample], Failure>
@@ -93,7 +98,9 @@ public struct RuleRun: Sendable {
     }
 
     /// Whether its alerts are sent. Those of a rule with an error of its own expire in an Alertmanager, as with Loki.
-    var isNotifying: Bool { rule.kind == .alert && (health == .ok || health == .err && (isUnavailable || failure?.overflow != nil)) }
+    var isNotifying: Bool {
+        rule.kind == .alert && (health == .ok || health == .err && (isUnavailable || failure?.overflows.isEmpty == false))
+    }
 
     private mutating func note(_ error: Failure, at time: Timestamp, _ evaluation: RuleEvaluation) async {
         failure = await RuleFailure(compiled, isOverLimit: error.isOverLimit, previous: failure, at: time, evaluation)

@@ -22,7 +22,7 @@ struct HealthReading {
     /// The self-alerts that fire on any node.
     let firing: [Alert]
     let storage: StorageWatch.Reading
-    let pushes: (refused: FailureEpisode?, limited: [String: FailureEpisode])
+    let pushes: PushOutages.Episodes
 
     private var config: Config { services.config }
     private var store: LogStore { services.store }
@@ -54,10 +54,14 @@ struct HealthReading {
     }
 
     var limitedTenants: [String: HealthStatus] {
-        byTenant { tenant, episode in
+        var found = byTenant { tenant, episode in
             let summary = "Pushes of tenant \(tenant) are rejected: \(episode.reason)"
             return episode.length >= FailureEpisode.patience ? .failing(summary) : .unknown
         }
+        for (tenant, episode) in pushes.invalid where episode.streak >= 3 * FailureEpisode.patience {
+            found[tenant] = .failing("Every push of tenant \(tenant) is rejected: \(episode.reason)")
+        }
+        return found
     }
 
     var stoppedTenants: [String: HealthStatus] {

@@ -50,7 +50,8 @@ struct StorageWatch {
 
     /// Returns why a WAL on the local disk has no room for pushes. Blocks.
     static func lackOfSpace(in store: LogStore, _ config: Config) -> String? {
-        config.keepsLog ? store.diskPlan.makeRoom(for: .push)?.description : nil
+        guard config.keepsLog, let error = store.diskPlan.makeRoom(for: .push) else { return nil }
+        return error.code == ENOSPC ? error.description : nil
     }
 
     /// Blocks on the disk.
@@ -105,7 +106,7 @@ struct StorageWatch {
         return space.freeBytes - config.storage.diskReserve < margin ? .unknown : .passing
     }
 
-    /// A directory that cannot be read makes ``lackOfSpace(in:_:)`` fail.
+    /// A directory that cannot be read is reported as a failure of the WAL.
     private func space() -> FileSystemSpace? { try? FileSystemSpace(at: config.storage.directory) }
 
     private mutating func diskFilling() -> HealthStatus {
@@ -139,6 +140,11 @@ struct StorageWatch {
         let directory = config.storage.directory + "/wal"
         if config.keepsLog && access(directory, W_OK) != 0 {
             return lasting("wal", "Cannot write to \(directory): \(String(cString: strerror(errno)))")
+        }
+        // Writes to a deleted file succeed. A flush saves the entries from memory, and begins a new file.
+        if config.keepsLog && metrics.headEntries > 0 && (try? SystemDisk().list(directory))?.isEmpty == true {
+            store.requestFlush()
+            return lasting("wal", "The files in \(directory) were deleted, so a crash would lose acknowledged lines")
         }
         let summary = "WAL writes fail or hang, so pushes are rejected. The server's log has the cause"
         let status = lasting("wal", walFailures?.streakStart == nil ? nil : summary)

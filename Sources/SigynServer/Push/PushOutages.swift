@@ -6,6 +6,14 @@ import Synchronization
 /// Follows the pushes that the server rejects for its own state or limits, and not for an error of
 /// the client. Self-alerts report them, and alerts do not resolve for lack of their lines.
 final class PushOutages: Sendable {
+    struct Episodes {
+        var refused: FailureEpisode?
+        /// By tenant.
+        var limited: [String: FailureEpisode]
+        /// By tenant, since its last stored push.
+        var invalid: [String: FailureEpisode]
+    }
+
     private struct Gap: Hashable {
         var reason: RejectionReason
         /// Nil: any stream.
@@ -18,6 +26,8 @@ final class PushOutages: Sendable {
         /// The time at which a push was stored again.
         var closed: [Gap: Timestamp] = [:]
         var limited: FailureEpisode?
+        /// The rejections by validation, which hold no alert.
+        var invalid: FailureEpisode?
     }
 
     private struct State {
@@ -48,16 +58,19 @@ final class PushOutages: Sendable {
     /// - Parameter streams: for a limit on streams, those that it has rejected.
     func rejected(_ reason: RejectionReason, tenant: String, streams: [Labels] = [], at now: Timestamp) {
         let gaps = Self.affectsAllStreams(reason) ? [nil] : streams.map(Optional.some)
-        if gaps.isEmpty { return }
+        let isInvalid = [400, 413].contains(reason.status) && ![.invalidRequest, .blocked].contains(reason) && !tenant.isEmpty
+        if gaps.isEmpty && !isInvalid { return }
         state.withLock { state in
             if Self.serverFaults.contains(reason) {
-                FailureEpisode.fail(&state.refused, reason: reason.explanation, at: now)
+                let text = reason.explanation + (tenant.isEmpty ? "" : " (tenant \(tenant))")
+                FailureEpisode.fail(&state.refused, reason: text, at: now)
             }
             guard state.tenants[tenant] != nil || state.tenants.count < Self.tenantsMax else { return }
             var own = state.tenants.removeValue(forKey: tenant) ?? Tenant()
             if Self.limits.contains(reason) {
                 FailureEpisode.fail(&own.limited, reason: reason.explanation, at: now)
             }
+            if isInvalid { FailureEpisode.fail(&own.invalid, reason: reason.explanation, at: now) }
             for stream in gaps {
                 let gap = Gap(reason: reason, stream: stream)
                 let isKnown = own.open[gap] != nil || own.closed[gap] != nil
@@ -75,6 +88,7 @@ final class PushOutages: Sendable {
             for name in [tenant, ""] {
                 guard var own = state.tenants.removeValue(forKey: name) else { continue }
                 own.limited?.succeed()
+                own.invalid = nil
                 for (gap, last) in exchange(&own.open, with: [:]) {
                     own.closed[gap] = Self.end(ofOpenGap: last, now: now)
                 }
@@ -104,7 +118,7 @@ final class PushOutages: Sendable {
     }
 
     /// Returns the episodes that go on, and forgets what is old.
-    func episodes(at now: Timestamp) -> (refused: FailureEpisode?, limited: [String: FailureEpisode]) {
+    func episodes(at now: Timestamp) -> Episodes {
         state.withLock { state in
             if state.refused?.isOver(at: now) == true { state.refused = nil }
             state.tenants = state.tenants.compactMapValues { tenant in
@@ -112,9 +126,12 @@ final class PushOutages: Sendable {
                 own.open = own.open.filter { now - $0.value <= Self.retention }
                 own.closed = own.closed.filter { now - $0.value <= Self.retention }
                 if own.limited?.isOver(at: now) == true { own.limited = nil }
-                return own.open.isEmpty && own.closed.isEmpty ? nil : own
+                if own.invalid?.isOver(at: now) == true { own.invalid = nil }
+                return own.open.isEmpty && own.closed.isEmpty && own.invalid == nil ? nil : own
             }
-            return (state.refused, state.tenants.compactMapValues(\.limited))
+            let tenants = state.tenants
+            return Episodes(
+                refused: state.refused, limited: tenants.compactMapValues(\.limited), invalid: tenants.compactMapValues(\.invalid))
         }
     }
 }

@@ -12,6 +12,8 @@ struct SeriesRewrite {
     var readsOnlySeries = false
 
     private static let plainLogfmt = Stage.logfmt(LogfmtStage())
+    private static let namedLogfmt = Stage.logfmt(
+        LogfmtStage(extractions: [LabelExtraction(name: SampleLine.valueField, path: SampleLine.valueField)]))
     private static let dropRevision = Stage.drop([LabelSelection(name: SampleLine.revisionField)])
     private static let dropEnds = Stage.lineFilter(
         LineFilter(operation: .notContains, alternatives: [.text(Array(SampleLine.end.utf8))]))
@@ -49,13 +51,14 @@ struct SeriesRewrite {
 
     private func rewritten(_ original: RangeAggregation) -> MetricQuery {
         var range = original
-        let isParsed = range.log.stages.first == Self.plainLogfmt
+        let first = range.log.stages.first
+        let isParsed = first == Self.plainLogfmt || first == Self.namedLogfmt
         let unwrapsValue = range.unwrap?.label == SampleLine.valueField
         let isLast = range.operation == .lastOverTime && range.grouping == nil
         let seesEnds = isParsed && unwrapsValue && isLast && range.unwrap?.conversion == Unwrap.Conversion.none
-        if isParsed { range.log.stages.replaceSubrange(0...0, with: parser(seesEnds: seesEnds)) }
+        if isParsed, let first { range.log.stages.replaceSubrange(0...0, with: replacing(first, seesEnds: seesEnds)) }
         // `unwrap` skips a line without its label.
-        let skipsEnds = unwrapsValue && original.log.stages.first?.isLogfmt == true
+        let skipsEnds = unwrapsValue && first?.isLogfmt == true
         if !skipsEnds { range.log = rewritten(range.log) }
         guard seesEnds else { return .range(range) }
         let end = MetricQuery.literal(SampleLine.endValue)
@@ -65,14 +68,15 @@ struct SeriesRewrite {
     /// The stages that replace `logfmt`.
     ///
     /// - Parameter seesEnds: an end marker gets a value too.
-    private func parser(seesEnds: Bool) -> [Stage] {
-        let value = SampleLine.valueField
-        guard readsOnlySeries else {
-            let rename = LabelFormat(name: value, source: .label(SampleLine.endField))
-            return [Self.plainLogfmt, Self.dropRevision] + (seesEnds ? [.labelFormat([rename])] : [])
+    private func replacing(_ logfmt: Stage, seesEnds: Bool) -> [Stage] {
+        let (value, end) = (SampleLine.valueField, SampleLine.endField)
+        if readsOnlySeries { return [seesEnds ? .pattern("<_>=<\(value)> <_>") : Self.namedLogfmt] }
+        guard logfmt == Self.plainLogfmt else {
+            let rename = Stage.lineFormat(#"{{ regexReplaceAll "^\#(end)=" __line__ "\#(value)=" }}"#)
+            return seesEnds ? [rename, logfmt] : [logfmt]
         }
-        if seesEnds { return [.pattern("<_>=<\(value)> <_>")] }
-        return [.logfmt(LogfmtStage(extractions: [LabelExtraction(name: value, path: value)]))]
+        let rename = Stage.labelFormat([LabelFormat(name: value, source: .label(end))])
+        return [logfmt, Self.dropRevision] + (seesEnds ? [rename] : [])
     }
 
     /// Ignores the name if the sides select different ones. `or` keeps it, to return both sides.

@@ -10,10 +10,9 @@ import Testing
     private static let second = Timestamp.nanosecondsPerSecond
 
     @Test func `every row has a self-alert, or names a row that has one`() {
-        for alert in HealthAlert.all {
-            guard case .covered(let other) = alert.selfAlert else { continue }
-            #expect(HealthAlert.all.first { $0.name == other }?.selfAlertName != nil, "\(alert.name)")
-        }
+        let named = HealthAlert.all.compactMap { alert in if case .covered(let other) = alert.selfAlert { other } else { String?.none } }
+        let reporting = HealthAlert.all.filter { $0.selfAlertName != nil }.map(\.name)
+        #expect(!named.isEmpty && Set(named).isSubset(of: reporting))
         let ofRuler = [
             SelfAlertCondition.ruleFailing, SelfAlertCondition.ruleBlind, SelfAlertCondition.ruleFileInvalid,
             SelfAlertCondition.receiverFailing,
@@ -21,7 +20,7 @@ import Testing
         #expect(Set(HealthAlert.all.compactMap(\.selfAlertName)).isSuperset(of: ofRuler))
     }
 
-    /// Returns the hours that are left after each of `minutes`, for a disk whose use is `used(seconds)`.
+    /// Returns the hours that are left after `minutes`, for a disk whose use is `used(seconds)`.
     private func forecast(gigabytes: Int, after minutes: Int, used: (Int) -> Int) -> Double? {
         var forecast = DiskForecast()
         for seconds in stride(from: 0, through: minutes * 60, by: 10) {

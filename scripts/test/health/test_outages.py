@@ -121,6 +121,28 @@ class DiskTests(OutageTest):
         self.recover()
         self.until(lambda: node.lines('{__alert__="SigynDiskFull"} |= "resolved"'), "the self-alert has a history")
 
+    def test_downtime_longer_than_the_range(self):
+        self.single_node(is_local=True)
+        node = self.start("node")
+        self.fire(node)
+        node.stop(kill=True)
+        time.sleep(RANGE_SECONDS + 2)
+        node.start()
+        self.until(lambda: node.metric("sigyn_rule_evaluations_total") > RANGE_SECONDS + 4)
+        self.recover()
+
+    def test_deleted_wal_files(self):
+        self.single_node(is_local=True)
+        node = self.start("node")
+        node.push_line("before").checked("the push")
+        for path in (node.data / "wal").iterdir():
+            path.unlink()
+        self.until(lambda: node.metric("sigyn_flushes_total"), equals=1)
+        node.push_line("after").checked("the push")
+        node.stop(kill=True)
+        node.start()
+        self.assertEqual(node.lines('{job="test"}'), ["before", "after"])
+
     def test_a_segment_that_a_query_finds_damaged(self):
         self.single_node(is_local=True)
         node = self.start("node")
@@ -157,6 +179,12 @@ class LimitTests(OutageTest):
         self.assertIn("daily_ingestion_quota", self.firing(node)["Errors"]["annotations"]["sigyn_held"])
         self.write("overrides.yaml", {"overrides": {}})
         self.recover()
+
+    def test_validation_that_rejects_everything(self):
+        self.single_node(is_local=True)
+        node = self.start("node", {"limits.enforced_labels": "team"})
+        self.until(lambda: node.push_line("a line") and self.chat.count("limits.enforced_labels"), equals=1)
+        self.assertEqual(self.incidents(), {})
 
 
 class BucketTests(OutageTest):

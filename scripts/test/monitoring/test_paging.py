@@ -37,6 +37,32 @@ class PagingTests(ReceiverTest):
         self.until(self.open_incidents, equals=0)
         self.assertEqual(len(self.triggers()), 11)
 
+    def test_routes_and_silences_on_labels_of_the_series_apply_above_the_limit(self):
+        self.start(pagerduty=[self.hook("pager", routing_key="key", matchers='{zone="z0"}')], webhooks=[self.hook("hook")])
+        self.client.send("POST", SIGYN + "silences", {"matchers": '{zone="z1"}', "duration": "1h", "comment": "known"}).checked("silence")
+        self.fail(range(600))
+        self.fire("Errors", BY_POD % "1h")
+        self.until(lambda: self.triggers() and ("Errors", "firing") in self.endpoint.changes("hook"))
+        [payload] = self.triggers().values()
+        self.assertIn("holds for 300 series", payload["summary"])
+        alerts = [alert["labels"] for body in self.endpoint.bodies("hook") for alert in body["alerts"]]
+        self.assertEqual({labels["zone"] for labels in alerts if labels["alertname"] == "Errors"}, {"z0"})
+
+    def test_an_incident_is_open_on_both_sides_of_a_groups_limit(self):
+        self.start(pagerduty=self.pager())
+        rule = {"alert": "Errors", "expr": BY_POD % "2s", "labels": PAGE, "for": "4s"}
+        self.client.send("POST", LOKI + "rules/test", {"name": "g", "interval": "2s", "limit": 5, "rules": [rule]}).checked("the rule")
+        self.until(lambda: self.fail(range(3)) or self.open_incidents(), equals=3)
+        self.until(lambda: self.fail(range(50)) or self.open_incidents(), equals=1)
+        self.until(lambda: self.fail(range(3)) or self.open_incidents(), equals=3)
+        actions = [event["event_action"] for event in self.endpoint.bodies("pager")]
+        self.assertEqual(actions[-4:], ["trigger"] * 3 + ["resolve"])
+
+    def test_a_page_of_the_server_finds_a_pager_that_serves_one_tenant(self):
+        receivers = {"pagerduty": self.pager(tenants=["a"]), "webhooks": [self.hook("minor", matchers='{severity="warning"}')]}
+        self.node(ruler__receivers_file=self.write("receivers.yaml", receivers), storage__disk_reserve="1000000GiB")
+        self.until(lambda: [payload["class"] for payload in self.triggers().values()], equals=["SigynDiskFull"])
+
     def test_only_a_paging_rule_pages_when_it_fails(self):
         self.start(pagerduty=self.pager(), webhooks=[self.hook("rest", default=True)])
         self.client.push_line("not JSON", app="shop").checked("the push")

@@ -201,6 +201,8 @@ class SeriesTest(SharingTest):
         self.until(lambda: client.number(total), equals=4)
         self.assertEqual(client.number(f'sum({values("app:lines", "min")})'), 7)
         self.assertEqual({line for *_, line in entries(client, '{__metric__="app:lines"}')}, {"value=3", "value=4"})
+        client.send("DELETE", LOKI + "rules/shop").checked("the removal")
+        self.until(lambda: client.number(total), equals=0)
 
     def test_ends_and_revisions_equal_a_model_in_both_modes(self):
         client, rng = User(self.node(), tenant="a"), random.Random(4)
@@ -215,8 +217,10 @@ class SeriesTest(SharingTest):
         windows = {(pod, step): [model[pod, minute] for minute in range(step - 4, step + 1) if (pod, minute) in model]
                    for pod in "abc" for step in range(121)}
         samples = {key: [value for value in window if value is not None] for key, window in windows.items()}
+        latest = {key: window[-1] for key, window in windows.items() if window and window[-1] is not None}
         expected = {
-            values("load"): {key: window[-1] for key, window in windows.items() if window and window[-1] is not None},
+            values("load"): latest,
+            values("load", stages="value"): latest,
             values("load", "sum"): {key: sum(found) for key, found in samples.items() if found},
             'count_over_time({__metric__="load"}[5m])': {key: len(found) for key, found in samples.items() if found},
         }

@@ -3,7 +3,7 @@ import LogQL
 
 extension MetricQuery {
     /// The matchers of the query's selectors that evidently hold for all of its results.
-    var resultMatchers: [Matcher] {
+    public var resultMatchers: [Matcher] {
         switch self {
         case .range(let range):
             var known = range.log.matchers.filter { matcher in !range.log.stages.contains { $0.mayChange(matcher.name) } }

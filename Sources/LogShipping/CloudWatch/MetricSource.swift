@@ -30,8 +30,8 @@ final class MetricSource: Source {
     private var listing: (queries: [MetricsClient.Query], time: Timestamp)?
     /// The data points that the next poll reads again.
     private var sent: [MetricsClient.Query: [Timestamp: Sent]] = [:]
-    /// Until then, a data point may have been sent before a restart.
-    private var hasPolled = false
+    /// True from a restart until the first poll has ended.
+    private var mayHaveSentBefore = false
     /// The names of the expectations that the last listing has not met.
     private var unmatched: Set<String> = []
 
@@ -49,6 +49,7 @@ final class MetricSource: Source {
             throw ConfigError("\(path) is corrupt; remove it to \(Self.remedy)")
         }
         completeUntil = saved
+        mayHaveSentBefore = true
     }
 
     func run() {
@@ -89,7 +90,7 @@ final class MetricSource: Source {
             start = time.end
         }
         sent = sent.mapValues { $0.filter { $0.key >= open - period } }.filter { !$0.value.isEmpty }
-        hasPolled = true
+        mayHaveSentBefore = false
     }
 
     /// - Parameter isRecent: metrics without data in the last three hours are not needed, and would be charged for.
@@ -129,7 +130,7 @@ final class MetricSource: Source {
         // The time orders the revisions across restarts without any state.
         let seconds = Int(flow.world.clock.now() / .nanosecondsPerSecond)
         for point in points where known[point.time]?.value.bitPattern != point.value.bitPattern {
-            let least = known[point.time].map { $0.revision + 1 } ?? (hasPolled ? nil : 0)
+            let least = known[point.time].map { $0.revision + 1 } ?? (mayHaveSentBefore ? 0 : nil)
             let revision = least.map { max($0, seconds) } ?? 0
             if point.time >= oldest { known[point.time] = Sent(value: point.value, revision: revision) }
             flow.begin(&record, labels: labels, time: point.time)

@@ -57,7 +57,9 @@ enum QueryRoutes {
         guard isName, parameters.query.first?.isNumber == false else {
             throw APIError(400, "invalid query: expected the name of a series; for anything else, send LogQL to /loki/api/v1/query")
         }
-        parameters.query = #"last_over_time({__metric__="\#(parameters.query)"} | logfmt | unwrap value [5m])"#
+        // logship stores a sample of CloudWatch only when it has settled, which takes longer than five minutes.
+        let window = parameters.query.hasPrefix("aws_") ? "15m" : "5m"
+        parameters.query = #"last_over_time({__metric__="\#(parameters.query)"} | logfmt | unwrap value [\#(window)])"#
         return .pieces(try await call.queries().instant(parameters, mode: mode(call), over: call.source(), in: call.work))
     }
 

@@ -26,6 +26,8 @@ EXEMPT = {
     "names what fills it": "a self-alert; health.test_outages runs doctor on a full disk",
     "`sigyn check --deep` names it": "a self-alert; the scenarios for corrupt segments begin with that command",
     "`sigyn retention status` has the details": "a self-alert; the command changes nothing",
+    "A delete request is stuck;": "a Prometheus rule; health.test_cluster runs doctor on a stuck request",
+    "Run `logq receivers unrouted`": "a Prometheus rule; monitoring.test_receivers runs the command",
     "put the secret in its place": "names the origin of a mistake",
     "only works with `logship lambda`": "names the command that a setting belongs to",
     "was made without --segments": "names the origin of a backup",

@@ -20,7 +20,7 @@ MODEL = botocore.session.get_session().get_service_model("cloudwatch")
 def stored(server):
     """Labels, seconds and value of each sample."""
     entries = server.entries('{__metric__=~".+"}', CATEGORIZED, since="15d")
-    return [(labels, at / SECOND, float(line.removeprefix("value="))) for at, labels, line in entries]
+    return [(labels, at / SECOND, float(line.removeprefix("value=").split()[0])) for at, labels, line in entries]
 
 
 class MetricsTest(ProcessTest):

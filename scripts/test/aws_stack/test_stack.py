@@ -63,7 +63,7 @@ class StackTest(ProcessTest):
     def check_metrics_task(self, node):
         self.cloud.client("cloudwatch").put_metric_data(Namespace="AWS/EC2", MetricData=[{
             "MetricName": "CPUUtilization", "Dimensions": [{"Name": "InstanceId", "Value": "i-1"}], "Value": 42,
-            "Timestamp": time.time() - 120}])
+            "Timestamp": time.time() - 360}])
         container, variables = self.container("MetricsTask")
         variables |= {variable["name"]: variable["value"] for variable in container["environment"]}
         variables |= {"STATE_DIR": str(self.directory), "SIGYN_URL": node.url}

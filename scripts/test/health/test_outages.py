@@ -66,6 +66,8 @@ class OutageTest(HealthTest):
         self.assertEqual({event["event_action"] for event in self.chat.bodies("pager") if event["dedup_key"] == self.key}, {"trigger"})
 
     def assert_no_heartbeat(self):
+        # The last health check that has passed is valid for a moment.
+        time.sleep(2)
         count = len(self.chat.bodies("beat"))
         time.sleep(3)
         self.assertEqual(len(self.chat.bodies("beat")), count)

@@ -87,5 +87,6 @@ class MonitoringTests(ProcessTest):
         def query(text):
             return Client(prometheus.url).get("/api/v1/query", query=text)["data"]["result"]
 
-        self.until(lambda: {series["metric"]["alertname"] for series in query("ALERTS")}, equals={"SigynDiskLow", "SigynDiskFull"})
+        self.until(lambda: {series["metric"]["alertname"] for series in query("ALERTS")},
+                   equals={"SigynDiskLow", "SigynDiskFilling", "SigynDiskFull"})
         self.assertEqual([float(series["value"][1]) for series in query("sigyn_disk_size_bytes")], [size])

@@ -38,7 +38,7 @@ struct SelfAlertSources: Sendable {
     var isHealthy: Bool {
         let runs = groups.filter { !$0.isRemoved }.map(\.run.rules).filter { !$0.isEmpty }
         let isUnavailable = runs.contains { $0.allSatisfy { $0.health == .err && $0.isUnavailable } }
-        let allRulesFail = !runs.isEmpty && runs.joined().allSatisfy { $0.health == .err }
+        let allRulesFail = !runs.isEmpty && runs.joined().allSatisfy { $0.health == .err && !$0.isOverLimit }
         let failures = channels.filter(\.receiver.kind.takesAlerts).map(\.status.failures.values)
         let allReceiversFail = !failures.isEmpty && failures.allSatisfy { $0.contains { $0.isLasting && !$0.isSettled } }
         return !server.contains(where: \.stopsHeartbeat) && !isUnavailable && !allRulesFail && !allReceiversFail

@@ -97,9 +97,12 @@ public struct RuleRun: Sendable {
         }
     }
 
+    /// Whether it fails only because its condition holds for too many series, which a stand-in reports.
+    public var isOverLimit: Bool { failure?.overflows.isEmpty == false }
+
     /// Whether its alerts are sent. Those of a rule with an error of its own expire in an Alertmanager, as with Loki.
     var isNotifying: Bool {
-        rule.kind == .alert && (health == .ok || health == .err && (isUnavailable || failure?.overflows.isEmpty == false))
+        rule.kind == .alert && (health == .ok || health == .err && (isUnavailable || isOverLimit))
     }
 
     private mutating func note(_ error: Failure, at time: Timestamp, _ evaluation: RuleEvaluation) async {

@@ -13,14 +13,18 @@ public struct AlertTransition: Sendable {
         return labels
     }
 
+    /// - Parameter namespace: empty for a self-alert. One about a rule may quote any stream of the tenant, so its summary is not stored:
+    ///   its labels would not restrict who reads it, nor select it for erasure.
     public func line(namespace: String, group: String) -> String {
-        JSONValue.members([
+        let keepsSummary = !namespace.isEmpty || alert.isOfServer
+        let summary = keepsSummary ? alert.annotation("summary") : nil
+        return JSONValue.members([
             ("state", .text(isFiring ? "firing" : "resolved")),
             ("namespace", .text(namespace)),
             ("group", .text(group)),
             ("value", alert.value.isFinite ? .number(GoNumber.general(alert.value, limit: 21)) : .null),
             ("active_at", .text(RFC3339.text(alert.activeAt, fractionDigits: 3))),
-            ("summary", .text(alert.annotations.first { $0.name == "summary" }?.value.cut(to: 4096) ?? "")),
+            ("summary", .text(summary?.cut(to: 4096) ?? "")),
         ]).text
     }
 }

@@ -77,6 +77,8 @@ class PagingTests(ReceiverTest):
         self.assertEqual(payload["severity"], "critical")
         self.assertIn("cannot be evaluated", payload["summary"])
         self.assertNotIn("Minor", names())
+        self.until(lambda: self.client.lines('{__alert__="SigynRuleFailing"}'))
+        self.assertEqual({json.loads(line)["summary"] for line in self.client.lines('{__alert__=~".+"}')}, {""})
 
     def test_group_by_joins_rules_and_groups(self):
         self.start(pagerduty=self.pager(group_by=["zone"]), webhooks=[self.hook("hook", group_by=["zone"])])

@@ -237,11 +237,11 @@ tenants: build    ## test the flush of many small tenants [TENANTS=10000]
 ##@ Benchmarks (variables of each suite: docs/performance.md)
 
 SUITE  = standard
-SUITES := standard week cliffs analytics shapes remote insight changes ship rules new-errors series policy grpc bulk redaction latency steady
+SUITES := standard files week cliffs analytics shapes remote insight changes ship rules new-errors series policy grpc bulk redaction latency steady
 $(if $(filter-out $(SUITES),$(SUITE))$(filter-out 1,$(words $(SUITE))),$(error invalid SUITE "$(SUITE)": expected one of $(SUITES)))
 .PHONY: $(SUITES:%=bench-%)
 
-bench: bench-$(SUITE) ## measure CPU, memory, disk and latency [SUITE=standard|week|cliffs|analytics|shapes|remote|insight|changes|ship|rules|new-errors|series|policy|grpc|bulk|redaction|latency|steady]
+bench: bench-$(SUITE) ## measure CPU, memory, disk and latency [SUITE=standard|files|week|cliffs|analytics|shapes|remote|insight|changes|ship|rules|new-errors|series|policy|grpc|bulk|redaction|latency|steady]
 
 bench-standard: server
 	@scripts/setup/system-packages bench
@@ -252,6 +252,11 @@ else
 	@scripts/setup/python scripts/bench/bench.py --binaries $(BINARIES) $(PEER_PROGRAMS) $(if $(BYTES),--bytes $(BYTES)) \
 	  $(if $(LOGHUB),--loghub $(LOGHUB)) $(ARGS)
 endif
+
+bench-files: $(if $(DIR),server logship-program)
+	$(if $(DIR),,$(error SUITE=files needs a folder of log files: set DIR))
+	@$(TIMED) bench-files scripts/setup/python -m files $(BINARIES) "$(DIR)" $(if $(VLOGS),--vlogs-bin $(abspath $(VLOGS))) \
+	  $(if $(MB),--megabytes $(MB)) $(ARGS)
 
 bench-week: server
 	@$(TIMED) bench-week scripts/setup/python -m week $(BINARIES) $(if $(VLOGS),--vlogs-bin $(abspath $(VLOGS))) $(if $(GB),--gigabytes $(GB)) \

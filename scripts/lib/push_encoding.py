@@ -24,9 +24,10 @@ def field(number: int, content: bytes | str) -> bytes:
     return _SHORT_VARINTS[number << 3 | 2] + (_SHORT_VARINTS[size] if size < 1 << 14 else varint(size)) + data
 
 
-def loki_entry(time: int, line: bytes | str) -> bytes:
+def loki_entry(time: int, line: bytes | str, metadata: Iterable[tuple[str, str]] = ()) -> bytes:
     """Encodes an entry as a field of its stream. The time is in nanoseconds."""
-    return field(2, field(1, b"\x08" + varint(time // SECOND) + b"\x10" + varint(time % SECOND)) + field(2, line))
+    pairs = b"".join(field(3, field(1, name) + field(2, value)) for name, value in metadata) if metadata else b""
+    return field(2, field(1, b"\x08" + varint(time // SECOND) + b"\x10" + varint(time % SECOND)) + field(2, line) + pairs)
 
 
 def loki_stream(labels: Iterable[tuple[str, str]], entries: Iterable[bytes]) -> bytes:

@@ -57,7 +57,7 @@ def _format(cell: Cell) -> str:
     return f"{cell:.{decimals}f}"
 
 
-def _table(title: str, header: Sequence[str], rows: Sequence[Sequence[Cell]]) -> str:
+def table(title: str, header: Sequence[str], rows: Sequence[Sequence[Cell]]) -> str:
     texts = [[_format(cell) for cell in row] for row in (header, *rows)]
     widths = [max(map(len, column)) for column in zip(*texts)]
     lines = ["| " + " | ".join([row[0].ljust(widths[0]), *map(str.rjust, row[1:], widths[1:])]) + " |" for row in texts]
@@ -91,7 +91,7 @@ class _Report:
         yield from self._ingest_tables()
         yield self._comparison("Process", PROCESS_ROWS, self._stores)
         if metadata := self._stores[SIGYN].get("metadata"):
-            yield _table(f"Structured metadata (ingest: {metadata['cpu_per_million_lines']:.1f} CPU s for a million lines)",
+            yield table(f"Structured metadata (ingest: {metadata['cpu_per_million_lines']:.1f} CPU s for a million lines)",
                          ["query, warm", "CPU ms", "result"],
                          [[name, query["cpu_ms"], query["note"]] for name, query in metadata["queries"].items()])
         if not self._queries:
@@ -121,7 +121,7 @@ class _Report:
             values = {name: _figure(row, figures.get(name, {})) for name in self._stores}
             if any(value is not None for value in values.values()):
                 cells.append([row.label, *values.values(), *self._ratio(values, row.best)])
-        return _table(title, ["", *self._columns], cells)
+        return table(title, ["", *self._columns], cells)
 
     def _baseline_table(self) -> str:
         baselines, gigabytes = self._baselines, self._baselines["raw"] / 1e9
@@ -132,7 +132,7 @@ class _Report:
         rows += [[f"zstd {level} ({run['raw'] / 1e6:.0f} MB)", run["s"], run["cpu"], run["cpu_per_gb"],
                   f"ratio {run['ratio']:.2f}; decompression {run['d_cpu_per_gb']:.2f} CPU s/GB"]
                  for level, run in baselines["zstd"].items()]
-        return _table("Baselines on the raw files (page cache warm)", ["", "wall s", "CPU s", "CPU s per GB of corpus", ""], rows)
+        return table("Baselines on the raw files (page cache warm)", ["", "wall s", "CPU s", "CPU s per GB of corpus", ""], rows)
 
     def _ingest_tables(self) -> Iterator[str]:
         zstd = self._baselines.get("zstd", {})
@@ -170,7 +170,7 @@ class _Report:
         noise = ([run[noise_key] for run in store.get("queries", {}).values() if noise_key in run] for store in self._stores.values())
         rows.append(["CPU of other processes (cores, mean)", *(statistics.fmean(cores) if cores else None for cores in noise),
                      *self._ratio({}), None])
-        yield _table(title, ["query", *self._columns, "rg"], rows)
+        yield table(title, ["query", *self._columns, "rg"], rows)
 
     def _brute_force_table(self) -> str:
         baselines, searches = self._baselines, self._baselines["grep"]
@@ -184,7 +184,7 @@ class _Report:
                 is_measured = "warm_s" in result and seconds
                 row += [result["warm_s"] / seconds, result["warm_cpu"] / max(cpu, 0.001)] if is_measured else [None, None]
             rows.append(row)
-        return _table("Ratios to brute force (rg on the raw files = 1; below 1 is faster)",
+        return table("Ratios to brute force (rg on the raw files = 1; below 1 is faster)",
                       ["query, warm", *(f"{name} {unit}" for name in self._stores for unit in ("wall", "CPU"))], rows)
 
 

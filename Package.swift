@@ -86,7 +86,9 @@ let package = Package(
                 "APIClient", "APIParameters", "ArgumentParser", "BuildInfo", "Delivery", "LogAnalysis", "LogModel", "LogQL", "LogqLines",
                 "LokiAPI", "PlainSearch", "Rules",
             ]),
-        module("LogqLines", .warm, uses: ["APIClient", "LogAnalysis", "LogEngine", "LogModel", "LogParsing", "LogQL", "LokiAPI"]),
+        module(
+            "LogqLines", .warm,
+            uses: ["APIClient", "LineReading", "LogAnalysis", "LogEngine", "LogModel", "LogParsing", "LogQL", "LokiAPI"]),
         program("logship", .cold, uses: ["ArgumentParser", "BuildInfo", "Delivery", "LogModel", "LogParsing", "LogShipping", "ShipSetup"]),
 
         // Applications depend on it, so it must stay `.warm`, which has no unsafe flags, and use none of our modules.
@@ -153,20 +155,21 @@ let package = Package(
         module(
             "LogShipping", .warm,
             uses: [
-                "AWS", "CMaxMind", "CShims", "Delivery", "GoTemplate", "HTTPTransport", "LineRules", "LineStages", "LogModel", "LogParsing",
-                "LogQL", "LokiAPI", "ObjectStores", "Settings", "YAMLInput", "Yams",
+                "AWS", "CMaxMind", "CShims", "Delivery", "GoTemplate", "HTTPTransport", "LineReading", "LineRules", "LineStages",
+                "LogModel", "LogParsing", "LogQL", "LokiAPI", "ObjectStores", "Settings", "YAMLInput", "Yams",
             ]),
-        module("LogParsing", .warm, uses: ["CShims", "LogModel"]),
+        module("LogParsing", .warm, uses: ["CShims", "LineReading", "LogModel"]),
 
         // Queries.
         module("IngestRules", .warm, uses: ["LineRules", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI"]),
         module("Rules", .warm, uses: ["GoTemplate", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "YAMLInput", "Yams"]),
-        module("LogAnalysis", .hot, uses: ["ChangeStatistics", "LineStages", "LogEngine", "LogModel", "LogQL", "LogScan"]),
+        module("LogAnalysis", .hot, uses: ["ChangeStatistics", "LineReading", "LineStages", "LogEngine", "LogModel", "LogQL", "LogScan"]),
         module(
-            "LogEngine", .hot, uses: ["CShims", "GoTemplate", "LineStages", "LogModel", "LogQL", "LogScan"], exclude: ["Parse/README.md"]),
+            "LogEngine", .hot, uses: ["CShims", "GoTemplate", "LineReading", "LineStages", "LogModel", "LogQL", "LogScan"],
+            exclude: ["Parse/README.md"]),
         module("ChangeStatistics", .cold, uses: ["LogModel"]),
         module("LineRules", .warm, uses: ["CRedaction", "LogModel", "Settings"]),
-        module("LineStages", .hot, uses: ["CShims", "LogModel", "LogQL"]),
+        module("LineStages", .hot, uses: ["CShims", "LineReading", "LogModel", "LogQL"]),
         module("PlainSearch", .cold, uses: ["LogModel", "LogQL"]),
         module("LogQL", .warm, uses: ["LogModel"]),
         module("GoTemplate", .warm, uses: ["LogModel"], exclude: ["README.md"]),
@@ -202,7 +205,8 @@ let package = Package(
         // Shared by all programs.
         module("APIClient", .warm, uses: ["APIParameters", "CShims", "Delivery", "HTTPTransport", "LogModel", "LokiAPI"]),
         module("APIParameters", .warm, uses: ["LogModel", "LokiAPI"]),
-        module("LokiAPI", .hot, uses: ["CShims", "LogModel"]),
+        module("LokiAPI", .hot, uses: ["CShims", "LineReading", "LogModel"]),
+        module("LineReading", .hot, uses: ["CShims", "LogModel"]),
         module("AWS", .warm, uses: ["CShims", "Delivery", "HTTPTransport", "LogModel"]),
         module("Delivery", .warm, uses: ["LogModel"]),
         module("HTTPTransport", .warm, uses: ["CShims", "LogModel"]),
@@ -230,9 +234,9 @@ let package = Package(
         testLibrary(
             "FuzzTargets",
             uses: [
-                "APIClient", "APIParameters", "AWS", "AlloySyntax", "CShims", "GRPCWire", "GoTemplate", "LineStages", "LogAnalysis",
-                "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogScan", "LogSegments", "LogSnapshots",
-                "LogStorage", "LokiAPI", "Rules", "TestSupport",
+                "APIClient", "APIParameters", "AWS", "AlloySyntax", "CShims", "GRPCWire", "GoTemplate", "LineReading", "LineStages",
+                "LogAnalysis", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogScan", "LogSegments",
+                "LogSnapshots", "LogStorage", "LokiAPI", "Rules", "TestSupport",
             ]),
         tests("AWSTests", uses: ["AWS", "Delivery", "HTTPTransport", "LogModel", "TestSupport"]),
         tests("DeliveryTests", uses: ["Delivery", "LogModel", "TestSupport"]),
@@ -269,7 +273,8 @@ let package = Package(
             ],
             exclude: ["Fixtures"]),
         tests(
-            "LokiAPITests", uses: ["APIClient", "APIParameters", "CShims", "Delivery", "LogModel", "LokiAPI", "TestSupport"],
+            "LokiAPITests",
+            uses: ["APIClient", "APIParameters", "CShims", "Delivery", "LineReading", "LogModel", "LokiAPI", "TestSupport"],
             exclude: ["Fixtures"]),
         tests("ObjectStoresTests", uses: ["AWS", "Delivery", "LogModel", "ObjectStores", "TestSupport"]),
         tests("RulesTests", uses: ["LogEngine", "LogModel", "LogQL", "LokiAPI", "Rules", "TestSupport"]),

@@ -57,7 +57,7 @@ public final class ColumnBlockEncoder {
                     index.columns.append(syntax.map { encoder.encode(whole: values, $0) } ?? encoder.encode(values))
                 }
                 guard let block = verified(index, encoder.frames.frames, base, ends, times) else { return nil }
-                return packed(block, &encoder, cut, isMoved: false)
+                return packed(block, lineBytes: Int(ends.last ?? 0), &encoder, cut, isMoved: false)
             }
         }
     }
@@ -82,7 +82,7 @@ public final class ColumnBlockEncoder {
             for (number, values) in columns.enumerated() {
                 guard try values.stand(in: MovedValues.Source(number, of: block), times: encoder.times) else { return nil }
             }
-            return packed(block, &encoder, cut, isMoved: true)
+            return packed(block, lineBytes: lineBytes, &encoder, cut, isMoved: true)
         }
     }
 
@@ -110,7 +110,7 @@ public final class ColumnBlockEncoder {
     }
 
     /// Nil if a column cannot be read back.
-    private func packed(_ block: ColumnBlock, _ encoder: inout ColumnEncoder, _ cut: Cut, isMoved: Bool) -> Encoded? {
+    private func packed(_ block: ColumnBlock, lineBytes: Int, _ encoder: inout ColumnEncoder, _ cut: Cut, isMoved: Bool) -> Encoded? {
         var index = block.index
         var stored: [UInt8] = []
         for frame in encoder.frames.frames {
@@ -129,6 +129,8 @@ public final class ColumnBlockEncoder {
                 survey = try BlockSurvey(block, grams: encoder.grams, keys: &encoder.keys, isMetadata: cut == .metadata)
                 let tokens = try TokenSurvey(block, keys: &encoder.keys)
                 survey?.texts.flags.formUnion(tokens.finish(blockBytes: stored.count + grams.count, &encoder.keys))
+                let pieces = try PieceSurvey(block, lineBytes: lineBytes, joinsDigits: survey?.joinsDigits ?? [], keys: &encoder.keys)
+                survey?.texts.flags.formUnion(pieces.finish(blockBytes: stored.count + grams.count, &encoder.keys))
             } catch { return nil }
         }
         return Encoded(

@@ -73,7 +73,7 @@ public struct ScanHints: Sendable {
     public var lineTesters: [any LineTester] = []
     /// The labels that may be returned beside projected lines.
     public var labelColumns = LabelColumns()
-    /// Whether projected lines need ``LogBatch/storedLineEnds``.
+    /// Whether the caller needs ``LogBatch/storedLineLength(_:)``. Without a projection, it reads nothing else of the lines.
     public var readsLineLengths = false
     /// The limit of a caller that filters nothing: only the first so many rows of a unit, in the order of the request, are needed.
     public var rowsMax: Int?

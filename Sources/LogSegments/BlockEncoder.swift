@@ -16,7 +16,7 @@ final class BlockEncoder {
     struct Block: Sendable {
         /// In the order of ``SegmentFormat/Column``.
         var ranges: [Packed]
-        var metadataNames: ByteSet
+        var sets: MetadataSurvey
 
         subscript(column: SegmentFormat.Column) -> ColumnBlockEncoder.Encoded? { ranges[column.rawValue].columns?.encoded }
     }
@@ -45,7 +45,8 @@ final class BlockEncoder {
         let times = Packed(codec: .planes, stored: stored.count < planes.bytes.count ? stored : planes.bytes, rawBytes: planes.bytes.count)
         let lines = try lineColumns(&block).map { [packed([]), $0] } ?? [packed(block.lengthsColumn()), packed(block.lines)]
         let metadata = metadataColumns(block) ?? packed(block.metadataColumn())
-        return Block(ranges: [times] + lines + [metadata], metadataNames: try SummaryBuilder.names(in: block.metadataSets))
+        let sets = try MetadataSurvey(block.metadataSets, codes: block.codes, areColumns: metadata.columns != nil)
+        return Block(ranges: [times] + lines + [metadata], sets: sets)
     }
 
     func packed(_ raw: [UInt8]) -> Packed {

@@ -17,6 +17,7 @@ extension SegmentReader {
         let isUsed = read?.union(unbound).contains { request.isPlain || mayHaveMetadata($0, in: number) } ?? true
         var present: Set<String> = []
         var columns: MetadataColumns?
+        var sets: (sets: [[Label]], codes: [UInt32])?
         if isUsed && stored.rawBytes > 0 {
             statistics.compressedBytesRead += stored.storedBytes
             if stored.codec == .columns && !request.isPlain {
@@ -29,10 +30,12 @@ extension SegmentReader {
             } else {
                 try readMetadata(number, into: &batch, scratch)
                 present = unbound.intersection(batch.metadataSets.lazy.joined().map(\.name))
+                if !present.isEmpty && !request.isPlain { sets = (batch.metadataSets, batch.metadataCodes) }
                 if let names = hints.metadataNames, !request.isPlain { MetadataDictionary.narrow(&batch, to: names) }
             }
         }
         var metadata = BlockMetadata(scope: NameScope(streamLabels: request.streamLabels, metadataNames: present), columns: columns)
+        metadata.sets = sets
         metadata.search = { [times = batch.timestamps] in try self.rowsOfMetadata(number, holding: $0, of: $1, times: times, scratch) }
         return metadata
     }

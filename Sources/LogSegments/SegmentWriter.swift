@@ -123,7 +123,7 @@ public final class SegmentWriter {
         } catch { throw Self.unreadable(error) }
         for (job, packed) in zip(jobs, encoded) {
             let (columns, times) = (try packed.ranges.map { (range) throws(ObjectStoreError) in try write(range) }, job.block.timestamps)
-            summary?.add(lines: packed[.lines], metadata: packed[.metadata], metadataNames: packed.metadataNames)
+            summary?.add(lines: packed[.lines], metadata: packed[.metadata], sets: packed.sets)
             directory.blocks.append(
                 SegmentDirectory.Block(rows: times.count, first: times.min()!, last: times.max()!, columns: columns, runs: job.block.runs))
             if ids.count >= options.idGroupKeysMax || directory.blocks.count - idsStart == IDIndex.groupBlocksMax { try writeIDs() }

@@ -25,6 +25,10 @@ struct Alternative: Sendable {
             add(word: atom.values[0], isLiteral: atom.isQuoted)
             return
         }
+        if key == "is", typed == nil, [["error"], ["errors"]].contains(atom.values.map { $0.lowercased() }) {
+            conditions = [Condition(test: .errors)]
+            return
+        }
         if key == "_exists_", typed == nil, atom.values.count == 1 {
             let exists = Atom(isNegated: atom.isNegated, comparison: (atom.values[0], .equal), values: ["*"], text: atom.text)
             self = try Alternative(exists, hasServiceNames: hasServiceNames)

@@ -28,6 +28,7 @@ struct Condition: Sendable {
         /// A regular expression for the line and its metadata.
         case text(String)
         case level(Set<LevelClass>)
+        case errors
         case value(Matcher)
         /// One or two bounds.
         case order(name: String, [Bound])
@@ -40,12 +41,22 @@ struct Condition: Sendable {
 
     var negated: Condition { Condition(test: test, isNegated: !isNegated, readsFields: readsFields) }
 
+    /// Whether its text is also a stage by itself.
+    var isStage: Bool {
+        switch test {
+        case .level: true
+        case .errors: !isNegated
+        default: false
+        }
+    }
+
     /// As an alternative of `search`.
     var text: String {
         let sign = isNegated ? "not " : ""
         switch test {
         case .text(let pattern): return sign + GoQuote.quoted(pattern)
         case .level(let classes): return LevelClass.filter(isNegated ? Set(LevelClass.allCases).subtracting(classes) : classes)
+        case .errors: return sign + "errors"
         case .value(let matcher):
             return sign + TextSearch.spelling(ofName: matcher.name) + (matcher.operation.isRegex ? "=~" : "=")
                 + GoQuote.quoted(matcher.value)

@@ -25,7 +25,6 @@ extension EmptyResultDiagnosis {
         let spelled = TextSearch.spelling(ofName: name)
         var values = try await sampledValues(of: name, "\(query) | search \(spelled)=~\".+\"")
         if values.isEmpty {
-            if let hint = try await hint(forArray: key, value: alternative.value, after: query) { return hint }
             let known = try await logs.streamLabels(valuesOf: nil, in: range) + sample(query).map(\.name) + ["service", "level"]
             let nearest = Nearest.texts(to: name, among: known.filter { $0 != PlainSearch.serviceName })
             let corrections = term.text.hasPrefix(key) ? nearest.map { $0 + String(term.text.dropFirst(key.count)) } : []
@@ -52,15 +51,6 @@ extension EmptyResultDiagnosis {
         let pattern = GoQuote.quoted("(?i)" + LogQLText.escaped(condition))
         guard try await hasLines("\(query) | search \(pattern)") else { return nil }
         return Hint(remark: "It is a condition, and lines have it only as text.", corrections: ["\"\(condition)\""])
-    }
-
-    /// Nil unless lines have a JSON array of this name, which the parsers skip.
-    private func hint(forArray key: String, value: String?, after query: String) async throws -> Hint? {
-        let member = key.split(separator: ".").last?.trimmingPrefix("@") ?? ""
-        let arrays = "\(query) | search \(GoQuote.quoted("\"" + LogQLText.escaped(member) + #"":\s*\["#))"
-        guard try await hasLines(arrays) else { return nil }
-        let remark = "`\(key)` is an array, which conditions do not read: search for its values as words."
-        return Hint(remark: remark, corrections: value.map { [$0.contains(where: \.isWhitespace) ? "\"\($0)\"" : $0] } ?? [])
     }
 
     /// Nil unless a comparison is of another kind than all values, as `took>1` is with `250ms`.

@@ -89,7 +89,7 @@ private struct Draft {
 
     private mutating func addStage(anyOf conditions: [Condition]) {
         if let matcher = Self.serviceMatcher(conditions) { return matchers.append(matcher) }
-        if conditions.count == 1, case .level = conditions[0].test { return storedFilters.append("| " + conditions[0].text) }
+        if conditions.count == 1 && conditions[0].isStage { return storedFilters.append("| " + conditions[0].text) }
         let stage = "| search " + conditions.map(\.text).joined(separator: " or ")
         guard conditions.contains(where: \.readsFields) else { return storedFilters.append(stage) }
         extractsFields = true
@@ -130,7 +130,7 @@ extension Stage {
     fileprivate var readsFields: Bool {
         switch self {
         case .lineFilter, .decolorize, .drop: false
-        case .search(let search): search.alternatives.contains { $0.lineFilter == nil }
+        case .search(let search): search.alternatives.contains { $0.lineFilter == nil && $0.test != .errors }
         default: true
         }
     }

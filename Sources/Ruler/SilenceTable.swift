@@ -5,12 +5,11 @@ import Logging
 import LokiAPI
 import Rules
 
-extension Silence: Document {
-    public init(id: String, stored text: String) throws { try self.init(id: id, json: Array(text.utf8), now: 0) }
-}
+extension Silence: Document {}
 
 /// The silences of all tenants. Changes must run in ``DocumentStore/change(_:)``.
 public struct SilenceTable: Sendable {
+    static let prefix = "silence/"
     private static let countMax = 1000
     private static let bytesMax = 16 << 10
     /// How long an expired one is listed.
@@ -20,7 +19,7 @@ public struct SilenceTable: Sendable {
     private let clock: WallClock
 
     init(store: DocumentStore, clock: WallClock, log: Logger) {
-        table = DocumentTable(prefix: "silence/", store: store, log: log)
+        table = DocumentTable(prefix: Self.prefix, store: store, log: log)
         self.clock = clock
     }
 

@@ -9,8 +9,11 @@ extension FuzzTarget {
     static let jsonPath = FuzzTarget(name: "json-path") { input in
         let (text, document) = firstLine(input)
         var names = LabelNameTable()
-        if let objection = misplaced(document, &names, inOrder: false, JSONParser().parse) { return objection }
-        if isObject(document), let failure = failure(document, &names, JSONParser().parse) {
+        func parseJSON(_ line: UnsafeRawBufferPointer, _ names: inout LabelNameTable, _ found: inout ExtractedLabels) -> ParseFailure? {
+            JSONParser().parse(line, names: &names, into: &found)
+        }
+        if let objection = misplaced(document, &names, inOrder: false, parseJSON) { return objection }
+        if isObject(document), let failure = failure(document, &names, parseJSON) {
             return "a good object is refused: \(failure.details ?? "")"
         }
         guard let path = try? JSONPath(parsing: String(decoding: text, as: UTF8.self)) else { return nil }

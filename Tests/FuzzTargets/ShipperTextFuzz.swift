@@ -1,4 +1,5 @@
 import AlloySyntax
+import LineReading
 import LogModel
 import LogParsing
 
@@ -23,10 +24,10 @@ extension FuzzTarget {
                     return "the time differs from RFC 3339's"
                 }
             }
-            var members = JSONMemberRanges(line, objectAt: 0)
+            var members = JSONMembers(line, 0, line.count)
             var count = 0
             while let member = members.next() {
-                if member.value.upperBound > line.count { return "a value ends after the line" }
+                if member.value.range.upperBound > line.count { return "a value ends after the line" }
                 count += 1
             }
             var fields = JSONFields(line)

@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// The fields of a JSON or logfmt line that describe an error. All others, such as IDs and user names, are ignored.
@@ -7,47 +8,40 @@ struct ErrorFields {
     private(set) var details: [UInt8] = []
     /// The values that may contain a stack trace.
     private(set) var traces: [UInt8] = []
-    /// The top-level field names, which identify a line without a message or an error.
+    private(set) var structured = StructuredTrace()
+    /// The values that may describe a line without a message or an error, one per line.
+    private(set) var phrases: [UInt8] = []
+    /// The top-level field names, which identify a line that has nothing else.
     private(set) var names: [UInt8] = []
+    /// The name that the application has given to the error's group.
+    private(set) var group: [UInt8] = []
 
     private var messageRank = Int.max
     private var value: [UInt8] = []
     private var colorless: [UInt8] = []
 
-    /// In the order of precedence.
-    private static let messageKeys = [
-        Vocabulary("@mt messagetemplate"), Vocabulary("msg message @m @message shortmessage"),
-        Vocabulary("log body event text textpayload"),
-    ]
     private static let errorKeys = Vocabulary(
         "err error errors exception @x thrown cause reason panic errmsg errormsg errormessage exceptionmessage errortype errorkind "
-            + "errorclass errorcode exceptiontype exceptionclass grpccode grpcerror")
+            + "errorclass errorcode exceptiontype exceptionclass grpccode grpcerror throwable")
     /// Members of an error object.
-    private static let errorMemberKeys = Vocabulary("msg message type kind class name code")
+    private static let errorMemberKeys = Vocabulary("msg message type kind class name code classname exctype excvalue")
     private static let traceKeys = Vocabulary("stack stacktrace traceback backtrace trace")
+    private static let phraseKeys = Vocabulary("action operation op type kind code status result outcome task job step logger component")
+    private static let groupKeys = Vocabulary("errorgroup")
     private static let absentValues = Vocabulary("null nil <nil> none true false")
     private static let messageDepthMax = 2
 
     /// Whether the value of a field with this name is part of the pattern.
-    static func describesError(_ key: ErrorText) -> Bool { errorKeys.contains(key) || messageKeys[1].contains(key) }
+    static func describesError(_ key: LineText) -> Bool { errorKeys.contains(key) || LineMessage.Key(key) == .message }
 
-    /// Whether the line is JSON or logfmt.
-    static func isStructured(_ line: ErrorText) -> Bool {
-        let line = line.trimmed
-        if line.begins("{") { return line.dropFirst().trimmed.begins("\"") }
-        var scanner = LogfmtScanner(line.buffer)
-        // Text may follow the first fields: `user=7 cannot pay`.
-        while let pair = scanner.nextPair() {
-            guard line.dropFirst(pair.key.upperBound).begins("=") else { return false }
-        }
-        return line.contains(UInt8(ascii: "="))
-    }
-
-    mutating func read(_ line: ErrorText) {
+    mutating func read(_ line: LineText) {
         message.removeAll(keepingCapacity: true)
         details.removeAll(keepingCapacity: true)
         traces.removeAll(keepingCapacity: true)
         names.removeAll(keepingCapacity: true)
+        phrases.removeAll(keepingCapacity: true)
+        group.removeAll(keepingCapacity: true)
+        structured.reset()
         messageRank = .max
         if line.trimmed.begins("{") { return readJSON(line) }
         let bytes = line.buffer
@@ -55,43 +49,58 @@ struct ErrorFields {
         while let pair = scanner.nextPair() { add(bytes[pair.value], key: bytes[pair.key], depth: 1, isErrorMember: false) }
     }
 
-    /// Visits the strings without validating the JSON, so that a truncated line stays in its group.
-    private mutating func readJSON(_ line: ErrorText) {
-        var rest = line
-        var key = line.prefix(0)
+    /// A truncated line stays in its group.
+    private mutating func readJSON(_ line: LineText) {
+        let bytes = line.trimmed.buffer
+        var tokens = JSONTokens(bytes, from: 0)
         var depth = 0
         var errorDepth: Int?
-        while let byte = rest.first {
-            if byte == UInt8(ascii: "\"") {
-                let string = rest.popQuoted()
-                if rest.drop(while: Bytes.isSpace).begins(":") {
-                    key = string
-                } else {
-                    add(string, key: key, depth: depth, isErrorMember: depth == errorDepth)
-                }
-                continue
-            }
-            if byte == UInt8(ascii: "{") {
+        while let token = tokens.next() {
+            switch token.kind {
+            case .string, .openString:
+                add(bytes[token.value], key: bytes[token.key], depth: depth, isErrorMember: depth == errorDepth)
+                if errorDepth != nil { structured.add(bytes[token.value], key: bytes[token.key], isErrorMember: depth == errorDepth) }
+            case .objectStart:
+                structured.endFrame(in: bytes)
                 depth += 1
-                if errorDepth == nil && Self.errorKeys.contains(key) { errorDepth = depth }
-            } else if byte == UInt8(ascii: "}") {
-                if errorDepth == depth { errorDepth = nil }
+                if errorDepth == nil && Self.errorKeys.contains(bytes[token.key]) { errorDepth = depth }
+            case .objectEnd:
+                structured.endFrame(in: bytes)
+                if errorDepth == depth {
+                    structured.endError(in: bytes)
+                    errorDepth = nil
+                }
                 depth -= 1
+            case .literal: break
             }
-            rest.removeFirst()
         }
     }
 
-    private mutating func add(_ escaped: ErrorText, key: ErrorText, depth: Int, isErrorMember: Bool) {
+    /// Returns the value of the field that names the group of a text line.
+    static func group(inText line: LineText) -> LineText? {
+        let bytes = line.buffer
+        guard bytes.end(of: "_group") != nil || bytes.end(of: "Group") != nil || bytes.end(of: ".group") != nil else { return nil }
+        var found: LineText?
+        LineStructure(bytes).forEachField { field in
+            if found == nil && !field.value.isEmpty && groupKeys.contains(bytes[field.key]) { found = bytes[field.value] }
+        }
+        return found
+    }
+
+    private mutating func add(_ escaped: LineText, key: LineText, depth: Int, isErrorMember: Bool) {
         if depth == 1 {
             names.append(contentsOf: key)
             names.append(0x20)
         }
         if escaped.isEmpty || Self.absentValues.contains(escaped) { return }
         let isDetail = Self.errorKeys.contains(key) || isErrorMember && Self.errorMemberKeys.contains(key)
-        let rank = isDetail || depth > Self.messageDepthMax ? nil : Self.messageKeys.firstIndex { $0.contains(key) }
+        let rank = isDetail || depth > Self.messageDepthMax ? nil : LineMessage.Key(key)?.rawValue
         let mayBeTrace = Self.traceKeys.contains(key) || escaped.cut(at: "\\n") != nil
-        guard isDetail || rank != nil || mayBeTrace else { return }
+        if group.isEmpty && (Self.groupKeys.contains(key) || isErrorMember && key.equals("group")) { group.append(contentsOf: escaped) }
+        guard isDetail || rank != nil || mayBeTrace else {
+            if message.isEmpty && depth <= Self.messageDepthMax { addPhrase(escaped, key: key) }
+            return
+        }
         decode(escaped)
         if mayBeTrace {
             traces.append(contentsOf: value)
@@ -106,7 +115,15 @@ struct ErrorFields {
         }
     }
 
-    private mutating func decode(_ escaped: ErrorText) {
+    /// Times and user agents have spaces too, but also digits.
+    private mutating func addPhrase(_ value: LineText, key: LineText) {
+        let isSentence = value.count { $0 == 0x20 } > 1 && !value.before(" ").contains(where: Bytes.isDigit)
+        guard isSentence || Self.phraseKeys.contains(key) else { return }
+        phrases.append(contentsOf: value)
+        phrases.append(0x0A)
+    }
+
+    private mutating func decode(_ escaped: LineText) {
         value.removeAll(keepingCapacity: true)
         colorless.removeAll(keepingCapacity: true)
         LogfmtScanner.decode(escaped.base, escaped.indices, into: &value)

@@ -1,10 +1,19 @@
+import LineReading
 import LogModel
 
 /// `| fingerprint`: identifies the error in a line by its exception's type and frames, or else by its message's pattern.
 ///
-/// Silences and links contain fingerprints, so a change to any file of this directory must keep them (docs/reference/fingerprints.md).
+/// Silences and links contain fingerprints, so a group that was right must keep its value (docs/reference/fingerprints.md).
 /// The buffers are reused from line to line.
 public struct ErrorFingerprint: Sendable {
+    /// The structured metadata that describes an error beside the line, as OpenTelemetry names it.
+    public enum Attribute: String, CaseIterable, Sendable {
+        case type = "exception_type"
+        case message = "exception_message"
+        case trace = "exception_stacktrace"
+        case group = "error_group"
+    }
+
     /// Sixteen hexadecimal digits.
     public private(set) var digits: [UInt8] = []
     /// A description in valid UTF-8, which is the same for all lines with this fingerprint.
@@ -14,10 +23,22 @@ public struct ErrorFingerprint: Sendable {
     private var fields = ErrorFields()
     private var wrappedFields = ErrorFields()
     private var colorless: [UInt8] = []
+    private var attributes = (heading: [UInt8](), trace: [UInt8](), group: [UInt8]())
 
     private static let titleBytesMax = 200
 
     public init() {}
+
+    /// Notes an attribute for the next line that is read.
+    public mutating func add(_ attribute: Attribute, _ value: UnsafeRawBufferPointer) {
+        switch attribute {
+        case .type, .message:
+            attributes.heading += value[...].before("\n")
+            attributes.heading.append(0x0A)
+        case .trace: attributes.trace += value
+        case .group: attributes.group += value
+        }
+    }
 
     public mutating func read(_ line: UnsafeRawBufferPointer) {
         var stripped: [UInt8] = []
@@ -29,6 +50,7 @@ public struct ErrorFingerprint: Sendable {
             identify(line[...])
         }
         swap(&stripped, &colorless)
+        applyAttributes()
 
         let hash = group.key.withUnsafeBytes { KeyedHash.stable($0) }
         digits.removeAll(keepingCapacity: true)
@@ -39,73 +61,40 @@ public struct ErrorFingerprint: Sendable {
         group.title.withUnsafeBytes { UTF8Text.appendRepaired($0[..<end].buffer, to: &title) }
     }
 
-    private mutating func identify(_ line: ErrorText) {
-        guard ErrorFields.isStructured(line) else { return group.read(text: line) }
+    private mutating func identify(_ line: LineText) {
+        let structure = LineStructure(line.buffer)
+        guard structure.format != .text else { return identify(text: line, structure) }
         fields.read(line)
         // Docker and log forwarders wrap the application's line in a field.
-        let isWrapped = fields.details.isEmpty && fields.message.withUnsafeBytes { ErrorFields.isStructured($0[...]) }
-        guard isWrapped else { return group.read(fields) }
-        fields.message.withUnsafeBytes { wrappedFields.read($0[...]) }
-        group.read(wrappedFields)
-    }
-}
-
-/// Combines a line's stack trace and message into the text that is hashed.
-private struct ErrorGroup {
-    private(set) var key: [UInt8] = []
-    private(set) var title: [UInt8] = []
-
-    private var trace = StackTrace()
-    private var pattern = MessagePattern()
-    private var unescaped: [UInt8] = []
-
-    mutating func read(text: ErrorText) {
-        trace.read(text)
-        let isOneLine = !text.trimmed.contains(0x0A)
-        // A trace that was shipped line by line would otherwise make a group of every frame.
-        if isOneLine && text.trimmed.begins("at ") && !trace.isEmpty { return set("a stack frame without its exception") }
-        if isOneLine && text.cut(at: "\\n") != nil {
-            unescaped.removeAll(keepingCapacity: true)
-            LogfmtScanner.decode(text.base, text.indices, into: &unescaped)
-            unescaped.withUnsafeBytes { trace.read($0[...]) }
+        let isWrapped = fields.details.isEmpty && fields.message.withUnsafeBytes { LineStructure($0).format != .text }
+        guard isWrapped && fields.group.isEmpty else { return group.read(fields, of: structure) }
+        fields.message.withUnsafeBytes { inner in
+            wrappedFields.read(inner[...])
+            group.read(wrappedFields, of: LineStructure(inner))
         }
-        pattern.reset()
-        if needsPattern { pattern.append(message: text, hasHeader: true) }
-        combine()
     }
 
-    mutating func read(_ fields: ErrorFields) {
-        fields.traces.withUnsafeBytes { trace.read($0[...]) }
-        if trace.isEmpty && fields.details.isEmpty && !fields.message.isEmpty {
-            return fields.message.withUnsafeBytes { read(text: $0[...]) }
-        }
-        pattern.reset()
-        if needsPattern {
-            let message = fields.message.isEmpty && fields.details.isEmpty && trace.isEmpty ? fields.names : fields.message
-            message.withUnsafeBytes { pattern.append(message: $0[...], hasHeader: true) }
-            fields.details.withUnsafeBytes { pattern.append(details: $0[...]) }
-        }
-        combine()
+    private mutating func identify(text: LineText, _ structure: LineStructure) {
+        if let name = ErrorFields.group(inText: text) { return group.set(name: name) }
+        group.read(text: text)
+        // Lambda and zap write the exception as JSON behind the message.
+        guard !group.hasFrames, let object = structure.object else { return }
+        fields.read(structure.line[object])
+        fields.traces.withUnsafeBytes { group.add(trace: $0[...], heading: nil) }
     }
 
-    /// Go's and Rust's errors have no type, and a failed connection in Node has no frames of its own.
-    private var needsPattern: Bool { !trace.hasType || !trace.hasFrames }
-
-    private mutating func combine() {
-        set("")
-        if !trace.hasFrames { trace.heading.withUnsafeBytes { pattern.append(details: $0[...]) } }
-        key.append(contentsOf: pattern.bytes)
-        title.append(contentsOf: pattern.bytes)
-        if trace.hasFrames { trace.describe(key: &key, title: &title) }
-        if title.isEmpty { title.append(contentsOf: "<_>".utf8) }
-    }
-
-    private mutating func set(_ text: StaticString) {
-        key.removeAll(keepingCapacity: true)
-        title.removeAll(keepingCapacity: true)
-        text.withUTF8Buffer {
-            key.append(contentsOf: $0)
-            title.append(contentsOf: $0)
+    private mutating func applyAttributes() {
+        if !attributes.group.isEmpty {
+            attributes.group.withUnsafeBytes { group.set(name: $0[...]) }
+        } else if !attributes.heading.isEmpty || !attributes.trace.isEmpty {
+            attributes.heading.withUnsafeBytes { heading in
+                attributes.trace.withUnsafeBytes { group.add(trace: $0[...], heading: heading[...]) }
+            }
+        } else {
+            return
         }
+        attributes.heading.removeAll(keepingCapacity: true)
+        attributes.trace.removeAll(keepingCapacity: true)
+        attributes.group.removeAll(keepingCapacity: true)
     }
 }

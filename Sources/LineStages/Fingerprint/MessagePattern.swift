@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// The words of a message, with `<_>` for its variable parts. Unlike the patterns that the engine mines, it depends on no other line.
@@ -34,24 +35,61 @@ struct MessagePattern {
     }
 
     /// Appends the first line, and the next ones if it only introduces them.
-    mutating func append(message: ErrorText, hasHeader: Bool) {
+    mutating func append(message: LineText, hasHeader: Bool) {
         var rest = message.trimmed
-        if let status = AccessLogStatus.find(in: rest.prefix(Self.lineBytesMax)) {
-            bytes.append(contentsOf: "HTTP ".utf8)
-            bytes.append(contentsOf: status)
-            return
-        }
+        let start = rest.prefix(Self.lineBytesMax).buffer
+        if let request = Request(text: start), !Self.hasCause(request, in: start), append(request, in: start) { return }
         for _ in 0..<Self.linesMax {
             guard let line = rest.popLine()?.trimmed.prefix(Self.lineBytesMax) else { break }
             appendWords(hasHeader && wordCount == 0 ? appendHeader(line) : line)
+            if bytes.count >= Self.bytesMax { appendCause(in: line) }
             if wordCount > 1 && !line.ends(":") { break }
         }
         // What looked like a header was the message.
         if hasHeader && bytes.isEmpty { append(message: message, hasHeader: false) }
     }
 
+    /// The status is the whole error: paths, referrers and user agents come from the clients. Returns false if there is none.
+    mutating func append(_ request: Request, in line: UnsafeRawBufferPointer) -> Bool {
+        guard request.level(in: line) != nil else { return false }
+        bytes.append(contentsOf: "HTTP ".utf8)
+        bytes.append(contentsOf: line[request.status])
+        return true
+    }
+
+    /// Whether a message precedes the request, or Gin's errors follow it.
+    private static func hasCause(_ request: Request, in line: UnsafeRawBufferPointer) -> Bool {
+        if request.format == .gin { return line.contains(0x0A) }
+        guard request.format == .words, let method = request.method else { return false }
+        var before = MessagePattern()
+        before.appendWords(before.appendHeader(line[..<method.lowerBound]))
+        return before.wordCount > 1
+    }
+
+    /// Returns the text from the last exception's name that a message follows: the root cause, if several are nested.
+    static func lastException(in text: LineText) -> LineText? {
+        var found: LineText?
+        var rest = text
+        while let (before, after) = rest.cut(at: ": ") {
+            let name = before.afterLast { !Bytes.isNameByte($0) && !$0.isOne(of: ".$\\") }
+            let isSpecific = name.hasExceptionSuffix && !name.equals("Error") && !name.equals("Exception")
+            if isSpecific && after.contains(0x20) { found = text[name.startIndex...] }
+            rest = after
+        }
+        return found
+    }
+
+    /// Appends the root cause of a message that was cut before it.
+    private mutating func appendCause(in line: LineText) {
+        guard let cause = Self.lastException(in: line) else { return }
+        let name = cause.before(":").afterLast { $0.isOne(of: ".\\") }
+        guard bytes.firstRange(of: name) == nil else { return }
+        appendColon()
+        appendWords(cause, limit: 2 * Self.bytesMax)
+    }
+
     /// Appends each line as a further clause.
-    mutating func append(details: ErrorText) {
+    mutating func append(details: LineText) {
         var rest = details
         while let line = rest.popLine() {
             appendColon()
@@ -60,7 +98,7 @@ struct MessagePattern {
     }
 
     /// Skips the time, host, level, thread and IDs, appends the logger's name, and returns the rest.
-    private mutating func appendHeader(_ line: ErrorText) -> ErrorText {
+    private mutating func appendHeader(_ line: LineText) -> LineText {
         var rest = Self.afterLevel(line) ?? Self.afterSyslogHost(line) ?? line
         while let first = rest.first {
             if first.isOne(of: "[(") {
@@ -75,7 +113,7 @@ struct MessagePattern {
             if rest[word.endIndex...].begins("=") { break }
             let isLevel = Self.levels.contains(word) && (word.allSatisfy(\.isUppercase) || !rest[word.endIndex...].begins(" "))
             if Self.isLogger(word) {
-                append(word: word)
+                append(word: Self.withoutInstance(word))
             } else if Self.hasLetters(word) && !isLevel && !Self.isVariable(word) {
                 break
             }
@@ -85,7 +123,7 @@ struct MessagePattern {
     }
 
     /// Returns nil unless a level in capitals precedes all prose.
-    private static func afterLevel(_ line: ErrorText) -> ErrorText? {
+    private static func afterLevel(_ line: LineText) -> LineText? {
         var rest = line
         var plainWords = 0
         while !rest.isEmpty && rest.startIndex - line.startIndex < headerBytesMax && plainWords < 2 {
@@ -100,16 +138,16 @@ struct MessagePattern {
     }
 
     /// `Dec 30 08:00:00 host sshd[7]: …`
-    private static func afterSyslogHost(_ line: ErrorText) -> ErrorText? {
+    private static func afterSyslogHost(_ line: LineText) -> LineText? {
         guard calendar.contains(line.prefix(3)), line.dropFirst(9).begins(":"), line.dropFirst(15).begins(" ") else { return nil }
         return line.dropFirst(16).cut(at: " ")?.after
     }
 
-    private mutating func appendWords(_ line: ErrorText) {
+    private mutating func appendWords(_ line: LineText, limit: Int = bytesMax) {
         var rest = line
         var previous = line.prefix(0)
         var expectsName = false
-        while let first = rest.first, bytes.count < Self.bytesMax {
+        while let first = rest.first, bytes.count < limit {
             let isDoubleQuoted = rest.begins("\"") || rest.begins("\\\"")
             if let content = Self.popValue(&rest) {
                 appendQuoted(content, isDoubleQuoted: isDoubleQuoted, &rest)
@@ -138,7 +176,7 @@ struct MessagePattern {
         }
     }
 
-    private mutating func appendQuoted(_ content: ErrorText, isDoubleQuoted: Bool, _ rest: inout ErrorText) {
+    private mutating func appendQuoted(_ content: LineText, isDoubleQuoted: Bool, _ rest: inout LineText) {
         let isMessage = isDoubleQuoted && wordCount == 0 && content.contains(0x20)
         if isDoubleQuoted && rest.begins(":") && Self.isJSONKey(content) {
             rest = rest.dropFirst().drop(while: Bytes.isSpace)
@@ -152,7 +190,7 @@ struct MessagePattern {
     }
 
     /// Removes the value of `key=value` or `"key": value`. Only messages and errors are appended.
-    private mutating func appendField(_ key: ErrorText, _ rest: inout ErrorText) {
+    private mutating func appendField(_ key: LineText, _ rest: inout LineText) {
         if let value = Self.popValue(&rest) {
             if ErrorFields.describesError(key) { appendWords(value.before("\\n")) }
         } else if !ErrorFields.describesError(key) && !rest.begins("{") {
@@ -161,7 +199,7 @@ struct MessagePattern {
         }
     }
 
-    private mutating func append(word: ErrorText) {
+    private mutating func append(word: LineText) {
         guard UTF8Text.isValid(word.buffer) else { return appendVariable() }
         if !bytes.isEmpty { bytes.append(0x20) }
         bytes.append(contentsOf: word)
@@ -181,7 +219,7 @@ struct MessagePattern {
 
 extension MessagePattern {
     /// The word at the start of the text; empty at a separator. A URL is one word, and so is a run of Chinese or Japanese.
-    private static func word(at text: ErrorText) -> ErrorText {
+    private static func word(at text: LineText) -> LineText {
         func isIdeograph(_ byte: UInt8) -> Bool { (0xE3...0xEF).contains(byte) }
         guard let first = text.first, first != UInt8(ascii: "'") else { return text.prefix(0) }
         if isIdeograph(first) { return text.prefix { $0 >= 0x80 } }
@@ -193,7 +231,7 @@ extension MessagePattern {
     }
 
     /// Removes the quoted text at the start and returns its content; nil if there is none. The quotes may be escaped.
-    private static func popValue(_ text: inout ErrorText) -> ErrorText? {
+    private static func popValue(_ text: inout LineText) -> LineText? {
         if text.begins("\\\"") {
             guard let (content, rest) = text.dropFirst(2).cut(at: "\\\"") else { return nil }
             text = rest
@@ -208,28 +246,34 @@ extension MessagePattern {
     }
 
     /// Tells `{"user": …` from `cannot load "ann": …` by what precedes the quote.
-    private static func isJSONKey(_ content: ErrorText) -> Bool {
+    private static func isJSONKey(_ content: LineText) -> Bool {
         let before = content.base[..<content.startIndex].last { !$0.isOne(of: "\"\\ ") }
         return before?.isOne(of: "{,") == true
     }
 
     /// `com.shop.Cart`
-    private static func isLogger(_ word: ErrorText) -> Bool {
+    private static func isLogger(_ word: LineText) -> Bool {
         let name = word.afterLast { $0 == UInt8(ascii: ".") }
         return name.count < word.count && name.first?.isUppercase == true && word.first.map(Bytes.isDigit) == false
     }
 
+    /// Removes what differs from process to process: `com.shop.Cart#37`, `com.shop.Cart@5d41402a`, `com.shop.Cart$$Lambda$9`.
+    private static func withoutInstance(_ logger: LineText) -> LineText {
+        let name = logger.before("$$").before("@").before("#")
+        return logger[name.endIndex...].contains(where: Bytes.isDigit) ? name : logger
+    }
+
     /// A host before its port, or a group of an IPv6 address.
-    private static func isAddress(_ word: ErrorText, in line: ErrorText) -> Bool {
+    private static func isAddress(_ word: LineText, in line: LineText) -> Bool {
         let after = line[word.endIndex...]
         if after.begins(":") && after.dropFirst().first.map(Bytes.isDigit) == true { return true }
         return word.count <= 4 && word.allSatisfy { Hex.value($0) != nil } && (after.begins("::") || line[..<word.startIndex].ends(":"))
     }
 
-    private static func hasLetters(_ word: ErrorText) -> Bool { word.contains { $0.isLowercase || $0.isUppercase || $0 >= 0x80 } }
+    private static func hasLetters(_ word: LineText) -> Bool { word.contains { $0.isLowercase || $0.isUppercase || $0 >= 0x80 } }
 
     /// Numbers, IDs, dates, paths, URLs, and names of hosts, files and mailboxes.
-    private static func isVariable(_ word: ErrorText) -> Bool {
+    private static func isVariable(_ word: LineText) -> Bool {
         if word.hasExceptionSuffix { return false }
         if word.contains(where: { Bytes.isDigit($0) || $0.isOne(of: "@\\") }) { return true }
         if word.first?.isUppercase == true && calendar.contains(word) { return true }
@@ -239,12 +283,12 @@ extension MessagePattern {
         return RandomID.occurs(in: word)
     }
 
-    private static func isPhrase(_ text: ErrorText) -> Bool {
+    private static func isPhrase(_ text: LineText) -> Bool {
         zip(text, text.dropFirst()).count { $0 != 0x20 && $1 == 0x20 } >= phraseWordsMin - 1
     }
 
     /// The text up to the bracket that closes its first one.
-    private static func bracketed(_ text: ErrorText) -> ErrorText? {
+    private static func bracketed(_ text: LineText) -> LineText? {
         var depth = 0
         for at in text.prefix(headerBytesMax).indices {
             if text[at].isOne(of: "[(") { depth += 1 }

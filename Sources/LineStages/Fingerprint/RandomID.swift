@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// Recognizes generated IDs that happen to have no digit. They would otherwise split from the group of those that have one.
@@ -12,7 +13,7 @@ enum RandomID {
     )
 
     /// Whether any run of letters in the word is an ID: `req_deadbeef`, `web-xkqzw`, `sk_live_QmZxKvTrWpLd`.
-    static func occurs(in word: ErrorText) -> Bool {
+    static func occurs(in word: LineText) -> Bool {
         var rest = word
         while !rest.isEmpty {
             let letters = rest.prefix { $0.isLowercase || $0.isUppercase }
@@ -22,14 +23,14 @@ enum RandomID {
         return false
     }
 
-    private static func isToken(_ letters: ErrorText) -> Bool {
+    private static func isToken(_ letters: LineText) -> Bool {
         guard letters.count >= tokenLettersMin else { return false }
         if letters.allSatisfy({ Hex.value($0) != nil }) { return true }
         return letters.contains(where: \.isLowercase) && letters.contains(where: \.isUppercase) && randomness(letters) >= randomnessMin
     }
 
     /// Rare letters and capitals after the first count for a random token, and frequent letters for a name such as `getUserById`.
-    private static func randomness(_ letters: ErrorText) -> Int {
+    private static func randomness(_ letters: LineText) -> Int {
         var score = 0
         for letter in letters { score += weight(ofLowercase: letter | 0x20) }
         for (previous, letter) in zip(letters, letters.dropFirst()) where letter.isUppercase { score += previous.isLowercase ? 2 : 1 }
@@ -44,7 +45,7 @@ enum RandomID {
     }
 
     /// Kubernetes appends a hyphen and five characters without vowels to a name.
-    private static func isPodSuffix(_ letters: ErrorText, in word: ErrorText) -> Bool {
+    private static func isPodSuffix(_ letters: LineText, in word: LineText) -> Bool {
         guard letters.count == podSuffixLetters else { return false }
         let name = word[..<letters.startIndex]
         guard name.ends("-"), name.dropLast().last?.isLowercase == true else { return false }

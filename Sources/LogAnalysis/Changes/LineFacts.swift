@@ -1,4 +1,5 @@
 import ChangeStatistics
+import LineReading
 import LogEngine
 import LogModel
 
@@ -109,7 +110,7 @@ struct LineFacts {
                 sample.withLine(row) { line in
                     let message = LineMessage(line)
                     sample.forEachLabel(of: row) { category, name, value in
-                        if category == .parsed && message != nil && LineMessage.isKey(name) { return }
+                        if category == .parsed && message != nil && LineMessage.Key(name[...]) != nil { return }
                         add(category == .stream ? .label : category == .metadata ? .metadata : .field, name: name, value)
                     }
                     addFields(of: line, except: message?.text, origin, &table, &found)
@@ -176,11 +177,16 @@ struct LineFacts {
             guard line.contains(UInt8(ascii: "=")) else { return }
             _ = LogfmtParser().parse(line, names: &table, into: &found)
         }
-        var objects = PrintedObjects(in: line)
+        // The members of a printed object, such as `Order(id=7, paid=true)`, are no fields that `logfmt` selects.
+        var logfmtValues: Set<Range<Int>> = []
+        var parts = TextParts(line)
+        while !isJSON, let pair = parts.nextPair() {
+            if pair.standsAlone { logfmtValues.insert(pair.value) }
+        }
         for field in found.fields.prefix(Self.fieldsOfLineMax) where field.isDecoded || field.range != message {
-            if !isJSON && objects.contain(field.source) { continue }
+            if !isJSON && !logfmtValues.contains(field.source) { continue }
             table.bytes(field.name).withUnsafeBytes { name in
-                if message != nil && LineMessage.isKey(name) { return }
+                if message != nil && LineMessage.Key(name[...]) != nil { return }
                 if !field.isDecoded, field.range.count > 8, Self.errorNames.contains(where: name.elementsEqual),
                     addPattern(of: UnsafeRawBufferPointer(rebasing: line[field.range]), origin)
                 {

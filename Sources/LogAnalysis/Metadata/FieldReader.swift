@@ -1,3 +1,4 @@
+import LineReading
 import LogEngine
 
 /// Reads the fields of one line: as JSON, and where that fails, as logfmt.

@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// The mask of a line of an access log: its method, path and status. Its other fields are variable.
@@ -9,25 +10,78 @@ enum AccessMask {
 
     /// A longer path is cut.
     private static let pathBytesMax = 200
+    private static let stringBytesMax = 4096
+    private static let escapes = [(#"\""#, 0x22), (#"\t"#, 0x09), (#"\n"#, 0x0A)].map { (Array($0.utf8), UInt8($1)) }
     private static let space: UInt8 = 0x20
     private static let slash = UInt8(ascii: "/")
+
+    /// A part of the line that its pattern keeps.
+    private struct Part {
+        var range: Range<Int>
+        var isURL = false
+    }
 
     /// Appends the mask. Returns false if the line has another format.
     ///
     /// - Parameter message: the text of its message field.
     static func append(_ line: UnsafeRawBufferPointer, message: Range<Int>?, to mask: inout [UInt8]) -> Bool {
-        guard let parts = AccessFormats.parts(of: line, message: message) else { return false }
+        if let message, !Request.isGeneric(message: line[message]) { return append(inString: message, of: line, to: &mask) }
+        let structure = LineStructure(line)
+        // The pattern must keep the words of a text with fields.
+        guard let request = structure.request, request.format != .fields || structure.format != .text else { return false }
+        return append(request, line, to: &mask)
+    }
+
+    /// Reads a request in a JSON string, where quotes and white space are escaped.
+    private static func append(inString string: Range<Int>, of line: UnsafeRawBufferPointer, to mask: inout [UInt8]) -> Bool {
+        guard line[string].contains(slash) else { return false }
+        var text = Array(line[string].prefix(stringBytesMax))
+        for (escape, byte) in escapes where text.contains(escape[0]) { text.replace(escape, with: [byte]) }
+        var inner: [UInt8] = []
+        guard text.withUnsafeBytes({ text in Request(text: text).map { append($0, text, to: &inner) } }) == true else { return false }
+        for (escape, byte) in escapes { inner.replace([byte], with: escape) }
+        mask += [marker, LineMask.variable] + inner.dropFirst().drop { $0 == LineMask.variable }
+        if string.upperBound < line.count { appendVariable(to: &mask) }
+        return true
+    }
+
+    private static func append(_ request: Request, _ line: UnsafeRawBufferPointer, to mask: inout [UInt8]) -> Bool {
+        guard let parts = parts(of: request, line) else { return false }
         mask.append(marker)
         var end = 0
         for part in parts.sorted(by: { $0.range.lowerBound < $1.range.lowerBound }) {
-            if part.range.lowerBound > end { appendVariable(to: &mask) }
-            let start = min(max(end, part.range.lowerBound), part.range.upperBound)
-            let text = UnsafeRawBufferPointer(rebasing: line[start..<part.range.upperBound])
-            if part.isURL { append(url: text, to: &mask) } else { mask += text }
-            end = max(end, part.range.upperBound)
+            let range = part.range.clamped(to: end..<line.count)
+            if range.lowerBound > end { appendVariable(to: &mask) }
+            if part.isURL { append(url: line[range].buffer, to: &mask) } else { mask += line[range] }
+            end = range.upperBound
         }
         if end < line.count { appendVariable(to: &mask) }
         return true
+    }
+
+    /// The method, the path and the status, each with the keys or separators around it.
+    private static func parts(of request: Request, _ line: UnsafeRawBufferPointer) -> [Part]? {
+        guard let target = request.target, Request.isTarget(line[target]) || request.requestLine != nil else { return nil }
+        let method = request.method.flatMap { Request.isMethod(line[$0]) ? $0 : nil }
+        let hasStatus = request.level(in: line) != nil || request.format == .loadBalancer
+        guard hasStatus, method != nil || request.format == .fields else { return nil }
+        var starts = (method: (method ?? target).lowerBound - 1, target: target.lowerBound - 1, status: request.status.lowerBound - 1)
+        var ends = (target: target.upperBound + 1, status: request.status.upperBound + 1)
+        if request.format == .fields {
+            starts = (request.keyStarts.method - 1, request.keyStarts.target - 1, request.keyStarts.status - 1)
+        } else if request.requestLine != nil {
+            guard line.has(" HTTP/", at: target.upperBound) else { return nil }
+            if line[..<starts.method].ends(" ") { starts.method -= 1 }
+            ends.target = target.upperBound + " HTTP/".utf8.count
+            if request.status.lowerBound > target.upperBound { starts.status -= 1 }
+            // The target's status follows.
+            if request.format == .loadBalancer { ends.status = line[ends.status...].before(" ").endIndex + 1 }
+        }
+        let parts = [
+            Part(range: starts.target..<target.lowerBound), Part(range: target, isURL: true), Part(range: target.upperBound..<ends.target),
+            Part(range: starts.status..<ends.status),
+        ]
+        return (method.map { [Part(range: starts.method..<$0.upperBound + 1)] } ?? []) + parts
     }
 
     /// Keeps the scheme, a host's name and the segments of the path that are no IDs.
@@ -39,16 +93,10 @@ enum AccessMask {
             if number > 0 { mask.append(slash) }
             let isHost = number == 2 && url.first != slash
             let isText = segment.allSatisfy { $0 > space && $0 < 0x7F && $0 != UInt8(ascii: "<") }
-            let isID = isHost ? segment.first.map(AccessFormats.isDigit) == true : isID(segment)
+            let isID = isHost ? segment.first.map(Bytes.isDigit) == true : Request.isID(segment)
             if isID || !isText || isCut && number == segments.count - 1 { appendVariable(to: &mask) } else { mask += segment }
         }
         if path.count < url.count { appendVariable(to: &mask) }
-    }
-
-    /// `17`, `a3f9c2` and `app.5d41402a.js` are IDs; `v2`, `oauth2` and `s3` are names.
-    private static func isID(_ segment: Slice<UnsafeRawBufferPointer>) -> Bool {
-        let digits = segment.count(where: AccessFormats.isDigit)
-        return digits > 2 || digits > 0 && (digits == segment.count || segment.count >= 16)
     }
 
     private static func appendVariable(to mask: inout [UInt8]) {

@@ -1,3 +1,4 @@
+import LineReading
 import LogEngine
 import LogModel
 

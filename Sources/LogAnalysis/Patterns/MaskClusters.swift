@@ -1,3 +1,4 @@
+import LineReading
 import LogEngine
 import LogModel
 
@@ -117,7 +118,7 @@ struct MaskClusters {
         guard column > 0 else { return false }
         let key = word(column - 1, of: mask)
         let gap = bytes[Int(key.start + key.count)..<Int(word(column, of: mask).start)]
-        return (gap.first == UInt8(ascii: "=") || gap.starts(with: "\":".utf8)) && !LineMessage.isKey(text(key))
+        return (gap.first == UInt8(ascii: "=") || gap.starts(with: "\":".utf8)) && LineMessage.Key(text(key)[...]) == nil
     }
 
     private func isVariable(_ column: Column, in mask: Int) -> Bool {
@@ -142,7 +143,7 @@ struct MaskClusters {
         }
         let isShortEnough = free.count == 1 && free[0].values.count == Self.manyValues && free[0].index > 0
         // The key of a message is no evidence.
-        let keys = (0..<min(2, firstWords[mask + 1] - firstWords[mask])).count { LineMessage.isKey(text(word($0, of: mask))) }
+        let keys = (0..<min(2, firstWords[mask + 1] - firstWords[mask])).count { LineMessage.Key(text(word($0, of: mask))[...]) != nil }
         return constants - keys >= max(1, isShortEnough ? 1 : 2 * free.count)
     }
 

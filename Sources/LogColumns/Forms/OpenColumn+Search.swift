@@ -73,7 +73,7 @@ extension OpenColumn {
         return found
     }
 
-    /// False: no value ends in this byte, which is none that numbers are written with.
+    /// False: no value ends in this byte, in which no number does.
     func mayEnd(in byte: UInt8) -> Bool {
         guard tail.isEmpty, let last = pieces.last else { return tail.last == byte }
         let texts = last.cursor.texts

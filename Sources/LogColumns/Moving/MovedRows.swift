@@ -14,7 +14,7 @@ public struct MovedRows {
     private static let blocksMax = 64
     /// Shorter pieces take longer to move than to cut.
     private static let pieceRowsMin = 8
-    /// Where more than one row of so many has no template, they may find one together.
+    /// Where more than one row of so many has no template, they may find one together, unless most come from one block.
     private static let rowsPerWholeLine = 8
 
     /// - Parameter block: nil: they stand in no columns.
@@ -42,7 +42,9 @@ public struct MovedRows {
         let wholeRows = pieces.reduce(0) { sum, piece in
             sum + blocks[piece.block].codes[piece.rows].count { [code = whole[piece.block]] in Int($0) == code }
         }
-        if wholeRows * Self.rowsPerWholeLine > count { return nil }
+        var rowsOfBlock = [Int](repeating: 0, count: blocks.count)
+        for piece in pieces { rowsOfBlock[piece.block] += piece.rows.count }
+        if wholeRows * Self.rowsPerWholeLine > count && rowsOfBlock.allSatisfy({ 2 * $0 < count }) { return nil }
         var places = blocks.map { [Int](repeating: -1, count: $0.index.templates.count) }
         var codes: [Int64] = []
         codes.reserveCapacity(count)

@@ -15,7 +15,7 @@ extension ColumnBlock {
         if index.columns[number].stamp.proves(rule) { return true }
         switch rule {
         case .anything, .plain, .word, .unescaped: return false
-        case .closed: return try !column(number).mayEnd(in: UInt8(ascii: "\\"))
+        case .notEnding(let byte): return try !column(number).mayEnd(in: byte)
         case .scalar(let orNull):
             guard index.columns[number].stamp.classes.isDisjoint(with: [.quote, .colon, .space]) else { return false }
             let scalars = try column(number).scalars()

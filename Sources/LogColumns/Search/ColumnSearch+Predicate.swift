@@ -58,7 +58,9 @@ extension ColumnSearch {
         if passing != selected { batch.selection = passing.rows }
         if !request.conditions.isEmpty { batch.openRows = open.isEmpty ? .none : open == passing ? .all : .listed(open.rows) }
         let wanted = hints.columns.contains(.lines) ? passing : open
-        if wanted.isEmpty {
+        let needsOnlyLengths = hints.readsLineLengths && hints.projection == nil && open.isEmpty
+        if wanted.isEmpty || needsOnlyLengths {
+            if !wanted.isEmpty { batch.storedLineEnds = try lineEnds(of: wanted) }
             batch.lineEnds.removeAll(keepingCapacity: true)
             batch.lineEnds.append(contentsOf: repeatElement(0, count: block.count))
         } else if let projection {

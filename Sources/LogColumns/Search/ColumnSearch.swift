@@ -38,7 +38,8 @@ public struct ColumnSearch {
 
     /// Returns the ends that the lines of these rows have as they are stored.
     mutating func lineEnds(of rows: RowBits) throws(FormatError) -> [UInt32] {
-        try block.render(rows.population == block.count ? nil : rows, bytesMax: lineBytes, into: &lines, ends: &ends)
+        if rows.population > block.count / Self.comparedShare { return try UnwrittenLines(block, lineBytes: lineBytes).ends }
+        try block.render(rows, bytesMax: lineBytes, into: &lines, ends: &ends)
         bytesRendered += Int(ends.last ?? 0)
         return ends
     }

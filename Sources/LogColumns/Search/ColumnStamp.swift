@@ -46,7 +46,7 @@ struct ColumnStamp: Equatable, Sendable {
             classes.isDisjoint(with: [.quote, .backslash, .control, .punctuation, .space]) && (orEmpty || shortest > 0)
         case .word: classes.isDisjoint(with: [.quote, .control, .space])
         case .unescaped(let orEmpty): classes.isDisjoint(with: [.backslash, .control]) && (orEmpty || shortest > 0)
-        case .closed: !classes.contains(.backslash)
+        case .notEnding(let byte): classes.isDisjoint(with: ByteClasses(CollectionOfOne(byte)))
         case .scalar: classes.isSubset(of: [.digit, .dash, .dot])
         case .each(let rule): proves(rule.sufficient)
         case .both(let first, let second): proves(first) && proves(second)

@@ -49,7 +49,7 @@ extension BlockIndex {
     /// - Parameter known: the templates of the segment.
     func failsEveryRow(_ filter: any LabelPredicate, templates known: [LineTemplate]) -> Bool {
         templates.allSatisfy { template in
-            guard let use = filter.use(of: known[template.number].text), use.unless == nil,
+            guard let use = filter.use(of: known[template.number].text), use.unless == nil, use.elements.isEmpty,
                 zip(use.rules, template.columns).allSatisfy({ columns[$1].stamp.proves($0) })
             else { return false }
             return use.slot.map { columns[template.columns[$0]].knownVerdict(use) == .fails } ?? (filter.verdict(ofLabel: nil) == .fails)

@@ -17,16 +17,17 @@ struct ValueSearch {
 
     /// - Returns: also the rows in whose templates the label was not found to be a slot or absent.
     func matches(_ label: any LabelPredicate, among rows: RowBits) throws(FormatError) -> (Matches<RowBits>, unexamined: RowBits) {
-        var found = Matches(atMost: rows)
+        var found = Matches(exactly: RowBits(none: rows.count))
         var unexamined = rows
         for group in try groups(label, among: block.templates(with: rows)) {
             var members = block.rows(ofTemplates: group.isMember)
             members.formIntersection(rows)
             unexamined.subtract(members)
             let ofGroup = try matches(label, in: group, among: members)
-            found.possible.subtract(members.without(ofGroup.possible))
+            found.possible.formUnion(ofGroup.possible)
             found.certain.formUnion(ofGroup.certain)
         }
+        found.possible.formUnion(unexamined)
         return (found, unexamined)
     }
 
@@ -54,20 +55,22 @@ struct ValueSearch {
         return try form.values(beginningWith: prefixes, block.frames, count: column.count)
     }
 
-    /// Templates of which nothing can be said are in none.
+    /// Templates of which nothing can be said are in none, and one with an array is in a group for each element.
     private func groups(_ filter: any LabelPredicate, among isWanted: [Bool]) throws(FormatError) -> [Group] {
         var groups: [Group] = []
         for (place, template) in block.index.templates.enumerated() where isWanted[place] {
             guard let use = filter.use(of: block.templates[template.number].text), try block.holds(use.rules, template),
                 try !exceptions.apply(use.unless, to: place)
             else { continue }
-            let column = use.slot.map { template.columns[$0] }
-            let known = groups.indices.first { at in
-                groups[at].column == column && groups[at].use.before == use.before && groups[at].use.behind == use.behind
-                    && groups[at].use.ofPlainValues == use.ofPlainValues
+            for use in use.elements.isEmpty ? [use] : use.elements {
+                let column = use.slot.map { template.columns[$0] }
+                let known = groups.indices.first { at in
+                    groups[at].column == column && groups[at].use.before == use.before && groups[at].use.behind == use.behind
+                        && groups[at].use.ofPlainValues == use.ofPlainValues
+                }
+                if known == nil { groups.append(Group(use: use, column: column, isMember: Array(repeating: false, count: isWanted.count))) }
+                groups[known ?? groups.count - 1].isMember[place] = true
             }
-            if known == nil { groups.append(Group(use: use, column: column, isMember: Array(repeating: false, count: isWanted.count))) }
-            groups[known ?? groups.count - 1].isMember[place] = true
         }
         return groups
     }

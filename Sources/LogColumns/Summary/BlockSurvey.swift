@@ -11,17 +11,26 @@ struct BlockSurvey: Sendable {
     private(set) var grams: GramBuilder
     private(set) var borders = SegmentSummary.Borders()
     private(set) var hasNonASCII = false
+    /// For each template, whether a run of digits that is long enough for ``DigitPieces`` may lie in constant text or across a border.
+    private(set) var joinsDigits: [Bool] = []
+    private var hasJoinedDigits = false
 
     /// - Parameter keys: gets the long words of constants and, for lines, the addresses.
     init(_ block: ColumnBlock, grams: GramBuilder, keys: inout KeyBuilder, isMetadata: Bool) throws(FormatError) {
         self.grams = grams
         let columns = block.index.columns
+        let joiningColumns = columns.map { column in
+            hasJoinedDigits = false
+            examine(column, &keys)
+            return hasJoinedDigits
+        }
         for template in block.index.templates {
             let text = block.templates[template.number].bytes
+            hasJoinedDigits = template.columns.contains { joiningColumns[$0] }
             examine(around: template.columns.map { columns[$0].stamp }, text.split(separator: 0, omittingEmptySubsequences: false))
             texts.flags.formUnion(ValueSurvey.flags(ofConstant: text[...]))
+            joinsDigits.append(hasJoinedDigits)
         }
-        for column in columns { examine(column, &keys) }
         if isMetadata { return }
         var values = ValueSurvey(block.frames)
         for column in columns { try values.examine(column, &keys) }
@@ -63,7 +72,7 @@ struct BlockSurvey: Sendable {
     private mutating func examine(around slots: [ColumnStamp], _ constants: [ArraySlice<UInt8>]) {
         // The longest run of hexadecimal digits that may end here, and whether it is more than a part of one value.
         var (run, isJoined) = (0, false)
-        var longest = texts.otherHexLength
+        var longest = 0
         for (place, text) in constants.enumerated() {
             if place > 0, let first = text.first { borders.afterSlots.insert(GramFilter.lowercased(first)) }
             if place < slots.count, let last = text.last { borders.beforeSlots.insert(GramFilter.lowercased(last)) }
@@ -86,6 +95,7 @@ struct BlockSurvey: Sendable {
             run += slots[place].longestWord
             if isJoined { longest = max(longest, run) }
         }
-        texts.otherHexLength = longest
+        texts.otherHexLength = max(texts.otherHexLength, longest)
+        if longest >= DigitPieces.decimal.window { hasJoinedDigits = true }
     }
 }

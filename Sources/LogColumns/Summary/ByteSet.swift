@@ -12,6 +12,8 @@ public struct ByteSet: Equatable, Sendable {
 
     mutating func insert(_ byte: UInt8) { words[Int(byte >> 6)] |= 1 << UInt64(byte & 63) }
 
+    mutating func remove(_ byte: UInt8) { words[Int(byte >> 6)] &= ~(1 << UInt64(byte & 63)) }
+
     mutating func formUnion(_ other: ByteSet) { words |= other.words }
 
     func encode(_ out: inout [UInt8]) { out.append(counted: (UInt8.min...UInt8.max).filter(contains)) }

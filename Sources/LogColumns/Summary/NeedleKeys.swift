@@ -11,6 +11,10 @@ struct NeedleKeys: Equatable, Sendable {
         var isBounded: Bool
         var id: UInt64
         var words: [UInt64]
+        /// For some windows of the run, the keys of which a text with the run has left one.
+        var pieces: [[UInt64]]
+
+        var piecesFlag: SegmentSummary.Texts.Flags { isDecimal ? .indexedNumbers : .indexedHex }
     }
 
     /// Three lowercased bytes that no number, time or hexadecimal value holds.
@@ -53,7 +57,9 @@ struct NeedleKeys: Equatable, Sendable {
             guard let id = KeyFilter.hash(digits: run) else { continue }
             let isBounded = isDelimited || run.startIndex > 0 && run.endIndex < bytes.count
             let isDecimal = run.allSatisfy(AddressKeys.isDigit)
-            hexRuns.append(HexRun(length: run.count, isDecimal: isDecimal, isBounded: isBounded, id: id, words: KeyFilter.words(run)))
+            let pieces = (isDecimal ? DigitPieces.decimal : .hex).keys(ofNeedle: run)
+            hexRuns.append(
+                HexRun(length: run.count, isDecimal: isDecimal, isBounded: isBounded, id: id, words: KeyFilter.words(run), pieces: pieces))
         }
         bytes.withUnsafeBufferPointer { bytes in
             AddressKeys.forEach(in: bytes) { if addresses.count < Self.lookupsMax { addresses.append($0) } }

@@ -17,6 +17,10 @@ public struct SegmentSummary: Equatable, Sendable {
             static let indexedIDs = Flags(rawValue: 8)
             /// All words of ``Tokens`` are in the Bloom filter.
             static let indexedWords = Flags(rawValue: 16)
+            /// The ID index has the ``DigitPieces`` of numbers. On lines, it also means that the block lists its levels.
+            static let indexedNumbers = Flags(rawValue: 32)
+            /// The ID index has the ``DigitPieces`` of hexadecimal runs.
+            static let indexedHex = Flags(rawValue: 64)
         }
 
         var flags: Flags = []
@@ -33,11 +37,36 @@ public struct SegmentSummary: Equatable, Sendable {
     }
 
     struct Block: Equatable, Sendable {
-        /// Nil: they are not columns.
+        /// Nil: nothing is known of them.
         var lines: Texts?
         var metadata: Texts?
         /// The ``SegmentSummary/hash(ofName:)`` of each metadata name.
         var metadataNames = ByteSet()
+        /// Nil: unknown. They are stored among the names, which earlier releases take them for.
+        private(set) var levels: BlockLevels?
+
+        /// The names with the levels.
+        fileprivate var storedNames: ByteSet {
+            var names = metadataNames
+            names.formUnion(levels?.members ?? ByteSet())
+            return names
+        }
+
+        init(lines: Texts?, metadata: Texts?, metadataNames: ByteSet) {
+            self.lines = lines
+            self.metadata = metadata
+            self.metadataNames = metadataNames
+        }
+
+        /// Takes the levels from these and from the names. A name whose hash is a level's number counts as both.
+        mutating func list(_ levels: BlockLevels) {
+            self.levels = levels
+            let stored = storedNames
+            self.levels = BlockLevels(ByteSet(BlockLevels.numbers.filter(stored.contains)))
+            metadataNames = stored
+            if stored.contains(SegmentSummary.collisionMark) { return }
+            for number in BlockLevels.numbers { metadataNames.remove(number) }
+        }
     }
 
     /// The lowercased bytes of constant text that touch a slot. A trigram across such a border is in no filter.
@@ -71,6 +100,8 @@ public struct SegmentSummary: Equatable, Sendable {
 
     static let excludedName = Array(SearchedMetadata.excludedName.utf8)
     static let excludedNameHash = excludedName.withUnsafeBytes(hash(ofName:))
+    /// Among the names if another one has the hash of the excluded name, or a level's number.
+    static let collisionMark = excludedNameHash ^ 1
     private static let onlyExcludedName = ByteSet([excludedNameHash])
 
     static func hash(ofName name: UnsafeRawBufferPointer) -> UInt8 {
@@ -90,7 +121,7 @@ public struct SegmentSummary: Equatable, Sendable {
                     out.append(varint: number)
                 }
             }
-            block.metadataNames.encode(&out)
+            block.storedNames.encode(&out)
         }
         out.append(hasNonASCII ? 1 : 0)
         borders.beforeSlots.encode(&out)
@@ -106,7 +137,9 @@ public struct SegmentSummary: Equatable, Sendable {
         for _ in 0..<blocks {
             let lines = try decodeTexts(&reader, keys: &keys)
             let metadata = try decodeTexts(&reader, keys: &keys)
-            summary.blocks.append(Block(lines: lines, metadata: metadata, metadataNames: try ByteSet.decode(&reader)))
+            var block = Block(lines: lines, metadata: metadata, metadataNames: try ByteSet.decode(&reader))
+            if lines?.flags.contains(.indexedNumbers) == true { block.list(BlockLevels()) }
+            summary.blocks.append(block)
         }
         summary.hasNonASCII = try reader.uint8() != 0
         summary.borders.beforeSlots = try ByteSet.decode(&reader)

@@ -11,25 +11,8 @@ public struct SummaryBuilder {
 
     public init() {}
 
-    /// Returns the hashes of the names in distinct metadata sets.
-    public static func names(in sets: ByteTexts) throws(FormatError) -> ByteSet {
-        try sets.bytes.withBytes { (bytes) throws(FormatError) in
-            var names = ByteSet()
-            var reader = ByteReader(bytes)
-            while !reader.atEnd {
-                let name = try reader.bytes(count: reader.varintCount())
-                let hash = SegmentSummary.hash(ofName: name)
-                names.insert(hash)
-                // So that this hash alone proves that there is no other name.
-                if hash == SegmentSummary.excludedNameHash && !name.elementsEqual(SegmentSummary.excludedName) { names.insert(hash ^ 1) }
-                try reader.skip(reader.varintCount())
-            }
-            return names
-        }
-    }
-
     /// Adds the next block; nil: that part of it is not stored as columns.
-    public mutating func add(lines: ColumnBlockEncoder.Encoded?, metadata: ColumnBlockEncoder.Encoded?, metadataNames: ByteSet) {
+    public mutating func add(lines: ColumnBlockEncoder.Encoded?, metadata: ColumnBlockEncoder.Encoded?, sets: MetadataSurvey) {
         if let survey = lines?.survey {
             grams.formUnion(survey.grams)
             summary.borders.beforeSlots.formUnion(survey.borders.beforeSlots)
@@ -37,7 +20,12 @@ public struct SummaryBuilder {
             summary.hasNonASCII = summary.hasNonASCII || survey.hasNonASCII
         }
         let (lines, metadata) = (texts(of: lines), texts(of: metadata))
-        summary.blocks.append(SegmentSummary.Block(lines: lines, metadata: metadata, metadataNames: metadataNames))
+        var block = SegmentSummary.Block(lines: lines, metadata: metadata, metadataNames: sets.names)
+        if let length = sets.hexLength, sets.names != ByteSet() {
+            block.metadata = SegmentSummary.Texts(otherHexLength: length, keys: keyBytes..<keyBytes)
+        }
+        if lines != nil { block.list(sets.levels) }
+        summary.blocks.append(block)
     }
 
     private mutating func texts(of encoded: ColumnBlockEncoder.Encoded?) -> SegmentSummary.Texts? {

@@ -10,6 +10,8 @@ public struct SummaryProbe: Equatable, Sendable {
         /// A label that no parser sets, and that rows must have. It has one of the values; empty: any value may pass.
         case metadata(LabelOrigin, values: [NeedleKeys])
         case literals([NeedleKeys], parsedLabels: [String])
+        /// A test of `detected_level`, and the levels that may pass it.
+        case level(LabelOrigin, BlockLevels)
     }
 
     /// A necessary condition of the request's predicate.
@@ -39,13 +41,18 @@ public struct SummaryProbe: Equatable, Sendable {
         case .metadataValue(let factors):
             let values = relax(factors, Test.metadataValue) ?? .all([])
             return .all([.leaf(.hasSearchedMetadata), values])
-        case .label(let label) where label.mayPassWithoutMetadata: return relax(label.literals, label.origin.names)
-        case .label(let label):
-            let keys = label.values.map { NeedleKeys(LineNeedle($0), isDelimited: true) }
-            return .leaf(.metadata(label.origin, values: keys.contains(where: \.isEmpty) ? [] : keys))
+        case .label(let label) where label.origin.name == SearchedMetadata.excludedName:
+            return .all([.leaf(.level(label.origin, BlockLevels(passing: label))), relax(label) ?? .all([])])
+        case .label(let label): return relax(label)
         case .literals(let literals, let names): return relax(literals, names)
         case .dynamic, .stages: return nil
         }
+    }
+
+    private static func relax(_ label: any LabelPredicate) -> PredicateTree<Test>? {
+        if label.mayPassWithoutMetadata { return relax(label.literals, label.origin.names) }
+        let keys = label.values.map { NeedleKeys(LineNeedle($0), isDelimited: true) }
+        return .leaf(.metadata(label.origin, values: keys.contains(where: \.isEmpty) ? [] : keys))
     }
 
     private static func relax(_ literals: [ValueLiteral], _ names: [String]) -> PredicateTree<Test>? {

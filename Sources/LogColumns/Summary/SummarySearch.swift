@@ -47,6 +47,9 @@ public struct SummarySearch {
                     try holding(value, among: blocks) { $0.metadata }
                 })
             return found
+        case .level(let origin, let passing):
+            let bound = self.blocks(of: blocks, probe) { $0.binding(of: origin) == .metadata }
+            return blocks.without(bound.filter { summary.blocks[$0].levels?.overlaps(passing) == false })
         case .literals(let literals, let names):
             let parsed = self.blocks(of: blocks, probe) { $0.comeFromLine(names) }
             let found = try holding(anyOf: literals, among: parsed) { (literal, blocks) throws(StorageError) in
@@ -158,6 +161,25 @@ public struct SummarySearch {
                 if texts.hexWidth >= run.length && withID?.contains(block) != false { return true }
                 return texts.wordLength >= run.length && filters.map { KeyFilter.mayHold($0[texts.keys], run.words) } != false
             }
+            // Its blocks are known by now unless it may be a part of a value.
+            let doubtful = left.filter { block in
+                guard let texts = texts(summary.blocks[block]), texts.flags.contains(run.piecesFlag) else { return false }
+                return Self.mayHoldUnindexed(texts, run) || texts.wordLength >= run.length
+            }
+            if !doubtful.isEmpty && !run.pieces.isEmpty { left.subtract(doubtful.without(try holding(piecesOf: run, among: doubtful))) }
+        }
+        return left
+    }
+
+    /// Returns the blocks that have a piece of each window of the run, or the run as a value that is too short for pieces.
+    private func holding(piecesOf run: NeedleKeys.HexRun, among blocks: RowBits) throws(StorageError) -> RowBits {
+        var left = blocks
+        for window in run.pieces where !left.isEmpty {
+            var found = RowBits(none: blocks.count)
+            for key in window + (run.isDecimal || run.length > DigitPieces.hex.window ? [] : [run.id]) {
+                found.formUnion(try blocksWithID(key).map { left.filter(Set($0).contains) } ?? left)
+            }
+            left = found
         }
         return left
     }

@@ -100,7 +100,7 @@ extension LineParser {
                 from = at
                 at = min(end, marks.next(.space, from: at))
             }
-            guard emit(line, from, numberEnd(line, from, at)) else { return false }
+            guard emit(line, from, numberEnd(line, from, Self.valueEnd(line, from, at))) else { return false }
         }
         return true
     }

@@ -5,6 +5,7 @@
 ///
 ///     GET /api/cart/17 200 31ms      →  "GET \0 \0 \0ms"    /api/cart/17, 200, 31
 ///     level=info msg="cache hit" n=  →  "level=\0 msg=\"\0\" n=\0"    info, cache hit, (nothing)
+///     WARN Order{id=7,tag='a b'}     →  "WARN Order{id=\0,tag='\0'}"    7, a b
 ///     {"status":200,"ok":true}       →  "{\"status\":\0,\"ok\":\0}"    200, true
 struct LineParser: ~Copyable {
     static let slotsMax = 512
@@ -37,7 +38,7 @@ struct LineParser: ~Copyable {
         let count = marks.count
         start()
         let isJSON = count >= 2 && line[0] == UInt8(ascii: "{") && line[count - 1] == UInt8(ascii: "}")
-        if !(isJSON && json(line, marks)) {
+        if !(isJSON && json(line, marks, from: 0, isInText: false) != nil) {
             start()
             guard text(line, marks) else { return false }
         }
@@ -91,32 +92,51 @@ struct LineParser: ~Copyable {
         return at
     }
 
-    private mutating func json(_ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line) -> Bool {
+    /// Returns where it has stopped; nil if the text cannot be cut as JSON.
+    ///
+    /// - Parameter isInText: it stops after the object, which must begin with a key and be closed.
+    @inline(__always)
+    private mutating func json(_ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line, from start: Int, isInText: Bool) -> Int? {
         let count = marks.count
-        var at = 0
+        var at = start
+        var depth = 0
         while at < count {
             let byte = line[at]
             switch byte {
             case UInt8(ascii: "\""):
                 let end = stringEnd(line, at + 1, marks)
-                if end >= count { return false }
+                if end >= count { return nil }
                 var next = end + 1
                 while next < count && line[next] == UInt8(ascii: " ") { next += 1 }
                 if next < count && line[next] == UInt8(ascii: ":") {
                     at = next + 1
                 } else {
-                    guard cutsNestedLines && nested(line, at + 1..<end, marks) || emit(line, at + 1, end) else { return false }
+                    if isInText && at == start + 1 { return nil }
+                    guard cutsNestedLines && nested(line, at + 1..<end, marks) || emit(line, at + 1, end) else { return nil }
                     at = end + 1
                 }
             case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "a")...UInt8(ascii: "z"):
                 let from = at
                 while at < count && !Self.endsScalar(line[at]) { at += 1 }
-                guard emit(line, from, at) else { return false }
-            case 0: return false
-            default: at += 1
+                guard emit(line, from, at) else { return nil }
+            case 0: return nil
+            default:
+                at += 1
+                if isInText && byte == UInt8(ascii: "{") { depth += 1 }
+                if isInText && byte == UInt8(ascii: "}") { depth -= 1 }
+                if isInText && depth == 0 { return at }
             }
         }
-        return true
+        return isInText ? nil : at
+    }
+
+    /// Cuts a JSON object behind a header, and returns its end; nil, and nothing is cut, if there is none.
+    @inline(never)
+    private mutating func object(_ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line, from start: Int) -> Int? {
+        let before = position
+        if let end = json(line, marks, from: start, isInText: true) { return end }
+        position = before
+        return nil
     }
 
     @inline(__always)
@@ -126,10 +146,18 @@ struct LineParser: ~Copyable {
 
     private mutating func text(_ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line) -> Bool {
         var at = 0
+        // Each further attempt could read all of the line again.
+        var mayHaveObject = cutsNestedLines
         while true {
             let found = marks.next(.slot, from: at)
             if found == marks.count { return true }
             if line[found] == UInt8(ascii: "\"") {
+                if mayHaveObject && found > at && line[found &- 1] == UInt8(ascii: "{") {
+                    let end = object(line, marks, from: found &- 1)
+                    mayHaveObject = end != nil
+                    at = end ?? found
+                    continue
+                }
                 let end = stringEnd(line, found &+ 1, marks)
                 if end < marks.count && !emit(line, found &+ 1, end) { return false }
                 at = (end < marks.count ? end : found) &+ 1
@@ -158,13 +186,53 @@ struct LineParser: ~Copyable {
         if at < marks.count && line[at] == UInt8(ascii: "\"") { return true }
         let from = at
         at = marks.next(.space, from: at)
-        var end = at
-        while end > from,
-            [UInt8(ascii: ","), UInt8(ascii: ";"), UInt8(ascii: ")"), UInt8(ascii: "]"), UInt8(ascii: "}")].contains(line[end - 1])
-        {
-            end -= 1
+        if at > from, line[from] == UInt8(ascii: "'") || marks.next(.wordEnd, from: from) < at {
+            return punctuatedValue(line, marks, from, &at)
         }
-        return emit(line, from, numberEnd(line, from, end))
+        return emit(line, from, numberEnd(line, from, at))
+    }
+
+    /// A value that is in single quotes, is an object, or ends before the word does.
+    ///
+    /// - Parameter at: the end of the word; it becomes the place where cutting continues.
+    @inline(never)
+    private mutating func punctuatedValue(_ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line, _ from: Int, _ at: inout Int) -> Bool {
+        func isOne(of bytes: StaticString, at place: Int) -> Bool {
+            UnsafeBufferPointer(start: bytes.utf8Start, count: bytes.utf8CodeUnitCount).contains(line[place])
+        }
+        if isOne(of: "'", at: from), let end = (from + 1..<marks.next(.inString, from: from)).first(where: { isOne(of: "'", at: $0) }) {
+            at = end + 1
+            return emit(line, from + 1, end)
+        }
+        if isOne(of: "{", at: from) && at > from + 1 && isOne(of: "\"", at: from + 1) {
+            at = from
+            return true
+        }
+        var end = at
+        // The next pair may follow in the same word.
+        if let sign = (from..<at).first(where: { isOne(of: "=", at: $0) }) {
+            let key = marks.behindLast(.wordEnd, from: from, to: sign)
+            if key > from && key < sign && isOne(of: ",;|([{", at: key - 1) && !Self.isDigit(line[key]) {
+                at = key
+                end = key - 1
+            }
+        }
+        return emit(line, from, numberEnd(line, from, Self.valueEnd(line, from, end)))
+    }
+
+    /// Returns the end of a value without the punctuation after it.
+    @inline(__always)
+    static func valueEnd(_ line: UnsafePointer<UInt8>, _ from: Int, _ wordEnd: Int) -> Int {
+        var end = wordEnd
+        while end > from, isPunctuation(line[end - 1]) { end -= 1 }
+        return end
+    }
+
+    private static func isPunctuation(_ byte: UInt8) -> Bool {
+        switch Unicode.Scalar(byte) {
+        case ",", ";", ")", "]", "}": true
+        default: false
+        }
     }
 
     /// Of `31ms` the end of the number; what has no unit ends where it ends.

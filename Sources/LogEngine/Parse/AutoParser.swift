@@ -1,56 +1,37 @@
+import LineReading
 import LineStages
 import LogModel
 import LogScan
 
-/// `| autoparse`: the fields of JSON, logfmt and access logs, also inside Docker's wrapper or colors. It never fails.
+/// `| autoparse`: the fields that ``LineStructure`` locates, also inside Docker's wrapper or colors. It never fails.
 ///
 ///     {"log":"status=503\n","stream":"stderr"}   →   log="status=503\n"  stream="stderr"  status="503"
 ///
-/// ``AutoReader`` makes the same choice of format for a whole template.
+/// Of several values of a name, the first in this order is the label: a request in the text, pairs and members, a request in those, the
+/// wrapped line, and an object in the message. ``AutoReader`` does the same for a whole template.
 struct AutoParser: Sendable {
-    private let accessNames: [(field: AccessLine.Field, name: Int)]
-
-    /// The key under which Docker and Fluent Bit write a container's line.
-    static let wrapperKey = Array("log".utf8)
     static let escape: UInt8 = 0x1B
 
-    private static let quotedWrapperKey = Array(#""log""#.utf8)
     private static let colorStart = [escape]
+    /// Only a string with this has an object in it.
+    static let escapedObjectStart = Array("{\\".utf8)
+
+    private let requestNames: [(field: RequestField, name: Int)]
+    private let json = JSONParser(readsArrays: true)
 
     init(names: inout LabelNameTable) {
         names.keepsNamedLetters = true
-        accessNames = AccessLine.Field.allCases.map { ($0, names.pin($0.rawValue)) }
+        requestNames = RequestField.allCases.map { ($0, names.pin($0.rawValue)) }
     }
 
     func parse(_ line: UnsafeRawBufferPointer, names: inout LabelNameTable, into found: inout ExtractedLabels) {
         if names.neededCount > 0 { parse(line, mayBeWrapper: true, &names, &found) }
     }
 
-    /// Whether the line begins as a JSON object with a member does.
-    static func beginsObject(_ line: UnsafeRawBufferPointer) -> Bool {
-        guard let brace = JSONScan.token(line, 0, line.count), line[brace] == UInt8(ascii: "{") else { return false }
-        return JSONScan.token(line, brace + 1, line.count).map { line[$0] } == UInt8(ascii: "\"")
-    }
-
-    /// Whether the line is read as JSON, and as nothing else.
-    static func isObject(_ line: UnsafeRawBufferPointer) -> Bool {
-        beginsObject(line) && line.last { !Bytes.isSpace($0) } == UInt8(ascii: "}")
-    }
-
-    /// The string that holds the inner line, if the object is a wrapper.
-    static func wrappedLine(_ line: UnsafeRawBufferPointer) -> Range<Int>? {
-        guard Bytes.find(quotedWrapperKey, in: line) != nil else { return nil }
-        var members = JSONMembers(line, 0, line.count)
-        while let member = members.next() {
-            let key = UnsafeRawBufferPointer(rebasing: line[member.key])
-            if member.value.kind == .string && Bytes.equal(key, wrapperKey) { return member.value.range }
-        }
-        return nil
-    }
-
     private func parse(_ line: UnsafeRawBufferPointer, mayBeWrapper: Bool, _ names: inout LabelNameTable, _ found: inout ExtractedLabels) {
-        if Self.isObject(line) { return parseJSON(line, mayBeWrapper: mayBeWrapper, &names, &found) }
-        if Bytes.find(Self.colorStart, in: line) == nil { return parseUncolored(line, mayBeWrapper: mayBeWrapper, &names, &found) }
+        if LineStructure(line).isObject || Bytes.find(Self.colorStart, in: line) == nil {
+            return parseUncolored(line, mayBeWrapper: mayBeWrapper, &names, &found)
+        }
         var text = found.takeBuffer()
         // The stored line then spells out every word of a value, which indexes rely on.
         Decolorizer.strip(line, into: &text, separating: Self.joinsWords)
@@ -63,37 +44,116 @@ struct AutoParser: Sendable {
     private func parseUncolored(
         _ line: UnsafeRawBufferPointer, mayBeWrapper: Bool, _ names: inout LabelNameTable, _ found: inout ExtractedLabels
     ) {
-        if Self.beginsObject(line) { parseJSON(line, mayBeWrapper: mayBeWrapper, &names, &found) }
-        if !Self.isObject(line) { parseText(line, &names, &found) }
+        let structure = LineStructure(line)
+        var request: Request?
+        var object: Range<Int>?
+        if structure.isObject {
+            object = line.indices
+            _ = json.parse(line, names: &names, into: &found)
+        } else {
+            if wantsRequest(names, found) { request = Request(text: line) }
+            if let request { add(request, line, names, &found) }
+            if isComplete(names, found) { return }
+            object = parseText(line, &names, &found)
+        }
+        if isComplete(names, found) { return }
+        if request == nil, wantsRequest(names, found), let request = Request(fieldsOf: structure) { add(request, line, names, &found) }
+        guard let object else { return }
+        if mayBeWrapper, let string = structure.wrappedLine(in: object) {
+            Self.withDecoded(string, of: line, &found) { parse($0, mayBeWrapper: false, &names, &$1) }
+        }
+        parseMessage(structure, of: object, &names, &found)
     }
 
-    private func parseJSON(
-        _ line: UnsafeRawBufferPointer, mayBeWrapper: Bool, _ names: inout LabelNameTable, _ found: inout ExtractedLabels
+    /// Returns the first object.
+    private func parseText(_ line: UnsafeRawBufferPointer, _ names: inout LabelNameTable, _ found: inout ExtractedLabels) -> Range<Int>? {
+        var first: Range<Int>?
+        var parts = TextParts(line)
+        while let part = parts.next() {
+            switch part {
+            case .object(let range):
+                first = first ?? range
+                _ = json.parse(line, in: range, names: &names, into: &found)
+            case .pair(let pair):
+                guard !pair.value.isEmpty, let name = names.id(of: line[pair.key].buffer), names.isWanted(name), found.isFirst(name) else {
+                    continue
+                }
+                Self.add(pair.value, mayHaveEscapes: pair.quote == UInt8(ascii: "\""), of: line, as: name, &found)
+                if isComplete(names, found) { return first }
+            }
+        }
+        return first
+    }
+
+    private func parseMessage(
+        _ structure: LineStructure, of object: Range<Int>, _ names: inout LabelNameTable, _ found: inout ExtractedLabels
     ) {
-        _ = JSONParser().parse(line, names: &names, into: &found)
-        guard mayBeWrapper, let string = Self.wrappedLine(line) else { return }
+        let line = structure.line
+        guard line.position(of: UInt8(ascii: "{"), in: object.dropFirst()) != nil, let message = structure.messageValue(in: object) else {
+            return
+        }
+        if message.kind == .object {
+            _ = json.parse(line, in: message.range, names: &names, into: &found)
+        } else if Bytes.find(Self.escapedObjectStart, in: line[message.range].buffer) != nil {
+            Self.withDecoded(message.range, of: line, &found) { text, found in
+                if let inner = LineStructure(text).object { _ = json.parse(text, in: inner, names: &names, into: &found) }
+            }
+        }
+    }
+
+    private func add(_ request: Request, _ line: UnsafeRawBufferPointer, _ names: borrowing LabelNameTable, _ found: inout ExtractedLabels)
+    {
+        for (field, name) in requestNames where names.isWanted(name) {
+            let source = field.source(in: request)
+            // No pair supplies a method or path that a request line lacks: a template does not show which lines do.
+            guard source != nil || field.isInRequestLine && request.requestLine != nil, found.isFirst(name) else { continue }
+            guard let source, !source.isEmpty, request.format != .fields || !line[source].equals("null") else { continue }
+            if field.isVerbatim(in: request) {
+                Self.add(source, mayHaveEscapes: request.format == .fields, of: line, as: name, &found)
+                continue
+            }
+            var text = found.takeBuffer()
+            if request.format == .fields { LogfmtScanner.decode(line, source, into: &text) } else { text += line[source] }
+            found.appendDecoded(name, from: source) { value in
+                text.withUnsafeBytes { field.write(from: $0[...], of: request.format, to: &value) }
+            }
+            if found.fields.last?.range.isEmpty == true { found.truncate(to: found.fields.count - 1) }
+            found.giveBack(text)
+        }
+    }
+
+    /// A value with an invalid escape, such as `C:\data`, stays as it is written.
+    private static func add(
+        _ value: Range<Int>, mayHaveEscapes: Bool, of line: UnsafeRawBufferPointer, as name: Int, _ found: inout ExtractedLabels
+    ) {
+        guard mayHaveEscapes, line.position(of: UInt8(ascii: "\\"), in: value) != nil, LogfmtScanner.hasValidEscapes(line, value) else {
+            return found.append(name, value)
+        }
+        found.appendDecoded(name, from: value) { LogfmtScanner.decode(line, value, into: &$0) }
+    }
+
+    private static func withDecoded(
+        _ string: Range<Int>, of line: UnsafeRawBufferPointer, _ found: inout ExtractedLabels,
+        _ parse: (UnsafeRawBufferPointer, inout ExtractedLabels) -> Void
+    ) {
         var text = found.takeBuffer()
         if JSONEscapes.decode(line, string, into: &text) {
-            text.withUnsafeBytes { text in
-                found.copyValues(from: text) { parse(text, mayBeWrapper: false, &names, &$0) }
-            }
+            text.withUnsafeBytes { text in found.copyValues(from: text) { parse(text, &$0) } }
         }
         found.giveBack(text)
     }
 
-    private func parseText(_ line: UnsafeRawBufferPointer, _ names: inout LabelNameTable, _ found: inout ExtractedLabels) {
-        guard let access = AccessLine(line) else {
-            _ = LogfmtParser().parse(line, names: &names, into: &found)
-            return
-        }
-        for (field, name) in accessNames where names.isWanted(name) {
-            // No pair supplies a method or path that the request lacks: a template does not show which requests do.
-            guard access[field] != nil || field.isInRequest, found.isFirst(name) else { continue }
-            if let range = access[field] { found.append(name, range) }
-        }
-        _ = LogfmtParser().parse(UnsafeRawBufferPointer(rebasing: line[..<access.extent.lowerBound]), names: &names, into: &found)
-        let rest = UnsafeRawBufferPointer(rebasing: line[access.extent.upperBound...])
-        found.copyValues(from: rest) { _ = LogfmtParser().parse(rest, names: &names, into: &$0) }
+    private func wantsRequest(_ names: borrowing LabelNameTable, _ found: borrowing ExtractedLabels) -> Bool {
+        for (_, name) in requestNames where names.isWanted(name) && !found.has(name) { return true }
+        return false
+    }
+
+    /// Whether all labels that the query reads have been found.
+    private func isComplete(_ names: borrowing LabelNameTable, _ found: borrowing ExtractedLabels) -> Bool {
+        var left = names.neededCount
+        guard found.fields.count >= left else { return false }
+        for field in found.fields where !field.isElement && names.isNeeded(field.name) { left -= 1 }
+        return left <= 0
     }
 
     private static func joinsWords(_ byte: UInt8) -> Bool { ValueLiteral.isAllowed(byte) || byte == UInt8(ascii: "\\") }

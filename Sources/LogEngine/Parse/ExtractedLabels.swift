@@ -12,6 +12,8 @@ public struct ExtractedLabels {
         public var isMissing: Bool
         /// Where the value stands in the line, decoded or not.
         package var source: Range<Int>
+        /// It stands in an array, and is no label. Its name may come several times.
+        var isElement = false
     }
 
     public private(set) var fields: [Field] = []
@@ -51,6 +53,10 @@ public struct ExtractedLabels {
         seen[name] = generation
         return true
     }
+
+    func has(_ name: Int) -> Bool { name < seen.count && seen[name] == generation }
+
+    mutating func markElement() { fields[fields.count - 1].isElement = true }
 
     mutating func append(_ name: Int, _ range: Range<Int>, isMissing: Bool = false) {
         fields.append(Field(name: name, range: range, isDecoded: false, isMissing: isMissing, source: range))

@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// One step of the path of `json a="servers[0].name"`.

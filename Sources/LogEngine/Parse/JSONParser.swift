@@ -1,3 +1,5 @@
+import LineReading
+
 /// `| json` without expressions: every scalar of the line's object becomes a label, nested names joined by `_`.
 ///
 ///     {"a":{"b":1},"c":"x","d":[1],"e":null}   →   a_b="1"  c="x"
@@ -9,21 +11,25 @@ public struct JSONParser: Sendable {
     /// Objects nested deeper are skipped: names grow with the depth.
     package static let depthMax = 128
 
-    public init() {}
+    /// Whether the scalars in arrays are reported too, as elements of the array's name.
+    private let readsArrays: Bool
+
+    public init(readsArrays: Bool = false) { self.readsArrays = readsArrays }
 
     /// - Returns: nil, or the fault; fields before it are in `found`.
     public func parse(
-        _ line: UnsafeRawBufferPointer, names: inout LabelNameTable, into found: inout ExtractedLabels
+        _ line: UnsafeRawBufferPointer, in range: Range<Int>? = nil, names: inout LabelNameTable, into found: inout ExtractedLabels
     ) -> ParseFailure? {
         var left = names.neededCount
         if left == 0 { return nil }
-        guard let fault = object(line, 0, line.count, parent: -1, depth: 0, &left, &names, &found) else { return nil }
+        let range = range ?? line.indices
+        guard let fault = object(line, range.lowerBound, range.upperBound, parent: -1, depth: 0, &left, &names, &found) else { return nil }
         return ParseFailure(.json, fault.rawValue)
     }
 
     /// - Parameter left: needed names not found so far; at 0 all reading ends.
     private func object(
-        _ line: UnsafeRawBufferPointer, _ from: Int, _ end: Int, parent: Int, depth: Int, _ left: inout Int,
+        _ line: UnsafeRawBufferPointer, _ from: Int, _ end: Int, parent: Int, depth: Int, isInArray: Bool = false, _ left: inout Int,
         _ names: inout LabelNameTable, _ found: inout ExtractedLabels
     ) -> JSONScan.Fault? {
         var members = JSONMembers(line, from, end)
@@ -38,24 +44,20 @@ public struct JSONParser: Sendable {
             }
             let value = member.value
             switch value.kind {
-            case .null, .array: break
+            case .null: break
+            case .array: if readsArrays, let name { elements(line, value.range, name: name, depth: depth + 1, &left, &names, &found) }
             case .object:
                 guard depth < Self.depthMax, name.map({ names.mayHoldNeeded($0) }) ?? true else { break }
                 let inner = object(
-                    line, value.range.lowerBound, value.range.upperBound, parent: name ?? parent, depth: depth + 1, &left, &names, &found)
+                    line, value.range.lowerBound, value.range.upperBound, parent: name ?? parent, depth: depth + 1, isInArray: isInArray,
+                    &left, &names, &found)
                 if let inner { return inner }
                 if left == 0 { return nil }
             case .string, .number, .boolean:
-                guard let name, names.isWanted(name), found.isFirst(name) else { break }
-                if value.isEscaped {
-                    found.appendDecoded(name, from: value.range) { out in
-                        let start = out.count
-                        // A string whose escapes are broken counts as empty.
-                        if !JSONEscapes.decode(line, value.range, into: &out) { out.removeSubrange(start...) }
-                    }
-                } else {
-                    found.append(name, value.range)
-                }
+                guard let name, names.isWanted(name) else { break }
+                if isInArray { addElement(line, value, name: name, &found) }
+                guard !isInArray, found.isFirst(name) else { break }
+                add(line, value, name: name, &found)
                 if names.isNeeded(name) {
                     left -= 1
                     if left == 0 { return nil }
@@ -64,74 +66,39 @@ public struct JSONParser: Sendable {
         }
         return members.fault
     }
-}
 
-/// Walks the members of one object, leniently; `fault` says why it stopped early.
-package struct JSONMembers {
-    package struct Member {
-        package var key: Range<Int>
-        package var keyIsEscaped: Bool
-        package var value: JSONScan.Value
-    }
-
-    private let line: UnsafeRawBufferPointer
-    private let end: Int
-    private var at: Int
-    private var isDone = false
-    private(set) var fault: JSONScan.Fault?
-
-    package init(_ line: UnsafeRawBufferPointer, _ from: Int, _ end: Int) {
-        self.line = line
-        self.end = end
-        at = from
-        guard let open = JSONScan.token(line, from, end), line[open] == UInt8(ascii: "{") else {
-            stop(.object)
-            return
-        }
-        guard let first = JSONScan.token(line, open + 1, end) else {
-            stop(.malformed)
-            return
-        }
-        at = first
-    }
-
-    private mutating func stop(_ fault: JSONScan.Fault?) {
-        isDone = true
-        self.fault = fault
-    }
-
-    package mutating func next() -> Member? {
-        guard !isDone else { return nil }
-        if line[at] == UInt8(ascii: "}") {
-            isDone = true
-            return nil
-        }
-        guard line[at] == UInt8(ascii: "\"") else { return failed(.object) }
-        guard let key = JSONScan.stringEnd(line, at + 1, end) else { return failed(.malformed) }
-        let range = at + 1..<key.quote
-        guard let colon = JSONScan.token(line, key.quote + 1, end), line[colon] == UInt8(ascii: ":") else { return failed(.malformed) }
-        switch JSONScan.value(line, colon + 1, end) {
-        case .fault(let fault): return failed(fault)
-        case .value(let value):
-            step(behind: value.end)
-            return Member(key: range, keyIsEscaped: key.isEscaped, value: value)
+    private func elements(
+        _ line: UnsafeRawBufferPointer, _ array: Range<Int>, name: Int, depth: Int, _ left: inout Int, _ names: inout LabelNameTable,
+        _ found: inout ExtractedLabels
+    ) {
+        guard depth < Self.depthMax, names.isWanted(name) || names.mayHoldNeeded(name) else { return }
+        var elements = JSONElements(line, array)
+        while let value = elements.next() {
+            let range = value.range
+            switch value.kind {
+            case .null: break
+            case .array: self.elements(line, range, name: name, depth: depth + 1, &left, &names, &found)
+            case .object:
+                _ = object(line, range.lowerBound, range.upperBound, parent: name, depth: depth + 1, isInArray: true, &left, &names, &found)
+            case .string, .number, .boolean: if names.isWanted(name) { addElement(line, value, name: name, &found) }
+            }
         }
     }
 
-    /// Goes to the next key or the closing brace; a fault here shows only after this member was given out.
-    private mutating func step(behind valueEnd: Int) {
-        guard let next = JSONScan.token(line, valueEnd, end) else { return stop(.array) }
-        switch line[next] {
-        case UInt8(ascii: "}"): stop(nil)
-        case UInt8(ascii: ","):
-            guard let key = JSONScan.token(line, next + 1, end) else { return stop(.array) }
-            at = key
-        default: stop(.object)
-        }
+    /// Elements after a label of their name do not count, since reading may have ended there.
+    private func addElement(_ line: UnsafeRawBufferPointer, _ value: JSONScan.Value, name: Int, _ found: inout ExtractedLabels) {
+        if found.has(name) { return }
+        add(line, value, name: name, &found)
+        found.markElement()
     }
 
-    private mutating func failed(_ fault: JSONScan.Fault) -> Member? {
-        stop(fault)
-        return nil
+    @inline(__always)
+    private func add(_ line: UnsafeRawBufferPointer, _ value: JSONScan.Value, name: Int, _ found: inout ExtractedLabels) {
+        guard value.isEscaped else { return found.append(name, value.range) }
+        found.appendDecoded(name, from: value.range) { out in
+            let start = out.count
+            // A string whose escapes are broken counts as empty.
+            if !JSONEscapes.decode(line, value.range, into: &out) { out.removeSubrange(start...) }
+        }
     }
 }

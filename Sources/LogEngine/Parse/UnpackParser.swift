@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// `| unpack`: a line packed as `{"_entry":"the line","pod":"a"}` becomes the line again, its strings labels.

@@ -37,6 +37,8 @@ public struct RowLabels {
     public private(set) var items: [Item] = []
     /// For `search`, under the `_extracted` twin of their name: the first field that a label hid, and metadata that a parser replaced.
     private(set) var hidden: [Item] = []
+    /// For `search`: the values in the arrays that `autoparse` has found, under the names that they would have as scalars.
+    private(set) var elements: [Item] = []
     private var bytes: [UInt8] = []
     /// A value had no room any more: the row is of no use.
     private(set) var isOverfull = false
@@ -57,6 +59,7 @@ public struct RowLabels {
         bytes.append(contentsOf: base.bytes)
         baseCount = base.items.count
         if !hidden.isEmpty { hidden.removeAll(keepingCapacity: true) }
+        if !elements.isEmpty { elements.removeAll(keepingCapacity: true) }
         error = nil
         if !errorDetails.isEmpty { clearErrorDetails() }
         isOverfull = false
@@ -92,7 +95,18 @@ public struct RowLabels {
     /// nil when there is no such label.
     func value(_ name: Int32) -> [UInt8]? { withValue(name) { [UInt8]($0) } }
 
-    mutating func set(_ name: Int32, _ value: UnsafeRawBufferPointer) { store(name, value, at: index(name)) }
+    mutating func set(_ name: Int32, _ value: UnsafeRawBufferPointer) {
+        removeElements(name)
+        store(name, value, at: index(name))
+    }
+
+    mutating func addElement(_ name: Int32, _ value: UnsafeRawBufferPointer) {
+        if let item = append(name, value) { elements.append(item) }
+    }
+
+    private mutating func removeElements(_ name: Int32) {
+        if !elements.isEmpty { elements.removeAll { $0.name == name } }
+    }
 
     mutating func set(_ name: Int32, _ value: [UInt8]) { value.withUnsafeBytes { set(name, $0) } }
 
@@ -137,12 +151,17 @@ public struct RowLabels {
     }
 
     mutating func remove(_ name: Int32) {
+        removeElements(name)
         if let index = index(name) { items.remove(at: index) }
     }
 
     mutating func removeAll(where isRemoved: (_ name: Int32, _ value: UnsafeRawBufferPointer) -> Bool) {
         bytes.withUnsafeBytes { bytes in
-            items.removeAll { isRemoved($0.name, UnsafeRawBufferPointer(rebasing: bytes[Int($0.start)..<Int($0.start + $0.count)])) }
+            func matches(_ item: Item) -> Bool {
+                isRemoved(item.name, UnsafeRawBufferPointer(rebasing: bytes[Int(item.start)..<Int(item.start + item.count)]))
+            }
+            items.removeAll(where: matches)
+            if !elements.isEmpty { elements.removeAll(where: matches) }
         }
     }
 

@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 import LogQL
 import LogScan
@@ -14,9 +15,10 @@ extension PipelinePlan {
         }
         (self.query, self.demand, self.passes, self.inputs) = (query, demand, passes, inputs)
         var sets = (inputs?.sets ?? [])[...]
-        for (index, syntax) in query.stages.enumerated() {
+        let stages = query.stages.flatMap { $0.replacingErrors(words: ErrorWords.any) }
+        for (index, syntax) in stages.enumerated() {
             try Budget.current?.checkQuery()
-            let following = query.stages[(index + 1)...]
+            let following = stages[(index + 1)...]
             if let subquery = syntax.subquery, let set = sets.popFirst() {
                 let stage = ValueSetStage(subquery.name, in: set, names: &names)
                 steps.append(Step(syntax: syntax, following: following, stage: stage, effects: stage.effects))

@@ -117,6 +117,8 @@ extension PipelinePlan {
             return
         }
         isPerValue = !stepsWithoutFormattedFilters.contains(where: \.effects.readsLine)
+        let readsOnlyLengths = demand.readsLine && demand.isAggregation && blockFilters.isEmpty
+        scanHints.readsLineLengths = readsOnlyLengths && !effects.contains(where: \.readsLine)
         let used = steps.contains { $0.stage is TextSearchStage && $0.effects.readsLine } ? parsedLabels.members : usedLabels
         guard !isPerValue, !demand.readsLine || demand.isAggregation, tracedSteps.count == steps.count, let used else { return }
         project(used)

@@ -1,19 +1,25 @@
+import LineReading
 import LogModel
 import LogQL
 import LogScan
 
-/// Makes the choice of ``AutoParser`` once for all lines of a template, and leaves the rest to the reader of that format.
+/// Does what ``AutoParser`` does, once for all lines of a template.
 final class AutoReader: Sendable {
+    typealias Value = TemplateReader.Value
+
     private let json: TemplateReader
     private let logfmt: TemplateReader
 
-    private static let wrapperLabel = String(decoding: AutoParser.wrapperKey, as: UTF8.self)
+    private static let wrapperLabel = String(decoding: LineStructure.wrapperKey, as: UTF8.self)
     private static let color = LineFactors.needle(LineNeedle([AutoParser.escape]))
     private static let escapedColor = LineFactors.needle(LineNeedle(folding: Array("\\u001b".utf8)))
-    private static let request = LineFactors.needle(LineNeedle(Array("HTTP".utf8)))
+    private static let withoutObject = ValueRule(sufficient: .unescaped(orEmpty: true)) {
+        Bytes.find(AutoParser.escapedObjectStart, in: $0) == nil
+    }
 
     init?() {
-        guard let json = TemplateReader(.json([])), let logfmt = TemplateReader(.logfmt(LogfmtStage())) else { return nil }
+        guard var json = TemplateReader(.json([])), let logfmt = TemplateReader(.logfmt(LogfmtStage())) else { return nil }
+        json.readsArrays = true
         self.json = json
         self.logfmt = logfmt
     }
@@ -28,88 +34,80 @@ final class AutoReader: Sendable {
     }
 
     func use(ofKey path: [[UInt8]], _ labels: Set<String>) -> KeyUse {
-        path == [AutoParser.wrapperKey] ? .read : json.use(ofKey: path, labels)
+        guard let first = path.first, let last = path.last else { return .read }
+        let isMessage = first.withUnsafeBytes { LineStructure.mayHoldObject(key: $0[...]) }
+        if path == [LineStructure.wrapperKey] || isMessage && path.count == 1 { return .read }
+        // The first message field hides the others.
+        if isMessage { return .unknown }
+        let role = last.withUnsafeBytes { Request.role(ofKey: $0[...]) }
+        let isOfRequest = role == .forwarded || role != nil && path.count <= 2
+        return isOfRequest && !RequestField.all(in: labels).isEmpty ? .read : json.use(ofKey: path, labels)
     }
 
     /// Returns the values with the slot numbers of the stored template, and adds the conditions to the view.
     private func read(_ view: inout LineView, _ labels: Set<String>, isWritten: Bool) -> TemplateReader.Reading? {
-        let line = TemplateReader.example(of: view.text)
-        if line.withUnsafeBytes(AutoParser.isObject) { return readObject(&view, line, labels, isWritten: isWritten) }
-        if line.contains(AutoParser.escape) { return nil }
-        if !view.isNested { view.exclude(Self.color) }
-        if let access = line.withUnsafeBytes({ AccessLine($0) }) {
-            return readAccess(&view, access, labels, isWritten: isWritten).map { TemplateReader.Reading(values: $0) }
-        }
-        if line.withUnsafeBytes(AccessLine.hasNumberAfterString) { view.exclude(Self.request) }
-        return Self.values(of: logfmt, in: view.text.indices, &view, labels, isWritten: isWritten).map {
-            TemplateReader.Reading(values: $0, writer: logfmt)
-        }
-    }
-
-    private func readObject(_ view: inout LineView, _ line: [UInt8], _ labels: Set<String>, isWritten: Bool) -> TemplateReader.Reading? {
-        guard let values = Self.values(of: json, in: view.text.indices, &view, labels, isWritten: isWritten) else { return nil }
-        let needsWrapper = labels.contains(Self.wrapperLabel)
-        guard !view.isNested, let string = line.withUnsafeBytes(AutoParser.wrappedLine) else {
-            // Under its label's name, another key could make the written line a wrapper.
-            return TemplateReader.Reading(values: values, writer: needsWrapper ? nil : json)
-        }
-        // The inner line would supply a label that is `null` here.
-        for slot in values.filter({ !$0.isQuoted }).flatMap(\.slots) { view.require(.scalar(orNull: false), of: slot) }
-        let others = labels.subtracting(values.map(\.label))
-        if others.isEmpty { return TemplateReader.Reading(values: values) }
-        var inner = view
-        guard !needsWrapper, inner.enter(string) else { return nil }
-        if !TemplateReader.example(of: inner.text).withUnsafeBytes(AutoParser.isObject) {
-            // Excluded in the stored line: in the inner one, every `\u00` would count as a possible color.
-            view.exclude(.some([Self.color, Self.escapedColor]))
-        }
-        guard view.enter(string), let reading = read(&view, others, isWritten: isWritten) else { return nil }
-        return TemplateReader.Reading(values: values + reading.values)
-    }
-
-    /// Relies on how storage cuts text: a quoted string is one slot, and any other slot that does not follow `=` has a digit.
-    private func readAccess(_ view: inout LineView, _ access: AccessLine, _ labels: Set<String>, isWritten: Bool) -> [TemplateReader.Value]?
-    {
-        let text = view.text
-        let opening = access.request.lowerBound - 1
-        guard access.isCommonFormat, text[access.request] == [0], text[0] != UInt8(ascii: "{"),
-            !text[..<opening].contains(UInt8(ascii: "\"")), let bytes = access[.bytes]
-        else { return nil }
-        let slots = text.indices.filter { text[$0] == 0 }
-        for (slot, place) in slots.enumerated() where place < access.extent.upperBound {
-            if place < opening {
-                view.require(.both(.word, .unescaped(orEmpty: true)), of: slot)
+        TemplateReader.example(of: view.text).withUnsafeBytes { line in
+            let structure = LineStructure(line)
+            var found = FoundValues(labels, view)
+            var objects = [line.indices]
+            var hasRequest = false
+            if structure.isObject {
+                guard readObject(line.indices, &found, &view, isWritten: isWritten) else { return nil }
             } else {
-                view.require((access.request.upperBound..<bytes.upperBound).contains(place) ? .scalar(orNull: false) : .closed, of: slot)
+                if line.contains(AutoParser.escape) { return nil }
+                if !view.isNested { view.exclude(Self.color) }
+                guard let isRequest = found.readRequest(inText: line, &view) else { return nil }
+                if isRequest && found.isComplete { return TemplateReader.Reading(values: found.values) }
+                guard
+                    let ranges = TextTemplate(view.text).read(
+                        line, &found, &view, object: { readObject($0, &$1, &$2, isWritten: isWritten) })
+                else { return nil }
+                objects = ranges
+                hasRequest = isRequest
             }
+            if !hasRequest { found.readRequest(inFieldsOf: structure, &view) }
+            let writer = hasRequest ? nil : structure.isObject ? json : objects.isEmpty ? logfmt : nil
+            if let object = objects.first, !readNested(structure, object, &found, &view, isWritten: isWritten) { return nil }
+            guard !found.isAmbiguous else { return nil }
+            return TemplateReader.Reading(
+                values: found.values, writer: found.isWritable && !labels.contains(Self.wrapperLabel) ? writer : nil)
         }
-        var values: [TemplateReader.Value] = []
-        for field in AccessLine.Field.allCases where labels.contains(field.rawValue) {
-            guard let range = field.isInRequest ? access.request : access[field] else { continue }
-            var value = TemplateReader.Value(field.rawValue, at: range, in: text, slots: slots, isVerbatim: !field.isInRequest)
-            if field == .method { value.excerpt = AccessLine.MethodExcerpt.shared }
-            values.append(value.shifted(by: view.slots.lowerBound))
-        }
-        let others = labels.subtracting(values.map(\.label))
-        var pairs: [TemplateReader.Value] = []
-        for part in [0..<access.extent.lowerBound, access.extent.upperBound..<text.count] where !part.isEmpty && !others.isEmpty {
-            if let found = Self.values(of: logfmt, in: part, &view, others, isWritten: isWritten) {
-                pairs += found
-            } else if let keys = logfmt.logfmtKeys(of: others) {
-                view.exclude(keys)
-            }
-        }
-        // Whether the second pair of a name counts depends on the value of the first.
-        return Set(pairs.map(\.label)).count == pairs.count ? values + pairs : nil
     }
 
-    /// Applies a reader to a part of the view.
-    private static func values(
-        of reader: TemplateReader, in part: Range<Int>, _ view: inout LineView, _ labels: Set<String>, isWritten: Bool
-    ) -> [TemplateReader.Value]? {
-        guard let reading = reader.read(Array(view.text[part]), labels, isWritten: isWritten) else { return nil }
-        let first = view.text[..<part.lowerBound].count { $0 == 0 }
+    private func readObject(_ range: Range<Int>, _ found: inout FoundValues, _ view: inout LineView, isWritten: Bool) -> Bool {
+        guard let reading = json.read(Array(view.text[range]), found.labels, isWritten: isWritten) else { return false }
+        let first = view.text[..<range.lowerBound].count { $0 == 0 }
         for (slot, rule) in reading.rules.enumerated() { view.require(rule, of: first + slot) }
-        return reading.values.map { $0.shifted(by: view.slots.lowerBound + first) }
+        for value in reading.values { found.add(value.shifted(by: view.slots.lowerBound + first), isJSON: true, &view) }
+        return true
+    }
+
+    /// Reads the wrapped line, or the object in the message.
+    private func readNested(
+        _ structure: LineStructure, _ object: Range<Int>, _ found: inout FoundValues, _ view: inout LineView, isWritten: Bool
+    ) -> Bool {
+        let wrapped = view.isNested ? nil : structure.wrappedLine(in: object)
+        var message = structure.messageValue(in: object)
+        if found.isSettled { return true }
+        if let value = message, value.kind == .string, view.text[value.range] == [0] {
+            view.require(.each(Self.withoutObject), of: view.text[..<value.range.lowerBound].count { $0 == 0 })
+            message = nil
+        }
+        guard let range = wrapped ?? message?.range else { return true }
+        guard wrapped == nil || message == nil, !found.labels.contains(Self.wrapperLabel) else { return false }
+        found.isWritable = false
+        if message?.kind == .object { return readObject(range, &found, &view, isWritten: isWritten) }
+        found.requireValues(&view)
+        if found.missing.isEmpty { return true }
+        var inner = view
+        guard !view.isNested, inner.enter(range) else { return false }
+        let isObject = TemplateReader.example(of: inner.text).withUnsafeBytes { LineStructure($0).isObject }
+        // Excluded in the stored line: in the inner one, every `\u00` would count as a possible color.
+        if !isObject { view.exclude(.some([Self.color, Self.escapedColor])) }
+        guard view.enter(range) else { return false }
+        if wrapped == nil { return isObject && readObject(view.text.indices, &found, &view, isWritten: isWritten) }
+        guard let reading = read(&view, found.missing, isWritten: isWritten) else { return false }
+        found.append(reading.values)
+        return true
     }
 }

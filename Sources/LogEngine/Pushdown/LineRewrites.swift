@@ -1,4 +1,5 @@
 import GoTemplate
+import LineReading
 import LogModel
 import LogQL
 import LogScan
@@ -30,7 +31,7 @@ struct LineView {
     /// - Parameter slot: of the view.
     mutating func require(_ rule: SlotRule, of slot: Int) {
         // Storage would test the values with their escapes.
-        if isNested, case .each(let rule) = rule { return require(rule.sufficient, of: slot) }
+        if isNested, case .each = rule { require(.unescaped(orEmpty: true), of: slot) }
         let stored = slots.lowerBound + slot
         switch (rules[stored], rule) {
         case (_, .anything): return

@@ -49,15 +49,17 @@ final class ParsedField: Sendable {
     func read(_ template: TemplateText) -> (use: TemplateUse, isQuoted: Bool)? { templateUses.value(template) { find(in: template.bytes) } }
 
     private func find(in template: [UInt8]) -> (use: TemplateUse, isQuoted: Bool)? {
-        guard let reading = chain.read(template, isWritten: false), reading.view.earlierLabels.isEmpty, let fields = reading.fields else {
-            return nil
+        guard let reading = chain.read(template, isWritten: false), reading.view.earlierLabels.isEmpty else { return nil }
+        let elements = reading.values.compactMap(\.element).map {
+            TemplateUse(slot: $0.slot, before: $0.before, behind: $0.behind, rules: [])
         }
+        guard let fields = elements.count == reading.values.count ? [] : reading.fields else { return nil }
         let field = fields.first
         // A parser with expressions gives a label that it does not find an empty value.
         if field == nil && chain.setsMissingLabels { return nil }
         let use = TemplateUse(
             slot: field?.slot, before: field?.before ?? [], behind: field?.behind ?? [], rules: reading.view.rules,
-            unless: reading.view.unless)
+            unless: reading.view.unless, elements: elements)
         return (use, field?.isQuoted == true)
     }
 

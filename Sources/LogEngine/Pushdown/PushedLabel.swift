@@ -74,6 +74,8 @@ final class PushedLabel<Test: LabelValueTest>: LabelPredicate {
     func use(of template: TemplateText) -> TemplateUse? {
         templateUses.value(template) {
             guard let (use, isQuoted) = field?.read(template) else { return nil }
+            // Only `search` reads arrays.
+            if !use.elements.isEmpty && origin.place != .line { return use.with(numberTest: nil) }
             guard use.slot != nil && use.before.isEmpty else { return use }
             let numberTest = numberTests.value(use.behind) { test.numberTest(unit: use.behind) }
             // Without quotes, the value may be `null`.

@@ -1,3 +1,4 @@
+import LineReading
 import LineStages
 import LogModel
 import LogQL
@@ -30,11 +31,15 @@ struct TemplateReader: Sendable {
         var field: Field?
         /// Set if it is a part of one slot.
         var excerpt: (any SlotExcerpt)?
+        /// Whether it stands in an array, so that it is no label; `element` then takes the place of `field`.
+        var isElement = false
+        var element: Field?
 
         /// - Parameters:
         ///   - slots: the positions of all slots in the template.
         ///   - isVerbatim: whether the label's value is the text of the range.
-        init(_ label: String, at range: Range<Int>, in template: [UInt8], slots: [Int], isVerbatim: Bool) {
+        init(_ label: String, at range: Range<Int>, in template: [UInt8], slots: [Int], isVerbatim: Bool, isElement: Bool = false) {
+            self.isElement = isElement
             let first = slots.count { $0 < range.lowerBound }
             self.label = label
             self.range = range
@@ -43,7 +48,8 @@ struct TemplateReader: Sendable {
             guard self.slots.count == 1, isVerbatim else { return }
             let before = Array(template[range.lowerBound..<slots[first]])
             let behind = Array(template[(slots[first] + 1)..<range.upperBound])
-            field = Field(label: label, slot: first, isQuoted: isQuoted, before: before, behind: behind)
+            let place = Field(label: label, slot: first, isQuoted: isQuoted, before: before, behind: behind)
+            if isElement { element = place } else { field = place }
         }
 
         /// Its slots, for a projection that cannot treat it as a field.
@@ -59,6 +65,7 @@ struct TemplateReader: Sendable {
             var value = self
             value.slots = slots.lowerBound + count..<slots.upperBound + count
             value.field?.slot += count
+            value.element?.slot += count
             return value
         }
     }
@@ -75,7 +82,7 @@ struct TemplateReader: Sendable {
         var writer: TemplateReader?
     }
 
-    private typealias Found = (label: String, range: Range<Int>, isDecoded: Bool)
+    private typealias Found = (label: String, range: Range<Int>, isDecoded: Bool, isElement: Bool)
 
     enum Parser: Sendable {
         case json, unpack, logfmt
@@ -90,6 +97,8 @@ struct TemplateReader: Sendable {
     private var jsonPaths: [(name: String, path: [JSONPathStep])] = []
     /// Whether a line can be made of its fields alone.
     private(set) var isWritable = true
+    /// See ``JSONParser``.
+    var readsArrays = false
     /// The flags of `logfmt`.
     private var isStrict = false
     private var keepsEmpty = false
@@ -169,7 +178,9 @@ struct TemplateReader: Sendable {
         let slots = template.withUnsafeBufferPointer { bytes in bytes.indices.filter { bytes[$0] == 0 } }
         let line = Self.example(of: template)
         guard let (found, entry) = parse(line, labels) else { return nil }
-        let values = found.map { Value($0.label, at: $0.range, in: template, slots: slots, isVerbatim: !$0.isDecoded) }
+        let values = found.map {
+            Value($0.label, at: $0.range, in: template, slots: slots, isVerbatim: !$0.isDecoded, isElement: $0.isElement)
+        }
         if format == .pattern && values.contains(where: { $0.field == nil }) { return nil }
         let isLenient = !isWritten || format == .pattern || !hasOtherKeys(for: found, in: line, labels)
         guard let rules = rules(template, slots, read: values.flatMap(\.slots), isLenient: isLenient) else { return nil }
@@ -191,7 +202,7 @@ struct TemplateReader: Sendable {
                 entry = result.entry?.source
                 // A key that only becomes this name could not be written again.
                 return result.failure == nil && !found.fields.contains { names.name($0.name) == "_entry" }
-            case .json where jsonPaths.isEmpty: return JSONParser().parse(line, names: &names, into: &found) == nil
+            case .json where jsonPaths.isEmpty: return JSONParser(readsArrays: readsArrays).parse(line, names: &names, into: &found) == nil
             case .json: return JSONExpressions(jsonPaths, names: &names).parse(line, names: &names, into: &found) == nil
             case .logfmt:
                 let keys = expressions.map { (name: $0.label, key: $0.path[0]) }
@@ -205,7 +216,7 @@ struct TemplateReader: Sendable {
         }
         let fields = found.fields.filter { !$0.isMissing && labels.contains(names.name($0.name)) }
         guard isRead, !names.isOverfull else { return nil }
-        return (fields.map { (names.name($0.name), $0.source, $0.isDecoded) }, entry)
+        return (fields.map { (names.name($0.name), $0.source, $0.isDecoded, $0.isElement) }, entry)
     }
 
     /// Whether a label would be found under another key if its own had no value.
@@ -213,7 +224,7 @@ struct TemplateReader: Sendable {
         // A JSON expression takes the first key, whatever its value.
         if found.isEmpty || format == .json && hasExpressions { return false }
         var line = line
-        for (_, range, _) in found.sorted(by: { $0.range.lowerBound > $1.range.lowerBound }) {
+        for (_, range, _, _) in found.sorted(by: { $0.range.lowerBound > $1.range.lowerBound }) {
             let quotes = range.lowerBound > 0 && line[range.lowerBound - 1] == UInt8(ascii: "\"") ? 1 : 0
             line.replaceSubrange(
                 (range.lowerBound - quotes)..<min(line.count, range.upperBound + quotes), with: format == .json ? "null".utf8 : "".utf8)
@@ -312,6 +323,8 @@ struct TemplateReader: Sendable {
             let joined = key.withUnsafeBytes { Sanitizer.labelName(parent: name, key: $0) }
             if !joined.isEmpty { name = joined }
         }
-        return labels.contains(String(decoding: name ?? [], as: UTF8.self)) ? .read : .unread
+        let label = String(decoding: name ?? [], as: UTF8.self)
+        // The value may be an array of objects.
+        return labels.contains { $0 == label || readsArrays && $0.hasPrefix(label + "_") } ? .read : .unread
     }
 }

@@ -5,21 +5,32 @@ struct FingerprintStage: PipelineStage {
     private static let fingerprintLabel = "error_fingerprint"
     private static let titleLabel = "error_title"
 
-    let effects = StageEffects(changes: NameSet([fingerprintLabel, titleLabel]), readsLine: true)
+    let effects = StageEffects(
+        reads: NameSet(ErrorFingerprint.Attribute.allCases.map(\.rawValue)), changes: NameSet([fingerprintLabel, titleLabel]),
+        readsLine: true)
+    private let attributes: [(attribute: ErrorFingerprint.Attribute, name: Int32)]
     private let fingerprintName: Int32
     private let titleName: Int32
 
     init(names: inout RowNames) {
+        attributes = ErrorFingerprint.Attribute.allCases.map { ($0, names.number($0.rawValue)) }
         fingerprintName = names.number(Self.fingerprintLabel)
         titleName = names.number(Self.titleLabel)
     }
 
     func run(_ row: inout PipelineRow, _ names: inout RowNames) -> Bool {
-        Self.run(row.line, &row.fingerprint)
+        run(row.line, row.labels, &row.fingerprint)
         row.labels.set(fingerprintName, row.fingerprint.digits)
         row.labels.set(titleName, row.fingerprint.title)
         return true
     }
 
-    private static func run(_ line: RowLine, _ fingerprint: inout ErrorFingerprint) { line.withBytes { fingerprint.read($0) } }
+    private func run(_ line: RowLine, _ labels: borrowing RowLabels, _ fingerprint: inout ErrorFingerprint) {
+        for (attribute, name) in attributes {
+            // The line's own fields count whether or not a parser has made labels of them.
+            guard let item = labels.items.first(where: { $0.name == name && $0.category == .metadata }) else { continue }
+            labels.withValue(item) { fingerprint.add(attribute, $0) }
+        }
+        line.withBytes { fingerprint.read($0) }
+    }
 }

@@ -103,6 +103,7 @@ struct ParserStage: PipelineStage {
                 let name = Int32(field.name)
                 if field.isMissing && labels.has(name) { continue }
                 found.withValue(field, of: bytes) { value in
+                    if field.isElement { return labels.addElement(name, value) }
                     guard let name = labels.find(name, value, &names), !field.isMissing else { return }
                     for test in tests where test.name == name && !test.test.holds(value) { passes = false }
                 }

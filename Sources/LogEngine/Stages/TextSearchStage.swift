@@ -40,7 +40,7 @@ struct TextSearchStage: PipelineStage {
         }
     }
 
-    /// A test of a label, and of the metadata and the field that it hides. A value of another kind fails.
+    /// A test of a label, of the metadata and the field that it hides, and of an array's elements. A value of another kind fails.
     private struct FieldTest {
         let test: LabelTest
         let name: Int32
@@ -53,7 +53,12 @@ struct TextSearchStage: PipelineStage {
         }
 
         func holds(_ row: inout PipelineRow) -> Bool {
-            guard let item = row.labels.items.first(where: { $0.name == name }) else { return test.verdict(nil) == .passes }
+            var isArray = false
+            for element in row.labels.elements where element.name == name {
+                if row.labels.withValue(element, passes) { return true }
+                isArray = true
+            }
+            guard let item = row.labels.items.first(where: { $0.name == name }) else { return !isArray && test.verdict(nil) == .passes }
             if row.labels.withValue(item, passes) { return true }
             guard item.standing == .own else { return false }
             for item in row.labels.items where item.name == hiddenName && item.standing == .displaced {

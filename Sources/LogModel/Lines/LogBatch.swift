@@ -50,7 +50,7 @@ public struct LogBatch: Sendable {
     public var keyColumns: [KeyColumn] = []
     /// Lines with a lower number may stand for rows that differ in `keyColumns`. Any other line has the values of its row.
     public var sharedLineCount = 0
-    /// Where a query counts bytes and has `lineCodes`: the `lineEnds` that the lines of the rows that count would have as they are stored.
+    /// Where a query counts bytes and lines are shortened or left out: the `lineEnds` that the lines of the rows that count would have as they are stored.
     public var storedLineEnds: [UInt32] = []
     /// Ascending rows that count; nil: all of them.
     public var selection: [UInt32]?

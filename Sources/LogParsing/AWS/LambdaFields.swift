@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// Reads the request ID, the measurements and the status in the lines that AWS Lambda itself writes, as text or JSON.
@@ -48,33 +49,33 @@ public enum LambdaFields {
     }
 
     private static func addJSON(_ line: UnsafeRawBufferPointer, to metadata: inout Fields) {
-        guard let type = member("type", ofObjectAt: 0, line), line[type.value].starts(with: "platform.".utf8),
-            let record = member("record", ofObjectAt: 0, line), record.isObject
+        guard let type = member("type", ofObjectAt: 0, line), line[type.range].starts(with: "platform.".utf8),
+            let record = member("record", ofObjectAt: 0, line), record.kind == .object
         else { return }
         // Only a report has measurements and a status, so that an invocation counts once.
         let durationName: String?
-        switch String(decoding: line[type.value].dropFirst("platform.".utf8.count), as: UTF8.self) {
+        switch String(decoding: line[type.range].dropFirst("platform.".utf8.count), as: UTF8.self) {
         case "report": durationName = "duration_ms"
         case "initReport": durationName = "init_duration_ms"
         case "restoreReport": durationName = "restore_duration_ms"
         default: durationName = nil
         }
-        let metrics = member("metrics", ofObjectAt: record.value.lowerBound, line)
+        let metrics = member("metrics", ofObjectAt: record.range.lowerBound, line)
         for object in [record, metrics] {
-            guard let object, object.isObject else { continue }
-            var members = JSONMemberRanges(line, objectAt: object.value.lowerBound)
+            guard let object, object.kind == .object else { continue }
+            var members = JSONMembers(line, object.range.lowerBound, line.count)
             while let member = members.next() {
                 guard let name = fields.first(where: { line[member.key].elementsEqual($0.key) })?.name else { continue }
                 guard durationName != nil || name == "request_id" else { continue }
-                add(name == "duration_ms" ? durationName ?? name : name, line[member.value], to: &metadata)
+                add(name == "duration_ms" ? durationName ?? name : name, line[member.value.range], to: &metadata)
             }
         }
     }
 
-    private static func member(_ key: String, ofObjectAt start: Int, _ line: UnsafeRawBufferPointer) -> JSONMemberRanges.Member? {
-        var members = JSONMemberRanges(line, objectAt: start)
+    private static func member(_ key: String, ofObjectAt start: Int, _ line: UnsafeRawBufferPointer) -> JSONScan.Value? {
+        var members = JSONMembers(line, start, line.count)
         while let member = members.next() {
-            if line[member.key].elementsEqual(key.utf8) { return member }
+            if line[member.key].elementsEqual(key.utf8) { return member.value }
         }
         return nil
     }

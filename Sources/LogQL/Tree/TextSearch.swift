@@ -7,6 +7,8 @@ public struct TextSearch: Equatable, Sendable {
         case text(String)
         /// One comparison, or both bounds of a range, for the stream label, the metadata and the parsed field of this name.
         case field(name: String, LabelFilter)
+        /// Whether the line is an error, by its level or else by its words. By itself it is the stage `errors`.
+        case errors
     }
 
     public struct Alternative: Equatable, Sendable {
@@ -22,6 +24,8 @@ public struct TextSearch: Equatable, Sendable {
 
     /// Never empty.
     public var alternatives: [Alternative]
+
+    static let errors = TextSearch(alternatives: [Alternative(test: .errors, isNegative: false)])
 
     /// Returns a name as the stage spells it: `status`, or `field("offset")` for a keyword.
     public static func spelling(ofName name: String) -> String {
@@ -41,12 +45,14 @@ public struct TextSearch: Equatable, Sendable {
 
 extension TextSearch: CustomStringConvertible {
     public var description: String {
-        "search " + alternatives.map { ($0.isNegative ? "not " : "") + Self.text($0.test) }.joined(separator: " or ")
+        self == .errors
+            ? "errors" : "search " + alternatives.map { ($0.isNegative ? "not " : "") + Self.text($0.test) }.joined(separator: " or ")
     }
 
     private static func text(_ test: Test) -> String {
         switch test {
         case .text(let pattern): GoQuote.quoted(pattern)
+        case .errors: "errors"
         case .field(let name, .and(let lower, let upper)): text(.field(name: name, lower)) + " and " + text(.field(name: name, upper))
         case .field(let name, let filter): spelling(ofName: name) + String(filter.description.dropFirst(name.count))
         }
@@ -56,6 +62,7 @@ extension TextSearch: CustomStringConvertible {
 extension Parser {
     /// Parses `search` if it is the current token. It is not reserved: in Loki's grammar, no string or name follows a label name.
     mutating func textSearch() throws(SyntaxError) -> TextSearch? {
+        if takeStage(named: "errors") { return .errors }
         switch following {
         case .string, .identifier: guard take(name: "search") else { return nil }
         default: return nil
@@ -68,6 +75,7 @@ extension Parser {
     private mutating func searchAlternative() throws(SyntaxError) -> TextSearch.Alternative {
         var isNegative = take(name: "not")
         if case .string = current { return TextSearch.Alternative(test: .text(try string()), isNegative: isNegative) }
+        if takeStage(named: "errors") { return TextSearch.Alternative(test: .errors, isNegative: isNegative) }
         let name = try searchedName()
         var filter = try comparison(of: name)
         switch filter {

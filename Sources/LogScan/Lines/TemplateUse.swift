@@ -18,10 +18,13 @@ public enum SlotRule: Sendable {
     case word
     /// No backslash or control character.
     case unescaped(orEmpty: Bool)
-    /// No backslash at its end, which would escape the following quote.
-    case closed
+    /// No value ends in this byte.
+    case notEnding(UInt8)
     case each(ValueRule)
     indirect case both(SlotRule, SlotRule)
+
+    /// No backslash at its end, which would escape the following quote.
+    public static var closed: SlotRule { .notEnding(UInt8(ascii: "\\")) }
 }
 
 /// A condition that storage tests on each distinct value, unless the statistics of a column prove it.
@@ -50,17 +53,20 @@ public final class TemplateUse: Sendable {
     public let ofPlainValues: ValueVerdict?
     /// The analysis is invalid if one of the lines contains these.
     public let unless: LineFactors?
+    /// The places of an array's values, of which any may pass in place of the missing value.
+    public let elements: [TemplateUse]
 
     public init(
         slot: Int?, before: [UInt8], behind: [UInt8], rules: [SlotRule], unless: LineFactors? = nil, numberTest: NumberTest? = nil,
-        ofPlainValues: ValueVerdict? = nil
+        ofPlainValues: ValueVerdict? = nil, elements: [TemplateUse] = []
     ) {
+        self.elements = elements
         (self.slot, self.before, self.behind, self.rules, self.unless) = (slot, before, behind, rules, unless)
         self.numberTest = numberTest
         self.ofPlainValues = ofPlainValues
     }
 
-    /// Returns the same place with faster tests for its values.
+    /// Returns the same place, without elements, and with faster tests for its values.
     public func with(numberTest: NumberTest?, ofPlainValues: ValueVerdict? = nil) -> TemplateUse {
         TemplateUse(
             slot: slot, before: before, behind: behind, rules: rules, unless: unless, numberTest: numberTest, ofPlainValues: ofPlainValues)

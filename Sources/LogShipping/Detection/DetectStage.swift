@@ -1,3 +1,4 @@
+import LineReading
 import LineStages
 import LogModel
 import LogParsing
@@ -17,7 +18,10 @@ struct DetectStage: Stage {
         /// Set by the first tick after its last line, so that waiting for a target does not split a stack trace.
         var idleSince: Timestamp?
 
-        mutating func accept(_ header: LineHeader, _ kind: TraceLine) -> Bool { shape.accept(header, kind, after: record.line) }
+        mutating func accept(_ header: LineHeader, _ kind: TraceLine, _ body: LineBody?) -> Bool {
+            guard let body, shape.isPrefixed(like: body) else { return shape.accept(header, kind, after: record.line) }
+            return shape.accept(body, after: record.line)
+        }
     }
 
     private struct Writer: Equatable {
@@ -76,7 +80,7 @@ struct DetectStage: Stage {
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
         if record.isOfAWS { return .keep }
-        let (header, kind) = examine(&record)
+        let (header, kind, body) = examine(&record)
         let writer = Writer(sender: record.sender, isStandardError: record.labels.valueBytes(of: "stream")?.last == UInt8(ascii: "r"))
         // Taken out of the table, so that appending to a line does not copy it.
         var entries = held.removeValue(forKey: record.slot) ?? []
@@ -84,12 +88,12 @@ struct DetectStage: Stage {
         // Whichever entry is sent last must advance the position past all lines so far.
         for index in entries.indices { entries[index].record.end = record.end }
         let index = entries.firstIndex { $0.writer == writer }
-        if let index, hasRoom(entries[index], for: record, context), entries[index].accept(header, kind) {
+        if let index, hasRoom(entries[index], for: record, context), entries[index].accept(header, kind, body) {
             append(record, to: &entries[index])
             return .held
         }
         begin(&record, header, context)
-        var entry = Entry(record: Record(), shape: EntryShape(header, kind), writer: writer)
+        var entry = Entry(record: Record(), shape: EntryShape(header, kind, body: body), writer: writer)
         if let index {
             // The records trade places, with their buffers.
             swap(&entry, &entries[index])
@@ -133,17 +137,20 @@ struct DetectStage: Stage {
     }
 
     /// Reads the line without its color codes, and sets its trace ID and the fields of Lambda's lines.
-    private mutating func examine(_ record: inout Record) -> (LineHeader, TraceLine) {
+    private mutating func examine(_ record: inout Record) -> (LineHeader, TraceLine, LineBody?) {
         plain.removeAll(keepingCapacity: true)
         let hasColors = record.line.withUnsafeBytes { Decolorizer.strip($0, into: &plain) }
         return (hasColors ? plain : record.line).withUnsafeBytes { line in
             var header = LineHeader(line)
-            if let range = header.traceID ?? TraceIDs.find(in: line), record.metadata.index(of: "trace_id") == nil {
+            let body = LineBody(line)
+            if let range = header.traceID ?? body?.header.traceID ?? TraceIDs.find(in: line), record.metadata.index(of: "trace_id") == nil {
                 record.metadata.append("trace_id", UnsafeRawBufferPointer(rebasing: line[range]))
             }
             LambdaFields.add(of: line, to: &record.metadata)
             let kind = TraceLine.classify(line, &header)
-            return (header, kind)
+            header.time = header.time ?? body?.header.time
+            header.level = header.level ?? body?.header.level
+            return (header, kind, body)
         }
     }
 

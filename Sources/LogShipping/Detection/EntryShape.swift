@@ -1,9 +1,10 @@
+import LineReading
 import LogModel
 import LokiAPI
 
 /// Decides which lines continue an entry, from what its lines have been so far.
 struct EntryShape: Sendable {
-    private enum State {
+    private enum State: Equatable {
         case message
         /// The next line belongs to the entry, unless it has a timestamp.
         case expectingLine
@@ -31,17 +32,23 @@ struct EntryShape: Sendable {
     private let isSingleLine: Bool
     private let firstKind: TraceLine
     private var hasFrames = false
+    /// Of the first line's ``LinePrefix``.
+    private let writer: UInt64?
+    /// The last line was a frame of Python without indentation, so the next one is its source code.
+    private var expectsSource = false
 
     /// Whether no line can continue it.
     var isComplete: Bool { isJSON }
 
     /// - Parameter kind: `other` for a line with a timestamp.
-    init(_ header: LineHeader, _ kind: TraceLine) {
+    init(_ header: LineHeader, _ kind: TraceLine, body: LineBody?) {
+        let kind = body.flatMap { $0.kind == .other ? nil : $0.kind } ?? kind
+        writer = body?.writer
         level = header.level
         isJSON = header.syntax == .json
         isSingleLine = header.isSingleLine
         let isLogged = header.time != nil && (header.level != nil || header.isJavaLogging) || header.announcesQuery
-        hasFullHeader = header.syntax == .text && isLogged && !isSingleLine
+        hasFullHeader = header.syntax == .text && isLogged && !isSingleLine && body?.header.time == nil
         plainLinesMax = header.level != nil && kind == .other ? 100 : 10
         firstKind = kind
         if header.isJavaLogging { state = .expectingLevel }
@@ -58,8 +65,32 @@ struct EntryShape: Sendable {
             state = .message
             return true
         }
-        guard !isHeader(header, kind), continues(kind, after: text) else { return false }
+        return accept(header, kind, isLogged: hasFullHeader, after: text)
+    }
+
+    /// Whether the line's prefix is of the kind that the first line has. Rails repeats only its tags on the further lines of a message.
+    func isPrefixed(like body: LineBody) -> Bool { writer != nil && (body.writer == writer || !hasFullHeader) }
+
+    /// The same for a line that repeats the prefix of the first. Each may be a message of its own, so only a stack trace is joined.
+    mutating func accept(_ body: LineBody, after text: [UInt8]) -> Bool {
+        guard body.writer == writer, body.header.time == nil else { return false }
+        switch (state, body.kind) {
+        case (.traceback, _), (.expectingLine, _), (_, .frame): break
+        case (.message, _) where !isProblem: return false
+        case (.message, .blank): return true
+        case (_, .other), (_, .possibleHeader): return false
+        default: break
+        }
+        return accept(body.header, body.kind, isLogged: false, after: text)
+    }
+
+    /// - Parameter isLogged: all lines up to the next header are part of the message.
+    private mutating func accept(_ header: LineHeader, _ kind: TraceLine, isLogged: Bool, after text: [UInt8]) -> Bool {
+        let isSource = expectsSource && ![.frame, .exception, .qualifiedException].contains(kind)
+        let kind = isSource || kind == .marker && state == .traceback ? .indented : kind == .marker ? .detail : kind
+        guard isSource || !isHeader(header, kind), continues(kind, hasFullHeader: isLogged, after: text) else { return false }
         advance(kind)
+        expectsSource = state == .traceback && kind == .frame && !header.isIndented
         return true
     }
 
@@ -83,7 +114,7 @@ struct EntryShape: Sendable {
     /// Whether its level lets a stack trace be part of it.
     private var isProblem: Bool { !isSingleLine && Self.isAtLeast(.warn, level) }
 
-    private func continues(_ kind: TraceLine, after text: [UInt8]) -> Bool {
+    private func continues(_ kind: TraceLine, hasFullHeader: Bool, after text: [UInt8]) -> Bool {
         switch (state, kind) {
         case (.expectingLine, _), (.traceback, .syntaxError): true
         case (_, .crash), (_, .crashLocation), (_, .warning): false
@@ -103,7 +134,7 @@ struct EntryShape: Sendable {
         case (.exceptionMessage(let plainLines), .other), (.exceptionMessage(let plainLines), .possibleHeader):
             hasFullHeader || plainLines < plainLinesMax
         case (_, .other), (_, .possibleHeader), (_, .exception), (_, .qualifiedException): hasFullHeader
-        case (_, .cause), (_, .detail), (_, .blank): true
+        case (_, .cause), (_, .detail), (_, .marker), (_, .blank): true
         }
     }
 

@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 import LogParsing
 import LokiAPI
@@ -64,24 +65,27 @@ struct FieldHeader {
 
     /// Returns whether the object has a member.
     private mutating func readObject(at start: Int, _ fields: [Field], rank outer: Int?) -> Bool {
-        var members = JSONMemberRanges(line, objectAt: start)
+        var members = JSONMembers(line, start, line.count)
         var hasMember = false
         while let member = members.next() {
             hasMember = true
             guard let index = index(of: member.key, in: fields) else { continue }
             if case .object(let inner) = fields[index].role {
-                if member.isObject { _ = readObject(at: member.value.lowerBound, inner, rank: outer ?? index) }
-            } else if !member.isObject {
-                take(member.value, as: fields[index].role, rank: outer ?? index)
+                if member.value.kind == .object { _ = readObject(at: member.value.range.lowerBound, inner, rank: outer ?? index) }
+            } else if member.value.kind != .object && member.value.end < line.count {
+                // At the end of a truncated line, a number may lack digits.
+                take(member.value.range, as: fields[index].role, rank: outer ?? index)
             }
         }
         return hasMember
     }
 
     private mutating func readLogfmt() {
-        var pairs = KeyValueRanges(line)
-        while let pair = pairs.next() {
-            if let index = index(of: pair.key, in: Self.topLevel) { take(pair.value, as: Self.topLevel[index].role, rank: index) }
+        var pairs = TextParts(line)
+        while let pair = pairs.nextPair() {
+            if pair.standsAlone, let index = index(of: pair.key, in: Self.topLevel) {
+                take(pair.value, as: Self.topLevel[index].role, rank: index)
+            }
         }
     }
 

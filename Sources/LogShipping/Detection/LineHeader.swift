@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 import LogParsing
 import LokiAPI
@@ -21,11 +22,31 @@ struct LineHeader {
     var isSingleLine = false
     /// Ecto writes its SQL on the next line.
     var announcesQuery = false
+    var isIndented = false
 
     var isEmpty: Bool { time == nil && level == nil && syntax != .json }
 
     init() {}
 
     /// - Parameter line: without color codes.
-    init(_ line: UnsafeRawBufferPointer) { self = FieldHeader.read(line) ?? TextHeader.read(line) }
+    init(_ line: UnsafeRawBufferPointer) {
+        self = FieldHeader.read(line) ?? TextHeader.read(line)
+        isIndented = line.first.map(Bytes.isSpace) == true
+    }
+}
+
+/// The application's text behind a ``LinePrefix``.
+struct LineBody {
+    let writer: UInt64
+    private(set) var header: LineHeader
+    let kind: TraceLine
+
+    init?(_ line: UnsafeRawBufferPointer) {
+        guard let prefix = LinePrefix(line) else { return nil }
+        let text = line[prefix.end...].buffer
+        writer = prefix.writer
+        header = LineHeader(text)
+        header.traceID = header.traceID.map { $0.lowerBound + prefix.end..<$0.upperBound + prefix.end }
+        kind = TraceLine.classify(text, &header)
+    }
 }

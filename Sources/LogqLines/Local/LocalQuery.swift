@@ -1,4 +1,5 @@
 import Glibc
+import LineReading
 import LogAnalysis
 import LogEngine
 import LogModel

@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// Reads a body of JSON documents, one per line, straight into columns.

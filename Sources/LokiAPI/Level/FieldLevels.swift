@@ -1,4 +1,4 @@
-import CShims
+import LineReading
 import LogModel
 
 /// What the fields of a JSON or logfmt line tell about its level.
@@ -39,62 +39,27 @@ struct FieldLevels {
     }
 
     mutating func readJSON(_ line: UnsafeRawBufferPointer, from start: Int, _ fields: LevelFields) {
-        var at = start
-        var depth = 0
-        /// Bit n: whether what is open at depth n is an object.
-        var objects: UInt64 = 0
-        var expectsKey = false
-        /// Of the field whose value is next.
-        var rank: Int?
-        while at < line.count {
-            let byte = line[at]
-            at += 1
-            switch byte {
-            case UInt8(ascii: "\""):
-                let begin = at
-                while true {
-                    at = shim_json_string_end(line.baseAddress, line.count, at)
-                    if at >= line.count { return }
-                    if line[at] == UInt8(ascii: "\"") { break }
-                    at += line[at] == UInt8(ascii: "\\") ? 2 : 1
-                }
-                let text = UnsafeRawBufferPointer(rebasing: line[begin..<at])
-                at += 1
-                if expectsKey {
-                    expectsKey = false
-                    rank = depth <= Self.depthMax ? fields.rank(text) : nil
-                } else if let rank, take(text, rank: rank, depth: depth, fields) {
-                    return
-                }
-            case UInt8(ascii: "{"), UInt8(ascii: "["):
-                depth += 1
-                if depth > 63 { return }
-                let isObject = byte == UInt8(ascii: "{")
-                objects = objects & ~(1 << UInt64(depth)) | (isObject ? 1 << UInt64(depth) : 0)
-                expectsKey = isObject
-                rank = nil
-            case UInt8(ascii: "}"), UInt8(ascii: "]"):
-                depth -= 1
-                if depth <= 0 { return }
-                expectsKey = false
-                rank = nil
-            case UInt8(ascii: ","):
-                expectsKey = objects >> UInt64(depth) & 1 == 1
-                rank = nil
-            default:
-                guard let field = rank, byte > 0x20, byte != UInt8(ascii: ":") else { continue }
-                let number = line[(at - 1)...].prefix { Bytes.isDigit($0) || $0 == UInt8(ascii: ".") }
-                _ = take(UnsafeRawBufferPointer(rebasing: number), rank: field, depth: depth, fields)
-                rank = nil
-            }
+        var tokens = JSONTokens(line, from: start)
+        while let token = tokens.next() {
+            guard token.isMember, token.depth <= Self.depthMax, token.kind == .string || token.kind == .literal,
+                let rank = fields.rank(line[token.key].buffer)
+            else { continue }
+            let value =
+                token.kind == .string ? line[token.value] : line[token.value].prefix { Bytes.isDigit($0) || $0 == UInt8(ascii: ".") }
+            if take(value.buffer, rank: rank, depth: token.depth, fields) { return }
         }
     }
 
-    mutating func readLogfmt(_ line: UnsafeRawBufferPointer, _ fields: LevelFields) {
-        var pairs = KeyValueRanges(line)
-        while let pair = pairs.next() {
-            guard let rank = fields.rank(UnsafeRawBufferPointer(rebasing: line[pair.key])) else { continue }
-            if take(UnsafeRawBufferPointer(rebasing: line[pair.value]), rank: rank, depth: 1, fields) { return }
+    /// - Parameter readsAll: whether objects count too, and pairs that punctuation separates.
+    mutating func readText(_ line: UnsafeRawBufferPointer, readsAll: Bool = false, _ fields: LevelFields) {
+        var parts = TextParts(line)
+        while let part = parts.next() {
+            switch part {
+            case .object(let range): if readsAll { readJSON(line, from: range.lowerBound, fields) }
+            case .pair(let pair):
+                guard pair.standsAlone || readsAll, let rank = fields.rank(line[pair.key].buffer) else { continue }
+                if take(line[pair.value].buffer, rank: rank, depth: 1, fields) { return }
+            }
         }
     }
 }

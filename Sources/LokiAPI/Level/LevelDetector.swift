@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// Finds a line's level on its bytes. In the order of precedence:
@@ -6,7 +7,8 @@ import LogModel
 /// 2. a level field of JSON (two levels deep) or logfmt, or the level of the line in Docker's JSON;
 /// 3. a status field of 500 or more;
 /// 4. the first word that is a level, unless a level field has an unknown name;
-/// 5. any other status field.
+/// 5. any other status field;
+/// 6. a level or a status anywhere else in the line: in JSON behind a header, in any pair, or in any other access log.
 ///
 ///     {"severity":"critical"} → critical     severity=error level=info → info     [fatal] bad → fatal     nothing special → unknown
 public struct LevelDetector: Sendable {
@@ -14,6 +16,8 @@ public struct LevelDetector: Sendable {
 
     /// Of a line with color codes or inside Docker's JSON, only this much is read.
     private static let decodedBytesMax = 1024
+    /// `grpcs 2026-08-20T10:00:00.000000Z`
+    private static let loadBalancerTimeEnd = 33
     /// Serilog's compact format begins with its timestamp, and omits the level Information.
     private static let serilogPrefix = Array(#"{"@t":"#.utf8)
 
@@ -26,6 +30,15 @@ public struct LevelDetector: Sendable {
     ///   - status: the level of an HTTP status in the entry's metadata.
     ///   - isDecoded: the line is the result of decoding, which is not repeated.
     func level(of line: UnsafeRawBufferPointer, status: LogLevel?, isDecoded: Bool = false) -> LogLevel {
+        let level = statedLevel(of: line, status: status, isDecoded: isDecoded)
+        guard level == .unknown else { return level }
+        let structure = LineStructure(line)
+        var found = FieldLevels()
+        if !structure.isObject && structure.mayHaveFields { found.readText(line, readsAll: true, fields) }
+        return found.stated ?? structure.request?.level(in: line) ?? found.status ?? .unknown
+    }
+
+    private func statedLevel(of line: UnsafeRawBufferPointer, status: LogLevel?, isDecoded: Bool) -> LogLevel {
         var start = 0
         while start < line.count, line[start] <= 0x20 { start += 1 }
         guard start < line.count, line[start] == UInt8(ascii: "{") else { return textLevel(line, status: status, isDecoded: isDecoded) }
@@ -46,8 +59,8 @@ public struct LevelDetector: Sendable {
     private func textLevel(_ line: UnsafeRawBufferPointer, status: LogLevel?, isDecoded: Bool) -> LogLevel {
         var found = FieldLevels()
         let isLogfmt = Self.beginsWithKey(line)
-        if isLogfmt { found.readLogfmt(line, fields) }
-        if let level = found.stated ?? KnownHeader.read(line)?.level ?? AccessLogLevel.ofAWS(line) { return level }
+        if isLogfmt { found.readText(line, fields) }
+        if let level = found.stated ?? KnownHeader.read(line)?.level ?? Self.levelOfAWS(line) { return level }
         let headerMax = min(line.count, LevelWords.headerBytesMax)
         if !isDecoded, line.position(of: ColorCode.escape, in: 0..<headerMax) != nil {
             return decodedLevel(line, isJSONString: false, status: status)
@@ -58,10 +71,12 @@ public struct LevelDetector: Sendable {
         let headerEnd = quote ?? beforeFields
         let word = LevelWords.first(in: line, 0..<headerEnd, isHeader: true)
         if let word, word.isStated { return word.level }
-        if let quote, let level = AccessLogLevel.ofRequest(line, openingQuote: quote) { return level }
+        if let quote, let text = Request.status(afterStringAt: quote, in: line), let level = LogLevel.status(text.buffer) {
+            return level
+        }
         if !isLogfmt, let equalsSign = line.position(of: UInt8(ascii: "="), in: beforeFields..<line.count) {
             let key = line[..<equalsSign].lastIndex { $0 <= 0x20 } ?? 0
-            found.readLogfmt(UnsafeRawBufferPointer(rebasing: line[key...]), fields)
+            found.readText(UnsafeRawBufferPointer(rebasing: line[key...]), fields)
         }
         if let level = found.stated { return level }
         let status = status ?? found.status
@@ -76,6 +91,13 @@ public struct LevelDetector: Sendable {
         let lastSpace = line.lastIndex(of: UInt8(ascii: " ")) ?? 0
         guard let word = LevelWords.first(in: line, 0..<min(header.count, lastSpace), isHeader: true), word.isStated else { return nil }
         return word.level
+    }
+
+    /// The URLs and user agents in the lines of CloudFront and of Application Load Balancers may contain any word.
+    private static func levelOfAWS(_ line: UnsafeRawBufferPointer) -> LogLevel? {
+        if line.has("\t", at: "2026-08-20".utf8.count) { return Request(text: line)?.level(in: line) }
+        guard line.end(of: "Z app/", before: loadBalancerTimeEnd) != nil else { return nil }
+        return Request.status(ofLoadBalancer: line).flatMap { LogLevel.status($0.buffer) }
     }
 
     /// Whether the line begins with letters and `=`.

@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// The names of the fields that tell a line's level.

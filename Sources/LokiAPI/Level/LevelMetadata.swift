@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// Puts `detected_level` into the encoded metadata of entries.

@@ -18,4 +18,7 @@ public struct EncodingFlags: Sendable, Equatable {
     }
 
     public var categorizeLabels: Bool { names.contains("categorize-labels") }
+
+    /// An addition: whether the entries of a tail say how the server reads their lines.
+    public var hasReading: Bool { names.contains("reading") }
 }

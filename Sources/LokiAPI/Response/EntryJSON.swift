@@ -2,7 +2,8 @@ import LogModel
 
 /// One entry of `values`: a pair of time and line, with categorised labels a triple.
 enum EntryJSON {
-    static func append(_ entry: ResultEntry, categorizeLabels: Bool, to out: inout [UInt8]) {
+    /// - Parameter reading: JSON, which is added to categorised labels.
+    static func append(_ entry: ResultEntry, categorizeLabels: Bool, reading: [UInt8]? = nil, to out: inout [UInt8]) {
         JSONText.append("[\"", to: &out)
         NumberText.append(entry.time, to: &out)
         JSONText.append("\",", to: &out)
@@ -21,6 +22,10 @@ enum EntryJSON {
             if let id = entry.id {
                 if out.last != UInt8(ascii: "{") { out.append(UInt8(ascii: ",")) }
                 out += "\"id\":\"\(EntryCursor.text(ofID: id))\"".utf8
+            }
+            if let reading {
+                if out.last != UInt8(ascii: "{") { out.append(UInt8(ascii: ",")) }
+                out += "\"reading\":".utf8 + reading
             }
             out.append(UInt8(ascii: "}"))
         }

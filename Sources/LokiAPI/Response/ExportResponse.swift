@@ -36,7 +36,7 @@ public struct ExportResponse: Sendable {
     public var rows: [LogRow] = []
     public var status = Status()
 
-    public static func json(_ entry: ResultEntry, labels: Labels) -> [UInt8] {
+    public static func json(_ entry: ResultEntry, labels: Labels, reading: [UInt8]? = nil) -> [UInt8] {
         var out: [UInt8] = []
         JSONText.append("{\"time\":\"", to: &out)
         NumberText.append(entry.time, to: &out)
@@ -48,6 +48,7 @@ public struct ExportResponse: Sendable {
         JSONText.append(labels: entry.structuredMetadata, to: &out)
         JSONText.append(",\"parsed\":", to: &out)
         JSONText.append(labels: entry.parsed, to: &out)
+        if let reading { out += ",\"reading\":".utf8 + reading }
         JSONText.append(",\"line\":", to: &out)
         entry.line.withUnsafeBytes { JSONText.append(string: $0, to: &out) }
         JSONText.append("}\n", to: &out)

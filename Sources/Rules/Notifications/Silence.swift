@@ -17,6 +17,21 @@ public struct Silence: Sendable {
     public var endsAt: Timestamp
     public let comment: String
     public let createdBy: String
+    /// The edition of `fingerprint` when it was set.
+    private var grouping = Silence.currentGrouping
+
+    /// Raised by a release that corrects error groups.
+    private static let currentGrouping = 2
+
+    /// Whether it mutes an error by a fingerprint that a later release may have corrected.
+    public var hasEarlierGrouping: Bool {
+        grouping < Self.currentGrouping && matching.matchers.contains { $0.name == AlertNotice.errorLabel }
+    }
+
+    public init(id: String, stored text: String) throws(Invalid) {
+        try self.init(id: id, json: Array(text.utf8), now: 0)
+        grouping = try Self.parse(Array(text.utf8))["grouping"]?.integer.map { Int($0) } ?? 1
+    }
 
     public func state(at time: Timestamp) -> State { time >= endsAt ? .expired : time < startsAt ? .pending : .active }
 
@@ -127,12 +142,14 @@ public struct Silence: Sendable {
         object.string("endsAt", LokiAPI.TimeText.rfc3339(endsAt))
         object.string("comment", comment)
         object.string("createdBy", createdBy)
+        if hasEarlierGrouping { object.bool("hasEarlierGrouping", true) }
     }
 
     /// For the catalog (docs/format/rules.md).
     public var stored: String {
         var object = JSONObject()
         object.int("v", 1)
+        object.int("grouping", grouping)
         write(to: &object)
         return String(decoding: object.closed, as: UTF8.self)
     }

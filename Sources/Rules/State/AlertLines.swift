@@ -45,7 +45,7 @@ public struct AlertLines: Equatable, Sendable {
         guard query.stages.contains(where: { isFilter($0, on: AlertNotice.errorLabel) }) else { return self }
         var lines = self
         lines.query.stages.removeAll { stage in
-            if case .search = stage { true } else { isFilter(stage, on: "error_title") }
+            if case .search(let search) = stage { search.alternatives.first?.test != .errors } else { isFilter(stage, on: "error_title") }
         }
         return lines
     }

@@ -76,7 +76,14 @@ struct StoreDiagnosis {
     /// They are warnings, because a server that has stopped cannot resolve them.
     private mutating func selfAlerts(_ read: () throws -> RuleState) {
         do {
-            for alert in try Ruler.firingSelfAlerts(in: try read()).prefix(5 * Self.findingsMax) {
+            let state = try read()
+            if case let count = try Ruler.earlierMutes(in: state, at: WallClock.system.now()), count > 0 {
+                add(
+                    .warning,
+                    "an upgrade has corrected error groups since \(count) of the mutes were set: the Errors page lists those that match no error"
+                )
+            }
+            for alert in try Ruler.firingSelfAlerts(in: state).prefix(5 * Self.findingsMax) {
                 let since = RFC3339.text(alert.activeAt - alert.activeAt % .nanosecondsPerSecond)
                 let name = alert.labels["alertname"] ?? ""
                 add(.warning, "the server has reported \(name) since \(since): \(alert.annotation("summary") ?? "")")

@@ -29,12 +29,13 @@ enum ExploreRoutes {
         export.advance(by: first, statistics)
         if !export.status.isEnd { call.account.recordStart() }
         let watch = call.watch()
+        let hasReading = try call.form()["reading"] == "true"
         return Reply(
             .ok, contentType: ExportResponse.contentType, headers: [HTTPField.Name("X-Accel-Buffering")!: "no"],
             body: .stream { [export] body in
                 var (export, page, work) = (export, first, call.work)
                 while true {
-                    try await write(page, to: &body, countingIn: call.trace)
+                    try await write(page, hasReading: hasReading, to: &body, countingIn: call.trace)
                     try await body.write(export.status.json)
                     if export.status.isEnd { return }
                     try await body.flush()
@@ -56,11 +57,13 @@ enum ExploreRoutes {
             })
     }
 
-    private static func write(_ page: EntryPage, to body: inout ReplyStream, countingIn trace: QueryTrace) async throws {
+    private static func write(_ page: EntryPage, hasReading: Bool, to body: inout ReplyStream, countingIn trace: QueryTrace) async throws {
         var (lines, bytes) = (0, 0)
         defer { trace.delivered(lines: lines, bytes: bytes) }
+        var describer = hasReading ? LineDescriber() : nil
         for line in page.lines {
-            try await body.write(ExportResponse.json(line.entry, labels: line.labels))
+            let reading = describer?.json(of: line.entry.line)
+            try await body.write(ExportResponse.json(line.entry, labels: line.labels, reading: reading))
             lines += 1
             bytes += line.entry.line.count
         }

@@ -135,7 +135,8 @@ struct ChangeNoiseTests {
     }
 
     @Test(arguments: [
-        ("saved Order(id=1, state=STATE, paid=true)", false), ("saved {id=1, state=STATE }", false), ("saved state=STATE, id=1", false),
+        ("saved Order(id=1, state=STATE, paid=true)", false), ("saved {id=1, state=STATE}", false), ("saved state=STATE, id=1", false),
+        ("saved {id=1, state=STATE }", true),
         ("[main] saved (twice) state=STATE", true), ("\u{1B}[32mINFO\u{1B}[0m note=\"a (b\" state=STATE", true),
     ])
     func `the members of a printed object are no fields`(form: String, isField: Bool) async throws {

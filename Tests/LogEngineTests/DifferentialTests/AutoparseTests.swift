@@ -17,13 +17,29 @@ struct AutoparseTests {
         #"msg="% /% HTTP/1.1" # #"#, "\u{1B}[31mlevel\u{1B}[0m=% status=#", "status=#\u{1B}[0m0 level=\"%\u{1B}[1m\"",
         access, access + #" "%" "% (%)""#, access + #" "%" "%" "%" level=% status=# user_agent=%"#, "level=% " + access + " level=%",
         access + #" # "%" level=%"#, #"% % % [# %] "% %" % %"#, #"h2 - u# [# #] "%" # - "%"#, #"[#] "GET /% HTTP/1.1" # #"#,
+        "ERROR failed: status=#, level=%; user=%. path=%", "Order{status=#, level=%} [user=%][bytes=#] (a.b=%)",
+        "user=%,status=#;level=%|bytes=#",
+        "WARN level='%' status='#', user='% %' bytes=#", "a=[%, status=#] level=(% %) user=<%> /p?status=#&level=% bytes=%",
+        "% user=%: status=#.",
+        #"t# ERROR {"status":#,"level":"%"} [] {"user":"%"} bytes=#"#, #"web | body={"status":#,"msg":"%"} "level=%" {"%"=>"%"}"#,
+        #"{"message":"{\"status\":#,\"level\":\"%\"}","bytes":#}"#, #"{"msg":"% {\"status\":#}","level":"%"}"#,
+        #"{"message":{"status":#},"user":"%"}"#,
+        #"{"status":[#,#],"a":[{"b":"%"},{"b":["%"]}],"level":["%"]}"#, #"{"user":["%"],"user":"%","status":#}"#,
+        #"{"req":{"method":"%","url":"/%/#","headers":{"host":"%","x-forwarded-for":"10.0.0.#, %"}},"res":{"statusCode":#}}"#,
+        #"{"request":{"uri":"/%","headers":{"X-Forwarded-For":["10.0.0.#","%"]}},"status":#}"#,
+        #"{"request":"GET /% HTTP/1.1","status":#,"code":#,"fwd":"10.0.0.#, %"}"#,
+        "method=% uri=/%/# status_code=# status=%", #"h2 t# lb 10.0.0.#:# - # # # # # # # "% http://a/%/# HTTP/1.1" "%""#,
+        #"10.0.0.1:# [t#] web a/b #/# # # - - ---- #/# #/# {% %} "GET /%/# HTTP/1.1""#,
+        #"[GIN] t# - t# | # | #ms | 10.0.0.# | GET   "/%/#""#,
+        "d#\tt#\tFRA#\t#\t10.0.0.#\tGET\ta.b\t/%/#\t#\t%", "[pid: #|app: #] 10.0.0.# () [t#] GET /%?a=% => generated # bytes (HTTP/1.1 #)",
+        "GET /% # #ms",
     ]
     private static let wrappers = [
         "@", "@", "@", #"{"log":"@\n","stream":"stdout","time":"%"}"#, #"{"status":#,"log":"@"}"#, #"{"level":"%","log": "@"}"#,
     ]
     private static let names = [
         "status", "status", "level", "bytes", "method", "method", "path", "client_ip", "user", "referer", "user_agent", "a_b", "log",
-        "stream", "status_extracted", "app",
+        "stream", "status_extracted", "app", "route", "route", "forwarded_for", "message", "user",
     ]
 
     static func escaped(_ line: String) -> String {
@@ -37,7 +53,14 @@ struct AutoparseTests {
         for _ in 0..<Int.random(in: 1...3, using: &random) {
             let shape = shapes.randomElement(using: &random)!
             // One unusual value at a time, since most of them end the pushdown for their whole column.
-            let odd = random.oneIn(2) ? [] : [(StoredColumnsTests.texts + ["GET", "\\", "\u{1B}[0m"]).randomElement(using: &random)!]
+            let odd =
+                random.oneIn(2)
+                ? []
+                : [
+                    (StoredColumnsTests.texts + [
+                        "GET", "\\", "\u{1B}[0m", "x,status=7", "7.", "a'", "'a", "(", "]", "1,000", "{\\\"level\\\":7}",
+                    ]).randomElement(using: &random)!
+                ]
             let scalars = ["500", "200", "12"] + (random.oneIn(4) ? [StoredColumnsTests.scalars.randomElement(using: &random)!] : [])
             for _ in 0..<Int.random(in: 30...50, using: &random) {
                 var line = StoredColumnsTests.line(&random, shape, ["500", "error", "PUT"] + odd, scalars)
@@ -58,6 +81,8 @@ struct AutoparseTests {
             "", "", "| status >= 300", #"| status="5000""#, #"| \#(name())="500""#, #"| \#(name())!="error""#, #"| \#(name())="""#,
             #"| method="GET""#, #"| client_ip=ip("10.0.0.0/24")"#, #"| level="error" or bytes > 300"#, #"| \#(name())=~".*r.*""#,
             #"| regexp `(?P<level>[A-Z]+) /`"#, #"| line_format "{{.status}} {{.method}}" |= "0 G""#,
+            #"| search \#(name())="500""#, #"| search not \#(name())="error""#, "| search status>=300", #"| route="/error/:id""#,
+            #"| drop level | search level="error""#, "| search errors or not status=500", "| search not errors",
         ]
         let before =
             random.oneIn(5) ? ["| decolorize", "| unpack", #"| json | line_format "{{.log}}""#].randomElement(using: &random)! : ""
@@ -118,6 +143,10 @@ struct AutoparseTests {
         #"{"id":"@","url":"/a?status=@","status":%}"#, #"id=@ msg="a b" status=%"#,
         #"10.0.0.1 - - [01/Mar/2026:10:00:01 +0000] "GET /a?status=@ HTTP/1.1" % @"#,
         #"::1 - - [01/Mar/2026:10:00:01 +0000] "GET /@ HTTP/1.1" % 5 "-" "curl (@)" "-" rt=0.@"#,
+        #"h2 t@ lb 10.0.0.1:@ - 0.1 0.2 0.3 % 200 5 7 "GET http://a/@ HTTP/1.1" "curl""#,
+        #"[GIN] t@ - t1 | % | 1ms | 10.0.0.1 | GET   "/@""#,
+        #"10.0.0.1:@ [t1] web a/b 1/2 % 5 - - ---- 1/1 0/0 "GET /@ HTTP/1.1""#, "ERROR failed: id=@, status=%, url=/a?b=@",
+        #"{"url":"/@","res":{"statusCode":%}}"#,
     ]
 
     @Test(arguments: costShapes, [false, true])
@@ -134,6 +163,20 @@ struct AutoparseTests {
     }
 
     @Test(arguments: [
+        "WARN Order{id=@,status=%}", "id=@ note='a @' status='%'", #"t@ INFO {"id":"@","status":%}"#, #"{"id":"@","status":["1","%"]}"#,
+        #"{"id":"@","message":"{\"status\":%}"}"#,
+    ])
+    func `a search renders only the lines that pass`(shape: String) async throws {
+        let folder = TemporaryFolder()
+        let store = try await Self.store(shape, in: folder)
+        let (outcome, statistics) = try await Self.run(#"{app="a"} | autoparse | search status>=500"#, store)
+        #expect(outcome.texts.count == 4)
+        #expect(statistics.bytesRendered < 500, "\(statistics.explanation)")
+        try store.close()
+    }
+
+    @Test(arguments: [
+        (#"10.0.0.1 - - [01/Mar/2026:10:00:01 +0000] "GET /a/@ HTTP/1.1" % 5"#, "| autoparse", "route", [400.0]),
         (#"10.0.0.1 - - [01/Mar/2026:10:00:01 +0000] "GET /@ HTTP/1.1" % 5"#, "| autoparse", "method", [400.0]),
         (#"10.0.0.1 "M% /@ HTTP/1.1" 200"#, #"| pattern `<_> "<method> <_> <_>" <_>`"#, "method", [396, 4]),
         (#"h2 10.0.0.%:@ 200"#, "| pattern `<_> <ip>:<_> <_>`", "ip", [396, 4]),

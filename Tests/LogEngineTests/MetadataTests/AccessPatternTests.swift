@@ -35,7 +35,7 @@ import Testing
         (classic, #"<_> STATUS - <_> "GET http://<_>/v2/orders/<_>/items HTTP/<_>"#),
         (cloudFront, "<_>\tGET\t<_>\t/v2/orders/<_>/items\tSTATUS\t<_>"),
         (combined, #"<_> "GET /v2/orders/<_>/items HTTP/<_>" STATUS <_>"#),
-        (docker, #"<_>"GET /v2/orders/<_>/items HTTP/<_>" STATUS <_>"#),
+        (docker, #"<_> \"GET /v2/orders/<_>/items HTTP/<_>\" STATUS <_>"#),
         (haproxy, #"<_> STATUS <_> "GET /v2/orders/<_>/items HTTP/<_>"#),
         (caddy, #"<_>"method":"GET"<_>"uri":"/v2/orders/<_>/items"<_>"status":STATUS,<_>"#),
         (logfmt, "<_> method=GET path=/v2/orders/<_>/items <_> status=STATUS <_>"),

@@ -6,7 +6,7 @@ import Testing
 
 struct AutoParserTests {
     private static let common = #"10.0.0.7 - - [01/Mar/2026:10:00:01 +0000] "GET /a?x=1 HTTP/1.1" 200 512"#
-    private static let commonFields = "client_ip=10.0.0.7|method=GET|path=/a?x=1|status=200|bytes=512"
+    private static let commonFields = "client_ip=10.0.0.7|method=GET|path=/a?x=1|route=/a|status=200|bytes=512"
 
     private static func fields(_ line: String) -> [String] {
         ParseHarness.found(line) { line, names, found in
@@ -16,7 +16,7 @@ struct AutoParserTests {
     }
 
     private static let examples: [(line: String, fields: String)] = [
-        (#"{"a":{"b":1},"c":"M\u00fcller x=1 ","d":[1],"e":null}"#, "a_b=1|c=Müller x=1 "),
+        (#"{"a":{"b":1},"c":"M\u00fcller x=1 ","d":[],"e":null}"#, "a_b=1|c=Müller x=1 "),
         (#"{"a":1,"b":"cut o"#, "a=1"),
         (#"{"a":1} b=2"#, "a=1|b=2"),
         ("{worker-1} a=1 {x}", "a=1"),
@@ -25,12 +25,15 @@ struct AutoParserTests {
         ("nothing here", ""),
         (common, commonFields),
         (common + #" "https://r/" "curl \"8\"""#, commonFields + #"|referer=https://r/|user_agent=curl \"8\""#),
-        (common + #" "-" "a b=c d" "10.1.1.1" rt=0.2 status=5"#, commonFields + "|referer=-|user_agent=a b=c d|rt=0.2"),
+        (
+            common + #" "-" "a b=c d" "10.1.1.1" rt=0.2 status=5"#,
+            commonFields + "|referer=-|user_agent=a b=c d|forwarded_for=10.1.1.1|rt=0.2"
+        ),
         ("pod=p1 shop:443 " + common, commonFields + "|pod=p1"),
         (#"::1 id ann [01/Mar/2026:10:00:01 +0000] "\x16\x03" 400 -"#, "client_ip=::1|user=ann|status=400|bytes=-"),
-        (#"Mar 1 host app[1]: web [01/Mar/2026 10:00:01] "GET /a b" 404 7"#, "method=GET|path=/a b|status=404|bytes=7"),
-        (#"[2026-03-01T10:00:01Z] "PUT /a HTTP/2" 503 - upstream"#, "method=PUT|path=/a|status=503|bytes=-"),
-        (#"INFO: 10.0.0.7:4 - "GET / HTTP/1.1" 200 OK"#, "method=GET|path=/|status=200"),
+        (#"Mar 1 host app[1]: web [01/Mar/2026 10:00:01] "GET /a b" 404 7"#, "method=GET|path=/a b|route=/a b|status=404|bytes=7"),
+        (#"[2026-03-01T10:00:01Z] "PUT /a HTTP/2" 503 - upstream"#, "method=PUT|path=/a|route=/a|status=503|bytes=-"),
+        (#"INFO: 10.0.0.7:4 - "GET / HTTP/1.1" 200 OK"#, "method=GET|path=/|route=/|status=200"),
         (#"[worker-1] "resize" 800 600"#, ""),
         (#"h2 200 7 "GET https://a:443/ HTTP/2.0" "curl" 200"#, ""),
         ("\u{1B}[36mstatus\u{1B}[0m=\u{1B}[1;31m500\u{1B}[0m", "status=500"),
@@ -44,6 +47,12 @@ struct AutoParserTests {
         #expect(Self.fields(line) == expected)
         let wrapped = #"{"log":"\#(AutoparseTests.escaped(line))\n","stream":"stdout"}"#
         #expect(Self.fields(wrapped) == ["log=\(line)\n", "stream=stdout"] + expected)
+    }
+
+    @Test(arguments: ["a=[", "a='", "a=\"\\", "{\"a\":", "a=(b=", ",a", "1,", "[GIN] ", "} ", "\"GET / HTTP/1.1\" x "])
+    func `repeated openings do not make the scan quadratic`(piece: String) {
+        // A quadratic scan of this line takes minutes.
+        #expect(Self.fields("z=1 x=" + String(repeating: piece, count: 200_000 / piece.count)).first == "z=1")
     }
 
     @Test func `the wrapper's own fields win, and only one wrapper is opened`() {

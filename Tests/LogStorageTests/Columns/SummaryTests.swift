@@ -25,7 +25,7 @@ import Testing
             let encoded = try #require(
                 encoder.encode(moved, lineBytes: block.joined().count, times: times)
                     ?? encoder.encode(lines: Array(block.joined()), ends: ends, times: times))
-            builder.add(lines: encoded, metadata: nil, metadataNames: ByteSet())
+            builder.add(lines: encoded, metadata: nil, sets: try MetadataSurvey(ByteTexts(), codes: [], areColumns: false))
             for id in encoded.ids { ids[id, default: []].append(lines.count) }
             bloomFilters += encoded.keys
             lines.append(block)
@@ -103,6 +103,27 @@ import Testing
             case 3: return "{" + pairs.map { "\"\($0.key)\":X\($0.value)" }.joined(separator: ",") + "}"
             default: return "from " + pairs.map(\.value).joined(separator: " and ") + ". Done"
             }
+        }
+    }
+
+    @Test(arguments: ["trace=T span=S", "order abcN of T and span S", #"{"id":N,"trace":"T","span":"S"}"#, #"msg="N S in T""#])
+    func `an ID or a long number rules out other blocks, also beside wider IDs`(shape: String) throws {
+        var random = SeededRandom(seed: 1)
+        var segment = Segment()
+        var needles: [String] = []
+        for _ in 0..<8 {
+            try segment.add(
+                (0..<200).map { _ in
+                    let (trace, span) = (Self.value(0, &random), Self.text(16, of: "0123456789abcdef", &random))
+                    let number = Self.value(5, &random)
+                    needles = [span, String(trace.dropFirst(5).prefix(16)), number, String(number.suffix(12))]
+                    return shape.replacing("T", with: trace).replacing("S", with: span).replacing("N", with: number)
+                })
+        }
+        // Without narrower columns, the pieces of hexadecimal runs are not worth their size.
+        let wanted = needles[(shape.hasPrefix("msg") ? 2 : 0)..<(shape.contains("N") ? 4 : 2)]
+        for needle in wanted {
+            #expect(try Self.candidates(LineNeedle(Array(needle.utf8)), try segment.search(), blocks: 8) == [7], "\(needle)")
         }
     }
 

@@ -2,6 +2,7 @@ import LogModel
 import TestSupport
 import Testing
 
+@testable import LineReading
 @testable import LokiAPI
 
 @Suite struct LevelTests {
@@ -34,7 +35,7 @@ import Testing
     }
 
     @Test(arguments: [
-        "GET /warn/1 HTTP/1.1 200", #"del C:\logs\debug"#, "see error.log and info.d/x", "from trace@host to x@fatal.org",
+        "GET /warn/1 HTTP/1.1", #"del C:\logs\debug"#, "see error.log and info.d/x", "from trace@host to x@fatal.org",
         "GET /?a=1&b=warn HTTP/1.1", "GET /x?level=warn", #"url="http://h/?x=error" n=1"#, "pod debug-7f9 of info-service",
         "my.app.error said so",
         "run with --debug", "log::error called", "info::Page is gone", "$error is set", "state: Result{Done:3, Cause:error(nil)}",

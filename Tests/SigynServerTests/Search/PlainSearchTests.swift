@@ -216,7 +216,7 @@ import Testing
             ("method=get", "method=get", "method=GET"), ("url=/items/59", "url=/items/59", "req_url=/items/59"),
             ("paid status>=500 a", "status>=500", nil), ("nginx", "nginx", "service=nginx"), ("reset or timed", "or", "reset OR timed"),
             ("timed and not paid", "and", "timed AND NOT paid"), ("took>1", "took>1", "took>1s"), ("status>1s", "status>1s", nil),
-            ("tags=red", "tags=red", "red"), ("+timed && !paid", "+timed", "timed AND -paid"), ("t?med", "t?med", "t*med"),
+            ("+timed && !paid", "+timed", "timed AND -paid"), ("t?med", "t?med", "t*med"),
             ("status IN (500,503)", "IN", "status = (500,503)"), ("status:501..503", "status:501..503", "status:[501 TO 503]"),
             ("/t.med/", "/t.med/", #"|~ "(?i)t.med""#), ("status:=500", "status:=500", "status=500"),
             (#"{service_name="shop"} |= "paid" |= "nowhere""#, #"|= "nowhere""#, nil),

@@ -151,7 +151,7 @@ class GrafanaTests(ManualTest):
         self.assertEqual(json.loads(self.shell(check.replace("…", token)))["data"]["result"][0]["value"][1], "2")
         self.environment |= {"LOGS_URL": self.url, "LOGS_TOKEN": token}
         output = self.shell(block(self.PAGE, "sh", "logq volume"))
-        for expected in ["payments", "duration_ms", "request completed"]:
+        for expected in ["payments", "duration_ms", "request failed"]:
             self.assertIn(expected, output)
         name, value = (re.search(rf"httpHeader{key}1: (.*)}}", block(self.PAGE, "yaml", "datasources"))[1] for key in ["Name", "Value"])
         self.client.send("GET", "/loki/api/v1/drilldown-limits", None, {name: value.replace("$LOGS_TOKEN", token)}).checked("the limits")

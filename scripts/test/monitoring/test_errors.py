@@ -20,7 +20,6 @@ from sharing.users import TOKEN_PREFIX, SharingTest, User
 SAMPLES = Path(__file__).parent / "errors"
 RULES = (Path(ROOT) / "config/rules/errors.yaml").read_text()
 EXPRESSION = RULES.split("expr: |\n")[1].split("        keep_firing_for")[0]
-ERROR_LINES = next(line.strip() for line in RULES.splitlines() if "| search " in line)
 TRACEBACKS = [json.loads(line) for line in (SAMPLES / "tracebacks.jsonl").read_text().splitlines()]
 # One paragraph for each error.
 PARAGRAPHS = (SAMPLES / "messages.txt").read_text().split("\n\n")
@@ -86,24 +85,28 @@ class ErrorsTest(SharingTest):
             with self.subTest(name):
                 self.assertEqual(self.identify([wrap(line) for line in lines]), expected)
 
-    def test_a_trace_in_metadata(self):
+    def test_an_exception_in_metadata(self):
         self.start()
         line = release(1)[0]
-        self.push([(time.time_ns(), SHOP, "failed", {"exception_stacktrace": line})])
-        stages = r'| line_format `{{ __line__ }}{{ "\n" }}{{ .exception_stacktrace }}` | fingerprint'
-        query = f'count_over_time({{service_name="shop"}} {stages} | error_fingerprint="{self.identify([line])[0].split()[0]}" [1h])'
-        self.assertEqual(self.client.number(query), 1)
+        attributes = [{"exception_stacktrace": line}, {"exception_type": "KeyError", "exception_message": "no sku 7"},
+                      {"exception_type": "OSError"}, {"error_group": "bank"}]
+        self.push([(time.time_ns() - SECOND + index, SHOP, "failed", metadata) for index, metadata in enumerate(attributes)])
+        expected = [self.identify([line])[0].split(" ", 1)[1], "failed: KeyError: no sku <_>", "failed: OSError", "bank"]
+        for _ in range(2):
+            query = 'sum by (error_title) (count_over_time({service_name="shop"} | fingerprint [1h]))'
+            result = self.client.get(LOKI + "query", query=query)["data"]["result"]
+            self.assertCountEqual([sample["metric"]["error_title"] for sample in result], expected)
+            self.client.send("POST", "/flush").checked("the flush")
 
     def test_which_lines_are_errors(self):
         self.start()
-        self.assertEqual(len(self.identify(release(1), ERROR_LINES)), len(release(1)))
-        failures = ["WARN failed to send the mail", "dial tcp 10.0.0.1:3306: connect: connection refused", "socket.timeout: timed out"]
-        self.assertEqual(len(self.identify(failures, ERROR_LINES)), len(failures))
+        self.assertEqual(len(self.identify(release(1), "| errors")), len(release(1)))
+        failures = ["WARN failed to send the mail", "dial tcp 10.0.0.1:3306: connect: connection refused", "socket.timeout: timed out",
+                    "shop[7]: segfault at 0", "WARN the container was OOMKilled"]
+        self.assertEqual(len(self.identify(failures, "| errors")), len(failures))
         others = ["9 passed, 0 failed", "WARN slow request", "INFO retrying after TimeoutException: x", "ann has signed in",
                   'method=Get err=null took="1ms"']
-        self.assertEqual(self.identify(others, ERROR_LINES), [])
-        self.assertEqual({line.strip() for line in RULES.splitlines() if "| search " in line}, {ERROR_LINES})
-        self.assertIn(ERROR_LINES.replace("\\", "\\\\"), (Path(ROOT) / "Sources/WebPage/page/errors/groups.js").read_text())
+        self.assertEqual(self.identify(others, "| errors"), [])
 
     def test_a_deployment_notifies_only_of_its_new_error(self):
         receiver = self.closing(Receiver())

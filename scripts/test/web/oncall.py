@@ -213,7 +213,9 @@ def structured(web):
         assert view.texts(".block pre") == [STACK] and page.locator(".block pre").bounding_box()["width"] > 900
         page.keyboard.press("Escape")
     view.ask(PINO)
-    assert view.texts("#lines .line")[0].startswith("request completed  pid=7") and set(view.texts("#lines .level")) == {"info", "error"}
+    # A request stands in for a message that every request has.
+    starts = {re.sub(r"/\d+", "/N", text.split(" req.ip")[0]) for text in view.texts("#lines .line")}
+    assert starts == {"/items/N 200  pid=7", "request errored  pid=7"} and set(view.texts("#lines .level")) == {"info", "error"}
     legend(view, ["error 300", "info 5,700"])
     page.locator("#lines .line").first.click()
     filter_by(view, "user")
@@ -255,7 +257,7 @@ def without_logql(web):
     for text, count in [
         ("timeout", 4),
         ('"read timed out" -unhandled', 2),
-        ("status>=500", 1),
+        ("status>=500", 301),
         ("res.status = 500 errored", 300),
         ("took>1s", 1),
         (TRACE, 3),

@@ -98,7 +98,6 @@ def texts(web):
     assert tree["pairs"][1][0] == "__proto__" and tree["pairs"][1][1]["kind"] == "object", tree
     for text in ("{", '{"a":}', '{"a":1}x', "{'a':1}", '{"a":01}', "[" * 2000):
         assert values(view, "common/json", "readJSON", [text]) is None, text[:20]
-    assert values(view, "common/json", "readLine", ['level=info msg="a \\"b\\"" n=1'])["tree"]["pairs"][1] == ["msg", {"kind": "string", "text": 'a "b"'}]
     shown = view.page.evaluate("""async (text) => {
         const {appendLine} = await import(new URL("ui/common/text.js", location.href));
         const box = document.createElement("div");

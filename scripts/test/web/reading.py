@@ -51,7 +51,7 @@ def walk_by_mouse(web):
     page = view.page
     view.rows(10)
     view.settled()
-    page.locator("#lines > .row", has_text="path=/api/cart").first.click()
+    page.locator("#lines > .row", has_text="POST /api/cart").first.click()
     details = page.locator(".details")
     details.locator(".field", has=page.get_by_text("path", exact=True)).first.hover()
     details.get_by_role("button", name="Include this path").first.click()

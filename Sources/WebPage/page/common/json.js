@@ -54,36 +54,11 @@ export function readJSON(text) {
     return all && at === text.length ? all : null;
 }
 
-const pair = /(?:^|\s)([^\s="]+)=("(?:[^"\\]|\\.)*"|[^\s"]*)(?=\s|$)/g;
+/// The JSON object that the line is; null for any other line.
+export const readObject = (text) => (text.length <= 1 << 20 && /^\s*\{/.test(text) ? readJSON(text) : null);
 
-/// The pairs of a logfmt line, as `readJSON` gives an object; null unless most of the line is made of them.
-export function readLogfmt(text) {
-    const pairs = [];
-    let length = 0;
-    for (const [whole, name, value] of text.matchAll(pair)) {
-        length += whole.length;
-        let plain = value;
-        if (value[0] === '"') try { plain = JSON.parse(value); } catch { plain = value.slice(1, -1); }
-        pairs.push([name, {kind: "string", text: plain}]);
-    }
-    return pairs.length > 1 && length > text.length / 2 ? {kind: "object", pairs} : null;
-}
-
-/// The line inside Docker's JSON wrapper, as `readLine` returns it; null if there is none, or it has no fields.
-export function readWrapped(read) {
-    const log = read?.parser === "json" && read.tree.pairs.find(([name, {kind}]) => name === "log" && kind === "string");
-    return log ? readLine(log[1].text.trimEnd()) : null;
-}
-
-/// What a line says in pairs, and the parser that finds the same: "json", "logfmt", or "access" for the common log format.
-export function readLine(text) {
-    if (text.length > 1 << 20) return null;
-    if (/^\s*\{/.test(text)) {
-        const tree = readJSON(text);
-        if (tree) return {tree, parser: "json"};
-    }
-    const request = /"([A-Z]+) ([^ "]+) HTTP\/[0-9.]+" ([0-9]{3}) ([0-9-]+)/.exec(text.slice(0, 4000));
-    if (request) return {tree: {kind: "object", pairs: ["method", "path", "status", "bytes"].map((name, index) => [name, {kind: "string", text: request[index + 1]}])}, parser: "access"};
-    const tree = readLogfmt(text);
-    return tree && {tree, parser: "logfmt"};
+/// The object inside Docker's JSON wrapper; null if there is none.
+export function readWrapped(object) {
+    const log = object?.pairs.find(([name, {kind}]) => name === "log" && kind === "string");
+    return log ? readObject(log[1].text.trimEnd()) : null;
 }

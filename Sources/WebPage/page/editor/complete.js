@@ -5,7 +5,7 @@ import {read} from "../logql/search.js";
 import {fieldName, isPlain, parse, quote, tokens, unquote} from "../logql/query.js";
 
 const stages = [
-    ["json", "parse JSON"], ["logfmt", "parse key=value"], ["autoparse", "parse any format"], ["fingerprint", "group errors"],
+    ["json", "parse JSON"], ["logfmt", "parse key=value"], ["autoparse", "parse any format"], ["errors", "only errors"], ["fingerprint", "group errors"],
     ["pattern", "parse with a pattern", 'pattern "<_>"'], ["regexp", "parse with a regex", 'regexp ""'],
     ["unpack", "lines packed by an agent"], ["line_format", "rewrite the line", 'line_format "{{.}}"'], ["label_format", "rename labels"], ["decolorize", "remove color codes"],
     ["drop", "remove labels"], ["keep", "only these labels"], ["unwrap", "a field as number"],

@@ -9,9 +9,7 @@ import {quote} from "../logql/query.js";
  * @typedef {{time: bigint, line: string}} Entry
  */
 
-/// The same lines as in config/rules/errors.yaml.
-const errorLines = '| detected_level!~"trace|debug|info" | search detected_level=~"error|critical|fatal" or `(Exception|Error)([:;)\\s]|$)|Traceback|\\bpanic|\\berr(or)?(": ?|=)"[^"]|[Ff]ailed(:| [a-z])|refused|timed out|<(error|fatal)>`';
-const allErrors = `{service_name=~".+"} ${errorLines} | fingerprint`;
+const allErrors = `{service_name=~".+"} | errors | fingerprint`;
 const identity = "service_name, error_fingerprint";
 const week = 7n * 86_400n * second;
 const barCount = 40;
@@ -24,12 +22,12 @@ export const key = ({service, fingerprint}) => `${fingerprint} ${service}`;
 const identify = (labels) => ({service: labels.service_name, fingerprint: labels.error_fingerprint});
 
 /** @param {Group} group */
-export const linesQuery = ({service, fingerprint}) => `{service_name=${quote(service)}} ${errorLines} | fingerprint | error_fingerprint="${fingerprint}"`;
+export const linesQuery = ({service, fingerprint}) => `{service_name=${quote(service)}} | errors | fingerprint | error_fingerprint="${fingerprint}"`;
 
-/** @type {(groups: Group[]) => [string, Group[]][]} */
+/** @type {<T extends {service: string}>(groups: T[]) => [string, T[]][]} */
 export const byService = (groups) => [...new Set(groups.map(({service}) => service))].map((name) => [name, groups.filter(({service}) => service === name)]);
 
-/** @param {Group[]} groups */
+/** @param {{service: string, fingerprint: string}[]} groups */
 function selection(groups) {
     const tests = byService(groups).map(([service, own]) => `(service_name=${quote(service)} and error_fingerprint=~"${own.map(({fingerprint}) => fingerprint).join("|")}")`);
     return `${allErrors} | ${tests.join(" or ")}`;
@@ -94,4 +92,15 @@ export async function loadEntries(which, groups, {from, to, signal, warnings}) {
     /** @type {{stream: Record<string, string>, values: string[][]}[]} */
     const streams = response.data.result;
     return new Map(streams.map(({stream, values: [[time, line]]}) => [key(identify(stream)), {time: BigInt(time), line}]));
+}
+
+/**
+ * Those of the groups that no error has in the week before the end of the range.
+ * @type {<T extends {service: string, fingerprint: string}>(groups: T[], scope: Scope) => Promise<T[]>}
+ */
+export async function absentGroups(groups, scope) {
+    if (!groups.length) return [];
+    const found = await metric("query", {query: `sum by (${identity}) (count_over_time(${selection(groups)} [7d]))`, time: scope.to - 1n}, scope);
+    const present = new Set(found.map(({labels}) => key(identify(labels))));
+    return groups.filter((group) => !present.has(key(group)));
 }

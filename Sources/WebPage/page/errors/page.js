@@ -6,11 +6,11 @@ import {loadStyles} from "../common/styles.js";
 import {appendLine, appendPattern, number, plural} from "../common/text.js";
 import {rangeLabel, spoken} from "../common/time.js";
 import {sparkline} from "../fields/patterns.js";
-import {byService, key, linesQuery, loadEntries, loadGroups, loadTrends} from "./groups.js";
+import {absentGroups, byService, key, linesQuery, loadEntries, loadGroups, loadTrends} from "./groups.js";
 
 /**
  * @typedef {import("./groups.js").Group} Group
- * @typedef {{id: string, status: {state: string}, matchers: {name: string, value: string, isRegex: boolean, isEqual: boolean}[]}} Silence
+ * @typedef {{id: string, comment: string, hasEarlierGrouping?: boolean, status: {state: string}, matchers: {name: string, value: string, isRegex: boolean, isEqual: boolean}[]}} Silence
  * @typedef {{name?: string, permissions?: string[]}} Session
  */
 
@@ -24,6 +24,20 @@ const matchers = ({service, fingerprint}) => [{name: "service_name", value: serv
 /** @type {(silence: Silence, group: Group) => boolean} */
 const mutes = (silence, group) => silence.status.state === "active" && matchers(group).every(({name, value}) =>
     silence.matchers.some((matcher) => matcher.name === name && matcher.value === value && matcher.isEqual && !matcher.isRegex));
+
+/**
+ * Warns of each mute from before a correction of the error groups that matches no error any more.
+ * @type {(silences: Silence[], scope: import("./groups.js").Scope) => Promise<void>}
+ */
+async function checkEarlierMutes(silences, scope) {
+    const earlier = silences.filter(({hasEarlierGrouping, status}) => hasEarlierGrouping && status.state === "active").map(({comment, matchers}) => {
+        const value = (/** @type {string} */ label) => matchers.find(({name, isEqual, isRegex}) => name === label && isEqual && !isRegex)?.value ?? "";
+        return {comment, service: value("service_name"), fingerprint: value("error_fingerprint")};
+    });
+    for (const {service, comment} of await absentGroups(earlier.filter(({service, fingerprint}) => service && /^\w+$/.test(fingerprint)), scope)) {
+        scope.warnings.add(`A mute for ${service} matches no error of the past week, and an upgrade may have regrouped its error. Mute that again, and expire “${comment}” under Alerts.`);
+    }
+}
 
 /** @type {(group: Group, silences: Silence[], session: Session) => HTMLElement} */
 function muteButton(group, silences, session) {
@@ -105,5 +119,6 @@ export async function showPage({box, signal, session}) {
             fill(loadEntries("first", groups, scope), "the first occurrences", ({first}, entry) => first.append(time(entry.time))),
         ]);
     }
+    await checkEarlierMutes(known?.silences ?? [], scope).catch(warn("whether earlier mutes still match"));
     if (!signal.aborted) problems.append(...[...scope.warnings].map((text) => el("p", {class: "wrong"}, text)));
 }

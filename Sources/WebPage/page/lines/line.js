@@ -1,7 +1,7 @@
 // One line: its row, and everything that it has once it is open.
 import {copy, el, icon} from "../common/dom.js";
-import {readLine, readWrapped} from "../common/json.js";
-import {isLevelKey, leaves, levelOf, messageOf, numericLevel} from "./message.js";
+import {readObject, readWrapped} from "../common/json.js";
+import {isLevelKey, leaves, levelOf, messageOf, numericLevel, readFields} from "./message.js";
 import {fieldName} from "../logql/query.js";
 import {appendLine, appendText, bytes, lineMax} from "../common/text.js";
 import {clock, lasting, nowNanoseconds, written, zoneName} from "../common/time.js";
@@ -21,12 +21,18 @@ export function valueOf(entry, name) {
 }
 
 /// The fields of a line, and those inside Docker's wrapper: `[{title, pairs, sources}]`, with the sources that `withField` takes.
-function layersOf({text}) {
-    const read = readLine(text), inner = readWrapped(read);
-    if (!read) return [];
-    const outer = {title: inner ? "Docker" : "Fields", pairs: read.tree.pairs, sources: [read.parser]};
-    return inner ? [{title: "Fields", pairs: inner.tree.pairs, sources: ["docker", inner.parser]}, outer] : [outer];
+function layersOf(entry) {
+    const object = readObject(entry.text), inner = readWrapped(object);
+    const found = inner ? inner.pairs : readFields(entry);
+    const layers = found.length ? [{title: "Fields", pairs: found, sources: [entry.reading?.format === "logfmt" && !object && isLogfmt(entry.text) ? "logfmt" : "autoparse"]}] : [];
+    if (!object) return layers;
+    const isWrapper = layers.length && object.pairs.some(([name]) => name === "log");
+    const own = {title: isWrapper ? "Docker" : "Fields", pairs: object.pairs, sources: ["json"]};
+    return isWrapper ? [...layers, own] : [own, ...layers.map((layer) => ({...layer, title: "Derived"}))];
 }
+
+/// Whether `logfmt` reads its pairs as `autoparse` does.
+const isLogfmt = (text) => !/[,;|&'()[\]{}\x1b]/.test(text.replace(/"(?:[^"\\]|\\.)*"/g, ""));
 
 /// `[name, value, sources]` of each field that a parser of the server would find in the line.
 export function* fieldsOf(entry) {
@@ -89,7 +95,7 @@ function block(name, text) {
 ///
 /// - Parameter act: `{filter(name, value, source, isNot), column(name), link(entry), around(entry, row), trace(entry, id), hasColumn(name)}`.
 export function fillDetails(entry, row, view, act) {
-    const line = row.querySelector(".line"), fields = leaves(entry.text), structured = messageOf(entry, fields);
+    const line = row.querySelector(".line"), fields = leaves(entry), structured = messageOf(entry, fields);
     let isRaw = view.isRaw || !structured;
     const fill = () => {
         fillLine(line, entry, isRaw ? null : structured, openMax, true);

@@ -9,7 +9,7 @@ import {nowNanoseconds, second, spoken} from "../common/time.js";
 /**
  * @typedef {import("../logql/search.js").Entry} Entry
  * @typedef {import("../logql/search.js").Labels} Labels
- * @typedef {{streams?: {stream: Labels, values: [string, string, {id: string, structuredMetadata?: Labels, parsed?: Labels}][]}[],
+ * @typedef {{streams?: {stream: Labels, values: [string, string, {id: string, structuredMetadata?: Labels, parsed?: Labels, reading?: Entry["reading"]}][]}[],
  *     dropped_entries?: unknown[], dropped_unnamed?: number, history_end?: boolean}} Message
  * @typedef {{query: string, list: import("./list.js").List, first: (entries: Entry[]) => void, failed: (error: Error) => void}} Options
  *     `first` shows the first lines, and `list` takes those that follow
@@ -82,7 +82,7 @@ export class Live {
         const parameters = new URLSearchParams({
             query: this.options.query, limit: `${this.#historyLines}`, delay_for: "1", history: this.#hasHistory ? "all" : "recent", start: `${start}`,
         });
-        const more = {"X-Sigyn-Parameters": `${parameters}`, "X-Loki-Response-Encoding-Flags": "categorize-labels"};
+        const more = {"X-Sigyn-Parameters": `${parameters}`, "X-Loki-Response-Encoding-Flags": "categorize-labels,reading"};
         const address = new URL("loki/api/v1/tail", location.href);
         address.protocol = address.protocol.replace("http", "ws");
         const socket = new WebSocket(address, ["sigyn.tail", `sigyn.head.${packed({...headers(), ...more})}`]);
@@ -124,8 +124,8 @@ export class Live {
         this.#dropped += dropped.length + unnamed;
         const before = this.#waiting.length;
         for (const {stream: labels, values} of streams) {
-            for (const [digits, text, {id, structuredMetadata: metadata = {}, parsed = {}}] of values) {
-                const entry = {time: digits, id, text, labels, metadata, parsed}, time = BigInt(digits);
+            for (const [digits, text, {id, structuredMetadata: metadata = {}, parsed = {}, reading}] of values) {
+                const entry = {time: digits, id, text, labels, metadata, parsed, reading}, time = BigInt(digits);
                 if (this.#seen.has(cursorOf(entry))) continue;
                 this.#seen.set(cursorOf(entry), time);
                 if (time > this.#newest) this.#newest = time;

@@ -1,5 +1,5 @@
 // What a row shows of a structured line: its level, its message, and the other fields after it.
-import {readLine, readWrapped} from "../common/json.js";
+import {readObject, readWrapped} from "../common/json.js";
 import {requestOf} from "./request.js";
 import {levelClass} from "../common/text.js";
 
@@ -8,8 +8,6 @@ import {levelClass} from "../common/text.js";
  * @typedef {{kind: string, text: string, pairs: [string, Value][], items: Value[]}} Value as `readJSON` returns it
  */
 
-/** The most likely one first, as in the server's pattern miner. */
-const messageKeys = ["msg", "message", "@message", "@m", "@mt", "short_message", "MESSAGE", "Message", "log", "body", "Body", "event", "text"];
 const levelKey = /^(level|lvl|severity|severity_?text|levelname|loglevel|log\.level|@l|@level|priority)$/i;
 const timeKey = /^(time|ts|timestamp|@timestamp|@t|t|asctime|datetime)$/i;
 const syslogLevels = ["emerg", "alert", "critical", "error", "warn", "notice", "info", "debug"];
@@ -26,16 +24,25 @@ export const numericLevel = (text) => (/^[0-7]$/.test(text) ? syslogLevels[Numbe
 export const isLevelKey = (name) => levelKey.test(name);
 
 /**
- * The scalar values and arrays of a line, named by their dotted paths.
- * @param {string} text
+ * The fields that the server has found beyond the members of a JSON line.
+ * @param {Entry} entry
  * @returns {[string, Value][]}
  */
-export function leaves(text) {
+export const readFields = ({reading}) => Object.entries(reading?.fields ?? {}).map(([name, text]) => [name, {kind: "string", text, pairs: [], items: []}]);
+
+/**
+ * The scalar values and arrays of a line, named by their dotted paths.
+ * @param {Entry} entry
+ * @returns {[string, Value][]}
+ */
+export function leaves(entry) {
     /** @type {(pairs: [string, Value][], prefix: string) => [string, Value][]} */
     const flatten = (pairs, prefix) => pairs.flatMap(([name, value]) => (value.kind === "object" ? flatten(value.pairs, `${prefix}${name}.`) : [[prefix + name, value]]));
-    const read = readLine(text), inner = readWrapped(read);
-    const shown = inner && inner.parser !== "access" ? inner : read;
-    return flatten(shown?.tree.pairs ?? [], "");
+    const object = readObject(entry.text);
+    // Docker's wrapper may hold pairs with the message.
+    const hasInnerMessage = Object.hasOwn(entry.reading?.fields ?? {}, entry.reading?.message ?? "");
+    const shown = readWrapped(object) ?? (hasInnerMessage ? null : object);
+    return shown ? flatten(shown.pairs ?? [], "") : readFields(entry);
 }
 
 /**
@@ -50,10 +57,11 @@ export const levelOf = ({labels, metadata, parsed}) => levelClass(metadata.detec
  * @param {Entry} entry
  * @param {[string, Value][]} fields
  */
-export function messageOf(entry, fields = leaves(entry.text)) {
+export function messageOf(entry, fields = leaves(entry)) {
     /** @type {(matches: (name: string) => boolean) => [string, Value] | undefined} */
     const find = (matches) => fields.find(([name, {kind, text}]) => kind === "string" && text && matches(name));
-    const found = messageKeys.map((key) => find((name) => name === key)).find(Boolean) ?? find((name) => /^[^.]+\.(msg|message)$/.test(name));
+    const key = entry.reading?.isRequest ? undefined : entry.reading?.message;
+    const found = key ? find((name) => name === key) ?? find((name) => name.endsWith(`.${key}`)) : undefined;
     const rest = fields.filter((field) => field !== found && !isLevelKey(field[0]) && !timeKey.test(field[0]));
     if (!found) {
         const request = requestOf(entry, rest.map(([name, value]) => [name, brief(value)]));

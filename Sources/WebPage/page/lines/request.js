@@ -7,15 +7,9 @@ import {number} from "../common/text.js";
 const partNames = [["method", "operation"], ["path", "uri", "url", "key"], ["status", "action"]];
 /** Fields with the duration, and their unit in milliseconds. */
 const durationUnits = new Map([["target_s", 1000], ["time_taken", 1000], ["request_time", 1000], ["total_ms", 1], ["duration_ms", 1]]);
-/** Records that another agent has shipped without metadata: ALB and classic ELB, CloudFront, and the common log format. */
-const rawFormats = [
-    / \S+ (?<target_s>-1|[\d.]+) \S+ (?<status>\d{3}) \S+ \d+ \d+ "(?<method>[A-Z]+) \w+:\/\/[^/ ]*(?<path>[^ ?]*)/,
-    /^[\d-]{10}\t(?:[^\t]*\t){4}(?<method>[A-Z]+)\t[^\t]*\t(?<path>[^\t]*)\t(?<status>\d{3})\t(?:[^\t]*\t){9}(?<time_taken>[\d.]+)/,
-    /\] "(?<method>[A-Z]+) (?<path>[^ "]+) HTTP\/[\d.]+" (?<status>\d{3}) /,
-];
 /** A shorter line has been rewritten by the query, and is shown as it is. */
 const recordLengthMin = 100;
-const scannedMax = 2000;
+const shownMax = 2000;
 
 /** @param {number} milliseconds */
 const durationText = (milliseconds) => (milliseconds < 1000 ? `${number(milliseconds)} ms` : `${number(milliseconds / 1000)} s`);
@@ -43,18 +37,16 @@ function summary(values, partsMin) {
 /**
  * The request that a line records, and what else is known of it; null for other lines.
  * @param {Entry} entry
- * @param {[string, string][]} fields of a JSON or logfmt line
+ * @param {[string, string][]} fields of the line
  */
-export function requestOf({labels, metadata, text}, fields) {
+export function requestOf({labels, metadata, text, reading}, fields) {
     if (labels.job?.startsWith("aws_") && text.length >= recordLengthMin) {
         const found = summary(new Map(Object.entries(metadata).filter(([name]) => name !== "detected_level")), 2);
         if (found) return found;
     }
-    const start = text.slice(0, scannedMax);
-    for (const format of /^\s*\{/.test(start) ? [] : rawFormats) {
-        const groups = format.exec(start)?.groups;
-        const found = groups && summary(new Map(Object.entries(groups)), partNames.length);
-        if (found) return {message: found.message, rest: [[start]]};
-    }
-    return summary(new Map(fields), partNames.length);
+    if (!reading?.isRequest) return null;
+    const values = new Map([...Object.entries(reading.fields).filter(([name]) => name !== "route"), ...fields]);
+    if (reading.seconds) values.set("time_taken", reading.seconds);
+    const found = summary(values, 2);
+    return found && reading.format === "text" ? {message: found.message, rest: [[text.slice(0, shownMax)]]} : found;
 }

@@ -171,7 +171,7 @@ const sinceLineChange = (stages) => stages.slice(stages.findLastIndex(({op}) => 
 
 /// With those of the sources that are parsers, unless the query has them. `json ip="req.ip"` extracts only one field, so it does not count.
 export function withParsers(text, sources) {
-    const isAny = sources.some((name) => ["autoparse", "docker", "access"].includes(name)) || sinceLineChange(parse(text).stages).some(({op}) => op === "autoparse");
+    const isAny = sources.includes("autoparse") || sinceLineChange(parse(text).stages).some(({op}) => op === "autoparse");
     const names = isAny ? ["autoparse"] : ["json", "logfmt"].filter((name) => sources.includes(name));
     return [...names, ...sources.filter((name) => name.startsWith("regexp "))].reduce((query, name) => withStage(query, `| ${name}`), text);
 }
@@ -191,7 +191,7 @@ export function withExtracted(text, sources) {
 
 /// Only the lines with this value, or only the others. Where the field comes from decides the filter.
 ///
-/// - Parameter source: one or several of "label", "metadata", "parsed" (by the query itself), the parsers of `readLine`, and "docker".
+/// - Parameter source: one or several of "label", "metadata", "parsed" (by the query itself), "json", "logfmt" and "autoparse".
 export function withField(text, name, value, source, isNot = false) {
     const op = isNot ? "!=" : "=", sources = [source].flat();
     if (sources.join() === "label") return withMatcher(text, name, op, value);

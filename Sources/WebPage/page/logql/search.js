@@ -3,7 +3,8 @@ import {Refusal, credentials, send} from "../common/api.js";
 
 /**
  * @typedef {Record<string, string>} Labels
- * @typedef {{time: string, id: string, text: string, labels: Labels, metadata: Labels, parsed: Labels}} Entry
+ * @typedef {{time: string, id: string, text: string, labels: Labels, metadata: Labels, parsed: Labels, reading?: Reading}} Entry
+ * @typedef {{format: string, message?: string, isRequest?: boolean, seconds?: string, fields: Labels}} Reading how the server reads the line
  * @typedef {{query: string, from: bigint, to: bigint}} Question a log query; `to` is exclusive
  * @typedef {Question & {forward?: boolean, limit?: number, cursor?: string | null}} Request
  * @typedef {{next: string | null, bytes: number, seconds: number, warnings: string[], end: boolean}} Status
@@ -53,7 +54,7 @@ const continued = (before, status) => ({
  * @param {Receiver} take
  */
 async function streamResponse({query, from, to, forward = false, limit, cursor}, signal, take) {
-    const response = await send("sigyn/api/v1/export", {form: {query, start: from, end: to, direction: forward ? "forward" : "backward", limit, cursor}, signal});
+    const response = await send("sigyn/api/v1/export", {form: {query, start: from, end: to, direction: forward ? "forward" : "backward", limit, cursor, reading: true}, signal});
     const reader = /** @type {ReadableStream<Uint8Array>} */ (response.body).getReader(), decoder = new TextDecoder();
     /** @type {Entry[]} */
     let batch = [];
@@ -70,7 +71,7 @@ async function streamResponse({query, from, to, forward = false, limit, cursor},
             const object = JSON.parse(line);
             if (object.error) throw new Refusal(object.status, object.error);
             if (object.id) {
-                batch.push({time: object.time, id: object.id, text: object.line, labels: object.labels, metadata: object.metadata, parsed: object.parsed});
+                batch.push({time: object.time, id: object.id, text: object.line, labels: object.labels, metadata: object.metadata, parsed: object.parsed, reading: object.reading});
             } else {
                 take(batch, object);
                 batch = [];

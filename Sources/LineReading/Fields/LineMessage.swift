@@ -1,32 +1,43 @@
-import LineStages
-import LogEngine
-
 /// Where the message of a JSON or logfmt line is.
-struct LineMessage {
+public struct LineMessage {
     /// The text, without quotes and with its escapes.
-    let text: Range<Int>
+    public let text: Range<Int>
     /// With the key and the quotes: `"msg":"…"`.
-    let member: Range<Int>
+    public let member: Range<Int>
 
-    /// The most likely one first.
-    private static let keys: [[UInt8]] = [
-        "msg", "message", "@message", "@m", "@mt", "short_message", "MESSAGE", "Message", "log", "body", "Body", "event", "text",
-    ].map { Array($0.utf8) }
+    /// The kinds of keys that may hold a message, in the order of precedence.
+    public enum Key: Int, Comparable {
+        /// Serilog's message before its values are filled in.
+        case template
+        case message
+        /// A key that may also hold other data, such as `body`.
+        case other
+
+        private static let words = [
+            Vocabulary("@mt messagetemplate"), Vocabulary("msg message @m @message shortmessage"),
+            Vocabulary("log body event text textpayload"),
+        ]
+
+        public init?(_ name: LineText) {
+            guard let rank = Self.words.firstIndex(where: { $0.contains(name) }) else { return nil }
+            self.init(rawValue: rank)
+        }
+
+        public static func < (a: Key, b: Key) -> Bool { a.rawValue < b.rawValue }
+    }
 
     /// Nil: the line has no such field.
-    init?(_ line: UnsafeRawBufferPointer) {
+    public init?(_ line: UnsafeRawBufferPointer) {
         guard let first = JSONScan.token(line, 0, line.count),
             let found = line[first] == UInt8(ascii: "{") ? Self.inJSON(line, first..<line.count, depth: 0) : Self.inLogfmt(line)
         else { return nil }
         (text, member) = Self.inEscapedJSON(line, found.text) ?? found
     }
 
-    static func isKey(_ name: UnsafeRawBufferPointer) -> Bool { rank(0..<name.count, in: name) != nil }
-
     private typealias Found = (text: Range<Int>, member: Range<Int>)
 
     private static func rank(_ key: Range<Int>, in line: UnsafeRawBufferPointer) -> Int? {
-        keys.firstIndex { $0.count == key.count && $0[0] == line[key.lowerBound] && $0.elementsEqual(line[key]) }
+        Key(line[key])?.rawValue
     }
 
     private static func inJSON(_ line: UnsafeRawBufferPointer, _ range: Range<Int>, depth: Int) -> Found? {
@@ -64,13 +75,11 @@ struct LineMessage {
     }
 
     private static func inLogfmt(_ line: UnsafeRawBufferPointer) -> Found? {
-        var scanner = LogfmtScanner(line)
-        while case .pair(let pair) = scanner.next() {
-            // A word without a value: this is text.
-            guard pair.key.upperBound < line.count, line[pair.key.upperBound] == UInt8(ascii: "=") else { return nil }
-            guard !pair.value.isEmpty, let rank = rank(pair.key, in: line), rank <= 1 || line[pair.key.upperBound + 1] == UInt8(ascii: "\"")
-            else { continue }
-            let quotes = pair.value.lowerBound - pair.key.upperBound - 1
+        var parts = TextParts(line)
+        // After a word without a value, the line is text.
+        while let pair = parts.nextPair(), !parts.hasProse {
+            guard !pair.value.isEmpty, let rank = rank(pair.key, in: line), rank <= 1 || pair.quote != nil else { continue }
+            let quotes = pair.quote == nil ? 0 : 1
             return (pair.value, pair.key.lowerBound..<pair.value.upperBound + quotes)
         }
         return nil

@@ -14,9 +14,11 @@ struct StackFrame {
 
     /// .NET counts as Java.
     let language: Language
-    let function: ErrorText
+    let function: LineText
     /// Empty if the function's name is qualified.
-    let path: ErrorText
+    let path: LineText
+    /// What the trace says besides: Go's and .NET's file, or Java's archive.
+    var location: LineText?
 
     private static let runtimePrefixes: [StaticString] = [
         "java.lang.reflect.", "java.lang.invoke.", "jdk.internal.reflect.", "sun.reflect.", "com.sun.proxy.", "jdk.proxy",
@@ -30,7 +32,7 @@ struct StackFrame {
         "Microsoft.", "Grpc.", "Npgsql.", "StackExchange.", "net/http.", "google.golang.org/", "go.uber.org/", "tokio::", "<tokio::",
     ]
     private static let libraryDirectories: [StaticString] = [
-        "/lib/python", "-packages", "<frozen ", "node_modules", "/gems/", "/lib/ruby/", "<internal:", "/vendor/",
+        "/lib/python", "-packages", "<frozen ", "node_modules", "/gems/", "/lib/ruby/", "<internal:", "/vendor/", "\\vendor\\",
     ]
 
     var origin: Origin {
@@ -52,11 +54,29 @@ struct StackFrame {
         if path.isEmpty { return }
         if !function.isEmpty { name.append(0x20) }
         name.append(UInt8(ascii: "("))
-        Self.append(path.afterLast { $0.isOne(of: "/\\") }.before(":"), to: &name)
+        Self.appendFile(of: path, to: &name)
         name.append(UInt8(ascii: ")"))
     }
 
-    private static func append(_ text: ErrorText, to name: inout [UInt8]) {
+    static func appendFile(of path: LineText, to name: inout [UInt8]) {
+        let file = path.afterLast { $0.isOne(of: "/\\") }.before(":")
+        guard let hash = bundleHash(in: file) else { return append(file, to: &name) }
+        append(file[..<hash.startIndex], to: &name)
+        append(file[hash.endIndex...], to: &name)
+    }
+
+    /// `orders-BxK3aZqP.js` of Rollup and Vite, or `chunk-5JKQ2ZLM.js` of esbuild.
+    private static func bundleHash(in file: LineText) -> LineText? {
+        guard file.ends("js"), let dot = file.lastIndex(of: UInt8(ascii: ".")) else { return nil }
+        let hash = file[..<dot].suffix(8)
+        guard file[..<hash.startIndex].last?.isOne(of: "-.") == true, !hash.contains(UInt8(ascii: ".")) else { return nil }
+        // A name such as `OrderAPI` or `UserList` has a word in it.
+        let hasWord = hash.first?.isUppercase == true && hash.dropFirst().prefix(3).allSatisfy(\.isLowercase)
+        let isRandom = hash.dropFirst().contains(where: \.isUppercase) && !hasWord && !hash.prefix(5).allSatisfy(\.isLowercase)
+        return isRandom || hash.contains(where: \.isUppercase) && hash.contains(where: Bytes.isDigit) ? hash : nil
+    }
+
+    private static func append(_ text: LineText, to name: inout [UInt8]) {
         var rest = text
         var previous: UInt8 = 0
         while let first = rest.first {
@@ -67,6 +87,8 @@ struct StackFrame {
                 continue
             }
             let digits = word.count(where: Bytes.isDigit)
+            // Rails writes a third underscore for the minus sign of a template's hash.
+            if digits == word.count && digits > 9 && text[..<word.startIndex].ends("___") { name.removeLast() }
             let isHash = word.count >= 6 && word.dropFirst().allSatisfy { Hex.value($0) != nil } && (digits > 1 || previous.isOne(of: "$"))
             // `lambda$pay$0`, `$Proxy9`, `<Pay>d__4`, `<>c__DisplayClass4_0`, `pay.func2.1`
             let isCounted = digits == word.count || previous.isOne(of: "$") || word.begins("func") || word.begins("DisplayClass")
@@ -78,7 +100,7 @@ struct StackFrame {
 
 extension StackFrame {
     /// Returns nil if the line is not a frame. Both lines are trimmed.
-    static func parse(_ line: ErrorText, isIndented: Bool, after previous: ErrorText) -> StackFrame? {
+    static func parse(_ line: LineText, isIndented: Bool, after previous: LineText) -> StackFrame? {
         let none = line.prefix(0)
         // Rust prints the location of a frame below it.
         if line.begins("at ") { return rustSymbol(previous) == nil ? parseCall(line.dropFirst(3)) : nil }
@@ -94,9 +116,9 @@ extension StackFrame {
             return StackFrame(language: .rust, function: symbol, path: none)
         }
         // main.(*Shop).pay(0xc000010000), and on the next line /app/shop.go:12 +0x1d
-        if isIndented, let (_, number) = line.before(" ").cut(at: ".go:"), isNumber(number) {
+        if isIndented || line.cut(at: " +0x") != nil, let (_, number) = line.before(" ").cut(at: ".go:"), isNumber(number) {
             let arguments = previous.ends(")") ? previous.lastIndex(of: UInt8(ascii: "(")) : nil
-            return StackFrame(language: .go, function: previous[..<(arguments ?? previous.endIndex)], path: none)
+            return StackFrame(language: .go, function: previous[..<(arguments ?? previous.endIndex)], path: none, location: line)
         }
         // from /app/shop.rb:12:in 'Shop#pay'
         if let (place, rest) = line.cut(at: ":in "), rest.first?.isOne(of: "`'") == true {
@@ -110,14 +132,15 @@ extension StackFrame {
     }
 
     /// Parses what follows `at`.
-    private static func parseCall(_ call: ErrorText) -> StackFrame? {
+    private static func parseCall(_ call: LineText) -> StackFrame? {
         let none = call.prefix(0)
         let call = call.begins("async ") ? call.dropFirst(6) : call
         let head = call.before("(")
         // com.shop.Cart.pay(Cart.java:12), or Shop.Cart.Pay(Int32 id) in /app/Cart.cs:line 12
         if head.count < call.count && !head.contains(0x20) && head.contains(UInt8(ascii: ".")) {
             // The module or class loader precedes a slash: java.base/java.lang.Thread.run
-            return StackFrame(language: .java, function: head.before("/0x").afterLast { $0 == UInt8(ascii: "/") }, path: none)
+            let function = head.before("/0x").afterLast { $0 == UInt8(ascii: "/") }
+            return StackFrame(language: .java, function: function, path: none, location: call.cut(at: ")")?.after)
         }
         // Cart.pay (/app/cart.js:12:5)
         if let (function, rest) = call.cut(at: " ("), let (path, _) = rest.cut(at: ")") {
@@ -132,12 +155,12 @@ extension StackFrame {
     }
 
     /// `3: shop::pay`, or `3: 0x55d0 - shop::pay`
-    private static func rustSymbol(_ line: ErrorText) -> ErrorText? {
+    private static func rustSymbol(_ line: LineText) -> LineText? {
         let number = line.prefix(while: Bytes.isDigit)
         guard !number.isEmpty, line[number.endIndex...].begins(": ") else { return nil }
         let symbol = line[(number.endIndex + 2)...]
         return symbol.cut(at: " - ")?.after ?? symbol
     }
 
-    private static func isNumber(_ text: ErrorText) -> Bool { !text.isEmpty && text.allSatisfy(Bytes.isDigit) }
+    private static func isNumber(_ text: LineText) -> Bool { !text.isEmpty && text.allSatisfy(Bytes.isDigit) }
 }

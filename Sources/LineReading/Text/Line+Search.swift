@@ -4,25 +4,37 @@ import Glibc
 extension UnsafeRawBufferPointer {
     /// The first occurrence of a byte.
     @inline(__always)
-    func position(of byte: UInt8, in range: Range<Int>) -> Int? {
+    @inlinable public func position(of byte: UInt8, in range: Range<Int>) -> Int? {
         guard let base = baseAddress, let found = memchr(base + range.lowerBound, Int32(byte), range.count) else { return nil }
         return UnsafeRawPointer(found) - base
     }
 
     @inline(__always)
-    func has(_ text: StaticString, at start: Int = 0) -> Bool {
+    @inlinable public func has(_ text: StaticString, at start: Int = 0) -> Bool {
         guard let base = baseAddress, start + text.utf8CodeUnitCount <= count else { return false }
         return memcmp(base + start, text.utf8Start, text.utf8CodeUnitCount) == 0
     }
 
     /// The position after the first occurrence of the text that begins before `limit`.
-    func end(of text: StaticString, before limit: Int = .max) -> Int? {
+    public func end(of text: StaticString, before limit: Int = .max) -> Int? {
         var at = 0
         while let start = position(of: text.utf8Start[0], in: at..<Swift.min(limit, count)) {
             if has(text, at: start) { return start + text.utf8CodeUnitCount }
             at = start + 1
         }
         return nil
+    }
+
+    /// Returns the word that ends one space before this position, unless it has a quote or an equals sign.
+    func word(before position: Int) -> Range<Int>? {
+        let end = position - 1
+        guard end > 0, self[end] == UInt8(ascii: " ") else { return nil }
+        var start = end
+        while start > 0 && self[start - 1] > 0x20 {
+            start -= 1
+            if self[start].isOne(of: "\"=") { return nil }
+        }
+        return start < end ? start..<end : nil
     }
 
     /// The string after the first occurrence of a quoted key, at any depth, for values without escapes.

@@ -1,13 +1,13 @@
 import LogModel
 
 /// Decodes the escapes of a JSON string.
-package enum JSONEscapes {
+public enum JSONEscapes {
     /// Appends the decoded text of `bytes[range]`, which is without quotes, to `out`.
     ///
     ///     caf\u00e9 → café      \ud83d\ude00 → 😀
     ///
     /// - Returns: false, with `out` partly written, at an unknown escape, a short `\u`, or half a surrogate pair.
-    package static func decode(_ bytes: UnsafeRawBufferPointer, _ range: Range<Int>, into out: inout [UInt8]) -> Bool {
+    public static func decode(_ bytes: UnsafeRawBufferPointer, _ range: Range<Int>, into out: inout [UInt8]) -> Bool {
         var at = range.lowerBound
         let end = range.upperBound
         while true {

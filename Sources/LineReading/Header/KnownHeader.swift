@@ -32,7 +32,7 @@ public struct KnownHeader {
     }
 
     /// `{"t":{"$date":"…"},"s":"I", …`
-    static func mongoDB(_ line: UnsafeRawBufferPointer) -> LogLevel? {
+    public static func mongoDB(_ line: UnsafeRawBufferPointer) -> LogLevel? {
         guard line.has(#"{"t":"#), line.end(of: #""$date""#, before: 16) != nil else { return nil }
         return line.jsonString(#""s""#)?.first.flatMap(level(letter:))
     }
@@ -83,8 +83,8 @@ public struct KnownHeader {
             let word = line.dropFirst("[GIN-debug] [".utf8.count).prefix(while: isUppercase)
             return KnownHeader(level: LogLevel.named(UnsafeRawBufferPointer(rebasing: word)) ?? .debug)
         }
-        guard line.has("[GIN] "), let status = line.end(of: " | ") else { return nil }
-        return AccessLogLevel.status(line, at: status).map { KnownHeader(level: $0, timeStart: "[GIN] ".utf8.count, isSingleLine: true) }
+        guard line.has("[GIN] "), let level = Request(text: line)?.level(in: line) else { return nil }
+        return KnownHeader(level: level, timeStart: "[GIN] ".utf8.count, isSingleLine: true)
     }
 
     /// `[Nest] 7  - 08/20/2026, 10:00:00 AM     LOG [Shop] …`
@@ -100,10 +100,8 @@ public struct KnownHeader {
 
     /// `[pid: 7|app: 0|req: 1/1] 192.0.2.7 () {34 vars in 600 bytes} [Thu Aug 20 10:00:00 2026] GET / => generated … (HTTP/1.1 200) …`
     private static func uwsgi(_ line: UnsafeRawBufferPointer) -> KnownHeader? {
-        guard line.has("[pid: "), let time = line.end(of: " bytes} ["), let version = line.end(of: " (HTTP/"),
-            let space = line.position(of: UInt8(ascii: " "), in: version..<line.count)
-        else { return nil }
-        return AccessLogLevel.status(line, at: space + 1).map { KnownHeader(level: $0, timeStart: time, isSingleLine: true) }
+        guard line.has("[pid: "), let time = line.end(of: " bytes} ["), let level = Request(text: line)?.level(in: line) else { return nil }
+        return KnownHeader(level: level, timeStart: time, isSingleLine: true)
     }
 
     /// The level of a line that begins with an ISO date.

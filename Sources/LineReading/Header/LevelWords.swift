@@ -2,11 +2,11 @@
 /// name says nothing of the line.
 ///
 ///     plain ERROR happened → error     open /var/log/error, mail to a@error → unknown     [10:00:00: INFO/MainProcess] ready → info
-enum LevelWords {
-    struct Word: Equatable {
-        var level: LogLevel
+public enum LevelWords {
+    public struct Word: Equatable {
+        public var level: LogLevel
         /// Whether it is written as loggers write a level, rather than as a word of a sentence.
-        var isStated: Bool
+        public var isStated: Bool
     }
 
     /// The first three letters of some words, in any case. A hash may admit other words too.
@@ -38,14 +38,14 @@ enum LevelWords {
     private static let beginnings = Beginnings(LogLevel.allNames)
 
     /// A level before the message is within this many bytes.
-    static let headerBytesMax = 160
+    public static let headerBytesMax = 160
 
     /// Looks at eight bytes at a time for the beginnings of words: most lines have many, and few that a level may begin with.
     ///
     /// - Parameters:
     ///   - range: where the word begins.
     ///   - isHeader: whether the level names of all libraries count.
-    static func first(in line: UnsafeRawBufferPointer, _ range: Range<Int>, isHeader: Bool = false) -> Word? {
+    public static func first(in line: UnsafeRawBufferPointer, _ range: Range<Int>, isHeader: Bool = false) -> Word? {
         /// Whether the byte before these eight is part of a word.
         var carry: UInt64 = range.lowerBound > 0 && isWordByte(line[range.lowerBound - 1]) ? 0x80 : 0
         /// Whether it is `[` or `:`, or the line begins.

@@ -1,8 +1,7 @@
 import LogModel
-import LokiAPI
 
 /// The role that a line without a timestamp can have in a stack trace or in the report of a crash.
-enum TraceLine {
+public enum TraceLine: Sendable {
     /// The first line of an uncaught error.
     case crash
     /// `/app/main.js:3`: Node.js prints the line of source code next.
@@ -27,6 +26,8 @@ enum TraceLine {
     case cause
     /// Belongs to a stack trace if it follows one.
     case detail
+    /// `~~~^^^` below a line of source code.
+    case marker
     case indented, blank, other
 
     private static let crashes: [String] = [
@@ -63,7 +64,10 @@ enum TraceLine {
                 #"\s+(?:at|from|File) \S"#, #"\s+\S+\.go:\d+"#, #"goroutine \d+ .*\]:$"#, #"\S+:\d+:in [`']"#, #"Stack trace:$"#,
                 #"\[stacktrace\]"#, #"Caused by:(?: |$)"#, #"--- End of "#, #" +\| +File ""#, #"[Ss]tack backtrace:$"#,
                 #"note: .*RUST_BACKTRACE"#, #"-+ Native stack trace"#, #"\s*\d+: 0x[0-9a-f]+ "#, #"Node\.js v\d[\d.]*$"#,
-                #"stack traceback:$"#,
+                #"stack traceback:$"#, #"[\w-]+ \([\w.]+\) \S+:\d+:in [`']"#,
+                // Syslog removes the indentation.
+                #"File ".*", line \d+, in "#, #"at (?:async |new )?[\w$.<>/`]+(?: \[as \w+\])? ?\(.*\)(?: [~\[{i]|$)"#, #"at \S+:\d+:\d+$"#,
+                #"\S+\.go:\d+ \+0x"#,
             ]
         ),
         (.cause, [#"During handling of the above exception"#, #"The above exception was the direct cause"#, #"\"\"\"$"#]),
@@ -72,7 +76,8 @@ enum TraceLine {
         (.indented, [#"\s+\S"#, #"\(Use `node --trace-"#]),
         (.blank, [#"\s*$"#]),
         (.qualifiedException, [#"(?:[\w$]+\.)+"# + exceptionName]),
-        (.exception, [#"(?:[\w$]+\\)*"# + exceptionName, #"\*\* \([\w.]+(?:\)| from )"#]),
+        (.exception, [#"(?:[\w$]+\\)*"# + exceptionName, #"\*\* \([\w.]+(?:\)| from )"#] + railsExceptions),
+        (.marker, [#"[~^]*\^[~^]*$"#]),
         (
             .possibleHeader,
             [
@@ -94,13 +99,16 @@ enum TraceLine {
             .detail,
             [
                 #"#(?:\d* |$)"#, #"Next [\w\\]+"#, #"\[previous exception\]"#, #"created by "#, #"\[signal "#, #"exit status \d+$"#,
-                #"runtime stack:$"#, #"[\w./@-]+(?:\(\*?[\w.\[\]]+\)[\w.]+|\[\.\.\.\])*\(.*\)$"#, #"\.\.\."#, #""?[}\])]"#, #"\^+$"#,
+                #"runtime stack:$"#, #"[\w./@-]+(?:\(\*?[\w.\[\]]+\)[\w.]+|\[\.\.\.\])*\(.*\)$"#, #"\.\.\."#, #""?[}\])]"#,
                 #"> +File ""#, #"(?:Current thread|Thread) 0x"#, #"Extension modules: "#, #"Last message(?: \(from .*\))?: "#, #"State: "#,
             ]
         ),
     ]
 
     private static let exceptionName = #"[\w$]*(?:Error|Exception|Throwable)(?:\$\w+)?(?: \[\w+\]| \(\w+\))?(?::|$)"#
+
+    /// `NoMethodError (undefined method 'total' for nil):`. The message of a database's error has further lines.
+    private static let railsExceptions = [#"[A-Z]\w*(?:::\w+)+ \((?:.*\):$|[A-Z][\w:]*: )"#, #"[A-Z][\w:]*Error \((?:.* |.*\):$)"#]
 
     private static let patterns: [(kind: TraceLine, regex: Regex2?)] = alternatives.map { kind, alternatives in
         (kind, try? Regex2("^(?:" + alternatives.joined(separator: "|") + ")"))
@@ -109,25 +117,7 @@ enum TraceLine {
     /// One search rules out most lines.
     private static let anyPattern = try? Regex2(patterns.compactMap { $0.regex?.pattern }.joined(separator: "|"))
 
-    /// Returns the line's role, and corrects the header's level for it. A line with a timestamp or fields is `other`.
-    static func classify(_ line: UnsafeRawBufferPointer, _ header: inout LineHeader) -> TraceLine {
-        guard header.time == nil, header.syntax == .text else { return .other }
-        let kind = TraceLine(line)
-        switch kind {
-        // Go's `panic: …` has the level of any other crash.
-        case .crash: header.level = nil
-        case .warning: header.level = .warn
-        case .possibleHeader: header.level = header.level ?? .error
-        case .indented where header.level != nil: return .other
-        case .other where header.level == nil:
-            header.level = LevelDetector.headerLevel(of: line)
-            if header.level != nil { return .possibleHeader }
-        default: break
-        }
-        return kind
-    }
-
-    private init(_ line: UnsafeRawBufferPointer) {
+    public init(_ line: UnsafeRawBufferPointer) {
         guard Self.anyPattern?.matches(line) == true else {
             self = .other
             return

@@ -95,7 +95,7 @@ extension LogLevel {
     public static func isNumber(_ text: UnsafeRawBufferPointer) -> Bool { text.first.map(Bytes.isDigit) ?? false }
 
     /// The level of an HTTP response. 000 means that the client left before it.
-    static func status(_ text: UnsafeRawBufferPointer) -> LogLevel? {
+    public static func status(_ text: UnsafeRawBufferPointer) -> LogLevel? {
         guard text.count == 3, let status = number(text) else { return nil }
         switch status {
         case 100..<400: return .info

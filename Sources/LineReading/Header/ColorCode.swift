@@ -1,12 +1,12 @@
 import LogModel
 
 /// The color codes of terminals, such as `ESC[1;31m`.
-enum ColorCode {
-    static let escape: UInt8 = 0x1B
+public enum ColorCode {
+    public static let escape: UInt8 = 0x1B
     private static let escapeInJSON = Array(#"\u001"#.utf8)
 
     /// The end of the code at `start`, whose `ESC` may be written as in JSON; nil if there is none.
-    static func end(in text: UnsafeRawBufferPointer, at start: Int) -> Int? {
+    public static func end(in text: UnsafeRawBufferPointer, at start: Int) -> Int? {
         guard start < text.count else { return nil }
         var at = start + 1
         if text[start] != escape {

@@ -1,20 +1,19 @@
-import CShims
 import LogModel
 
 /// Where things end in JSON text that need not be valid: the questions Loki's lenient reader asks, with its answers.
-package enum JSONScan {
+public enum JSONScan {
     /// What a value looks like, and where it stands; a string's range is without its quotes.
-    package struct Value {
-        package enum Kind { case string, number, boolean, null, object, array }
-        package var kind: Kind
-        package var range: Range<Int>
+    public struct Value {
+        public enum Kind { case string, number, boolean, null, object, array }
+        public var kind: Kind
+        public var range: Range<Int>
         /// First byte behind the value.
-        package var end: Int
+        public var end: Int
         /// A string with a backslash in it.
-        var isEscaped = false
+        public var isEscaped = false
     }
 
-    enum Fault: String {
+    public enum Fault: String, Sendable {
         case object = "Value looks like object, but can't find closing '}' symbol"
         case array = "Value is array, but can't find closing ']' symbol"
         case string = "Value is string, but can't find closing '\"' symbol"
@@ -23,13 +22,14 @@ package enum JSONScan {
         case escape = "Encountered an invalid escape sequence in a string"
     }
 
-    enum Outcome {
+    public enum Outcome {
         case value(Value)
         case fault(Fault)
     }
 
     /// First byte at or after `from` that is no white space; nil at the end.
-    @inline(__always) package static func token(_ bytes: UnsafeRawBufferPointer, _ from: Int, _ end: Int) -> Int? {
+    @inlinable @inline(__always)
+    public static func token(_ bytes: UnsafeRawBufferPointer, _ from: Int, _ end: Int) -> Int? {
         var at = from
         while at < end {
             let byte = bytes[at]
@@ -40,8 +40,8 @@ package enum JSONScan {
     }
 
     /// The closing quote of the string whose text begins at `from`, and whether a backslash stands before it.
-    @inline(__always)
-    package static func stringEnd(_ bytes: UnsafeRawBufferPointer, _ from: Int, _ end: Int) -> (quote: Int, isEscaped: Bool)? {
+    @inlinable @inline(__always)
+    public static func stringEnd(_ bytes: UnsafeRawBufferPointer, _ from: Int, _ end: Int) -> (quote: Int, isEscaped: Bool)? {
         var at = from
         var isEscaped = false
         while at < end {
@@ -57,7 +57,7 @@ package enum JSONScan {
     }
 
     /// First byte behind the block that opens at `from`; brackets of the other kind are not looked at, strings are skipped.
-    static func blockEnd(_ bytes: UnsafeRawBufferPointer, _ from: Int, _ end: Int, open: UInt8, close: UInt8) -> Int? {
+    public static func blockEnd(_ bytes: UnsafeRawBufferPointer, _ from: Int, _ end: Int, open: UInt8, close: UInt8) -> Int? {
         var level = 0
         var at = from
         while at < end {
@@ -77,7 +77,8 @@ package enum JSONScan {
     }
 
     /// First byte at or after `from` that cannot belong to a number or a word.
-    @inline(__always) static func wordEnd(_ bytes: UnsafeRawBufferPointer, _ from: Int, _ end: Int) -> Int {
+    @inlinable @inline(__always)
+    public static func wordEnd(_ bytes: UnsafeRawBufferPointer, _ from: Int, _ end: Int) -> Int {
         var at = from
         while at < end {
             switch bytes[at] {
@@ -89,7 +90,7 @@ package enum JSONScan {
     }
 
     /// The value whose first byte is the next token at or after `from`.
-    static func value(_ bytes: UnsafeRawBufferPointer, _ from: Int, _ end: Int) -> Outcome {
+    public static func value(_ bytes: UnsafeRawBufferPointer, _ from: Int, _ end: Int) -> Outcome {
         guard let start = token(bytes, from, end) else { return .fault(.malformed) }
         let first = bytes[start]
         switch first {

@@ -1,0 +1,9 @@
+/// The regular expressions for text that reports an error, where the line's level does not decide that.
+public enum ErrorWords {
+    /// An exception, or the end of a process.
+    public static let crash =
+        #"(Exception|Error)([:;)\s]|$)|Traceback|\bpanic|[Ss]egfault|SIGSEGV|Segmentation fault|[Oo]ut of memory|oom-kill:"#
+        + #"|OOMKilled("?[:=] ?[^f ]|"?[^":=]|"?$)"#
+
+    public static let any = crash + #"|\berr(or)?(": ?|=)"[^"]|[Ff]ailed(:| [a-z])|refused|timed out|<(error|fatal)>"#
+}

@@ -1,0 +1,32 @@
+import LogModel
+
+/// The lines of a stack trace, without what runtimes and collectors put before each.
+struct TraceLines {
+    private var rest: LineText
+    private let hasPrefixes: Bool
+    private let lineBreak: UInt8
+    private var isFirst = true
+
+    init(_ text: LineText) {
+        rest = text
+        let hasLineFeeds = text.trimmed.contains(0x0A)
+        // Lambda replaces line feeds with carriage returns, so that CloudWatch keeps one event.
+        lineBreak = hasLineFeeds ? 0x0A : 0x0D
+        hasPrefixes = hasLineFeeds && LinePrefix(text.buffer) != nil
+    }
+
+    /// The line is trimmed.
+    mutating func next() -> (line: LineText, isIndented: Bool)? {
+        if rest.isEmpty { return nil }
+        var line = rest.prefix { [lineBreak] in $0 != lineBreak }
+        rest = rest[line.endIndex...].dropFirst()
+        if hasPrefixes, !isFirst, let prefix = LinePrefix(line.buffer) { line = line.dropFirst(prefix.end) }
+        isFirst = false
+        // Python draws a margin beside the members of an exception group.
+        if line.trimmed.begins("| ") { line = line.trimmed.dropFirst(2) }
+        var text = line.trimmed
+        // Lambda indents with no-break spaces.
+        while text.first == 0xC2 && text.dropFirst().first == 0xA0 { text = text.dropFirst(2).trimmed }
+        return (text, text.startIndex > line.startIndex)
+    }
+}

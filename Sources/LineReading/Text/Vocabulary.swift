@@ -1,0 +1,15 @@
+/// A set of words that ignores case and punctuation: `stacktrace` also matches `stack_trace` and `stackTrace`.
+public struct Vocabulary: Sendable {
+    private let hashes: [UInt64]
+    private static let wordBytesMax = 24
+
+    public init(_ words: String) { hashes = words.utf8.split(separator: 0x20).map(Self.hash) }
+
+    public func contains(_ word: LineText) -> Bool {
+        word.count <= Self.wordBytesMax && hashes.contains(Self.hash(word))
+    }
+
+    static func hash(_ word: some Sequence<UInt8>) -> UInt64 {
+        word.reduce(1) { $1.isOne(of: "._-") ? $0 : ($0 ^ UInt64($1 | 0x20)) &* 0x100_0000_01B3 }
+    }
+}

@@ -1,0 +1,32 @@
+import LogModel
+
+extension Stage {
+    private static let levelName = "detected_level"
+    /// A label keeps the names that detection does not translate.
+    private static let harmlessLevels = "(?i)trace|debug|info|informational|notice"
+    private static let errorLevels = "(?i)error|eror|severe|critical|crit|fatal|emerg|emergency|alert|panic"
+
+    /// Returns the stages that test levels and words in place of `errors`. A line is an error if its level is not harmless, and it has an
+    /// error's level or one of the words.
+    ///
+    /// - Parameter words: a regular expression.
+    public func replacingErrors(words: String) -> [Stage] {
+        guard case .search(let search) = self, let index = search.alternatives.firstIndex(where: { $0.test == .errors }) else {
+            return [self]
+        }
+        let replaced = search.alternatives[index]
+        let others = search.alternatives.filter { $0 != replaced }
+        func stage(_ tests: (TextSearch.Test, isNegative: Bool)...) -> [Stage] {
+            let alternatives = tests.map { TextSearch.Alternative(test: $0.0, isNegative: $0.isNegative) }
+            return Stage.search(TextSearch(alternatives: alternatives + others)).replacingErrors(words: words)
+        }
+        func level(_ pattern: String) -> TextSearch.Test {
+            .field(name: Self.levelName, .string(Matcher(Self.levelName, .matches, pattern)))
+        }
+        let (harmless, severe) = (level(Self.harmlessLevels), level(Self.errorLevels))
+        if replaced.isNegative { return stage((harmless, false), (severe, true)) + stage((harmless, false), (.text(words), true)) }
+        // Storage prunes by a negative label filter, but not by a negative alternative.
+        let filter = Stage.labelFilter(.string(Matcher(Self.levelName, .notMatches, Self.harmlessLevels)))
+        return (others.isEmpty ? [filter] : stage((harmless, true))) + stage((severe, false), (.text(words), false))
+    }
+}

@@ -22,11 +22,17 @@ struct DemoCommand: ParsableCommand {
     @Flag(help: "Exit after pushing the last hour.")
     var once = false
 
+    @Option(
+        help: ArgumentHelp(
+            "With --once, the end of the hour in Unix seconds, which decides when its incidents are [now].", valueName: "time"))
+    var until: UInt32?
+
     @Flag(
         help: "Also add alerting and recording rules to the namespace `demo`, and log a new error. The server's receivers get the alerts.")
     var monitoring = false
 
     func validate() throws {
+        guard once || until == nil else { throw ValidationError("--until needs --once") }
         guard rate > 0, rate <= 10_000 else { throw ValidationError("--rate expects lines per second, above 0 and up to 10000") }
     }
 
@@ -36,8 +42,9 @@ struct DemoCommand: ParsableCommand {
             throw CommandFailure(sentence: error.description, isUsage: true)
         }
         var traffic = DemoTraffic(seed: seed ?? UInt64.random(in: 0 ... .max), linesPerSecond: rate)
-        if monitoring { traffic.faultyDeployment = WallClock.system.now() - 120 * .nanosecondsPerSecond }
-        var feed = DemoFeed(traffic: traffic, clock: .system) { batches in
+        let clock = until.map { seconds in WallClock { Int64(seconds) * .nanosecondsPerSecond } } ?? .system
+        if monitoring { traffic.faultyDeployment = clock.now() - 120 * .nanosecondsPerSecond }
+        var feed = DemoFeed(traffic: traffic, clock: clock) { batches in
             do throws(LokiClientError) {
                 try client.push(batches)
                 return .stored

@@ -9,7 +9,7 @@ import urllib.parse
 
 from axe_playwright_python.base import AXE_SCRIPT
 
-from client import HOUR
+from client import HOUR, SECOND
 from node import Node
 from server_process import PATIENCE, until
 
@@ -21,6 +21,8 @@ DISABLED_FEATURES = """WebUIOmniboxPopup WebUIOmniboxAimPopup AimEnabled AvoidCo
 CHROMIUM_FLAGS = ["--host-resolver-rules=MAP logs.test 127.0.0.1", "--disable-features=" + ",".join(DISABLED_FEATURES.split())]
 # Most tests look at the last hour. On a slow machine, servers are filled again before their lines leave it.
 SERVER_SECONDS_MAX = 600
+# In seconds. The demo has an incident at the start of each period, and the hour of `fresh_demo` ends between two.
+DEMO_PERIOD, DEMO_PHASE = 1800, 900
 # A toast disappears after seconds, which a test on a busy machine can miss.
 RECORD_TOASTS = """addEventListener("DOMContentLoaded", () => {
     const toast = document.getElementById("toast");
@@ -97,13 +99,16 @@ class Web:
         if "demo" not in self.servers:
             url = self.server("demo", **sections).url
             subprocess.run([self.binaries / "sigyn", "demo", "--once", "--seed", "7", "--addr", url, *options], check=True)
-            self.demo_end = time.time_ns()
         return self.servers["demo"]
 
     def fresh_demo(self):
-        """Returns the URL of the last hour as it was when the demo had just been pushed."""
-        url = self.demo().url
-        return f"{url}/#from={self.demo_end - HOUR}&to={self.demo_end}"
+        """Returns the URL of a demo whose incidents are at the same places in each run. They depend on the minute of the clock."""
+        if "fixed-demo" not in self.servers:
+            end = (int(time.time()) - DEMO_PHASE) // DEMO_PERIOD * DEMO_PERIOD + DEMO_PHASE
+            command = [self.binaries / "sigyn", "demo", "--once", "--until", str(end), "--seed", "7"]
+            subprocess.run([*command, "--addr", self.server("fixed-demo").url], check=True)
+            self.fixtures["fixed-demo"] = f"from={end * SECOND - HOUR}&to={end * SECOND}"
+        return f"{self.servers['fixed-demo'].url}/#{self.fixtures['fixed-demo']}"
 
     def view(self, url, width=1280, height=800, allow=(), context=None, zone="Europe/Berlin", others=(), **options):
         """Opens a window. `allow` has the statuses that the test provokes (0: a failed connection), and `others` origins it may visit."""

@@ -73,11 +73,11 @@ def main():
     with sync_playwright() as playwright:
         web = Web(playwright, options.binaries.resolve(), directory, options.page and options.page.resolve(), not options.part)
         try:
-            failed = sum(not run(web, test) for test in tests)
+            failed = [test for test in tests if not run(web, test)]
         finally:
             web.stop()
     if failed:
-        sys.exit(f"{failed} failed")
+        sys.exit("\n".join(f"FAILED {test.__module__}.{test.__name__}" for test in failed))
 
 
 if __name__ == "__main__":

@@ -22,6 +22,8 @@ final class ConnectionGuard: ChannelDuplexHandler, RemovableChannelHandler {
     private var isLooking = false
     private var isOver = false
     private var headerMemory: HeaderMemory
+    /// An event loop that is this late has not read meanwhile, as on a machine that swaps or is paused.
+    private static let stallMin = TimeAmount.seconds(1)
     /// Of the request whose headers are incomplete.
     private var headerBytes = 0
 
@@ -123,16 +125,17 @@ final class ConnectionGuard: ChannelDuplexHandler, RemovableChannelHandler {
         if isLooking || isOver || !pace.isWatching { return }
         isLooking = true
         let loopBound = NIOLoopBound((self, context), eventLoop: context.eventLoop)
-        context.eventLoop.scheduleTask(in: lookInterval) {
+        let due = NIODeadline.now() + lookInterval
+        context.eventLoop.scheduleTask(deadline: due) {
             let (guarding, context) = loopBound.value
             guarding.isLooking = false
-            guarding.look(context)
+            guarding.look(context, wasStalled: .now() - due > Self.stallMin)
         }
     }
 
-    private func look(_ context: ChannelHandlerContext) {
+    private func look(_ context: ChannelHandlerContext, wasStalled: Bool) {
         if isOver || !context.channel.isActive { return }
-        switch pace.look(now: ConnectionPace.now(), isReading: probe?.isReading ?? true) {
+        switch pace.look(now: ConnectionPace.now(), isReading: !wasStalled && probe?.isReading ?? true) {
         case nil: keepLooking(context)
         case .head:
             bounds.refused(.headerTimeout)

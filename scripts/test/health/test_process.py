@@ -1,8 +1,11 @@
-"""sigyn and logship with a stderr that nobody reads, and on a kernel without IPv6."""
+"""sigyn and logship with a stderr that nobody reads, on a kernel without IPv6, and on a machine that stalls."""
 import contextlib
+import http.client
 import json
 import os
+import signal
 import subprocess
+import time
 
 from client import Client
 from harness import ProcessTest
@@ -96,3 +99,19 @@ class DaemonTests(ProcessTest):
         for name, command in self.commands("[::]").items():
             with self.subTest(name):
                 self.serve_and_stop(command, subprocess.DEVNULL)
+
+
+class StallTests(ProcessTest):
+    def test_a_stall_of_the_server_is_not_a_slow_upload(self):
+        node = self.serve(settings={"server.body_rate_window": "3s"})
+        connection = http.client.HTTPConnection(LOOPBACK, node.port, timeout=PATIENCE)
+        self.addCleanup(connection.close)
+        connection.request("POST", "/sigyn/api/v1/push?job=test", headers={"Content-Length": "4", "Expect": "100-continue"})
+        self.assertIn(b" 100 ", connection.sock.recv(100))
+        os.kill(node.process.pid, signal.SIGSTOP)
+        time.sleep(4)
+        os.kill(node.process.pid, signal.SIGCONT)
+        # The overdue check must run before the body arrives.
+        time.sleep(0.3)
+        connection.send(b"line")
+        self.assertEqual(connection.getresponse().status, 204)

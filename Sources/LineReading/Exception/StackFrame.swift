@@ -77,6 +77,8 @@ struct StackFrame {
     }
 
     private static func append(_ text: LineText, to name: inout [UInt8]) {
+        let isGenerated = text.contains { Bytes.isDigit($0) || $0 == UInt8(ascii: "$") }
+        guard isGenerated else { return name.append(contentsOf: text.buffer) }
         var rest = text
         var previous: UInt8 = 0
         while let first = rest.first {

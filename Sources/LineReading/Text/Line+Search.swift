@@ -1,3 +1,4 @@
+import CShims
 import Glibc
 
 /// Searches in a line that do not allocate.
@@ -17,12 +18,11 @@ extension UnsafeRawBufferPointer {
 
     /// The position after the first occurrence of the text that begins before `limit`.
     public func end(of text: StaticString, before limit: Int = .max) -> Int? {
-        var at = 0
-        while let start = position(of: text.utf8Start[0], in: at..<Swift.min(limit, count)) {
-            if has(text, at: start) { return start + text.utf8CodeUnitCount }
-            at = start + 1
-        }
-        return nil
+        let length = text.utf8CodeUnitCount
+        let searched = limit < count ? Swift.min(count, limit + length - 1) : count
+        if length == 1 { return position(of: text.utf8Start[0], in: 0..<searched).map { $0 + 1 } }
+        let start = shim_find(baseAddress, searched, 0, text.utf8Start, length)
+        return start < 0 ? nil : start + length
     }
 
     /// Returns the word that ends one space before this position, unless it has a quote or an equals sign.

@@ -12,7 +12,14 @@ extension LineText {
         return text
     }
 
-    @inlinable public func begins(_ literal: StaticString) -> Bool { prefix(literal.utf8CodeUnitCount).equals(literal) }
+    @inlinable public func contains(_ byte: UInt8) -> Bool { base.position(of: byte, in: startIndex..<endIndex) != nil }
+
+    @inlinable public func begins(_ literal: StaticString) -> Bool {
+        let last = literal.utf8CodeUnitCount - 1
+        // Most of a list of prefixes differ there.
+        if last >= 0 && (last >= count || base[startIndex + last] != literal.utf8Start[last]) { return false }
+        return prefix(last + 1).equals(literal)
+    }
 
     @inlinable public func ends(_ literal: StaticString) -> Bool { suffix(literal.utf8CodeUnitCount).equals(literal) }
 
@@ -22,11 +29,8 @@ extension LineText {
 
     /// Splits at the first occurrence of the separator.
     @inlinable public func cut(at separator: StaticString) -> (before: LineText, after: LineText)? {
-        let first = separator.utf8Start.pointee
-        for at in startIndex..<endIndex where base[at] == first && self[at...].begins(separator) {
-            return (self[..<at], self[(at + separator.utf8CodeUnitCount)...])
-        }
-        return nil
+        guard let end = buffer.end(of: separator) else { return nil }
+        return (prefix(end - separator.utf8CodeUnitCount), dropFirst(end))
     }
 
     /// The text before the first separator, or all of it.
@@ -40,7 +44,7 @@ extension LineText {
     /// Removes the first line and returns it without its line break.
     @inlinable public mutating func popLine() -> LineText? {
         if isEmpty { return nil }
-        let line = prefix { $0 != 0x0A }
+        let line = self[..<(base.position(of: 0x0A, in: startIndex..<endIndex) ?? endIndex)]
         self = self[line.endIndex...].dropFirst()
         return line
     }

@@ -10,6 +10,10 @@ public struct Vocabulary: Sendable {
     }
 
     static func hash(_ word: some Sequence<UInt8>) -> UInt64 {
-        word.reduce(1) { $1.isOne(of: "._-") ? $0 : ($0 ^ UInt64($1 | 0x20)) &* 0x100_0000_01B3 }
+        var hash: UInt64 = 1
+        for byte in word where byte != UInt8(ascii: ".") && byte != UInt8(ascii: "_") && byte != UInt8(ascii: "-") {
+            hash = (hash ^ UInt64(byte | 0x20)) &* 0x100_0000_01B3
+        }
+        return hash
     }
 }

@@ -8,8 +8,8 @@ public final class QueryContext: Sendable {
     package let snapshot: any LogSnapshot
     package let limits: QueryLimits
     package let passes: Set<PlanPass>
-    let parallelism: Int
     let parts: KeptParts?
+    let resolutions: ErrorResolutions
     package let budget: Budget
     /// Nil: all of the query runs here.
     let distributor: (any QueryDistributor)?
@@ -22,18 +22,25 @@ public final class QueryContext: Sendable {
     private let pipeline = Atomic(-1)
     private let bytesScanned = Atomic(0)
     private let trial: Trial
+    private let threadsMax: Int
+    private let isBehind = Atomic(false)
+    private let progress = Mutex<Double?>(nil)
+
+    var parallelism: Int { isBehind.load(ordering: .relaxed) ? max(1, threadsMax / 2) : threadsMax }
 
     /// Uses the current budget; without one, the query gets its own from `limits`.
     init(
         _ snapshot: any LogSnapshot, limits: QueryLimits, passes: Set<PlanPass>, parallelism: Int, parts: KeptParts? = nil,
-        distributing: (query: Query, by: any QueryDistributor)? = nil, direction: LogDirection = .backward
+        distributing: (query: Query, by: any QueryDistributor)? = nil, direction: LogDirection = .backward,
+        resolutions: @escaping ErrorResolutions = { [:] }
     ) {
         self.direction = direction
         (query, distributor) = (distributing?.query, distributing?.by)
         self.snapshot = snapshot
         self.limits = limits
         self.passes = passes
-        self.parallelism = parallelism
+        threadsMax = parallelism
+        self.resolutions = resolutions
         self.parts = parts
         budget = Budget.current ?? Budget(limit: (limits.memoryBytes, QueryError.memorySetting), timeout: limits.timeout)
         trial = Trial(budget)
@@ -66,7 +73,7 @@ public final class QueryContext: Sendable {
     /// - Returns: nil if it has hit a limit. The query then also has the time and statistics that it had before.
     func attempt<T>(bytesMax: Int, _ body: () async throws(QueryError) -> T?) async throws(QueryError) -> T? {
         let (bytes, timeLeft, statistics, traces) = (budget.memory.bytes, budget.nanosecondsLeft, self.statistics, self.traces)
-        trial.open(bytesMax: bytesMax)
+        trial.open(bytesMax: bytesMax, isTimed: !limits.isRecurring)
         defer { trial.close() }
         do throws(QueryError) {
             if let result = try await body() {
@@ -83,6 +90,20 @@ public final class QueryContext: Sendable {
         pipelines.withLock { $0 = traces }
         resetScanned()
         return nil
+    }
+
+    /// For a rule that is catching up.
+    func leaveThreadsToOthers() { isBehind.store(limits.isRecurring, ordering: .relaxed) }
+
+    /// Notes that the next evaluation will get further than this one, which has cached a share of its range.
+    func noteProgress(_ share: Double) { progress.withLock { $0 = share } }
+
+    /// Why the query has been stopped, if it has.
+    var stopReason: QueryError? {
+        guard budget.failure == .timedOut, limits.isRecurring, let share = progress.withLock({ $0 }) else {
+            return budget.failure.map(QueryError.init)
+        }
+        return .catchingUp(share: share)
     }
 
     /// What a read that failed is to the query: when its budget is exhausted too, that is the reason.

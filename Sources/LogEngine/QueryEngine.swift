@@ -13,6 +13,7 @@ public struct QueryEngine: Sendable {
     let parallelism: Int
     var limits: QueryLimits
     let parts: KeptParts?
+    public var resolutions: ErrorResolutions = { [:] }
 
     /// The same engine for a client that takes a part of the series where there are too many, with a warning.
     public var answeringPartly: QueryEngine {
@@ -126,7 +127,7 @@ public struct QueryEngine: Sendable {
     ) async throws(QueryError) -> (T, QueryStatistics) {
         let context = QueryContext(
             snapshot, limits: limits, passes: passes, parallelism: parallelism, parts: parts, distributing: distributing,
-            direction: direction)
+            direction: direction, resolutions: resolutions)
         let start = ContinuousClock.now
         let ownBudget = Budget.current == nil ? context.budget : nil
         let outcome: Result<T, QueryError> = await withTaskCancellationHandler {
@@ -136,7 +137,7 @@ public struct QueryEngine: Sendable {
                         let result = try await body(context)
                         try context.check()
                         return .success(result)
-                    } catch { return .failure(context.budget.failure.map(QueryError.init) ?? error) }
+                    } catch { return .failure(context.stopReason ?? error) }
                 }
             }
         } onCancel: {

@@ -34,6 +34,13 @@ public struct QueryError: Error, Equatable, Sendable, CustomStringConvertible {
     public static let timedOut = QueryError(
         .timeout, "request timed out, decrease the duration of the request or add more label matchers (raise limits.query_timeout)")
 
+    /// The start of the message of ``catchingUp(share:)``.
+    public static let catchingUpPrefix = "the rule is catching up"
+
+    static func catchingUp(share: Double) -> QueryError {
+        QueryError(.timeout, "\(catchingUpPrefix): it has read \(Int(100 * share))% of its range, and continues at its next evaluation")
+    }
+
     /// The setting of ``QueryLimits/memoryBytes``.
     public static let memorySetting = "limits.max_query_memory"
 

@@ -29,6 +29,9 @@ public struct QueryLimits: Sendable, Equatable {
     /// Reading that looks as if it were done within so long stays on one thread: others would each make the same labels and series again.
     public var aloneMax = Duration.zero
 
+    /// The query is a rule's: its first evaluation fills the result cache, and one that runs out of time continues in the next.
+    public var isRecurring = false
+
     public init() {}
 
     func slicing(mayStopEarly: Bool) -> TimeSlicing {

@@ -23,11 +23,13 @@ final class Trial: Sendable {
     var hasFailed: Bool { isSpent.load(ordering: .relaxed) }
 
     /// Allows half of the remaining time, and at most half of the free memory of the root pool, where storage reserves its buffers.
-    func open(bytesMax: Int) {
+    ///
+    /// - Parameter isTimed: false allows all of the time.
+    func open(bytesMax: Int, isTimed: Bool) {
         let root = budget.overhead.root
         let free = root.limit == 0 ? Int.max : max(0, root.limit - root.usedBytes)
         ceiling.store(max(0, budget.memory.bytes) + min(bytesMax, free / 2), ordering: .relaxed)
-        timeFloor.store((budget.nanosecondsLeft ?? 0) / 2, ordering: .relaxed)
+        timeFloor.store(isTimed ? (budget.nanosecondsLeft ?? 0) / 2 : 0, ordering: .relaxed)
     }
 
     func close() { ceiling.store(Self.closed, ordering: .relaxed) }

@@ -59,6 +59,9 @@ public struct RetentionHorizon: Sendable {
         return max(oldest, rules.lazy.map { start(after: $0.periods.first ?? 0) }.min() ?? .min)
     }
 
+    /// The first time that counts under each of the periods.
+    public var periodStarts: [Timestamp] { expiresNothing ? [] : rules.flatMap(\.periods).map(start(after:)) }
+
     /// Whether everything up to `last` has expired in a stream with this period.
     func isPast(_ last: Timestamp, period: Int64) -> Bool { last < start(after: period) }
 

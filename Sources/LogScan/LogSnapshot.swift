@@ -82,6 +82,8 @@ public struct ScanHints: Sendable {
     /// Returns the last time that the caller cannot tell from a given one; nil: it needs exact timestamps. Rows of a stream that lie
     /// within one such step may all get the same timestamp in it.
     public var stepEnd: (@Sendable (Timestamp) -> Timestamp)?
+    /// Whether the caller needs only the ``LogScan/indexedErrors`` of a stream's rows in some time. Those rows are then in no unit.
+    public var usesErrorIndex: (@Sendable (_ stream: Labels, TimeRange) -> Bool)?
 
     public init(columns: ScanColumns = .all, rowsMax: Int? = nil) {
         self.columns = columns
@@ -96,6 +98,7 @@ public struct ScanHints: Sendable {
         var hints = self
         hints.rowsMax = nil
         hints.stepEnd = nil
+        hints.usesErrorIndex = nil
         return hints
     }
 
@@ -143,6 +146,8 @@ public protocol LogScan: Sendable {
     var units: [ScanUnit] { get }
     /// The segments and blocks that planning has pruned.
     var planning: QueryStatistics { get }
+    /// The errors among the rows that ``ScanHints/usesErrorIndex`` has left out, with the stream numbers of this scan.
+    var indexedErrors: [ErrorIndex] { get }
 
     /// For limit pushdown: returns a timestamp that bounds the first `rows` rows, unfiltered and in the order of the request, without
     /// reading lines. Nil if it is unknown, or there are fewer rows.

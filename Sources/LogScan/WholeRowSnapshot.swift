@@ -22,6 +22,7 @@ public protocol UnindexedScan: LogScan {}
 
 extension UnindexedScan {
     public var planning: QueryStatistics { QueryStatistics() }
+    public var indexedErrors: [ErrorIndex] { [] }
 
     public func knownCounts(_ uses: MinuteUses, names: Set<String>?, groups: [Int?]) throws(StorageError) -> KnownCounts {
         KnownCounts(units: units.indices)

@@ -10,7 +10,7 @@ public final class SegmentPin: Sendable {
 /// A segment and the means to read it.
 public struct LiveSegment: Sendable {
     public let record: SegmentRecord
-    private let objects: SegmentObjects
+    let objects: SegmentObjects
     /// Delays the deletion of a local object, or evicts a segment in memory from the cache when it is released.
     private let pin: (any AnyObject & Sendable)?
 

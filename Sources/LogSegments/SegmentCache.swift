@@ -21,6 +21,7 @@ public final class SegmentCache: Sendable {
     /// What segments share, for as long as they are there.
     public let copies: KnownCopies
     public let summaries: LabelSummaries
+    public let errors: ErrorIndexCache
     private let suspects = Mutex<Set<UInt64>>([])
     private let blockBytesMax: Int
     private let indexes: BlockIndexCache?
@@ -32,13 +33,16 @@ public final class SegmentCache: Sendable {
 
     /// - Parameter blockBytesMax: for pieces of blocks and, a quarter of it, their decoded indexes; 0: none are kept.
     public init(bytesMax: Int, blockBytesMax: Int, memory: MemoryPool = MemoryPool()) {
-        readers = Mutex(Readers(cached: RecentlyUsed(bytesMax: bytesMax - bytesMax / 4)))
+        readers = Mutex(Readers(cached: RecentlyUsed(bytesMax: bytesMax - 3 * (bytesMax / 8))))
         self.memory = memory
         copies = KnownCopies(bytesMax: bytesMax / 8)
         summaries = LabelSummaries(bytesMax: bytesMax / 8)
+        errors = ErrorIndexCache(bytesMax: bytesMax / 8)
         indexes = blockBytesMax > 0 ? BlockIndexCache(bytesMax: blockBytesMax / 4) : nil
         self.blockBytesMax = blockBytesMax - blockBytesMax / 4
         pools = Mutex(Self.emptyPools(self.blockBytesMax))
+        // A pool has one handler, which belongs to the cache that keeps something.
+        if bytesMax == 0 { return }
         memory.onPressure { [weak self] in self?.readers.withLock { $0.cached.removeOldest() } != nil }
     }
 
@@ -46,13 +50,14 @@ public final class SegmentCache: Sendable {
         (ScratchPool(cache: blockBytesMax > 0 ? BlockCache(bytesMax: blockBytesMax) : nil), ScratchPool())
     }
 
-    /// Drops all blocks, read buffers and label summaries, and the directories of all other segments.
+    /// Drops all blocks, read buffers, label summaries and error indexes, and the directories of all other segments.
     public func clear(keepingDirectoriesOf isKept: (_ segment: UInt64) -> Bool) {
         let empty = Self.emptyPools(blockBytesMax)
         // Freed outside of the lock.
         let old = pools.withLock { exchange(&$0, with: empty) }
         withExtendedLifetime(old) {}
         summaries.removeAll()
+        errors.removeAll()
         for (id, _) in readers.withLock({ $0.cached.items }) where !isKept(id) { forget(id) }
     }
 
@@ -121,6 +126,7 @@ public final class SegmentCache: Sendable {
             readers.alive[id] = nil
         }
         copies.forget(id)
+        errors.remove(id)
     }
 }
 

@@ -28,7 +28,9 @@ final class ScanPlan: Sendable {
     /// See ``SelectedSegments/skipped``.
     let skipped: QueryStatistics
     /// Their files must not be deleted while a reader may reopen them.
-    private let segments: [LiveSegment]
+    let segments: [LiveSegment]
+    /// The number of `segments` that are stored; the others index a head.
+    let storedCount: Int
     /// Small segments as a whole, where no page cache has them.
     private let prefetched: [Prefetch]
     private let memory = Budget.reservation()
@@ -115,6 +117,7 @@ final class ScanPlan: Sendable {
         self.ranks = ranks + headRanks
         (self.readers, self.segments, self.numbers, self.starts) = (readers, segments, numbers, starts)
         (self.owned, self.prefetched) = (owned, selected.segments.compactMap(\.prefetch))
+        storedCount = selected.segments.count { !$0.source.isUnflushed }
         (skipped, sharedBytes) = (selected.skipped, selected.sharedBytes)
     }
 

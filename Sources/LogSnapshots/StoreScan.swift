@@ -23,11 +23,15 @@ struct StoreScan: LogScan {
     let request: ScanRequest
     var hints: ScanHints
     private(set) var units: [ScanUnit] = []
-    private(set) var planning = QueryStatistics()
+    var planning = QueryStatistics()
+    var indexedErrors: [ErrorIndex] = []
+    let indexMemory = Budget.reservation()
+    /// Those of the plan, without the streams of a segment that `indexedErrors` cover.
+    var numbers: [[Int32]]
     let heads: [HeadColumns]
     let cache: SegmentCache
     private let noteHeadRead: @Sendable (Int) -> Void
-    private let plan: ScanPlan
+    let plan: ScanPlan
     private(set) var parts: [Part] = []
     private let classes: StreamClasses
     /// By unit: the class of the streams that it has of its block.
@@ -35,7 +39,6 @@ struct StoreScan: LogScan {
 
     var streams: StreamList { plan.streams }
     var readers: [SegmentReader] { plan.readers }
-    var numbers: [[Int32]] { plan.numbers }
     var starts: [Timestamp] { plan.starts }
     var duplicates: DuplicateFinder { plan.duplicates }
 
@@ -48,22 +51,26 @@ struct StoreScan: LogScan {
         cache = snapshot.view.cache
         heads = snapshot.view.heads
         noteHeadRead = snapshot.view.noteHeadRead
-        let probe = SummaryProbe(request)
+        let acceptsIndex = request.isPlain ? nil : hints.usesErrorIndex
+        // The summary of a segment with an error index need not be read.
+        let probe = acceptsIndex == nil ? SummaryProbe(request) : nil
         let plan = try snapshot.plan(request, probe: probe)
         classes = StreamClasses(request, hints, streams: plan.streams)
         self.request = classes.common
         self.hints = hints
         self.plan = plan
+        numbers = plan.numbers
         planning = plan.skipped
         if !hints.readsLines(for: request) { planning.bytesProcessed = 0 }
         planning.warnings = snapshot.view.gaps.warnings(in: request.time)
+        if let acceptsIndex { try takeErrorIndexes(where: acceptsIndex) }
         try listUnits(probes: classes.requests.map { SummaryProbe($0) })
     }
 
     /// - Parameter probes: by class of streams.
     private mutating func listUnits(probes: [SummaryProbe?]) throws(StorageError) {
         let readsLines = hints.readsLines(for: request)
-        for (source, reader) in readers.enumerated() {
+        for (source, reader) in readers.enumerated() where indexedErrors.isEmpty || numbers[source].contains(where: { $0 >= 0 }) {
             let known = reader.reasonsKnown(request)
             let candidates = try probes.map { (probe) throws(StorageError) in try self.candidates(in: reader, for: probe) }
             for (number, block) in reader.directory.blocks.enumerated() {
@@ -108,7 +115,7 @@ struct StoreScan: LogScan {
 
     /// Nil if the block has no rows of the request in streams of this class.
     private func unit(of block: SegmentDirectory.Block, _ number: Int, in source: Int, streamClass: Int) -> ScanUnit? {
-        let numbers = plan.numbers[source]
+        let numbers = numbers[source]
         var (rows, first, last) = (0, Timestamp.max, Timestamp.min)
         for run in block.runs where numbers[run.stream] >= 0 && request.time.overlaps(first: run.first, last: run.last) {
             guard classes.number(of: Int(numbers[run.stream])) == streamClass else { continue }

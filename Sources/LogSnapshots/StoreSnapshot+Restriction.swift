@@ -10,11 +10,7 @@ extension StoreSnapshot {
     public func restricted(since oldest: Timestamp, cacheVariant: [Int], to isVisible: (@Sendable (Labels) -> Bool)?) -> StoreSnapshot {
         var view = self.view
         view.horizon = view.horizon.restricted(since: oldest, to: isVisible)
-        view.history = view.history.map { history in
-            SnapshotHistory(
-                tenant: history.tenant, arrivals: history.arrivals, mark: history.mark, keptSince: max(history.keptSince, oldest),
-                view: history.view + cacheVariant)
-        }
+        view.history = view.history?.variant(cacheVariant, since: oldest)
         return StoreSnapshot(view, share: share)
     }
 }

@@ -114,8 +114,10 @@ public final class LogStore: Sendable {
         let budgets = MaintenanceBudgets(pool: options.maintenanceMemory)
         flusher = Flusher(state: state, catalog: catalog, repair: repair, budgets: budgets, options: options)
         let indexer = HeadIndexer(state, cache: cache, budgets: budgets, options: options, clock: clock)
+        let errorIndexer = ErrorIndexer(catalog: catalog, stored: stored, budgets: budgets, options: options)
         merger = Merger(
-            state: state, catalog: catalog, repair: repair, cache: cache, budgets: budgets, options: options, clock: clock, report: report)
+            state: state, catalog: catalog, repair: repair, cache: cache, errorIndexer: errorIndexer, budgets: budgets, options: options,
+            clock: clock, report: report)
         let summarizer = LabelSummarizer(catalog: catalog, budgets: budgets, options: options)
         let failover = Failover(walObjects: SegmentStore(neighbours.logs), flusher: flusher, following: following, report: report)
         collector = GarbageCollector(
@@ -264,6 +266,7 @@ public final class LogStore: Sendable {
     public var metrics: StorageMetrics {
         let (queued, reads) = (committer.queuedBytes, catalog.segmentObjects.scheduler?.counts ?? (running: 0, waiting: 0))
         let damagedSegments = damage.damagedSegments.count
+        let errorIndexBacklog = merger.errorIndexer.pendingCount
         return state.withLock { state in
             var metrics = state.metrics
             let heads = state.wal.heads
@@ -272,6 +275,7 @@ public final class LogStore: Sendable {
             metrics.headStreams = heads.reduce(0) { $0 + $1.tenants.values.reduce(0) { $0 + $1.streams.count } }
             metrics.sealedHeads = state.wal.sealed.count
             metrics.queuedBytes = queued
+            metrics.errorIndexBacklog = errorIndexBacklog
             metrics.isSizeLimitExceeded = state.sizeLimitExcess != nil
             let segments = state.segments.index
             metrics.retiredSegments = state.segments.lifecycle.retired.count

@@ -37,6 +37,7 @@ public struct StorageMetrics: Sendable, Equatable {
     // Gauges
     public var maintenance: [MaintenanceTask: TaskHealth] = [:]
     public var flush = TaskHealth()
+    public var errorIndexBacklog = 0
     public var headBytes = 0
     public var headEntries = 0
     public var headStreams = 0

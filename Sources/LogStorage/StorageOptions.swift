@@ -1,4 +1,5 @@
 import LogModel
+import LogScan
 import LogSegments
 
 /// When an acknowledged push is on stable storage.
@@ -73,6 +74,8 @@ public struct StorageOptions: Sendable {
     public var replayBytesMax = Int.max
     /// How long a shorter retention policy or a clock jump has to last before it deletes anything; 0 disables the delay.
     public var retentionGrace: Int64 = 24 * 3600 * Timestamp.nanosecondsPerSecond
+    /// Finds the errors of a view with one segment, or returns nil if they are too many. Without it, segments get no error index.
+    public var indexErrors: (@Sendable (TenantView) throws -> ErrorIndex?)?
     /// Background flush, merge and retention; tests that turn the clock call them by hand.
     public var background = true
 

@@ -25,7 +25,7 @@ extension PlainSearch {
         // Directly after the stage's name, `!= "text"` would be a label filter.
         if parsing.count == 1 && draft.stages.first?.prefixMatch(of: /![=~]/) != nil { parsing.append(#"|= """#) }
         let selector = LogQuery(matchers: draft.matchers).description
-        let query = ([selector] + draft.storedFilters + parsing + draft.stages).joined(separator: " ")
+        let query = ([selector] + draft.storedFilters + draft.errorStages + parsing + draft.stages).joined(separator: " ")
         do throws(SyntaxError) { _ = try Query(parsing: query) } catch { throw SyntaxError(.query, error.message) }
         return query
     }
@@ -53,6 +53,8 @@ private struct Draft {
     var matchers: [Matcher] = []
     /// Stages that need no parser.
     var storedFilters: [String] = []
+    /// Those of an ``ErrorTerm``, which cost more.
+    var errorStages: [String] = []
     var fieldFilters: [String] = []
     var stages: [String] = []
 
@@ -68,6 +70,9 @@ private struct Draft {
             let pattern = (TraceID.find(id) == nil ? "" : "(?i)") + LogQLText.escaped(id)
             // A pattern does not see stream labels.
             addStage(anyOf: [Condition(test: .text(pattern))] + TraceID.names.map { Condition(test: .value(Matcher($0, .equal, id))) })
+        case .error(let term):
+            matchers.append(term.matcher)
+            errorStages.append(term.stages)
         case .stages(let text):
             stages.append(text)
             let parsed = try PlainSearch.stages(text)

@@ -25,7 +25,7 @@ public struct PlainSearch: Sendable {
             switch content {
             case .anyOf(let alternatives, isNegated: false): alternatives.filter { !$0.isNegated }.flatMap(\.words)
             case .id(let id): [id]
-            case .anyOf, .stages: []
+            case .anyOf, .error, .stages: []
             }
         }
 
@@ -39,6 +39,7 @@ public struct PlainSearch: Sendable {
         /// Any of them holds; if negated, none does.
         case anyOf([Alternative], isNegated: Bool)
         case id(String)
+        case error(ErrorTerm)
         /// LogQL as it was typed.
         case stages(String)
 
@@ -46,6 +47,7 @@ public struct PlainSearch: Sendable {
             switch self {
             case .anyOf(let alternatives, _): alternatives.contains { $0.field != nil } ? .condition : .text
             case .id: .id
+            case .error: .condition
             case .stages: .stages
             }
         }
@@ -103,7 +105,7 @@ public struct PlainSearch: Sendable {
     private static let functions: Set<Substring> = [
         "sum", "avg", "min", "max", "count", "stddev", "stdvar", "sort", "sort_desc", "topk", "approx_topk", "bottomk", "vector",
         "label_replace", "label_join", "rate", "bytes_rate", "rate_counter", "approx_count_distinct", "abs", "ceil", "floor", "round",
-        "clamp_min", "clamp_max",
+        "clamp_min", "clamp_max", "new_errors",
     ]
 
     private static func startsWithFunction(_ code: String) -> Bool {

@@ -226,6 +226,12 @@ struct TermParser {
     }
 
     private func content(_ atoms: [Atom], isNegated: Bool) throws(SyntaxError) -> PlainSearch.Content {
+        if let term = atoms.lazy.compactMap({ ErrorTerm($0) }).first {
+            guard atoms.count == 1, atoms[0].isNegated == isNegated else {
+                throw SyntaxError(.query, "\(term.text) cannot be negated or be an alternative: search for one error at a time")
+            }
+            return .error(term)
+        }
         let alternatives = try atoms.map { (atom) throws(SyntaxError) in try Alternative(atom, hasServiceNames: hasServiceNames) }
         return .anyOf(alternatives, isNegated: isNegated)
     }

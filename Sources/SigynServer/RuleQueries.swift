@@ -60,7 +60,7 @@ struct RuleQueries: Sendable {
             running.remove(trace)
             metrics.queried([tenant], trace.facts)
         }
-        let queries = queries.serving(trace)
+        let queries = queries.serving(trace, isRecurring: true)
         // No tenant's name has a slash.
         let work = queries.work(.query, tenant: tenant + "/rules")
         let source: QueryService.Source = { demand async throws(APIError) in

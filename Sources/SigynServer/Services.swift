@@ -31,6 +31,7 @@ final class Services: Sendable {
     let deleteWorker: DeleteWorker
     let documents: DocumentStore
     let searches: SavedSearchTable
+    let resolutions: ErrorResolutionTable
     let ruler: Ruler
     let usage: UsageKeeper
     private let audit: AuditLog
@@ -46,6 +47,7 @@ final class Services: Sendable {
         (store, cluster) = try Self.openStore(context, clock: clock)
         documents = DocumentStore(directory: config.storage.directory, shared: cluster?.session.catalog)
         searches = SavedSearchTable(store: documents, clock: clock, log: log)
+        resolutions = ErrorResolutionTable(store: documents, log: log)
         audit = context.audit
         audit.attach(store)
         tenants = context.tenants
@@ -65,7 +67,9 @@ final class Services: Sendable {
         intake = PushIntake(context, store: store, deletes: deletes, internalStreams: internalStreams, ledger: usage.ledger, clock: clock)
         let scheduler = context.scheduler
         tails = TailService(config, source: source, scheduler: scheduler, clock: clock, metrics: context.metrics)
-        queryService = QueryService(config, scheduler: scheduler, clock: clock, metrics: context.metrics) { [cluster, store] in
+        queryService = QueryService(
+            config, scheduler: scheduler, clock: clock, metrics: context.metrics, resolutions: resolutions.all(of:)
+        ) { [cluster, store] in
             cluster?.distributor(of: $0, in: store)
         }
         deleteWorker = DeleteWorker(deletes, store: store, queries: queryService, log: log) { [cluster, store] in
@@ -120,6 +124,7 @@ final class Services: Sendable {
     private static func openStore(_ context: ServerContext, clock: WallClock) throws(StorageError) -> (LogStore, Cluster?) {
         let (config, address, log) = (context.loaded.config, context.clusterAddress, context.log)
         var options = config.storageOptions
+        options.enableErrorIndex()
         (options.readMemory, options.maintenanceMemory) = (context.scheduler.pools.reads, context.scheduler.pools.maintenance)
         (options.openSegmentsMax, options.readRequestsMax) = (context.descriptors.segments, context.descriptors.bucketReads)
         func open(

@@ -36,6 +36,7 @@ extension StorageMetrics {
         for task in MaintenanceTask.allCases {
             page.sample("sigyn_maintenance_failing", maintenance[task]?.error == nil ? 0 : 1, ["task": task.rawValue])
         }
+        page.gauge("sigyn_error_index_pending_segments", "Segments whose errors this node has yet to index.", Double(errorIndexBacklog))
         page.gauge("sigyn_head_bytes", "Bytes of unflushed lines, metadata and labels.", Double(headBytes))
         page.gauge("sigyn_head_entries", "Unflushed entries.", Double(headEntries))
         page.gauge("sigyn_head_streams", "Streams with unflushed entries.", Double(headStreams))

@@ -106,6 +106,8 @@ struct SegmentMove {
     /// - Returns: how many files were deleted, and how many stay.
     func deleteLocalCopies() throws -> (deleted: Int, kept: Int) {
         let (local, bucket) = (DiskStore(disk: SystemDisk(), root: target.directory), target.objects)
+        // They quote lines, and no erasure would find them here. The server builds them again.
+        for name in try local.list(ErrorIndexObject.prefix) where ErrorIndexObject.finishedName(name) != nil { try local.delete(name) }
         let names = try Self.names(in: local)
         if names.isEmpty { return (0, 0) }
         report("comparing \(plural(names.count, "local file")) with the bucket, and deleting them")

@@ -142,11 +142,11 @@ static const struct {
     {"errors/errors.css", (const unsigned char[]){
 #embed "page/errors/errors.css" suffix(, 0)
     }},
-    {"errors/groups.js", (const unsigned char[]){
-#embed "page/errors/groups.js" suffix(, 0)
+    {"errors/mutes.js", (const unsigned char[]){
+#embed "page/errors/mutes.js" suffix(, 0)
     }},
-    {"errors/page.js", (const unsigned char[]){
-#embed "page/errors/page.js" suffix(, 0)
+    {"errors/tab.js", (const unsigned char[]){
+#embed "page/errors/tab.js" suffix(, 0)
     }},
     {"fields/changes.js", (const unsigned char[]){
 #embed "page/fields/changes.js" suffix(, 0)

@@ -14,6 +14,8 @@ public final class MemoryWatch: Sendable {
     static let resumes = 0.85
     /// Above so much the allocator gives back to the system what it keeps.
     static let trims = 0.7
+    /// Below that it does so once a minute, if the process has grown by so many bytes since the last time.
+    private static let growthMax = 2.0 * 1024 * 1024
 
     private let max: Int
     private let bounds: BoundMetrics
@@ -38,15 +40,20 @@ public final class MemoryWatch: Sendable {
         guard max > 0 else { return }
         OwnThread.start { [self] in
             var (lastTrim, lastRelief) = (ContinuousClock.now, ContinuousClock.now)
+            var smallest = look()
             while true {
-                let share = look() / Double(max)
+                let bytes = look()
+                let share = bytes / Double(max)
+                smallest = Swift.min(smallest, bytes)
                 let now = ContinuousClock.now
+                let hasGrown = bytes - smallest > Self.growthMax && now - lastTrim >= .seconds(60)
                 // A trim holds a lock that all threads want for milliseconds.
-                if share > Self.trims && now - lastTrim >= (share > Self.resumes ? .milliseconds(100) : .seconds(1)) {
+                if hasGrown || share > Self.trims && now - lastTrim >= (share > Self.resumes ? .milliseconds(100) : .seconds(1)) {
                     shim_malloc_trim()
                     trimmed.add(1, ordering: .relaxed)
                     lastTrim = .now
-                    if look() > Double(max) { shed() }
+                    smallest = look()
+                    if smallest > Double(max) { shed() }
                 }
                 if isShort.load(ordering: .relaxed) && now - lastRelief >= .seconds(1) {
                     relieve()

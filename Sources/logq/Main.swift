@@ -16,7 +16,8 @@ struct Logq: ParsableCommand {
         version: SigynVersion.line(program: "logq"),
         subcommands: [
             QueryCommand.self, InstantQueryCommand.self, TailCommand.self, LabelsCommand.self, SeriesCommand.self, StatsCommand.self,
-            VolumeCommand.self, VolumeRangeCommand.self, PatternsCommand.self, DetectedFieldsCommand.self, CompareCommand.self,
+            VolumeCommand.self, VolumeRangeCommand.self, PatternsCommand.self, ErrorsCommand.self, DetectedFieldsCommand.self,
+            CompareCommand.self,
             DeleteCommand.self, RulesCommand.self, SilencesCommand.self, ReceiversCommand.self, QueriesCommand.self, UsageCommand.self,
             AlertsCommand.self,
             SearchesCommand.self, MCPCommand.self, LoginCommand.self, LogoutCommand.self, FmtCommand.self, CompletionsCommand.self,

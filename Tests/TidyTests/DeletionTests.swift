@@ -17,7 +17,10 @@ import Testing
             "ServerConfig/Config+Catalog", "ServerConfig/Config+S3", "SigynServer/Cluster/Cluster", "LogStorage/LogStore",
             "LogStorage/Cluster/Neighbours",
         ]
-        let users = ["LogStorage/Lifecycle/GarbageCollector", "StoreTools/Backup/BackupRepository", "StoreTools/Backup/Restoring"]
+        let users = [
+            "LogStorage/Lifecycle/GarbageCollector", "LogStorage/Background/ErrorIndexer", "StoreTools/Backup/BackupRepository",
+            "StoreTools/Backup/Restoring",
+        ]
         #expect(sources(containing: "DeletableStore").symmetricDifference(definitions + passingItOn + users) == [])
     }
 
@@ -32,6 +35,8 @@ import Testing
         let others = catalog.map { "SharedCatalog/" + $0 } + ["LogShipping/Objects/QueueSource", "logq/Commands/QueriesCommand"]
         // Only its own unfinished copies, local files that are verified in the bucket (decision 0043), and probes.
         let move = ["StoreAdmin/SegmentMove", "StoreAdmin/MoveEstimate"]
-        #expect(sources(containing: ".delete(", ".overwrite(").symmetricDifference(stores + backups + others + move) == [])
+        // Only a corrupt error index.
+        let derived = ["LogStorage/Background/ErrorIndexer"]
+        #expect(sources(containing: ".delete(", ".overwrite(").symmetricDifference(stores + backups + others + move + derived) == [])
     }
 }

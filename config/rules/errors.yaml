@@ -1,40 +1,13 @@
-# Notifies of an error that its service has not logged in the past week. docs/how-to/errors.md explains each part.
+# Notifies of an error that no stored line of its service has, or that comes back after it was resolved. See docs/how-to/errors.md.
 groups:
   - name: errors
     interval: 1m
     rules:
       - alert: NewError
+        # A whole hour, so that late lines count too.
         expr: |
-          topk by (service_name) (10,
-            # The errors of a whole hour, so that late lines count too.
-            sum by (service_name, error_fingerprint, error_title) (
-              count_over_time({service_name=~".+"} | errors | fingerprint [1h]))
-
-            # A service with n new errors in the past hour must log another one n / 10 times.
-            unless on (service_name, error_fingerprint) (
-              sum by (service_name, error_fingerprint) (
-                count_over_time({service_name=~".+"} | errors | fingerprint [1h]))
-              < on (service_name) group_left () count by (service_name) (
-                sum by (service_name, error_fingerprint) (
-                  count_over_time({service_name=~".+"} | errors | fingerprint [1h] offset 2m))
-                unless sum by (service_name, error_fingerprint) (
-                  count_over_time({service_name=~".+"} | errors | fingerprint [7d] offset 62m))
-              ) / 10)
-
-            # Known errors.
-            unless on (service_name, error_fingerprint) sum by (service_name, error_fingerprint) (
-              count_over_time({service_name=~".+"} | errors | fingerprint [7d] offset 1h))
-
-            # On a service's first day, an error must have begun in the last 5 minutes, and be too frequent there to be chance.
-            unless on (service_name, error_fingerprint) ((
-              sum by (service_name, error_fingerprint) (
-                count_over_time({service_name=~".+"} | errors | fingerprint [55m] offset 5m))
-              or (sum by (service_name) (count_over_time({service_name=~".+"} [5m]))
-                  / sum by (service_name) (count_over_time({service_name=~".+"} [1d])))
-                ^ on (service_name) group_right () sum by (service_name, error_fingerprint) (
-                  count_over_time({service_name=~".+"} | errors | fingerprint [5m])) > 0.00001
-              ) unless on (service_name) sum by (service_name) (count_over_time({service_name=~".+"} [6d] offset 22h))))
+          new_errors({service_name=~".+"} [1h])
         keep_firing_for: 1h
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.service_name }} logs a new error: {{ $labels.error_title }}'
+          summary: '{{ $labels.service_name }} logs {{ if $labels.error_resolved }}a resolved error again{{ else }}a new error{{ end }}: {{ $labels.error_title }}'

@@ -126,7 +126,7 @@ struct ErrorFields {
     private mutating func decode(_ escaped: LineText) {
         value.removeAll(keepingCapacity: true)
         colorless.removeAll(keepingCapacity: true)
-        LogfmtScanner.decode(escaped.base, escaped.indices, into: &value)
+        LogfmtScanner.decode(escaped.base, escaped.startIndex..<escaped.endIndex, into: &value)
         if value.contains(0x1B), value.withUnsafeBytes({ Decolorizer.strip($0, into: &colorless) }) { swap(&value, &colorless) }
     }
 }

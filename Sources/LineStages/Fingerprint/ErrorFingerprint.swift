@@ -44,7 +44,7 @@ public struct ErrorFingerprint: Sendable {
         var stripped: [UInt8] = []
         swap(&stripped, &colorless)
         stripped.removeAll(keepingCapacity: true)
-        if line.contains(0x1B) && Decolorizer.strip(line, into: &stripped) {
+        if line[...].contains(0x1B) && Decolorizer.strip(line, into: &stripped) {
             stripped.withUnsafeBytes { identify($0[...]) }
         } else {
             identify(line[...])

@@ -34,7 +34,7 @@ struct ErrorGroup {
         if isOneLine && text.trimmed.begins("at ") && !trace.isEmpty { return set("a stack frame without its exception") }
         if isOneLine && text.cut(at: "\\n") != nil {
             unescaped.removeAll(keepingCapacity: true)
-            LogfmtScanner.decode(text.base, text.indices, into: &unescaped)
+            LogfmtScanner.decode(text.base, text.startIndex..<text.endIndex, into: &unescaped)
             unescaped.withUnsafeBytes { trace.read($0[...]) }
         }
         if needsPattern { pattern.append(message: text, hasHeader: true) }

@@ -53,11 +53,17 @@ public struct TombstonedSnapshot: LogSnapshot {
     public func extents(in time: TimeRange) -> [StoredExtent] { inner.extents(in: time) }
 
     public func scan(_ request: ScanRequest, _ hints: ScanHints) throws(StorageError) -> any LogScan {
+        var hints = hints
+        if let accepts = hints.usesErrorIndex {
+            let tests = try tombstones.map { (tombstone) throws(StorageError) in try tombstone.errorTest(for: request, in: inner) }
+            hints.usesErrorIndex = { stream, time in accepts(stream, time) && !tests.contains { $0(stream, time) } }
+        }
         let plain = try inner.scan(request, hints)
         guard let (concerning, eraser) = try covering(request.time, plain.streams) else { return plain }
         // What filters cover is told from whole rows only.
-        let scan = try inner.scan(request, eraser.needsRows ? .wholeRows(at: hints.times) : hints.ofColumnsOnly)
-        return TombstonedScan(scan, concerning, eraser)
+        var rowHints = eraser.needsRows ? .wholeRows(at: hints.times) : hints.ofColumnsOnly
+        rowHints.usesErrorIndex = hints.usesErrorIndex
+        return TombstonedScan(try inner.scan(request, rowHints), concerning, eraser)
     }
 
     /// Tombstones of that time, and what finds the rows they cover; nil where nothing that lies there is covered.
@@ -78,20 +84,6 @@ public struct TombstonedSnapshot: LogSnapshot {
         do throws(QueryError) { return try RowEraser(tombstones, streams: streams) } catch {
             throw StorageError(.unavailable, "cannot apply a delete request: \(error.message)")
         }
-    }
-}
-
-extension TimeRange {
-    /// What is left of this range without those.
-    fileprivate func gaps(between ranges: [TimeRange]) -> [TimeRange] {
-        var gaps: [TimeRange] = []
-        var start = self.start
-        for range in ranges.sorted(by: { $0.start < $1.start }) {
-            if range.start > start { gaps.append(TimeRange(start: start, end: min(range.start, end))) }
-            start = max(start, range.end)
-        }
-        if start < end { gaps.append(TimeRange(start: start, end: end)) }
-        return gaps.filter { !$0.isEmpty }
     }
 }
 
@@ -128,6 +120,7 @@ struct TombstonedScan: LogScan {
     var streams: StreamList { inner.streams }
     var units: [ScanUnit] { inner.units }
     var planning: QueryStatistics { inner.planning }
+    var indexedErrors: [ErrorIndex] { inner.indexedErrors }
 
     func readAhead(mayStopEarly: Bool) -> (any UnitReadAhead)? { inner.readAhead(mayStopEarly: mayStopEarly) }
 

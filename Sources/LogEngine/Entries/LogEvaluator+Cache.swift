@@ -20,17 +20,17 @@ extension LogEvaluator {
             found = try await entries(in: request.time, limit: request.limit)
             if context.statistics.linesProcessed < parts.rowsMin { return found }
         }
-        let time = completeTime(of: found).intersection(TimeRange(start: history.keptSince, end: .max))
+        let time = completeTime(of: found)
         if !time.isEmpty && context.statistics.warnings.isEmpty {
-            parts.offer(.entries(KeptEntries(time: time, mark: history.mark, findings: found)), for: question)
+            parts.offer(.entries(KeptEntries(time: time, version: history.version, findings: found)), for: question)
         }
         return found
     }
 
     private func validTime(of held: KeptEntries, _ history: SnapshotHistory) -> TimeRange? {
-        let unchanged = TimeRange(start: history.keptSince, end: history.arrivals.oldest(since: held.mark))
-        let time = held.time.intersection(unchanged).intersection(request.time)
-        return time.isEmpty ? nil : time
+        let wanted = held.time.intersection(request.time)
+        let valid = history.unchanged(since: held.version).map(wanted.intersection).filter { !$0.isEmpty }
+        return valid.max { $0.end.saturatingSubtract($0.start) < $1.end.saturatingSubtract($1.start) }
     }
 
     private func entries(around known: TimeRange, _ held: LogFindings) async throws(QueryError) -> LogFindings {

@@ -14,6 +14,10 @@ struct MetricEvaluator {
         case .constantVector(let number):
             return .series(try kept([StepSeries(labels: Labels(), repeating: number, count: grid.count)], of: 0))
         case .range: return .series(try await collected(plan))
+        case .newErrors(let counts):
+            let all = try await collected(.range(counts))
+            let news = NewErrors(counts, grid: grid, context: context)
+            return .series(try kept(try await news.chosen(among: all), of: all.byteCount))
         case .binary where batchOperator(of: plan) != nil: return .series(try await collected(plan))
         case .vector(let aggregation, let inner): return .series(try await vector(aggregation, inner, isResult: isResult))
         case .function(let function, let inner):
@@ -72,7 +76,7 @@ struct MetricEvaluator {
             return ({ (batch) throws(QueryError) in try Self.series(of: try apply(operation, .series(batch), .number(number))) }, inner)
         case .binary(let operation, .literal(let number), let inner) where !inner.ranges.isEmpty:
             return ({ (batch) throws(QueryError) in try Self.series(of: try apply(operation, .number(number), .series(batch))) }, inner)
-        case .range, .literal, .constantVector, .vector, .binary: return nil
+        case .range, .newErrors, .literal, .constantVector, .vector, .binary: return nil
         }
     }
 

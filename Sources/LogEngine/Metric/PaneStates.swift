@@ -32,8 +32,6 @@ protocol GroupStates: Sendable {
 
 /// How encoded states enter another grid.
 struct PaneMapping {
-    /// Whether their samples are taken out instead of added.
-    var subtracts = false
     /// Nil drops the pane.
     var target: (_ pane: Int) -> Int? = { $0 }
 }
@@ -126,10 +124,9 @@ struct PaneStates<State: Accumulator>: Sendable {
     mutating func merge(_ reader: inout ByteReader, into group: Int?, _ mapping: PaneMapping) throws(FormatError) {
         for _ in 0..<(try reader.elementCount()) {
             let pane = mapping.target(try reader.wholeNumber())
-            let decoded = try State(&reader)
+            let state = try State(&reader)
             guard let group, let pane else { continue }
             guard pane < grid.count else { throw FormatError(.invalid("pane \(pane)"), at: reader.offset) }
-            guard let state = mapping.subtracts ? decoded.inverse : decoded else { preconditionFailure("this state has no inverse") }
             update(group, pane) { $0.merge(state) }
         }
     }

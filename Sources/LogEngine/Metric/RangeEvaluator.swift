@@ -60,23 +60,18 @@ struct RangeEvaluator: Sendable {
     }
 
     func evaluateGroups(into consume: ([StepSeries]) throws(QueryError) -> Void) async throws(QueryError) {
-        let moving = moving
         // What comes from the cache is no part of the query's own memory.
         let cached = Reservation(in: context.budget.overhead)
         defer { withExtendedLifetime(cached) {} }
-        if let groups = moving == nil ? try await cachedPanes() : try await moving?.movedCounts() {
+        if let groups = try await cachedPanes() {
             cached.charge(groups.byteCount)
             return try evaluate(groups, into: consume)
         }
-        var gatherer = moving ?? self
+        var gatherer = self
         var hashes: ClosedRange<UInt64>? = .min ... .max
         while let current = hashes {
             var all = RangePartial(gatherer.table, hashes: current, bytesMax: context.groupBytesMax)
-            if moving == nil {
-                try await gatherer.gather(aggregation.times(start: grid.start, end: grid.end), into: &all)
-            } else {
-                try await gatherer.countAnew(into: &all)
-            }
+            try await gatherer.gather(aggregation.times(start: grid.start, end: grid.end), into: &all)
             // Series that have been passed on cannot be taken back.
             gatherer.memoryCeiling = nil
             try evaluate(all.groups, into: consume)
@@ -177,6 +172,16 @@ struct RangeEvaluator: Sendable {
             context.release(counted.reserved)
             workers.append(counted.worker)
         }
+        if let indexed = plan.indexedErrors, !scan.indexedErrors.isEmpty {
+            var filtering = self
+            filtering.plan.pipeline = indexed.filters
+            var worker = try filtering.worker()
+            for index in scan.indexedErrors {
+                let (batch, streams) = indexed.rows(of: index, in: scan.streams)
+                try worker.pipeline.run(batch, streams: streams, into: &worker.sink)
+            }
+            try merge(&worker.sink)
+        }
         for index in workers.indices {
             context.add(workers[index].pipeline, passed: workers[index].sink.passed)
             try merge(&workers[index].sink)
@@ -239,7 +244,6 @@ struct RangeEvaluator: Sendable {
             if group % Self.groupsPerCheck == 0 { try context.check() }
             var series: StepSeries
             if grid.isInstant {
-                // The table of a moving window has the result at its last point.
                 guard let value = states.lastValue(of: group), best?.admit(value, at: 0) != false else { continue }
                 series = StepSeries(labels: Labels(), repeating: value, count: 1)
             } else {

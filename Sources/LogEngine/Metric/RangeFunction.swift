@@ -36,7 +36,7 @@ extension RangeAggregation {
         switch operation {
         case .rate where unwrap == nil: return RangeFunction(RowCountStates.self, whole: .sum) { Double($0.rows) / $1.seconds }
         case .rate, .bytesRate: return RangeFunction(ValueSumStates.self, whole: .sum) { $0.sum / $1.seconds }
-        case .countOverTime: return RangeFunction(RowCountStates.self, whole: .sum) { state, _ in Double(state.rows) }
+        case .countOverTime, .newErrors: return RangeFunction(RowCountStates.self, whole: .sum) { state, _ in Double(state.rows) }
         case .absentOverTime: return RangeFunction(RowCountStates.self) { _, _ in 1 }
         case .sumOverTime, .bytesOverTime: return RangeFunction(ValueSumStates.self, whole: .sum) { state, _ in state.sum }
         case .avgOverTime: return RangeFunction(ValueSumStates.self) { state, _ in state.sum / Double(state.count) }

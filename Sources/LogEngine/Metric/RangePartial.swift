@@ -25,8 +25,6 @@ struct RangePartial: Sendable {
         self.bytesMax = bytesMax
     }
 
-    var hasAllGroups: Bool { hashes == .min ... .max }
-
     /// The hashes for the next pass, as many as in this one; nil after the last pass.
     var nextHashes: ClosedRange<UInt64>? {
         guard hashes.upperBound < .max else { return nil }

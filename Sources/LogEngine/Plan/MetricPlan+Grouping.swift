@@ -58,7 +58,7 @@ extension MetricPlan {
             guard vector.operation == operation else { return nil }
             let pushed = try inner.pushing(VectorReduction.grouping(vector).regrouped(grouping), of: operation)
             return pushed.map { .vector(vector, $0) }
-        case .literal, .constantVector, .binary: return nil
+        case .literal, .constantVector, .binary, .newErrors: return nil
         }
     }
 

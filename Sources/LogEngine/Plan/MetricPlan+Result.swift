@@ -10,7 +10,7 @@ extension MetricPlan {
     /// - Parameter result: series that differ under this grouping stay different up to the query's result.
     private func pruning(result: SeriesGrouping?) -> MetricPlan {
         switch self {
-        case .literal, .constantVector: return self
+        case .literal, .constantVector, .newErrors: return self
         case .range(var range):
             range.resultGrouping = result
             return .range(range)

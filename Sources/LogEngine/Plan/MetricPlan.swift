@@ -5,6 +5,8 @@ indirect enum MetricPlan: Sendable {
     case literal(Double)
     case constantVector(Double)
     case range(RangePlan)
+    /// Chooses among these counts of errors.
+    case newErrors(RangePlan)
     case vector(VectorAggregation, MetricPlan)
     case function(SeriesFunction, MetricPlan)
     case binary(BinaryOperation, MetricPlan, MetricPlan)
@@ -14,6 +16,10 @@ indirect enum MetricPlan: Sendable {
         switch query {
         case .literal(let number): self = .literal(number)
         case .constantVector(let number): self = .constantVector(number)
+        case .range(let range) where range.operation == .newErrors:
+            var counts = try RangePlan(range.errorCounts, by: ErrorLabel.identifying, passes: passes)
+            counts.findsNewErrors = true
+            self = .newErrors(counts)
         case .range(let range):
             // Labels do not matter where the question is whether there are any rows.
             let grouping = range.isAbsence ? .by([]) : SeriesGrouping(range.grouping)
@@ -32,7 +38,7 @@ indirect enum MetricPlan: Sendable {
 
     private static func vector(_ vector: VectorAggregation, named: [String], passes: Set<PlanPass>) throws(QueryError) -> MetricPlan {
         let grouping = VectorReduction.grouping(vector)
-        if case .range(let range) = vector.inner {
+        if case .range(let range) = vector.inner, range.operation != .newErrors {
             let own = SeriesGrouping(range.grouping)
             if range.function.whole == vector.operation && !own.showsErrors {
                 // A sum of sums is one sum.
@@ -57,7 +63,7 @@ indirect enum MetricPlan: Sendable {
     /// Whether the order of an instant result comes from a `sort` or `sort_desc`.
     var isSorted: Bool {
         switch self {
-        case .literal, .constantVector, .range: false
+        case .literal, .constantVector, .range, .newErrors: false
         case .function(_, let inner): inner.isSorted
         case .binary(_, let left, let right): left.isSorted || right.isSorted
         case .vector(let aggregation, let inner):
@@ -72,7 +78,7 @@ indirect enum MetricPlan: Sendable {
     var ranges: [RangePlan] {
         switch self {
         case .literal, .constantVector: []
-        case .range(let range): [range]
+        case .range(let range), .newErrors(let range): [range]
         case .vector(_, let inner), .function(_, let inner): inner.ranges
         case .binary(_, let left, let right): left.ranges + right.ranges
         }

@@ -42,11 +42,15 @@ struct PlanText {
             add("operator \(binary.op.rawValue)", depth)
             add(left, depth + 1)
             add(right, depth + 1)
+        case .newErrors(let counts):
+            add("new_errors", depth)
+            add(.range(counts), depth + 1)
         case .range(let range):
             let aggregation = range.aggregation
             let notes = [
                 aggregation.countedLabel.map { "of \($0)" },
                 aggregation.unwrap.map { "unwrap \($0.label)" }, range.countsFromIndex ? "from per-minute counts where possible" : nil,
+                range.indexedErrors == nil ? nil : "from the error index where possible",
                 traces.first?.usedCache == true ? "partly from the result cache" : nil, range.isCacheable ? nil : "not cacheable",
                 traces.first.flatMap { $0.extraPasses > 0 ? "groups in \($0.extraPasses + 1) passes" : nil },
             ]

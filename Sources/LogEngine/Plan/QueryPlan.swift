@@ -13,6 +13,9 @@ public struct QueryPlan: Sendable {
         case instant(MetricPlan, StepGrid)
     }
 
+    /// What a rule is expected to read of a window whose rest is in the result cache.
+    private static let uncachedRange = 120 * Timestamp.nanosecondsPerSecond
+
     let root: Root
     let query: Query
     let passes: Set<PlanPass>
@@ -73,8 +76,9 @@ public struct QueryPlan: Sendable {
                 if pipeline.scanHints.readsLines(for: pipeline.request(.all)) { detail = .lines }
             }
             let times = plan.ranges.map { $0.aggregation.times(start: grid.start, end: grid.end) }
-            return RowDemand(
-                selections: selections, in: TimeRange(start: times.map(\.start).min() ?? 0, end: times.map(\.end).max() ?? 0), detail)
+            let histories = plan.ranges.filter(\.findsNewErrors).map { RowDemand.Selection($0.aggregation.log.matchers) }
+            let start = histories.isEmpty ? times.map(\.start).min() ?? 0 : .min
+            return RowDemand(selections: selections + histories, in: TimeRange(start: start, end: times.map(\.end).max() ?? 0), detail)
         }
     }
 
@@ -113,7 +117,9 @@ public struct QueryPlan: Sendable {
             return sum + (try bytes(pipeline, request.time, order: request.order, limit: limit))
         case .range(let plan, let grid), .instant(let plan, let grid):
             for range in plan.ranges {
-                sum = min(1 << 60, sum + (try bytes(range.pipeline, range.aggregation.times(start: grid.start, end: grid.end))))
+                var aggregation = range.aggregation
+                if limits.isRecurring && range.isCacheable { aggregation.range = min(aggregation.range, Self.uncachedRange) }
+                sum = min(1 << 60, sum + (try bytes(range.pipeline, aggregation.times(start: grid.start, end: grid.end))))
             }
             return sum
         }

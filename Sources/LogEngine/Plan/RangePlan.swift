@@ -16,6 +16,10 @@ struct RangePlan: Sendable {
     var resultGrouping: SeriesGrouping?
     /// The `topk` or `bottomk` without a grouping that is directly around it.
     var best: (count: Int, greatest: Bool)?
+    /// Set if segments need not be read where they have an error index.
+    private(set) var indexedErrors: IndexedErrors?
+    /// `new_errors` is around it, which also depends on all earlier lines.
+    var findsNewErrors = false
     /// Whether series have all labels of streams and metadata, although the pipeline is planned only for those that its stages write.
     private var readsStoredLabels = false
     private let kept: SeriesGrouping
@@ -57,6 +61,15 @@ struct RangePlan: Sendable {
             var names = RowNames()
             _ = try UnwrapStage(unwrap, names: &names)
         }
+        if aggregation.countsRows, !aggregation.countsBytes, case .by(let names) = grouping {
+            indexedErrors = try IndexedErrors(aggregation.log, reading: names, for: demand, passes: passes)
+            pipeline.scanHints.usesErrorIndex = indexedErrors?.accepts
+        }
+    }
+
+    /// The plan of `sum by (names)` around it.
+    init(_ aggregation: RangeAggregation, by names: [String], passes: Set<PlanPass>) throws(QueryError) {
+        try self.init(aggregation, grouping: .by(names), kept: .by(names), named: names, passes: passes)
     }
 
     /// The same rows and errors in coarser series; nil if a grouping by error labels would change which rows fail the query.

@@ -1,12 +1,10 @@
 import LineStages
+import LogQL
 
 /// `fingerprint`: sets the labels that identify and describe the error in the line.
 struct FingerprintStage: PipelineStage {
-    private static let fingerprintLabel = "error_fingerprint"
-    private static let titleLabel = "error_title"
-
     let effects = StageEffects(
-        reads: NameSet(ErrorFingerprint.Attribute.allCases.map(\.rawValue)), changes: NameSet([fingerprintLabel, titleLabel]),
+        reads: NameSet(ErrorFingerprint.Attribute.allCases.map(\.rawValue)), changes: NameSet([ErrorLabel.fingerprint, ErrorLabel.title]),
         readsLine: true)
     private let attributes: [(attribute: ErrorFingerprint.Attribute, name: Int32)]
     private let fingerprintName: Int32
@@ -14,8 +12,8 @@ struct FingerprintStage: PipelineStage {
 
     init(names: inout RowNames) {
         attributes = ErrorFingerprint.Attribute.allCases.map { ($0, names.number($0.rawValue)) }
-        fingerprintName = names.number(Self.fingerprintLabel)
-        titleName = names.number(Self.titleLabel)
+        fingerprintName = names.number(ErrorLabel.fingerprint)
+        titleName = names.number(ErrorLabel.title)
     }
 
     func run(_ row: inout PipelineRow, _ names: inout RowNames) -> Bool {

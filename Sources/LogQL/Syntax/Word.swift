@@ -59,6 +59,7 @@ enum Word: String, CaseIterable {
     case sortDesc = "sort_desc"
     case approxTopk = "approx_topk"
     case approxCountDistinct = "approx_count_distinct"
+    case newErrors = "new_errors"
     case abs, ceil, floor, round
     case clampMin = "clamp_min"
     case clampMax = "clamp_max"

@@ -43,6 +43,7 @@ public struct RangeAggregation: Equatable, Sendable {
         case firstOverTime = "first_over_time"
         case lastOverTime = "last_over_time"
         case approxCountDistinct = "approx_count_distinct"
+        case newErrors = "new_errors"
     }
 
     public var operation: Operation

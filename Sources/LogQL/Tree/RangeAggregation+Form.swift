@@ -17,7 +17,7 @@ extension RangeAggregation.Operation {
 
     public var form: Form {
         switch self {
-        case .countOverTime, .bytesOverTime, .bytesRate: Form(unwrap: .never)
+        case .countOverTime, .bytesOverTime, .bytesRate, .newErrors: Form(unwrap: .never)
         case .rate, .absentOverTime: Form(unwrap: .optional)
         case .sumOverTime, .rateCounter: Form(unwrap: .always)
         case .avgOverTime, .minOverTime, .maxOverTime, .stddevOverTime, .stdvarOverTime, .firstOverTime, .lastOverTime:

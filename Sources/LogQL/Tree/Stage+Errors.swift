@@ -1,6 +1,39 @@
 import LogModel
 
+/// The labels that name a group of errors.
+public enum ErrorLabel {
+    public static let service = "service_name"
+    public static let fingerprint = "error_fingerprint"
+    public static let title = "error_title"
+    /// Of a result of `new_errors` that has come back: when it was resolved.
+    public static let resolved = "error_resolved"
+    public static let identifying = [service, fingerprint, title]
+}
+
+extension LogQuery {
+    /// Its errors with their fingerprints, which no other stage can affect.
+    public var errors: LogQuery {
+        var others = stages.filter { $0 != .errors && $0 != .fingerprint }
+        while others.last?.onlyFormats == true { others.removeLast() }
+        return LogQuery(matchers: matchers, stages: [.errors, .fingerprint] + others)
+    }
+}
+
+extension RangeAggregation {
+    /// The counts among which `new_errors` chooses.
+    public var errorCounts: RangeAggregation { RangeAggregation(operation: .countOverTime, log: log.errors, range: range, offset: offset) }
+}
+
 extension Stage {
+    public static let errors = Stage.search(.errors)
+
+    fileprivate var onlyFormats: Bool {
+        switch self {
+        case .lineFormat, .labelFormat, .drop, .keep: true
+        default: false
+        }
+    }
+
     private static let levelName = "detected_level"
     /// A label keeps the names that detection does not translate.
     private static let harmlessLevels = "(?i)trace|debug|info|informational|notice"

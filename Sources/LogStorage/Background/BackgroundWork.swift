@@ -7,7 +7,7 @@ import LogWAL
 import ObjectStores
 import Synchronization
 
-/// The store's background threads: flush, merge, catalog checks, garbage collection and the polling of peers for tails.
+/// The store's background threads: flush, merge, error indexes, catalog checks, garbage collection and the polling of peers for tails.
 struct BackgroundWork: Sendable {
     let state: Monitor<StoreState>
     let committer: LogCommitter
@@ -32,6 +32,7 @@ struct BackgroundWork: Sendable {
     func start(_ tails: Tails) {
         runLoop(givesWay: true, flushPass)
         runLoop(givesWay: true, counted(.compaction, mergePass))
+        if options.indexErrors != nil { runLoop(givesWay: true, errorIndexPass) }
         runLoop(counted(.catalog, catalogPass))
         runLoop(counted(.collection, collectionPass))
         if cluster.node > 0 { runLoop(tails.pollPeers) }
@@ -169,6 +170,21 @@ struct BackgroundWork: Sendable {
         let now = clock.now()
         let isOld = state.withLock { state in state.wal.active.since.map { now - $0 >= options.headAgeMax } ?? false }
         if isOld { committer.seal {} }
+    }
+
+    /// Indexes the errors of one segment, or waits for a new one. Returns false when the store stops.
+    private func errorIndexPass() -> Bool {
+        let totals = state.withLock { $0.segments.index.totals }
+        do {
+            if try !merger.errorIndexer.indexNext() {
+                _ = state.wait(nanoseconds: options.maintenanceInterval) { $0.stopping || $0.segments.index.totals != totals ? true : nil }
+            }
+        } catch {
+            if state.withLock({ $0.stopping }) { return false }
+            report(StorageEvent(.warning, "cannot write an error index, retrying", ["error": "\(error)"]))
+            for _ in 0..<Erasure.passesMax where pause() {}
+        }
+        return !state.withLock { $0.stopping }
     }
 
     /// Drops what has expired, merges what is due. Answers false when the store stops.

@@ -213,17 +213,20 @@ final class GarbageCollector: Sendable {
         report(StorageEvent(.warning, message, ["file": name, "kept": try copy(bytes)]))
     }
 
-    // MARK: label summaries
+    // MARK: derived data
 
-    /// Deletes the summaries of days whose segments have changed. They are derived data, so a mistake costs only time.
+    /// Deletes the label summaries and error indexes whose segments have changed. They are derived data, so a mistake costs only time.
     func deleteStaleSummaries() throws {
-        if catalog.objects.isLocal { return }
-        let stored = try segments.list(LabelSummaries.prefix)
-        if stored.isEmpty { return }
+        let summaries = catalog.objects.isLocal ? [] : try segments.list(LabelSummaries.prefix).filter(LabelSummaries.isName)
+        let indexes = try segments.list(ErrorIndexObject.prefix)
+        if summaries.isEmpty && indexes.isEmpty { return }
         try following.follow()
-        let tenants = catalog.state.withLock { $0.segments.index.tenants }
-        let current = Set(tenants.values.joined().lazy.filter(LabelSummaries.isWorthwhile).map(LabelSummaries.name))
-        for name in stored where LabelSummaries.isName(name) && !current.contains(name) { try segments.delete(name) }
+        let index = catalog.state.withLock { $0.segments.index }
+        let days = index.tenants.values.joined().filter(LabelSummaries.isWorthwhile)
+        let current = Set(days.map(LabelSummaries.name) + index.map(ErrorIndexObject.name))
+        let staleIndexes = indexes.filter { ErrorIndexObject.finishedName($0).map(current.contains) == false }
+        for name in summaries.filter({ !current.contains($0) }) + staleIndexes { try segments.delete(name) }
+        if !staleIndexes.isEmpty { try segments.syncDeletions(in: ErrorIndexObject.prefix) }
     }
 
     // MARK: segments

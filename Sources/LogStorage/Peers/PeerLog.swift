@@ -46,7 +46,7 @@ extension LogPlace {
 /// What the peers had acknowledged and not flushed when a query came, as far as it needs it.
 public struct PeerRows: Sendable {
     var logs: [UInt64: PeerLog] = [:]
-    /// See ``SnapshotHistory/mark``.
+    /// The mark of the snapshot's ``SnapshotHistory/Version``.
     var mark: UInt64?
     /// Why entries may be missing.
     public internal(set) var failure: StorageError?

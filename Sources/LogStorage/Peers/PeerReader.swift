@@ -217,9 +217,9 @@ final class PeerReader: Sendable {
         log.end = max(log.end, end)
         fetch.logs[peer.node] = log
         // Only what cached results are made of counts as an arrival.
-        guard !request.isTail, request.demand.detail > .streams, request.demand.limit == nil,
-            let oldest = pieces.compactMap({ $0.entries.columns.timestamps.min() }).min()
-        else { return }
-        state.withLock { $0.subscribers.noteArrival(oldest: oldest, tenant: request.tenant) }
+        guard !request.isTail, request.demand.detail > .streams, request.demand.limit == nil else { return }
+        state.withLock { state in
+            for piece in pieces { state.subscribers.noteArrival(piece.entries, tenant: request.tenant) }
+        }
     }
 }

@@ -2,6 +2,7 @@ import LogCatalog
 import LogHead
 import LogModel
 import LogRetention
+import LogScan
 import LogSegments
 
 /// The in-memory state of a store. Each part maintains its own invariants; they share one lock because a query needs one consistent view of
@@ -72,15 +73,14 @@ struct StoreState {
             unretired += removed.filter { [node = cluster.node] in OtherServer.node(ofSegment: $0.id) == node }
         }
         if isFlush { return }
-        // Cached query results stay valid only if the tenant has exactly the same entries, as after a local merge.
         let (before, after) = (Dictionary(grouping: removed, by: \.tenant), Dictionary(grouping: added, by: \.tenant))
-        let rows = { (records: [SegmentRecord]?) in (records ?? []).reduce(0) { $0 + $1.rows } }
         for tenant in Set(before.keys).union(after.keys) {
-            let new = after[tenant] ?? []
-            let isMerge = before[tenant].map { old in new.contains { $0.level > old[0].level } }
-            if isMerge == false { subscribers.forgetArrivals(of: [tenant]) }
-            if isMerge == true && new.count == 1 && rows(new) == rows(before[tenant]) { continue }
-            for record in new { subscribers.noteArrival(oldest: record.firstTime, tenant: tenant) }
+            let (old, new) = (before[tenant] ?? [], after[tenant] ?? [])
+            // Cached query results stay valid where the tenant has exactly the same entries, as after a merge.
+            let isMerge = new.count == 1 && old.allSatisfy { $0.level < new[0].level } && new[0].rows == old.reduce(0) { $0 + $1.rows }
+            if isMerge { continue }
+            let unchanged = TimeRange.all.gaps(between: (old + new).map(\.time))
+            for time in TimeRange.all.gaps(between: unchanged) { subscribers.noteChange(in: time, tenant: tenant) }
         }
     }
 }

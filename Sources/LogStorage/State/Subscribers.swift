@@ -3,7 +3,12 @@ import LogScan
 
 extension LogStore {
     /// Returns the current position in the tenant's ``Arrivals``, which are recorded from now on.
-    public func arrivalMark(of tenant: String) -> UInt64 { state.withLock { $0.subscribers.watchArrivals(of: tenant).mark } }
+    public func arrivalMark(of tenant: String) -> UInt64 {
+        state.withLock { state in
+            _ = state.subscribers.watchArrivals(of: tenant)
+            return state.subscribers.mark
+        }
+    }
 }
 
 /// The live tails and cached query results that have to learn of new entries.
@@ -12,7 +17,7 @@ struct Subscribers {
     var followers: [String: [BatchFeed]] = [:]
     private var arrivals: [String: Arrivals] = [:]
     /// Grows with each push.
-    private var mark: UInt64 = 0
+    private(set) var mark: UInt64 = 0
 
     /// Of so many tenants it is known what comes.
     private static let watchedMost = 1000
@@ -27,27 +32,19 @@ struct Subscribers {
     }
 
     mutating func noteArrival(_ entries: PushedEntries, tenant: String) {
-        if arrivals[tenant] != nil, let oldest = entries.columns.timestamps.min() {
-            noteArrival(oldest: oldest, tenant: tenant)
-        } else {
-            mark += 1
-        }
+        mark += 1
+        arrivals[tenant]?.add(times: entries.columns.timestamps, mark: mark)
     }
 
-    mutating func noteArrival(oldest: Timestamp, tenant: String) {
+    /// Entries in this time were added or removed.
+    mutating func noteChange(in time: TimeRange, tenant: String) {
         mark += 1
-        arrivals[tenant]?.add(oldest: oldest, mark: mark)
+        arrivals[tenant]?.add(time, mark: mark)
     }
 
     /// Entries have come: whoever reads along gets them. Readers that wait are to be resumed behind the lock.
     mutating func tell(_ entries: PushedEntries, tenant: String) -> [CheckedContinuation<Void, Never>] {
         noteArrival(entries, tenant: tenant)
         return (followers[tenant] ?? []).compactMap { $0.publish(entries) }
-    }
-
-    /// What was there has changed, other than by what came: what was known of it is worth nothing.
-    mutating func forgetArrivals(of tenants: some Sequence<String>) {
-        mark += 1
-        for tenant in tenants { arrivals[tenant] = nil }
     }
 }

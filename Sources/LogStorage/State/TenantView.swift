@@ -54,7 +54,9 @@ public struct TenantView: Sendable {
         let (before, after) = (peerLogs[..<earlier].map(\.head).filter { !$0.streams.isEmpty }, peerLogs[earlier...].map(\.head))
         (heads, earlierHeads) = (before + heads + after.filter { !$0.streams.isEmpty }, before.count)
         if gaps.isCacheable {
-            history = SnapshotHistory(tenant: tenant, arrivals: arrivals, mark: peers.mark ?? arrivals.mark, keptSince: horizon.lastStart)
+            history = SnapshotHistory(
+                tenant: tenant, arrivals: arrivals, mark: peers.mark ?? arrivals.mark, now: now, retentionStarts: horizon.periodStarts
+            ).variant([Int(horizon.checksum)])
         }
         if let unindexed { noteHeadRead = HeadIndexer.request(unindexed, of: tenant, in: store.state) }
     }

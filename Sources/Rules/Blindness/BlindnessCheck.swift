@@ -7,12 +7,12 @@ public struct LineProbe: Sendable {
 
     /// The newest lines of a query, in ascending order.
     let newest: @Sendable (LogQuery, TimeRange, _ limit: Int) async throws -> [Line]
-    /// No matchers select all streams.
-    let streams: @Sendable ([Matcher], TimeRange) async throws -> [Labels]
+    /// No matchers select all streams. Returns nil if they are too many to compare.
+    let streams: @Sendable ([Matcher], TimeRange) async throws -> [Labels]?
 
     public init(
         newest: @escaping @Sendable (LogQuery, TimeRange, _ limit: Int) async throws -> [Line],
-        streams: @escaping @Sendable ([Matcher], TimeRange) async throws -> [Labels]
+        streams: @escaping @Sendable ([Matcher], TimeRange) async throws -> [Labels]?
     ) {
         self.newest = newest
         self.streams = streams
@@ -92,7 +92,7 @@ public struct BlindnessCheck: Sendable {
 
     private mutating func neverSeen(_ dependency: Dependency) async throws -> Blindness? {
         if dependency.use == .selector {
-            let streams = try await streams(otherMatchers(of: dependency), through: now)
+            let streams = try await streams(otherMatchers(of: dependency), through: now) ?? []
             let isMissing = !streams.isEmpty && !streams.contains { $0.has(dependency.name) }
             return isMissing ? Blindness(name: dependency.name, kind: .label) : nil
         }
@@ -105,7 +105,7 @@ public struct BlindnessCheck: Sendable {
         let later = try await newest(dependency.population, after: lastSeen, through: now, limit: Self.laterMax)
         guard later.count >= Self.evidenceMin, later[later.count - 1].time - lastSeen >= patience else { return nil }
         guard let (share, carriers) = try await commonness(of: dependency, lastSeen: lastSeen) else { return nil }
-        let older = try await olderStreams(dependency.population.matchers, than: dependency, lastSeen: lastSeen)
+        guard let older = try await olderStreams(dependency.population.matchers, than: dependency, lastSeen: lastSeen) else { return nil }
         let services = Set(carriers.map { $0["service_name"] })
         let lacking = later.filter {
             carriers.contains($0.stream) || !older.contains($0.stream) && services.contains($0.stream["service_name"])
@@ -154,10 +154,10 @@ public struct BlindnessCheck: Sendable {
     private mutating func lostLabel(_ dependency: Dependency, lastSeen: Timestamp) async throws -> Blindness? {
         let name = dependency.name
         let others = otherMatchers(of: dependency)
-        let current = try await streams(others, after: lastSeen, through: now)
+        let current = try await streams(others, after: lastSeen, through: now) ?? []
         let unlabelled = current.filter { !$0.has(name) }
         if unlabelled.isEmpty { return nil }
-        let matched = try await streams(dependency.population.matchers, after: lastSeen - Self.rolloutTime, through: lastSeen)
+        let matched = try await streams(dependency.population.matchers, after: lastSeen - Self.rolloutTime, through: lastSeen) ?? []
         func rest(_ stream: Labels) -> Labels { Labels(stream.pairs.filter { $0.name != name && $0.name != "service_name" }) }
         let oldRests = Set(matched.map(rest)).subtracting(current.filter { $0.has(name) }.map(rest)).subtracting([Labels()])
         let oldValues = Set(matched.compactMap { $0[name] })
@@ -169,22 +169,22 @@ public struct BlindnessCheck: Sendable {
             return isRenamed || isDroppedEverywhere || oldRests.contains(rest(stream))
         }
         if successors.isEmpty { return nil }
-        let older = try await olderStreams(others, than: dependency, lastSeen: lastSeen)
+        guard let older = try await olderStreams(others, than: dependency, lastSeen: lastSeen) else { return nil }
         return successors.allSatisfy(older.contains) ? nil : Blindness(name: name, kind: .label, lastSeen: lastSeen)
     }
 
     /// The streams that existed beside those with the name, and so are not their successors.
-    private mutating func olderStreams(_ matchers: [Matcher], than dependency: Dependency, lastSeen: Timestamp) async throws -> Set<Labels>
+    private mutating func olderStreams(_ matchers: [Matcher], than dependency: Dependency, lastSeen: Timestamp) async throws -> Set<Labels>?
     {
         let hasHistory = try await !newest(dependency.carriers, through: lastSeen - 2 * Self.rolloutTime).isEmpty
-        return Set(try await streams(matchers, through: hasHistory ? lastSeen - Self.rolloutTime : lastSeen))
+        return try await streams(matchers, through: hasHistory ? lastSeen - Self.rolloutTime : lastSeen).map(Set.init)
     }
 
     private func otherMatchers(of dependency: Dependency) -> [Matcher] {
         dependency.population.matchers.filter { $0.name != dependency.name }
     }
 
-    private func streams(_ matchers: [Matcher], after start: Timestamp? = nil, through end: Timestamp) async throws -> [Labels] {
+    private func streams(_ matchers: [Matcher], after start: Timestamp? = nil, through end: Timestamp) async throws -> [Labels]? {
         let time = TimeRange(start: (start ?? now - Self.lookback) + 1, end: end + 1)
         return time.isEmpty ? [] : try await probe.streams(matchers, time)
     }

@@ -51,7 +51,7 @@ struct LateRule: Sendable {
         let start = try firstStep(of: rule, tick)
         let found = try await refreshResults(metric, from: start, tick)
         let periods = found.mapValues { LateSeries.Period.all(in: $0, of: rule, interval: tick.interval) }.filter { !$0.value.isEmpty }
-        await muteOldLogs(periods, compiled, tick)
+        await muteOldLogs(periods, from: start, compiled, tick)
 
         let hasUnknown = periods.filter { labels, periods in !periods.allSatisfy { state.series[labels]?.knows($0) == true } }
         let undecided = Set(hasUnknown.keys).union(state.series.filter { $0.value.firing != nil }.keys).union(firing)
@@ -117,14 +117,16 @@ struct LateRule: Sendable {
     }
 
     /// Mutes the periods in logs that were stored before the rule, or were imported.
-    private mutating func muteOldLogs(_ periods: [Labels: [LateSeries.Period]], _ compiled: CompiledRule, _ tick: LateTick) async {
+    private mutating func muteOldLogs(
+        _ periods: [Labels: [LateSeries.Period]], from start: Timestamp, _ compiled: CompiledRule, _ tick: LateTick
+    ) async {
         let unknown = periods.flatMap { labels, periods in
             periods.filter { state.series[labels]?.knows($0) != true }.map { (labels: labels, period: $0) }
         }
         if unknown.isEmpty { return }
-        var muted = state.checkedAt == nil ? [await tick.historicSteps()] : []
         let selectors = Set(compiled.selectors.map(ImportRange.key) + [""])
         let lookback = Self.lookback(of: compiled.aggregations, tick)
+        var muted = state.checkedAt == nil ? [await tick.historicSteps(readingFrom: start.saturatingSubtract(lookback))] : []
         for imported in await tick.source.imports() where selectors.contains(imported.selector) {
             let lastStep = imported.last.saturatingAdd(lookback)
             let previousEvaluation = state.checkedAt ?? (tick.time - tick.interval)

@@ -23,9 +23,9 @@ struct Timeline: Sendable {
     private var steps: [Timestamp: [Labels: Point]] = [:]
     /// By step, why its query has failed.
     private(set) var errors: [Timestamp: String] = [:]
-    /// The last step that is up to date.
-    private var validThrough = Timestamp.min
-    private var mark: UInt64?
+    /// The times of the steps that are up to date.
+    private var valid: [TimeRange] = []
+    private var version: SnapshotHistory.Version?
     /// Whether a refresh has ever reached its last step.
     private(set) var isFilled = false
 
@@ -46,18 +46,27 @@ struct Timeline: Sendable {
     ///
     /// - Throws: for a failure of the server. The steps before it are kept, so that the next attempt has less to do.
     mutating func refresh(from start: Timestamp, _ tick: LateTick) async throws(RuleRun.Failure) {
-        let oldestArrival = mark.flatMap { tick.history?.arrivals.oldest(since: $0) } ?? .min
-        let delay = tick.group.queryOffset.saturatingAdd(query.rangeAggregations.map(\.offset).min() ?? 0)
-        let changed = max(start, min(tick.time, validThrough.saturatingAdd(1), oldestArrival.saturatingAdd(delay)))
-        let pastSteps = (tick.time - changed) / tick.interval
-        mark = tick.history?.mark
-        validThrough = changed - 1
+        let changes = version.flatMap { tick.history?.changes(since: $0) } ?? [.all]
+        version = tick.history?.version
+        let aggregations = query.rangeAggregations
+        let delay = tick.group.queryOffset.saturatingAdd(aggregations.map(\.offset).min() ?? 0)
+        let lookback = tick.group.queryOffset.saturatingAdd(aggregations.map { $0.range.saturatingAdd($0.offset) }.max() ?? 0)
+        let affected = changes.map { TimeRange(start: $0.start.saturatingAdd(delay), end: $0.end.saturatingAdd(lookback)) }
+        let past = TimeRange(start: start, end: tick.time)
+        valid = past.gaps(between: past.gaps(between: valid) + affected)
         steps = steps.filter { (start...tick.time).contains($0.key) }
         errors = errors.filter { (start...tick.time).contains($0.key) }
+        for stale in TimeRange(first: start, last: tick.time).gaps(between: valid) { try await evaluate(stale, tick) }
+        isFilled = true
+    }
 
-        let end = tick.time.saturatingSubtract(tick.group.queryOffset)
+    private mutating func evaluate(_ stale: TimeRange, _ tick: LateTick) async throws(RuleRun.Failure) {
+        let first = tick.time - (tick.time - stale.start) / tick.interval * tick.interval
+        let pastSteps = (stale.end - 1 - first) / tick.interval
+        let end = (stale.end - 1).saturatingSubtract(tick.group.queryOffset)
         let ranges = StepResults(step: tick.interval, end: end, stepsMax: Self.rangeStepsMax, query: tick.source.data.range)
-        for step in stride(from: tick.time - pastSteps * tick.interval, through: tick.time, by: Int(tick.interval)) {
+        valid.append(TimeRange(start: stale.start, end: min(first, stale.end)))
+        for step in stride(from: first, to: stale.end, by: Int(tick.interval)) {
             let time = step.saturatingSubtract(tick.group.queryOffset)
             let result = pastSteps < Self.instantStepsMax ? await tick.evaluation.query(query, time) : await ranges.result(query, at: time)
             if let failure = await ranges.failure {
@@ -72,9 +81,8 @@ struct Timeline: Sendable {
                 replace(step, with: samples, at: tick.time)
                 errors[step] = nil
             }
-            validThrough = step
+            valid[valid.count - 1].end = min(step + tick.interval, stale.end)
         }
-        isFilled = true
     }
 
     private mutating func replace(_ step: Timestamp, with samples: [RuleSample], at time: Timestamp) {

@@ -45,7 +45,11 @@ public struct AlertLines: Equatable, Sendable {
         guard query.stages.contains(where: { isFilter($0, on: AlertNotice.errorLabel) }) else { return self }
         var lines = self
         lines.query.stages.removeAll { stage in
-            if case .search(let search) = stage { search.alternatives.first?.test != .errors } else { isFilter(stage, on: "error_title") }
+            if case .search(let search) = stage {
+                search.alternatives.first?.test != .errors
+            } else {
+                isFilter(stage, on: ErrorLabel.title)
+            }
         }
         return lines
     }
@@ -82,6 +86,9 @@ public struct AlertLines: Equatable, Sendable {
     private static func source(of query: MetricQuery) -> Source? {
         var found: Source?
         switch query {
+        case .range(let aggregation) where aggregation.operation == .newErrors:
+            found = Source(range: aggregation.errorCounts, replaced: [ErrorLabel.resolved])
+            found?.group(Grouping(without: false, labels: ErrorLabel.identifying))
         case .range(let aggregation):
             found = Source(range: aggregation)
             found?.removed = Set([aggregation.unwrap?.label, aggregation.countedLabel].compactMap(\.self))

@@ -52,7 +52,8 @@ public struct GroupRun: Sendable {
         var ended = orphans
         orphans = []
         for index in rules.indices {
-            let found = await rules[index].evaluate(at: time, offset: group.queryOffset, limit: group.limit, evaluation, tick)
+            let ownTick = tick?.watching(rules[index].compiled)
+            let found = await rules[index].evaluate(at: time, offset: group.queryOffset, limit: group.limit, evaluation, ownTick)
             abandoned += exchange(&rules[index].book.abandoned, with: [])
             let name = rules[index].rule.name
             let standIns = failures.sorted {

@@ -9,6 +9,7 @@ extension MetricQuery {
             var known = range.log.matchers.filter { matcher in !range.log.stages.contains { $0.mayChange(matcher.name) } }
             known.removeAll { $0.name == range.unwrap?.label || $0.name == range.countedLabel }
             if range.operation == .absentOverTime { known.removeAll { $0.operation != .equal } }
+            if range.operation == .newErrors { known.removeAll { $0.name != ErrorLabel.service } }
             return range.grouping?.kept(of: known) ?? known
         case .vector(let vector):
             if [.topk, .bottomk, .approxTopk, .sort, .sortDesc].contains(vector.operation) { return vector.inner.resultMatchers }

@@ -1,3 +1,4 @@
+import LogEngine
 import LogModel
 import LogQL
 
@@ -47,7 +48,7 @@ public struct RuleRun: Sendable {
         }
 
         init(query reason: String, isUnavailable: Bool = false) {
-            self.reason = "rule evaluation failed: " + reason
+            self.reason = (reason.hasPrefix(QueryError.catchingUpPrefix) ? "" : "rule evaluation failed: ") + reason
             self.isUnavailable = isUnavailable
             isOverLimit = reason.hasPrefix("maximum number of series")
         }

@@ -17,6 +17,7 @@ struct AuditRecord: Sendable {
         case delete
         case rule
         case silence
+        case resolution
         case savedSearch = "saved_search"
         case admin
         case credential
@@ -26,7 +27,7 @@ struct AuditRecord: Sendable {
         case dropped
 
         /// Such a request is recorded durably before it takes effect, and again with its outcome.
-        var isChange: Bool { [.delete, .rule, .silence, .savedSearch].contains(self) }
+        var isChange: Bool { [.delete, .rule, .silence, .resolution, .savedSearch].contains(self) }
     }
 
     private static let version = 1

@@ -21,7 +21,7 @@ struct RouteTable: Sendable {
         + BlindnessRoutes.all.needing(.read)
         + (QueryRoutes.all + TailRoutes.all + LabelRoutes.all + VolumeRoutes.all + DrilldownRoutes.all + LegacyRoutes.all).needing(.read)
         + (RuleRoutes.all + AlertingRoutes.all + ExploreRoutes.all + UsageRoutes.all + RunningQueryRoutes.all).needing(.read)
-        + (PlainSearchRoutes.all + StatsRoutes.all + SavedSearchRoutes.all).needing(.read)
+        + (PlainSearchRoutes.all + StatsRoutes.all + ErrorRoutes.all + SavedSearchRoutes.all).needing(.read)
         + (RejectionRoutes.all + AlertPageRoutes.all).needing(.read)
         + DeleteRoutes.all.needing(.admin) + (PageRoutes.all + SignOnRoutes.all).needing(.nothing)
 

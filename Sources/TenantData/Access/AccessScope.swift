@@ -85,7 +85,8 @@ public struct AccessScope: Sendable {
     /// - Parameter delay: the nanoseconds by which its evaluation lags.
     public func covers(_ query: MetricQuery, of tenant: String, delay: Int64) -> Bool {
         query.rangeAggregations.allSatisfy { aggregation in
-            let age = aggregation.range.saturatingAdd(aggregation.offset).saturatingAdd(delay)
+            let range = aggregation.operation == .newErrors ? .max : aggregation.range
+            let age = range.saturatingAdd(aggregation.offset).saturatingAdd(delay)
             let coversStreams = aggregation.log.withSubqueries.allSatisfy { streams(of: tenant).covers($0.matchers) }
             return coversStreams && (identity.lookback == 0 || age <= identity.lookback)
         }

@@ -51,6 +51,7 @@ private struct RestrictedScan: LogScan {
     var streams: StreamList { inner.streams }
     var units: [ScanUnit] { inner.units }
     var planning: QueryStatistics { Self.visiblePart(of: inner.planning) }
+    var indexedErrors: [ErrorIndex] { inner.indexedErrors }
 
     func time(ofRow rows: Int) throws(StorageError) -> Timestamp? { try inner.time(ofRow: rows) }
 

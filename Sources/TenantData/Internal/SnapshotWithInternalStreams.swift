@@ -29,7 +29,11 @@ struct SnapshotWithInternalStreams: LogSnapshot {
         try source(for: matching).totals(matching: matching, in: time)
     }
 
-    var history: SnapshotHistory? { nil }
+    var history: SnapshotHistory? {
+        InternalStream.allCases.compactMap { internalStreams[$0] }.reduce(logs.history) { joined, part in
+            part.history.flatMap { joined?.joined(with: $0) }
+        }
+    }
 
     func extents(in time: TimeRange) -> [StoredExtent] { ([logs] + internalStreams.values).flatMap { $0.extents(in: time) } }
 

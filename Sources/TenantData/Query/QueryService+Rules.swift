@@ -9,10 +9,16 @@ extension QueryService {
         try await source(demand).snapshot.history
     }
 
+    /// Returns nil if the caller could not hold a few copies of them within the memory of a query.
+    ///
     /// - Parameter matchers: none select all streams.
-    public func streams(_ matchers: [Matcher], in time: TimeRange, over source: Source) async throws -> [Labels] {
-        let matching = matchers.isEmpty ? nil : try LabelMatching(matchers)
+    public func streams(_ matchers: [Matcher], in time: TimeRange, over source: Source) async throws -> [Labels]? {
+        let matching = try LabelMatching(matchers)
         let snapshot = try await source(RowDemand(matchers, in: time, .streams)).snapshot
-        do throws(StorageError) { return try snapshot.streams(matching: matching, in: time) } catch { throw APIError(error) }
+        let memoryLimit = Budget.current?.memoryLimit ?? 0
+        do throws(StorageError) {
+            if memoryLimit > 0, try snapshot.totals(matching: matching, in: time).streams > memoryLimit / 2048 { return nil }
+            return try snapshot.streams(matching: matchers.isEmpty ? nil : matching, in: time)
+        } catch { throw APIError(error) }
     }
 }

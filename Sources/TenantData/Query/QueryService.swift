@@ -39,12 +39,15 @@ public struct QueryService: Sendable {
     /// A block, compressed and decoded.
     private let workerBytes: Int
     private let distributor: @Sendable (QueryData) -> (any QueryDistributor)?
+    private let resolutions: @Sendable (_ tenant: String) -> [ErrorKey: Timestamp]
 
     public init(
         _ config: Config, scheduler: WorkScheduler, clock: WallClock, metrics: ServerMetrics,
+        resolutions: @escaping @Sendable (_ tenant: String) -> [ErrorKey: Timestamp] = { _ in [:] },
         distributor: @escaping @Sendable (QueryData) -> (any QueryDistributor)? = { _ in nil }
     ) {
         self.distributor = distributor
+        self.resolutions = resolutions
         self.scheduler = scheduler
         limits = config.limits.query
         checks = QueryChecks(limits: config.limits)
@@ -66,8 +69,11 @@ public struct QueryService: Sendable {
     }
 
     /// The same service within the limits of a request's scope; it reports to the request's trace.
-    public func serving(_ trace: QueryTrace) -> QueryService {
+    ///
+    /// - Parameter isRecurring: its queries are those of rules.
+    public func serving(_ trace: QueryTrace, isRecurring: Bool = false) -> QueryService {
         var service = within(trace.scope.limits)
+        service.limits.isRecurring = isRecurring
         service.checks.internalLimits = trace.scope.internalLimits
         service.trace = trace
         return service
@@ -287,6 +293,22 @@ public struct QueryService: Sendable {
         }
     }
 
+    /// `/errors`: a page of the groups of errors among the lines of a log query.
+    public func errors(
+        of logQL: String, in range: TimeRange, page: Range<Int>, plain: Bool, over source: Source, in work: Work
+    ) async throws(APIError) -> (ErrorListing, QueryStatistics) {
+        let lines = try checkScan(try Self.logQuery(logQL), text: logQL, in: range, plain: plain, origin: .request)
+        var request = ErrorListing.Request(lines.request, page: page)
+        request.oldest = checks.oldest(now: clock.now()) ?? .min
+        // Most of it comes from indexes, so the estimate is that for one line.
+        let sample = try check(
+            LogQueryRequest(query: LogQuery(matchers: lines.request.query.matchers), time: range, limit: 1), origin: .derived)
+        let estimated = lines.request.query.stages.isEmpty ? sample : lines
+        return try await measured([estimated], .everything, source, work) { [request] (engine, input) async throws(QueryError) in
+            try await engine.listErrors(request, over: input.snapshot)
+        }
+    }
+
     /// `/detected_fields`: fields of the newest lines of a log query.
     public func fields(
         _ parameters: DetectedFieldsParameters, plain: Bool, over source: Source, in work: Work
@@ -359,7 +381,9 @@ public struct QueryService: Sendable {
 
     private func engine(_ work: Work) -> QueryEngine {
         guard let executor = work.executor else { preconditionFailure("a query runs without threads") }
-        return QueryEngine(pool: executor, parallelism: scheduler.queryThreads, limits: engineLimits, parts: parts)
+        var engine = QueryEngine(pool: executor, parallelism: scheduler.queryThreads, limits: engineLimits, parts: parts)
+        if let tenants = trace?.scope.tenants, tenants.count == 1 { engine.resolutions = { [resolutions] in resolutions(tenants[0]) } }
+        return engine
     }
 
     private static func response(_ outcome: (QueryResult, QueryStatistics), _ flags: EncodingFlags = EncodingFlags()) -> QueryResponse {

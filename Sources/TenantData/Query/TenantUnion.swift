@@ -92,6 +92,7 @@ struct TenantUnion: LogSnapshot {
 private struct TenantUnionScan: LogScan {
     let streams: StreamList
     let units: [ScanUnit]
+    let indexedErrors: [ErrorIndex]
     private let scans: [any LogScan]
     private let order: ScanRequest.Order
     private let isLabelled: Bool
@@ -122,6 +123,7 @@ private struct TenantUnionScan: LogScan {
         (self.order, self.isLabelled) = (order, isLabelled)
         units = found.map(\.unit)
         scans = parts.map(\.scan)
+        indexedErrors = zip(parts, starts).flatMap { part, start in part.scan.indexedErrors.map { $0.selecting { (start + $0, .all) } } }
         sources = found.map { ($0.scan, $0.number, $0.firstStream) }
     }
 

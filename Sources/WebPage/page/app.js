@@ -27,6 +27,7 @@ const results = new Results({
     drawn: () => { mark(results.list.rows, app.wanted, "found"); if (!byId("find").hidden) find.draw(); },
 });
 const find = new Find(results.list);
+const tabs = ["lines", "patterns", "errors"];
 const question = () => ({query: view.query, ...shownRange()});
 const fields = new Fields({query: narrow, question, later, requests: showRequests});
 const histogram = new Histogram({zoom: (from, to) => go({from, to}), query: narrow});
@@ -199,8 +200,8 @@ async function run({isBack = false, isRefresh = false} = {}) {
 function scheduleRefresh() {
     if (!view.refresh || view.live || view.page || !range().isRelative) return;
     app.refresh = setTimeout(() => {
-        const isReading = !view.dashboard && (byId("scroller").scrollTop > 0 || byId("patterns").scrollTop > 0 || editor.text.trim() !== view.text);
-        const isBusy = document.querySelector("dialog, [popover], #scroller:not([hidden]) .row.open, #dashboard input:focus") || !getSelection().isCollapsed;
+        const isReading = !view.dashboard && (["scroller", "patterns", "errors"].some((id) => byId(id).scrollTop > 0) || editor.text.trim() !== view.text);
+        const isBusy = document.querySelector("dialog, [popover], #scroller:not([hidden]) .row.open, #errors [open], #dashboard input:focus") || !getSelection().isCollapsed;
         if (!document.hidden && !isReading && !isBusy) return refresh();
         byId("zone").textContent = `${zoneName(view.zone)} · ↻ paused`;
         scheduleRefresh();
@@ -213,15 +214,15 @@ function orderName() {
     return wholeRangeStages(view.query).sort ? "Sorted by the query" : view.order === "oldest" ? "Oldest first" : "Newest first";
 }
 
-/// Shows "lines", "patterns", "chart", "dashboard", "usage" or another "page", with what belongs to it.
+/// Shows a tab, "chart", "dashboard", "usage" or another "page", with what belongs to it.
 function show(what) {
     document.body.dataset.view = what;
     document.body.classList.toggle("live", view.live);
     byId("live").setAttribute("aria-pressed", view.live);
     byId("mode").textContent = view.dashboard || view.page ? "Search" : "Dashboards";
     for (const name of Object.keys(pages)) byId(name).ariaCurrent = view.page === name;
-    for (const name of ["chart", "patterns", "dashboard", "usage", "page"]) byId(name).hidden = what !== name;
-    for (const name of ["lines", "patterns"]) byId(`tab-${name}`).setAttribute("aria-pressed", what === name);
+    for (const name of ["chart", "patterns", "errors", "dashboard", "usage", "page"]) byId(name).hidden = what !== name;
+    for (const name of tabs) byId(`tab-${name}`).setAttribute("aria-pressed", what === name);
     byId("order").textContent = orderName();
     if (view.live || what === "chart") byId("requests").hidden = true;
     if (["chart", "dashboard", "usage", "page"].includes(what) || view.live) { card(null); pager.reset(); byId("over-time").hidden = true; }
@@ -257,7 +258,7 @@ async function usage(signal, record) {
 }
 
 /// The pages that share the element `#page`, with their titles. Each module exports `showPage`.
-const pages = {alerts: ["Alerts", () => later("alerts/page")], errors: ["Errors", () => later("errors/page")]};
+const pages = {alerts: ["Alerts", () => later("alerts/page")]};
 
 async function page(signal, record) {
     const [title, load] = pages[view.page], box = byId("page");
@@ -317,6 +318,7 @@ async function lines(signal) {
     if (kept.get("bars", true)) count(asked, summary);
     if (!results.list.count) await nothing(asked, label, signal);
     else if (view.tab === "patterns") await (await later("fields/patterns"))?.showPatterns(asked, narrow, signal);
+    else if (view.tab === "errors") await (await later("errors/tab"))?.showErrors(asked, app.search, await app.connecting, signal);
 }
 
 async function count(asked, summary) {
@@ -402,7 +404,7 @@ byId("ask").addEventListener("submit", (event) => { event.preventDefault(); if (
 byId("split").addEventListener("change", ({target}) => go({split: target.value}));
 on("time", async () => (await later("editor/timebox"))?.openTimes(go));
 for (const direction of ["earlier", "later", "wider"]) on(direction, () => go(moved(direction)));
-for (const tab of ["lines", "patterns"]) on(`tab-${tab}`, () => go({tab}));
+for (const tab of tabs) on(`tab-${tab}`, () => go({tab}));
 on("changed", openChanges);
 on("alert", () => openNewAlert().catch(refused));
 on("requests", () => showRequests(requestField(fields.all)));

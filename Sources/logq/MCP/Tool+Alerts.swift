@@ -27,7 +27,7 @@ extension Tool {
 
 extension Table {
     /// Without empty cells. A cell is long enough for a query, which an agent may want to run.
-    fileprivate var objects: [JSONValue] {
+    var objects: [JSONValue] {
         rows.map { row in .members(zip(names, row).filter { !$1.isEmpty }.map { (name: $0, value: JSONValue.shortened($1, to: 1000)) }) }
     }
 }

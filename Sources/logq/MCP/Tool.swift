@@ -23,7 +23,7 @@ struct Tool: Sendable {
         }
     }
 
-    static let all: [Tool] = [.services, .fields, .search, .context, .stats, .metric, .patterns, .compare, .alerts]
+    static let all: [Tool] = [.services, .fields, .search, .context, .stats, .metric, .patterns, .errors, .compare, .alerts]
 
     let name: String
     let summary: String

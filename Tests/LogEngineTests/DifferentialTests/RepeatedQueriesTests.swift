@@ -8,7 +8,7 @@ import Testing
 
 @testable import LogEngine
 
-/// Cached results, entries and moving windows: a repeated query gives the result of plain mode, and reads only what has changed.
+/// Cached results, entries and long windows: a repeated query gives the result of plain mode, and reads only what has changed.
 struct RepeatedQueriesTests {
     private static let minute: Int64 = 60_000_000_000
     private static let hour = 60 * minute
@@ -84,7 +84,7 @@ struct RepeatedQueriesTests {
     }
 
     @Test(arguments: [instants[0], ranges[0], ranges[1], searches[1]])
-    func `the second request reads only what has changed`(text: String) async throws {
+    func `a repeated request reads only what has changed`(text: String) async throws {
         var random = SeededRandom(seed: 1)
         let folder = TemporaryFolder()
         let store = try StoredColumnsTests.open(folder)
@@ -94,6 +94,8 @@ struct RepeatedQueriesTests {
         try await store.flush()
         let first = try await Self.run(text, at: now, parts, store).statistics
         let same = try await Self.run(text, at: now, parts, store).statistics
+        // The panes of a long window are made when it moves for the first time.
+        if Self.instants.contains(text) { _ = try await Self.run(text, at: now + 1, parts, store) }
         try await Self.append(20, in: 5 * Self.minute, before: now + 3 * Self.minute, to: store, &random)
         let later = try await Self.run(text, at: now + 3 * Self.minute, parts, store).statistics
         #expect(first.linesAfterFilters > 100 && same.linesProcessed == 0)

@@ -162,6 +162,8 @@ import Testing
         let covered = Set(Self.rows.map(\.route)).union(Self.storing.map(\.route)).union(Self.withoutTenant).union(Self.withoutData)
             // The export is streamed, so LogqExportTests checks it over a connection.
             .union(Self.ofRules).union(["/sigyn/api/v1/export"])
+            // test_error_tracking.py shows that each tenant has its own errors.
+            .union(["/sigyn/api/v1/errors", "/sigyn/api/v1/errors/resolution"])
             // DeleteRoutesTests shows that tenants delete only their own entries.
             .union(["/sigyn/api/v1/delete"]).union(Self.ofAnyTenants)
         #expect(Set(RouteTable.all.map(\.path)).subtracting(covered) == [])

@@ -67,7 +67,7 @@ private final class LateWorld: @unchecked Sendable {
     func push(_ file: File) {
         streams[file.stream, default: []] += file.entries
         snapshot = TestSnapshot(streams)
-        arrivals.add(oldest: file.entries[0].time, mark: arrivals.mark + 1)
+        arrivals.add(times: file.entries.map(\.time), mark: arrivals.mark + 1)
     }
 
     /// A new process, which does not know what has arrived before.
@@ -81,7 +81,7 @@ private final class LateWorld: @unchecked Sendable {
         }
         let data = RuleData(
             arrivalMark: { 0 },
-            history: { [unowned self] _ in SnapshotHistory(tenant: "t", arrivals: arrivals, mark: arrivals.mark, keptSince: .min) },
+            history: { [unowned self] _ in SnapshotHistory(tenant: "t", arrivals: arrivals, mark: arrivals.mark, now: now) },
             range: { [unowned self] in try await range($0, $1, $2, $3) },
             probe: LineProbe(newest: { _, _, _ in [] }, streams: { _, _ in [] }))
         evaluation.late = LateSource(data, interval: minute) { [unowned self] in imports }

@@ -152,7 +152,8 @@ import Testing
         // Learning of the old segments of a peer invalidates the cache.
         _ = try Self.data(home, .everything)
         var rowsRead: [Int] = []
-        for time in [8 * hour, 8 * hour + 601 * Self.second] {
+        // The second request makes the panes.
+        for time in [8 * hour, 8 * hour + 1, 8 * hour + 601 * Self.second] {
             let plan = try QueryPlan(InstantQueryRequest(query: query, time: time))
             let data = try Self.data(home, plan.rowDemand)
             let distributor = ClusterDistributor(
@@ -166,7 +167,7 @@ import Testing
             rowsRead.append(statistics.linesAfterFilters)
         }
         let sharesOnPeers = nodes.sharesOnPeers.load(ordering: .relaxed)
-        #expect(sharesOnPeers > 0 && rowsRead[1] < rowsRead[0] / 5, "\(rowsRead)")
+        #expect(sharesOnPeers > 0 && rowsRead[2] < rowsRead[0] / 5, "\(rowsRead)")
     }
 
     @Test func `all nodes order unflushed entries of one timestamp alike`() async throws {

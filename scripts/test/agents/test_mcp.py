@@ -57,7 +57,7 @@ class MCPTest(SharingTest):
     def test_an_agent_investigates_an_incident(self):
         async def investigate():
             tools = (await self.client.list_tools()).tools
-            names = ["services", "fields", "search", "context", "stats", "metric", "patterns", "compare", "alerts"]
+            names = ["services", "fields", "search", "context", "stats", "metric", "patterns", "errors", "compare", "alerts"]
             self.assertEqual([tool.name for tool in tools], names)
             self.assertTrue(all(tool.annotations.read_only_hint for tool in tools))
             services = await self.call("services")

@@ -158,8 +158,13 @@ class StackTest(ProcessTest):
         self.check_metrics_task(second)
 
         notifications = []
-        self.until(lambda: notifications.extend(sqs.receive_message(QueueUrl=inbox).get("Messages", [])) or notifications)
-        self.assertIn("has no healthy target", "".join(message["Body"] for message in notifications), second.log.read_text())
+
+        def received():
+            notifications.extend(message["Body"] for message in sqs.receive_message(QueueUrl=inbox).get("Messages", []))
+            return "".join(notifications)
+
+        # NewError fires too, since this log has only errors.
+        self.until(lambda: "has no healthy target" in received())
 
         request(second.url, "POST", "/flush", None, second.tokens["admin"]).checked("the flush")
         stored = [s3.head_object(Bucket=self.resources["Bucket"], Key=entry["Key"]) | entry

@@ -19,7 +19,8 @@ from sharing.users import TOKEN_PREFIX, SharingTest, User
 
 SAMPLES = Path(__file__).parent / "errors"
 RULES = (Path(ROOT) / "config/rules/errors.yaml").read_text()
-EXPRESSION = RULES.split("expr: |\n")[1].split("        keep_firing_for")[0]
+EXPRESSION, RELEASED_EXPRESSION = (
+    text.split("expr: |\n")[1].split("        keep_firing_for")[0] for text in (RULES, (SAMPLES / "released-rule.yaml").read_text()))
 TRACEBACKS = [json.loads(line) for line in (SAMPLES / "tracebacks.jsonl").read_text().splitlines()]
 # One paragraph for each error.
 PARAGRAPHS = (SAMPLES / "messages.txt").read_text().split("\n\n")
@@ -113,12 +114,12 @@ class ErrorsTest(SharingTest):
         receivers = {"chats": [{"url": receiver.url, "form": "json"}]}
         self.start(ruler__receivers_file=self.write("receivers.yaml", receivers))
         muted = "ERROR the cache is cold"
-        matchers = f'{{service_name="shop", error_fingerprint="{self.identify([muted])[0].split()[0]}"}}'
+        matchers = f'{{error_fingerprint="{self.identify([muted])[0].split()[0]}"}}'
         self.client.send("POST", SIGYN + "silences", {"matchers": matchers, "duration": "365d", "comment": "muted"}).checked("the silence")
         new = next(sample for sample in TRACEBACKS if sample["error"] == "python query" and sample["release"] == 2)["line"]
         known = [sample["line"] for sample in TRACEBACKS if sample["release"] == 1 and sample["error"] != "python query"]
         self.push(entries(known, 6 * DAY), entries([*release(2), muted], SECOND))
-        self.push(entries([new] * 9, SECOND, {"service_name": "fresh"}))
+        self.push(entries([new] * 9 + ["INFO paid"], SECOND, {"service_name": "fresh"}))
         rules = self.write("errors.yaml", RULES.replace("interval: 1m", "interval: 1s"))
         self.run_program("logq", "rules", "load", rules, "--addr", self.client.url, "--bearer-token", TOKEN_PREFIX + "admin", status=0)
         self.until(receiver.alerts)
@@ -163,7 +164,7 @@ class ErrorsTest(SharingTest):
         self.assertEqual(self.new_errors(now), {("shop", "the database is down")})
 
     def test_a_window_that_exceeds_retention_is_counted_exactly(self):
-        """The cached part begins 30 minutes after the oldest time that is kept, and so moves across these lines."""
+        """The pane in which retention ends is read again."""
         self.start(retention__period="72h")
         now = time.time_ns()
         edge = [now - 3 * DAY + 30 * MINUTE + index * SECOND // 100 for index in range(-100, 1500)]
@@ -175,14 +176,14 @@ class ErrorsTest(SharingTest):
             self.assertEqual(int(data["result"][0]["value"][1]), len(times))
         self.assertLess(data["stats"]["summary"]["totalPostFilterLines"], 2 * len(edge))
 
-    def test_a_repeated_evaluation_does_not_read_the_week(self):
+    def test_a_repeated_evaluation_of_the_released_rule_does_not_read_the_week(self):
         self.start(retention__period="168h")
         now, count = time.time_ns(), 5200
         self.push([(now - 6 * DAY * index // count, SHOP, "ERROR x") for index in range(1, count)])
         self.client.flush()
 
         def lines_read(at):
-            return self.client.get(LOKI + "query", query=EXPRESSION, time=at)["data"]["stats"]["summary"]["totalPostFilterLines"]
+            return self.client.get(LOKI + "query", query=RELEASED_EXPRESSION, time=at)["data"]["stats"]["summary"]["totalPostFilterLines"]
 
         self.assertGreater(lines_read(now), count)
         lines_read(now + MINUTE)

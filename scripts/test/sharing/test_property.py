@@ -41,6 +41,7 @@ COMPARED = {
     SIGYN + "patterns": ("query", "log"),
     LOKI + "compare": ("query", "log"),
     SIGYN + "export": ("query", "log"),
+    SIGYN + "errors": ("query", "log"),
     SIGYN + "stats": ("query", "stats"),
     SIGYN + "backtest": ("group", "group"),
     SIGYN + "delete/count": ("query", "log"),
@@ -103,6 +104,7 @@ FORBIDDEN = [
 ]
 # They return no data: test_access and test_activity check their effects.
 CHANGING = [
+    SIGYN + "errors/resolution",
     LOKI + "push",
     "/api/prom/push",
     "/otlp/v1/logs",

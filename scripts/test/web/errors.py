@@ -1,7 +1,10 @@
-"""The Errors page."""
+"""The Errors tab."""
+import itertools
+import re
 import time
 
 from browser import push, test
+from searching import typed
 
 from client import MINUTE
 
@@ -15,25 +18,26 @@ def trace(line, user):
 
 @test
 def errors(web):
-    """errors: each service's groups with count, trend, first and last time and an example; one click mutes; a group leads to its lines"""
+    """errors: groups with count, trend, times, version and an example; one click resolves or mutes; a group opens as a term"""
     server, now = web.server("errors"), time.time_ns()
     known = [(now - minutes * MINUTE, f"ERROR order {minutes} timed out") for minutes in (3 * 1440, *range(50, 0, -2))]
     fresh = [(now - 9 * MINUTE, trace(12, "ann")), (now - 2 * MINUTE, trace(97, HOSTILE))]
-    push(server, [*known, *fresh, "INFO all is well"], {"service_name": "shop"})
+    push(server, [*known, *fresh, "INFO all is well"], {"service_name": "shop", "version": "2.1"})
     push(server, ["ERROR order 7 timed out"], {"service_name": HOSTILE})
     view = web.view(server.url + "/#t=1h", zone="UTC")
     page = view.page
     view.rows()
-    page.get_by_role("button", name="Errors").click()
-    rows = page.get_by_role("region", name="shop").locator("tbody tr")
-    view.wait("[...document.querySelectorAll('.errors :is(td.first, td.last, td.trend)')].filter(cell => cell.firstChild).length === 9")
-    assert sorted(view.texts(".errors h3")) == [HOSTILE, "shop"]
-    assert rows.locator("a").all_inner_texts() == ["KeyError in price (shop.py)", "order <_> timed out"]
-    assert rows.locator(".count").all_inner_texts() == ["2", "25"]
-    assert rows.locator(".new").count() == 1
-    for name, ages in ("first", (9, 3 * 1440)), ("last", (2, 2)):
-        for text, age in zip(rows.locator("." + name).all_inner_texts(), ages, strict=True):
-            assert text.endswith(time.strftime("%-d %b %H:%M", time.gmtime((now - age * MINUTE) // 10**9))), (name, text)
+    page.click("#tab-errors")
+    rows = page.locator("#errors tbody tr")
+    rows.nth(2).wait_for()
+    assert view.texts("#errors .service") == ["shop", HOSTILE, "shop"]
+    assert rows.locator("a").all_inner_texts() == ["KeyError in price (shop.py)", "order <_> timed out", "order <_> timed out"]
+    assert rows.locator(".count").all_inner_texts() == ["2", "1", "25"]
+    assert rows.locator(".new").count() == 2
+    for name, row, age in ("first", 0, 9), ("first", 2, 3 * 1440), ("last", 2, 2):
+        text = rows.nth(row).locator("." + name).inner_text()
+        assert time.strftime("%-d %b %H:%M", time.gmtime((now - age * MINUTE) // 10**9)) in text, (name, text)
+    assert rows.first.locator(".first small").inner_text() == "in 2.1"
     assert "onerror" in rows.first.locator("summary").text_content()
 
     def silences():
@@ -44,11 +48,33 @@ def errors(web):
     page.get_by_role("button", name="Unmute").wait_for()
     (selector,) = silences()
     assert 'service_name="shop"' in selector and "error_fingerprint=" in selector, selector
+    rows.nth(1).get_by_role("button", name="Resolve").click()
+    page.get_by_role("button", name="Reopen").wait_for()
     page.reload()
     page.get_by_role("button", name="Unmute").click()
     page.get_by_role("button", name="Unmute").wait_for(state="detached")
     assert silences() == []
+    assert rows.last.locator(".state").text_content() == "resolved"
 
     rows.first.get_by_role("link").click()
     view.rows(2)
-    assert len(view.texts("#lines .line")) == 2
+    term = typed(view)
+    assert re.fullmatch("error:[0-9a-f]{16}@shop", term), term
+    view.ask(term + " ann")
+    view.rows(1)
+
+
+@test
+def many_errors(web):
+    """errors: a released link opens the tab, every group can be reached, and the search filters them"""
+    server = web.server("many-errors")
+    words = ["".join(letters) for letters in itertools.product("bcdfg", "aeiou", "lmn")]
+    push(server, [f"ERROR the {word}er is down" for word in words], {"service_name": "shop"})
+    view = web.view(server.url + "/#page=errors")
+    rows = view.page.locator("#errors tbody tr")
+    view.page.get_by_role("button", name="Show more").click()
+    rows.nth(len(words) - 1).wait_for()
+    assert len(set(rows.locator("a").all_inner_texts())) == len(words)
+    view.ask("gumer")
+    rows.nth(1).wait_for(state="detached")
+    assert rows.locator("a").all_inner_texts() == ["the gumer is down"]

@@ -9,8 +9,6 @@ protocol Accumulator: Sendable {
     var isEmpty: Bool { get }
     /// Its memory besides its own size.
     var heapBytes: Int { get }
-    /// The state whose merge takes these samples out again; nil if there is none.
-    var inverse: Self? { get }
 
     mutating func add(_ samples: UnsafeBufferPointer<Sample>)
     mutating func merge(_ other: Self)
@@ -21,8 +19,6 @@ protocol Accumulator: Sendable {
 }
 
 extension Accumulator {
-    var inverse: Self? { nil }
-
     mutating func compact() {}
 }
 

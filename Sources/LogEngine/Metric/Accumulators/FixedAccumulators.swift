@@ -6,7 +6,6 @@ struct RowCount: Accumulator, BitwiseCopyable {
     var rows: Int64 = 0
 
     var isEmpty: Bool { rows == 0 }
-    var inverse: RowCount? { RowCount(rows: 0 &- rows) }
 
     mutating func add(_ samples: UnsafeBufferPointer<Sample>) { for sample in samples { rows &+= Int64(sample.rows) } }
 
@@ -26,8 +25,6 @@ struct ValueSum: Accumulator, BitwiseCopyable {
     var sum = -0.0
 
     var isEmpty: Bool { count == 0 }
-    /// Exact for sums of bytes, which are integers.
-    var inverse: ValueSum? { ValueSum(count: 0 &- count, sum: -sum) }
 
     mutating func add(_ samples: UnsafeBufferPointer<Sample>) {
         for sample in samples { merge(ValueSum(count: sample.rows, sum: sample.value)) }

@@ -6,7 +6,7 @@ import Synchronization
 public final class KeptParts: Sendable {
     /// What makes two results the same.
     struct Question: Hashable {
-        enum Kind { case panes, window, points, entries }
+        enum Kind { case panes, points, entries, errors }
 
         var kind = Kind.panes
         var tenant: String
@@ -16,30 +16,20 @@ public final class KeptParts: Sendable {
         /// Nanoseconds of a piece or a step, and where pieces begin.
         var width: Int64
         var phase: Int64
-    }
-
-    /// Panes of equal width from `start` to `end`, each closed at its end.
-    struct Part {
-        var start: Timestamp
-        var end: Timestamp
-        /// The nanoseconds of the longest query that has used them; older panes are dropped.
-        var span: Int64
-        /// ``SnapshotHistory/mark`` of the data they were made of.
-        var mark: UInt64
-        /// An encoded ``GroupTable``.
-        var groups: [UInt8] = []
+        /// It comes from a rule, so it will be asked again.
+        var isRecurring = false
     }
 
     enum Value {
-        case panes(Part)
-        case window(WindowCounts)
+        case panes(KeptPanes)
+        case errors(KeptErrors)
         case points(KeptPoints)
         case entries(KeptEntries)
 
         fileprivate var byteCount: Int {
             switch self {
-            case .panes(let part): part.groups.capacity
-            case .window(let counts): counts.groups.capacity
+            case .panes(let panes): panes.byteCount
+            case .errors(let errors): errors.byteCount
             case .points(let points): points.series.byteCount
             case .entries(let entries): entries.findings.reserved
             }
@@ -58,7 +48,7 @@ public final class KeptParts: Sendable {
     /// The cause may pass: a burst of series, or a shortage of memory.
     static let requestsBetweenAttempts = 50
     /// An entry without its value and the text of its question.
-    private static let entryBytes = 512
+    static let entryBytes = 512
 
     let bytesMax: Int
     /// The result of a query that covers fewer rows is not worth its room.
@@ -91,6 +81,7 @@ public final class KeptParts: Sendable {
                 state.tooLarge[question.hashValue] = left > 1 ? left - 1 : nil
                 return false
             }
+            if question.isRecurring { return true }
             if state.seen.count >= Self.seenMost { state.seen = [] }
             return !state.seen.insert(question.hashValue).inserted
         }
@@ -98,9 +89,9 @@ public final class KeptParts: Sendable {
 
     func value(_ question: Question) -> Value? { state.withLock { $0.held.value(question) } }
 
-    func part(_ question: Question) -> Part? {
-        guard case .panes(let part)? = value(question) else { return nil }
-        return part
+    func panes(_ question: Question) -> KeptPanes? {
+        guard case .panes(let panes)? = value(question) else { return nil }
+        return panes
     }
 
     /// Puts a value in the place of the one there was. A large one may evict others only if its question was asked before, so that a query
@@ -120,11 +111,11 @@ public final class KeptParts: Sendable {
         }
     }
 
-    /// Puts a part in the place of the one there was.
-    func keep(_ part: Part, for question: Question) {
-        let bytes = Value.panes(part).byteCount + question.text.count + Self.entryBytes
+    /// Puts a value in the place of the one there was, whatever it evicts.
+    func keep(_ value: Value, for question: Question) {
+        let bytes = value.byteCount + question.text.count + Self.entryBytes
         if bytes > bytesMax { return giveUp(question) }
-        state.withLock { _ = $0.held.keep(.panes(part), for: question, bytes: bytes) }
+        state.withLock { _ = $0.held.keep(value, for: question, bytes: bytes) }
     }
 }
 

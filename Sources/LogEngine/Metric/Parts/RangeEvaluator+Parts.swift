@@ -2,110 +2,120 @@ import LogModel
 import LogQL
 import LogScan
 
-/// How a range aggregation is cut into panes of equal width, which later queries can reuse.
-struct PartGrid {
-    /// Windows of an instant query move by the interval of a rule, which divides its range mostly.
-    private static let instantWidths: [Int64] = [60_000_000_000, 15_000_000_000, 10_000_000_000]
-    private static let leastWidth: Int64 = 1_000_000_000
-
-    let width: Int64
-    /// Where the first pane begins, and the last one ends.
-    let start: Timestamp
-    let end: Timestamp
-
-    /// Nil: nothing is won.
-    init?(_ grid: StepGrid, range: Int64) {
-        if grid.isInstant {
-            guard let width = Self.instantWidths.first(where: { range % $0 == 0 }) else { return nil }
-            self.width = width
-        } else {
-            guard range >= grid.step else { return nil }
-            width = Self.greatestDivisor(grid.step, range)
-        }
-        end = grid.end
-        start = grid.start.saturatingSubtract(range)
-        let (length, overflow) = end.subtractingReportingOverflow(start)
-        guard !overflow, width >= Self.leastWidth, start > .min, end < .max - width, length / width > 1,
-            length / width < StepGrid.pointsMax
-        else {
-            return nil
-        }
-    }
-
-    /// The last end of a pane before `time`.
-    func end(before time: Timestamp) -> Timestamp {
-        if time > end { return end }
-        if time <= start { return start }
-        return start + (time - start - 1) / width * width
-    }
-
-    private static func greatestDivisor(_ a: Int64, _ b: Int64) -> Int64 { b == 0 ? a : greatestDivisor(b, a % b) }
-}
-
 extension RangeEvaluator {
+    /// A long window is read a day at a time, which is where segments end.
+    private static let longPanesPerRead = 24
+    /// So many short runs at the end of a grid are joined into one.
+    private static let joinedRunsMin = 12
+
     /// Returns the groups through the result cache. Its panes can cost far more than the query's own, so this is only an attempt.
     ///
     /// - Returns: nil if the aggregation has to run without the cache.
     func cachedPanes() async throws(QueryError) -> GroupTable? {
         guard plan.isCacheable, context.mayAttempt, let parts = context.parts, let history = context.snapshot.history,
-            function.compaction != .beyondExactSamples, let pieces = PartGrid(grid, range: aggregation.range),
-            pieces.start.saturatingSubtract(aggregation.offset) >= history.keptSince
+            function.compaction != .beyondExactSamples
         else { return nil }
-        let question = question(history, pieces)
-        guard parts.expects(question) else { return nil }
+        let grids = PartGrid.cover(grid, range: aggregation.range, offset: aggregation.offset)
+        guard !grids.isEmpty, case let question = question(history, grids[0]), parts.expects(question) else { return nil }
         let groups = try await context.attempt(bytesMax: parts.workingBytesMax) { () async throws(QueryError) -> GroupTable? in
-            guard let part = try await refreshed(question, in: parts, history, pieces) else { return nil }
-            var all = RangePartial(table)
-            let targets = stride(from: part.start + pieces.width, through: part.end, by: Int(pieces.width)).map {
-                panes.pane(at: $0).number
+            var kept = parts.panes(question) ?? KeptPanes(version: history.version)
+            kept.update(to: history, for: grids, offset: aggregation.offset)
+            if !kept.runs.isEmpty { context.trace { $0.usedCache = true } }
+            do throws(QueryError) {
+                guard try await fill(&kept, grids, bytesMax: parts.bytesMax) else { return nil }
+            } catch {
+                if context.budget.failure == .timedOut { parts.keep(.panes(kept), for: question) }
+                throw error
             }
-            try all.merge(encoded: part.groups, PaneMapping(target: { targets[$0] }), context)
+            parts.keep(.panes(kept), for: question)
+            var all = RangePartial(table)
+            for grid in grids { try merge(kept, of: grid, into: &all) { panes.pane(at: grid.edge($0 + 1)).number } }
             return all.groups
         }
         if groups == nil { parts.giveUp(question) }
         return groups
     }
 
-    /// Returns the panes of the query, of which only the new ones are read; nil: they are too large for the cache.
-    private func refreshed(_ question: KeptParts.Question, in parts: KeptParts, _ history: SnapshotHistory, _ pieces: PartGrid)
-        async throws(QueryError) -> KeptParts.Part?
-    {
-        let held = parts.part(question)
-        let width = pieces.width
-        var part = KeptParts.Part(start: pieces.start, end: pieces.end, span: pieces.end - pieces.start, mark: history.mark)
-        part.span = max(part.span, held?.span ?? 0)
-        // The cached panes are valid up to this time.
-        var validEnd = pieces.start
-        if let held, held.start <= pieces.start, held.end > pieces.start {
-            validEnd = min(held.end, pieces.end(before: history.arrivals.oldest(since: held.mark).saturatingAdd(aggregation.offset)))
-            if validEnd > pieces.start { part.start = max(held.start, pieces.end.saturatingSubtract(part.span)) }
+    /// Reads the missing panes. If the time runs out, those that are complete stay, and the next query reads fewer at once.
+    ///
+    /// - Returns: false if they are too large for the cache.
+    private func fill(_ kept: inout KeptPanes, _ grids: [PartGrid], bytesMax: Int) async throws(QueryError) -> Bool {
+        if kept.panesPerRead != nil { context.leaveThreadsToOthers() }
+        let reads = grids.flatMap(kept.missing).flatMap { cut($0, panesMax: kept.panesPerRead) }
+        for (number, grid) in reads.enumerated() {
+            do throws(QueryError) {
+                let reader = evaluator(of: grid)
+                var all = RangePartial(reader.table)
+                try await reader.gather(reader.aggregation.times(start: grid.edge(1), end: grid.end), into: &all)
+                guard let run = try run(of: all, on: grid, bytesMax: bytesMax - kept.byteCount) else { return false }
+                kept.runs.append(run)
+            } catch {
+                kept.panesPerRead = number == 0 ? max(1, grid.count / 4) : kept.panesPerRead ?? grid.count
+                let left = reads[number...].reduce(0) { $0 + Double($1.end - $1.start) }
+                if number > 0 || grid.count > 1 { context.noteProgress(1 - left / Double(grids[grids.count - 1].end - grids[0].start)) }
+                throw error
+            }
         }
-        var panePlan = plan
-        panePlan.aggregation.range = width
-        let paneGrid = StepGrid(start: part.start + width, step: width, count: Int((part.end - part.start) / width))
-        let rest = RangeEvaluator(plan: panePlan, grid: paneGrid, context: context)
-        var all = RangePartial(rest.table)
-        if validEnd < pieces.end { try await rest.gather(rest.aggregation.times(start: validEnd + width, end: pieces.end), into: &all) }
-        if let held, validEnd > pieces.start {
-            let shift = Int((part.start - held.start) / width)
-            let valid = shift..<Int((validEnd - held.start) / width)
-            try all.merge(encoded: held.groups, PaneMapping(target: { valid.contains($0) ? $0 - shift : nil }), context)
-            context.trace { $0.usedCache = true }
-        }
-        guard all.groups.encode(&part.groups, bytesMax: parts.bytesMax) else { return nil }
-        try context.reserve(part.groups.count - all.reserved)
-        // A query of the past does not replace that of the present.
-        if pieces.end >= held?.end ?? .min { parts.keep(part, for: question) }
-        return part
+        kept.panesPerRead = nil
+        guard let widest = grids.max(by: { $0.width < $1.width }) else { return true }
+        return try joinLastRuns(&kept, of: widest, bytesMax: bytesMax)
     }
 
-    private func question(_ history: SnapshotHistory, _ pieces: PartGrid) -> KeptParts.Question {
-        KeptParts.Question(
-            kind: .panes, history, text: cacheKey(range: pieces.width), width: pieces.width, phase: pieces.end % pieces.width)
+    private func cut(_ missing: PartGrid, panesMax: Int?) -> [PartGrid] {
+        let isHourly = missing.width >= UTCDay.nanoseconds / 24 && PartGrid.isLong(grid, range: aggregation.range)
+        guard let count = panesMax ?? (isHourly ? Self.longPanesPerRead : nil) else { return [missing] }
+        let first = Int((missing.start - aggregation.offset).floorDivided(by: missing.width))
+        let cuts = (0...missing.count).filter { $0 == 0 || $0 == missing.count || (first + $0) % count == 0 }
+        return zip(cuts, cuts.dropFirst()).map { missing[$0..<$1] }
+    }
+
+    /// Each query adds a run, whose labels take more memory than its states.
+    private func joinLastRuns(_ kept: inout KeptPanes, of grid: PartGrid, bytesMax: Int) throws(QueryError) -> Bool {
+        let pieces = kept.pieces(of: grid).reversed().prefix { $0.run.grid.count < 2 * Self.joinedRunsMin }
+        guard pieces.count >= Self.joinedRunsMin, let first = pieces.last else { return true }
+        let joined = grid[first.panes.lowerBound + first.shift..<grid.count]
+        var all = RangePartial(evaluator(of: joined).table)
+        try merge(kept, of: joined, into: &all) { $0 }
+        guard let run = try run(of: all, on: joined, bytesMax: bytesMax) else { return false }
+        for number in kept.runs.indices {
+            for pane in kept.runs[number].grid.panes(sharedWith: joined)?.panes ?? 0..<0 { kept.runs[number].isValid[pane] = false }
+        }
+        kept.runs = kept.runs.filter { $0.isValid.contains(true) } + [run]
+        return true
+    }
+
+    /// Takes over the memory of the groups. Returns nil if they are too large.
+    private func run(of all: RangePartial, on grid: PartGrid, bytesMax: Int) throws(QueryError) -> KeptPanes.Run? {
+        var encoded: [UInt8] = []
+        guard all.groups.encode(&encoded, bytesMax: bytesMax) else { return nil }
+        try context.reserve(encoded.count - all.reserved)
+        return KeptPanes.Run(grid: grid, isValid: Array(repeating: true, count: grid.count), groups: encoded)
+    }
+
+    /// - Parameter target: returns the pane of `all` for one of the grid.
+    private func merge(_ kept: KeptPanes, of grid: PartGrid, into all: inout RangePartial, target: (Int) -> Int?) throws(QueryError) {
+        for (run, panes, shift) in kept.pieces(of: grid) {
+            let targets = (0..<run.grid.count).map { panes.contains($0) ? target($0 + shift) : nil }
+            try all.merge(encoded: run.groups, PaneMapping(target: { targets[$0] }), context)
+        }
+    }
+
+    private func evaluator(of grid: PartGrid) -> RangeEvaluator {
+        var panePlan = plan
+        panePlan.aggregation.range = grid.width
+        return RangeEvaluator(plan: panePlan, grid: grid.steps, context: context)
+    }
+
+    private func question(_ history: SnapshotHistory, _ first: PartGrid) -> KeptParts.Question {
+        let isLong = PartGrid.isLong(grid, range: aggregation.range)
+        var question = KeptParts.Question(kind: .panes, history, text: cacheKey(range: isLong ? aggregation.range : first.width))
+        if !isLong { (question.width, question.phase) = (first.width, first.end % first.width) }
+        question.isRecurring = context.limits.isRecurring
+        return question
     }
 
     /// Identifies what is gathered in windows of this range, whatever its spelling in the query.
-    func cacheKey(range: Int64) -> String {
+    private func cacheKey(range: Int64) -> String {
         var same = aggregation
         (same.range, same.log) = (range, LogQuery(matchers: []))
         // Whatever is made of rows in the end, they are counted the same way.

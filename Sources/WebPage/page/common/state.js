@@ -4,9 +4,9 @@ import {parseRange} from "./timeinput.js";
 
 /// Settings of the view with their names in the address, their defaults and their valid values.
 const settings = {
-    order: ["order", "newest", /^(oldest|(by|up):[A-Za-z_]\w*)$/], split: ["split", "", /^[A-Za-z_]\w*$/], tab: ["view", "lines", /^patterns$/], step: ["step", "", /^[1-9]\d*[smhd]$/],
+    order: ["order", "newest", /^(oldest|(by|up):[A-Za-z_]\w*)$/], split: ["split", "", /^[A-Za-z_]\w*$/], tab: ["view", "lines", /^(patterns|errors)$/], step: ["step", "", /^[1-9]\d*[smhd]$/],
     refresh: ["refresh", "", /^[1-9]\d{0,3}[sm]$/], dashboard: ["dashboard", "", /^\w+$/], tenant: ["org", "", /./s], trace: ["trace", "", /^\S+( [A-Za-z_]\w*)?$/],
-    page: ["page", "", /^(usage|alerts|errors)$/], silence: ["silence", "", /./s], by: ["by", "", /^(-|[A-Za-z_]\w*)$/], days: ["days", "30", /^[1-9]\d{0,2}$/],
+    page: ["page", "", /^(usage|alerts)$/], silence: ["silence", "", /./s], by: ["by", "", /^(-|[A-Za-z_]\w*)$/], days: ["days", "30", /^[1-9]\d{0,2}$/],
 };
 
 /// The value if it is valid for that setting, or else the default.
@@ -48,6 +48,8 @@ export function address(changes = {}) {
 
 export function readAddress() {
     const parts = new URLSearchParams(location.hash.slice(1));
+    // Errors had a page of their own, which ignored the search.
+    if (parts.get("page") === "errors") { parts.set("view", "errors"); parts.delete("q"); }
     view.zone = [parts.get("z"), kept.get("zone", null), browserZone].find((zone) => zone && isZone(zone)) ?? "UTC";
     view.typed = parts.get("t") || "1h";
     const ends = ["from", "to"].map((name) => parts.get(name) && parseRange(`${parts.get(name)} to 2200-01-01`, view.zone)?.from);

@@ -16,6 +16,7 @@ const functions = [
     ["avg_over_time", "of unwrapped numbers"], ["max_over_time", "of unwrapped numbers"], ["min_over_time", "of unwrapped numbers"], ["quantile_over_time", "of unwrapped numbers"],
     ["absent_over_time", "1 if no logs"], ["sum", "over series"], ["avg", "over series"], ["max", "over series"], ["min", "over series"], ["count", "series"],
     ["topk", "the largest series"], ["bottomk", "the smallest series"], ["approx_count_distinct", "distinct values of a field"],
+    ["new_errors", "errors that have begun or come back"],
     ["abs", "absolute value"], ["ceil", "round up"], ["floor", "round down"], ["round", "to the nearest multiple"],
     ["clamp_min", "at least a number"], ["clamp_max", "at most a number"], ["label_replace", "rewrite a label"], ["label_join", "join labels"],
 ];

@@ -206,7 +206,7 @@ export const everything = (names) => `{${["service_name", "job", "app"].find((na
 /// Whether the text is a search in words, and not an attempt at LogQL.
 export function isPlain(text) {
     const code = tokens(text).filter(({kind}) => kind !== "space").map(({kind, text}) => (kind === "string" ? '""' : text)).join(" ");
-    const isMetric = /^(\( )*(sum|avg|min|max|count|stddev|stdvar|sort(_desc)?|(approx_)?topk|bottomk|vector|label_(replace|join)|approx_count_distinct|abs|ceil|floor|round|clamp_(min|max)|(bytes_)?rate(_counter)?|\w+_over_time) (by |without )?\(/.test(code);
+    const isMetric = /^(\( )*(sum|avg|min|max|count|stddev|stdvar|sort(_desc)?|(approx_)?topk|bottomk|vector|label_(replace|join)|approx_count_distinct|new_errors|abs|ceil|floor|round|clamp_(min|max)|(bytes_)?rate(_counter)?|\w+_over_time) (by |without )?\(/.test(code);
     // The stages of a plain search may have a subquery.
     const [outer] = code.split(/\| \w+(?: \. \w+)* in \(/);
     return !isMetric && !/^\{(?! "")|\{ \w+ (=|!=|=~|!~) ""/.test(outer) && !/^[\d.()\s]+( [-+*/%^] [\d.()\s]+)+$/.test(text);

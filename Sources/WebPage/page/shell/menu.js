@@ -28,7 +28,7 @@ export async function openMore(opener, {openKeys, later, go, show, session, sele
     const rejected = item("Rejected pushes", async () => (await later("shell/rejections"))?.openRejections(view.zone));
     menu.append(
         item("Query help", () => openHelp(show)), item("Keyboard shortcuts", openKeys, "?"), item(kept.get("bars", true) ? "Hide histogram" : "Show histogram", () => { kept.set("bars", !kept.get("bars", true)); run(); }), item("Server status", async () => (await later("shell/server"))?.openServer()),
-        item("Errors", () => go({page: "errors", dashboard: ""})), item("Metrics", () => go({page: "", dashboard: "metrics", variables: {}})),
+        item("Errors", () => go({page: "", dashboard: "", tab: "errors", live: false})), item("Metrics", () => go({page: "", dashboard: "metrics", variables: {}})),
         item("Usage", () => go({page: "usage", dashboard: ""})), item("Running queries", async () => (await later("shell/queries"))?.openQueries(isAdmin)),
         rejected, ...(session.audit ? [item("Audit log", () => selectTenant(auditTenant))] : []), more,
         el("hr", {}),

@@ -1,0 +1,44 @@
+import LogModel
+import LogQL
+import LogScan
+
+extension Tombstone {
+    /// Of one stream; further ones extend the last.
+    private static let periodsMax = 64
+
+    /// Returns whether it may cover an error of a stream in some time. Its filters usually prune storage, so that this search costs far
+    /// less than fingerprinting all errors again.
+    func errorTest(for request: ScanRequest, in snapshot: any LogSnapshot) throws(StorageError) -> @Sendable (Labels, TimeRange) -> Bool {
+        guard needsRows, !time.intersection(request.time).isEmpty else { return { !time.intersection($1).isEmpty && matching.matches($0) } }
+        do {
+            let periods = try coveredErrors(within: request, of: snapshot)
+            return { stream, time in periods[stream]?.contains { !$0.intersection(time).isEmpty } ?? false }
+        } catch {
+            throw error as? StorageError ?? StorageError(.unavailable, "cannot apply a delete request: \(error)")
+        }
+    }
+
+    private func coveredErrors(within outer: ScanRequest, of snapshot: any LogSnapshot) throws -> [Labels: [TimeRange]] {
+        let filters = query.stages.prefix { if case .lineFilter = $0 { true } else { false } }
+        let stages = Array(filters) + [Stage.errors] + query.stages[filters.endIndex...]
+        let errors = LogQuery(matchers: query.matchers + outer.matching.matchers, stages: stages)
+        let plan = try PipelinePlan(errors, for: self.plan.demand, passes: self.plan.passes)
+        var pipeline = RowPipeline(plan)
+        var periods: [Labels: [TimeRange]] = [:]
+        var request = plan.request(time.intersection(outer.time))
+        request.directoryBytesMax = outer.directoryBytesMax
+        try snapshot.forEachBatch(request, plan.scanHints) { batch, streams in
+            let rows = try pipeline.passingRows(of: batch, streams: streams)
+            for run in batch.runs {
+                let own = rows[rows.partition { $0 < run.rows.lowerBound }..<rows.partition { $0 < run.rows.upperBound }]
+                var times = own.map { batch.timestamps[Int($0)] }
+                if times.isEmpty { continue }
+                var known = periods[streams[run.stream]] ?? []
+                if known.count == Self.periodsMax, let last = known.popLast() { times += [last.start, last.end - 1] }
+                periods[streams[run.stream]] = known + [TimeRange(first: times.min() ?? .min, last: times.max() ?? .max)]
+            }
+            return true
+        }
+        return periods
+    }
+}

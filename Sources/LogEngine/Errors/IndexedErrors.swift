@@ -1,0 +1,63 @@
+import LogModel
+import LogQL
+import LogScan
+
+/// How a query that reads only errors, their groups and stream labels runs on the entries of an ``ErrorIndex`` instead of lines.
+struct IndexedErrors: Sendable {
+    /// The query's label filters, which are all that is left to do.
+    let filters: PipelinePlan
+    private let isFingerprinted: Bool
+    /// A stream that lacks one of these labels may have it as metadata, so its lines are read.
+    private let streamLabels: Set<String>
+
+    /// Nil if the query needs more.
+    ///
+    /// - Parameter names: the labels that the consumer reads.
+    init?(_ query: LogQuery, reading names: [String], for demand: PipelinePlan.Demand, passes: Set<PlanPass>) throws(QueryError) {
+        let stages = query.withoutSort.stages
+        let others = stages.filter { $0.filteredNames == nil }
+        guard passes.contains(.countFromIndex), others == [.errors] || others == [.errors, .fingerprint] else { return nil }
+        isFingerprinted = others.count == 2
+        let made = isFingerprinted ? [ErrorLabel.fingerprint, ErrorLabel.title] : []
+        let readBefore = stages.prefix { $0 != .fingerprint }.flatMap { $0.filteredNames ?? [] }
+        guard !readBefore.contains(where: made.contains) else { return nil }
+        streamLabels = Set(names + stages.flatMap { $0.filteredNames ?? [] }).subtracting(made)
+        let rest = LogQuery(matchers: query.matchers, stages: stages.filter { $0.filteredNames != nil })
+        filters = try PipelinePlan(rest, for: demand, passes: passes)
+    }
+
+    var accepts: @Sendable (Labels, TimeRange) -> Bool { { [streamLabels] stream, _ in streamLabels.allSatisfy(stream.has) } }
+
+    /// Returns a run of rows without lines for each entry. Its stream has the labels of its group too.
+    func rows(of index: ErrorIndex, in streams: StreamList) -> (batch: LogBatch, streams: StreamList) {
+        var batch = LogBatch()
+        var labelled: [Labels] = []
+        for entry in index.entries {
+            var labels = streams[entry.stream]
+            if isFingerprinted {
+                labels[ErrorLabel.fingerprint] = index.groups[entry.group].fingerprint
+                labels[ErrorLabel.title] = index.groups[entry.group].title
+            }
+            batch.runs.append(LogBatch.Run(stream: labelled.count, rows: batch.count..<batch.count + entry.times.count))
+            batch.timestamps += entry.times
+            labelled.append(labels)
+        }
+        return (batch, StreamList(labelled))
+    }
+
+    /// Returns the entries that pass the filters.
+    func passing(_ index: ErrorIndex, in streams: StreamList) throws(QueryError) -> ErrorIndex {
+        if filters.query.stages.isEmpty { return index }
+        var passing = index
+        for number in index.entries.indices { passing.entries[number].times = index.entries[number].times.prefix(1) }
+        let (batch, streams) = rows(of: passing, in: streams)
+        var pipeline = RowPipeline(filters)
+        passing.entries = try pipeline.passingRows(of: batch, streams: streams).map { index.entries[Int($0)] }
+        return passing
+    }
+}
+
+extension Stage {
+    /// Nil unless it is a label filter.
+    fileprivate var filteredNames: [String]? { if case .labelFilter(let filter) = self { filter.names } else { nil } }
+}

@@ -1,0 +1,104 @@
+import LogCatalog
+import LogColumns
+import LogModel
+import LogScan
+
+/// The stored form of a segment's ``ErrorIndex`` (docs/format/error-index.md).
+public enum ErrorIndexObject {
+    public static let prefix = "error-index/"
+    private static let suffix = ".eix"
+    private static let magic = Array("SIGYNEIX".utf8)
+    private static let version: UInt32 = 1
+    /// Raised by a release that changes which lines are errors, their groups, titles or versions. All indexes are then built again.
+    private static let edition = 1
+    private static let rowsMin = 256
+
+    /// A small segment is read as quickly as its index. In a bucket, a flush of many small tenants must not cost a request for each.
+    public static func isWorthwhile(_ record: SegmentRecord, isLocal: Bool) -> Bool {
+        record.rows >= rowsMin && (isLocal || record.place == nil || record.level > 0)
+    }
+
+    public static func name(_ record: SegmentRecord) -> String {
+        let identity = identity(record)
+        return "\(prefix)\(record.id)-\(String(ByteHash.hash(identity, identity.count), radix: 16))\(suffix)"
+    }
+
+    /// Returns the name that an object has once it is written; nil if it is no error index.
+    public static func finishedName(_ name: String) -> String? {
+        let finished = name.hasSuffix(".part") ? String(name.dropLast(5)) : name
+        return finished.hasPrefix(prefix) && finished.hasSuffix(suffix) ? finished : nil
+    }
+
+    /// A store that was rolled back uses the id of a segment again.
+    private static func identity(_ record: SegmentRecord) -> [UInt8] {
+        var out: [UInt8] = []
+        out.append(varint: edition)
+        out.append(string: record.tenant)
+        out.append(varint: record.id)
+        for count in [record.rows, record.rawBytes, record.storedBytes] { out.append(varint: count) }
+        for time in [record.firstTime, record.lastTime] { out.append(int64: time) }
+        return out
+    }
+
+    /// - Parameter index: nil records that the segment has too many errors for one.
+    public static func encode(_ index: ErrorIndex?, of record: SegmentRecord) -> [UInt8] {
+        var body = identity(record)
+        if let index {
+            body.append(varint: index.groups.count)
+            for text in index.groups.flatMap({ [$0.fingerprint, $0.title] }) { body.append(string: text) }
+            body.append(varint: index.versions.count)
+            for text in index.versions { body.append(string: text) }
+            body.append(varint: index.entries.count)
+            for entry in index.entries {
+                for number in [entry.stream, entry.group, entry.version, entry.times.count] { body.append(varint: number) }
+                var previous = record.firstTime
+                for time in entry.times { body.append(varint: UInt64(bitPattern: time &- exchange(&previous, with: time))) }
+            }
+        }
+        var out = magic
+        for number in [version, CRC32C.checksum(body)] { out.append(uint32: number) }
+        return out + body
+    }
+
+    public static func decode(_ bytes: [UInt8], of record: SegmentRecord) throws(FormatError) -> ErrorIndex? {
+        guard bytes.starts(with: magic) else { throw FormatError(.badMagic, at: 0) }
+        return try bytes.withBytes { (buffer) throws(FormatError) in
+            var reader = ByteReader(buffer)
+            try reader.skip(magic.count)
+            let (version, stored) = (try reader.uint32(), try reader.uint32())
+            guard version == Self.version else { throw FormatError(.unknownVersion(Int(version)), at: magic.count) }
+            let computed = CRC32C.checksum(UnsafeRawBufferPointer(rebasing: buffer[reader.offset...]))
+            guard stored == computed else { throw FormatError(.badChecksum(stored: stored, computed: computed), at: 12) }
+            let identity = identity(record)
+            guard try reader.bytes(count: identity.count).elementsEqual(identity) else {
+                throw FormatError(.invalid("the error index of another segment"), at: 16)
+            }
+            return reader.atEnd ? nil : try index(&reader, of: record)
+        }
+    }
+
+    private static func index(_ reader: inout ByteReader, of record: SegmentRecord) throws(FormatError) -> ErrorIndex {
+        var index = ErrorIndex()
+        for _ in 0..<(try reader.elementCount()) {
+            index.groups.append(ErrorIndex.Group(fingerprint: try reader.string(), title: try reader.string()))
+        }
+        for _ in 0..<(try reader.elementCount()) { index.versions.append(try reader.string()) }
+        for _ in 0..<(try reader.elementCount()) {
+            let (stream, group, version) = (try reader.wholeNumber(), try reader.wholeNumber(), try reader.wholeNumber())
+            let count = try reader.elementCount()
+            guard stream < record.streams, group < index.groups.count, version < index.versions.count, count > 0 else {
+                throw FormatError(.invalid("an entry of the error index"), at: reader.offset)
+            }
+            var times: [Timestamp] = []
+            times.reserveCapacity(count)
+            for _ in 0..<count {
+                let previous = times.last ?? record.firstTime
+                let time = previous &+ Int64(bitPattern: try reader.varint())
+                guard previous <= time else { throw FormatError(.invalid("descending times"), at: reader.offset) }
+                times.append(time)
+            }
+            index.entries.append(ErrorIndex.Entry(stream: stream, group: group, version: version, times: times[...]))
+        }
+        return index
+    }
+}

@@ -1,0 +1,28 @@
+"""A rule whose range takes longer than the timeout."""
+
+import time
+
+from client import DAY, LOKI
+from harness import ProcessTest
+
+LINES = 30_000
+# The expression has no literal that could prune lines.
+QUERY = 'sum(count_over_time({app="shop"} | line_format "{{ __line__ | upper | repeat 8 }}" |~ "[A-Z]{3}[0-9]+$" [7d]))'
+
+
+class LongRuleTest(ProcessTest):
+    def start(self, timeout):
+        return self.serve(settings={"limits.reject_old_samples": "false", "query.threads": "1", "limits.query_timeout": timeout})
+
+    def test_it_keeps_its_progress(self):
+        node, now = self.start("5m"), time.time_ns()
+        node.push([(now - index * (6 * DAY // LINES), {"app": "shop"}, f"paid{index}") for index in range(LINES)]).checked("the push")
+        node.flush()
+        seconds = node.get(LOKI + "query", query=QUERY)["data"]["stats"]["summary"]["execTime"]
+        node.stop()
+
+        node = self.start(f"{max(10, int(seconds * 1000 / 5))}ms")
+        group = {"name": "week", "interval": "1s", "rules": [{"alert": "Counted", "expr": f"{QUERY} == {LINES}"}]}
+        node.send("POST", LOKI + "rules/test", group).checked("the rule")
+        self.until(node.alerts)
+        self.assertRegex((self.directory / "sigyn.log").read_text(), r"the rule is catching up: it has read \d+% of its range")

@@ -237,11 +237,11 @@ tenants: build    ## test the flush of many small tenants [TENANTS=10000]
 ##@ Benchmarks (variables of each suite: docs/performance.md)
 
 SUITE  = standard
-SUITES := standard files week cliffs analytics shapes remote insight changes ship rules new-errors series policy grpc bulk redaction latency steady
+SUITES := standard files week cliffs analytics shapes remote insight changes ship rules new-errors age series policy grpc bulk redaction latency steady
 $(if $(filter-out $(SUITES),$(SUITE))$(filter-out 1,$(words $(SUITE))),$(error invalid SUITE "$(SUITE)": expected one of $(SUITES)))
 .PHONY: $(SUITES:%=bench-%)
 
-bench: bench-$(SUITE) ## measure CPU, memory, disk and latency [SUITE=standard|files|week|cliffs|analytics|shapes|remote|insight|changes|ship|rules|new-errors|series|policy|grpc|bulk|redaction|latency|steady]
+bench: bench-$(SUITE) ## measure CPU, memory, disk and latency [SUITE=standard|files|week|cliffs|analytics|shapes|remote|insight|changes|ship|rules|new-errors|age|series|policy|grpc|bulk|redaction|latency|steady]
 
 bench-standard: server
 	@scripts/setup/system-packages bench
@@ -294,6 +294,9 @@ bench-rules: server
 
 bench-new-errors: server
 	@scripts/setup/python -m week.new_errors $(BINARIES) $(if $(GB),--gigabytes $(GB)) $(ARGS)
+
+bench-age: server
+	@$(TIMED) bench-age scripts/setup/python -m age $(BINARIES) $(if $(MB),--megabytes $(MB)) $(ARGS)
 
 bench-series: server
 	@scripts/setup/python scripts/bench/series.py --binaries $(BINARIES) $(ARGS)

@@ -366,6 +366,25 @@ def metrics(server):
     return dict(line.rsplit(" ", 1) for line in text.splitlines() if line and not line.startswith("#"))
 
 
+def cpu_of_abandoned_queries(server, pid):
+    """A flush or a merge is not a client's work, so a measurement that one overlaps is repeated."""
+    def maintenance():
+        figures = metrics(server)
+        return [float(figures[name]) for name in ('sigyn_memory_reserved_bytes{pool="maintenance"}', "sigyn_flushes_total", "sigyn_merges_total")]
+
+    for _ in range(3):
+        for _ in range(60):
+            before = cpu_seconds([pid])
+            time.sleep(1)
+            if maintenance()[0] == 0 and cpu_seconds([pid]) - before < 0.1:
+                break
+        before = maintenance()
+        busy = soak_routes.cpu_after_disconnect(server.port, pid)
+        if maintenance() == before:
+            break
+    return busy
+
+
 def percentile(values, share):
     values = sorted(values)
     return values[min(len(values) - 1, int(len(values) * share))] if values else 0.0
@@ -445,13 +464,7 @@ def main():
     if not ended:
         load_peak = memory.read()
         soak_routes.Request("/loki/api/v1/rules/*/*", method="DELETE", names=("soak", "soak")).send(server.port)
-        # A merge that the load has left behind is not a client's work.
-        for _ in range(60):
-            before = cpu_seconds([pid])
-            time.sleep(1)
-            if float(metrics(server)['sigyn_memory_reserved_bytes{pool="maintenance"}']) == 0 and cpu_seconds([pid]) - before < 0.1:
-                break
-        busy = soak_routes.cpu_after_disconnect(server.port, pid)
+        busy = cpu_of_abandoned_queries(server, pid)
         print("soak: %.2f CPU s in the second that begins 1 s after the last client disconnected" % busy)
         if busy > 0.1:
             wrong.append("the CPU is not idle after the last client has disconnected")

@@ -59,9 +59,15 @@ class Request:
             target = f"{self.path}?{urllib.parse.urlencode({**times, **self.parameters})}"
             connection.request(self.method, target, self.body.replace("NOW", str(now)) or None, self.headers)
             response = connection.getresponse()
-            start = response.read(300)
-            while response.read(1 << 16):
-                pass
+            start = end = response.read(300)
+            try:
+                while chunk := response.read1(1 << 16):
+                    end = (end + chunk)[-300:]
+            except http.client.IncompleteRead:
+                # An export that fails after its first page ends with the status, and is then cut.
+                if not (failure := re.search(rb'"status":(\d+)}\n$', end)):
+                    raise
+                return int(failure[1]), end
             return response.status, start
         finally:
             connection.close()
@@ -115,6 +121,8 @@ def requests() -> list[Request]:
         Request(api + "compare", {"query": ALL}),
         Request("/sigyn/api/v1/export", {"query": ALL, "limit": "20000"}),
         Request("/sigyn/api/v1/patterns", {"query": ONE_APP + ' != "absent"', **step}),
+        Request("/sigyn/api/v1/errors", {"query": ALL}),
+        Request("/sigyn/api/v1/errors/resolution", {"group": "error:0123456789abcdef@soak"}, "POST"),
         Request("/sigyn/api/v1/backtest", {"group": RULES}),
         Request("/sigyn/api/v1/rules/blindness", {"query": '{app=~".+"} | logfmt | status >= 500'}),
         Request("/sigyn/api/v1/usage", {"by": "app"}),

@@ -337,3 +337,20 @@ class JavaService(Application):
                 Form(f"{start} after %d ms (%d rows)\njava.lang.IllegalStateException: {r.choice(FAILURES)}{stack}".encode(), "error"),
                 0.3 / rank,
             )
+
+
+class Company:
+    """All services, each with its share of the bytes."""
+
+    def __init__(self, seed: int) -> None:
+        self.world = World(Source(seed))
+        names = iter(Source(seed).sample(NOUNS, len(NOUNS)) * 2)
+        self.services: list[tuple[Service, float]] = []
+        for kind in Balancer, JSONService, LogfmtService, JavaService:
+            weights = [1 / rank for rank in range(1, kind.count + 1)]
+            for weight in weights:
+                self.services.append((kind(self.world, f"{kind.namespace}-{next(names)}"), kind.share * weight / sum(weights)))
+
+    def hour(self, start: int, size: float) -> list[tuple[Service, Hour]]:
+        self.world.begin(start)
+        return [(service, service.hour(size * share)) for service, share in self.services]

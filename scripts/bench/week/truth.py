@@ -14,7 +14,6 @@ from itertools import compress, repeat
 from week.logs import (
     HOUR,
     HOURS,
-    NOUNS,
     PUSH_BYTES,
     RARE_ADDRESS,
     RARE_TEXTS,
@@ -22,6 +21,7 @@ from week.logs import (
     SLOW_MILLISECONDS,
     SORT_LIMIT,
     Balancer,
+    Company,
     Hour,
     JavaService,
     JSONService,
@@ -29,7 +29,6 @@ from week.logs import (
     Points,
     Service,
     Source,
-    World,
 )
 from week.pushes import pushes
 
@@ -105,17 +104,12 @@ class Week:
 
     def generate(self, gigabytes: float, seed: int) -> Iterator[bytes]:
         """The pushes; the truths are complete after the last."""
-        world, names = World(Source(seed)), iter(Source(seed).sample(NOUNS, len(NOUNS)) * 2)
-        services: list[tuple[Service, float]] = []
-        for kind in Balancer, JSONService, LogfmtService, JavaService:
-            weights = [1 / rank for rank in range(1, kind.count + 1)]
-            services += [(kind(world, f"{kind.namespace}-{next(names)}"), kind.share * weight / sum(weights)) for weight in weights]
+        company = Company(seed)
         traffic = [1 + 0.6 * math.cos((HOURS - 1 - number) * math.tau / 24) for number in range(HOURS)]
         for number, load in enumerate(traffic):
             start, size = self.truths[0].end - (HOURS - number) * HOUR, gigabytes * 1e9 * load / sum(traffic)
-            world.begin(start)
-            hours = [(service, service.hour(size * share)) for service, share in services]
-            found = self.plant(world.r, start, hours) if number % 5 == (HOURS - 1) % 5 else {}
+            hours = company.hour(start, size)
+            found = self.plant(company.world.r, start, hours) if number % 5 == (HOURS - 1) % 5 else {}
             for truth in self.truths:
                 if start >= truth.start:
                     truth.add(start, hours)

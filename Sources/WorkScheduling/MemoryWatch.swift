@@ -16,6 +16,8 @@ public final class MemoryWatch: Sendable {
     static let trims = 0.7
     /// Below that it does so once a minute, if the process has grown by so many bytes since the last time.
     private static let growthMax = 2.0 * 1024 * 1024
+    /// Long enough for each arena of a quiet server to free a block.
+    private static let shrinkTime = Duration.seconds(3)
 
     private let max: Int
     private let bounds: BoundMetrics
@@ -41,12 +43,17 @@ public final class MemoryWatch: Sendable {
         OwnThread.start { [self] in
             var (lastTrim, lastRelief) = (ContinuousClock.now, ContinuousClock.now)
             var smallest = look()
+            var shrinkEnd: ContinuousClock.Instant?
             while true {
                 let bytes = look()
                 let share = bytes / Double(max)
                 smallest = Swift.min(smallest, bytes)
                 let now = ContinuousClock.now
                 let hasGrown = bytes - smallest > Self.growthMax && now - lastTrim >= .seconds(60)
+                if hasGrown || shrinkEnd.map({ now >= $0 }) == true {
+                    shim_malloc_shrink_arenas(hasGrown)
+                    shrinkEnd = hasGrown ? now + Self.shrinkTime : nil
+                }
                 // A trim holds a lock that all threads want for milliseconds.
                 if hasGrown || share > Self.trims && now - lastTrim >= (share > Self.resumes ? .milliseconds(100) : .seconds(1)) {
                     shim_malloc_trim()

@@ -219,6 +219,8 @@ int shim_raise_open_file_limit(void);
 // ---- memory.c
 // Gives back to the system what the allocator keeps.
 void shim_malloc_trim(void);
+// A trim leaves the free end of each further arena. While this is on, an arena releases its end when it frees a block.
+void shim_malloc_shrink_arenas(bool is_on);
 // Limits the allocator's arenas; with `eager`, large blocks go back to the system as soon as they are freed.
 void shim_malloc_configure(int arenas, bool eager);
 // Makes 24 MiB of this thread's arena writable without touching them. glibc otherwise calls mprotect for every few pages of growth.

@@ -79,11 +79,11 @@ public struct StoreAdmin {
     ///
     /// - Returns: one line for each loss.
     public func drop(_ names: [String]) throws -> [String] {
-        let (known, found) = try reconcile()
-        var drop = ObjectDrop(known, objects: objects, found: found, now: clock.now())
-        for name in Set(names).sorted() { try drop.add(name) }
-        try commit(drop.change)
-        return drop.losses
+        func begin() throws -> ObjectDrop {
+            let (known, found) = try reconcile()
+            return ObjectDrop(known, objects: objects, found: found, now: clock.now())
+        }
+        return try ObjectDrop.run(names, begin: begin, commit: commit, sleep: OwnThread.sleep)
     }
 
     /// Returns what the server's recorded policy holds if the command's configuration differs from it and holds nothing.

@@ -272,7 +272,7 @@ final class GarbageCollector: Sendable {
         // Only a reconciliation tells whether the catalog is behind the store, or names missing segments.
         guard catalog.state.withLock({ $0.segments.isReconciled }), !dueObjects(&progress).isEmpty else { return }
         try catalog.verifyOwnership()
-        // An operator may have taken a retirement back.
+        var followedAt = catalog.clock.monotonic()
         try following.follow()
         let set = catalog.state.withLock { $0.segments }
         let copies = SoleCopies(in: set, objects: segments)
@@ -288,6 +288,7 @@ final class GarbageCollector: Sendable {
                     disputed.insert(object)
                     continue
                 }
+                guard try areInForce(retirements, followedAt: &followedAt) else { continue }
                 try segments.delete(SegmentRecord.objectName(object))
             } catch {
                 failures.append(error)
@@ -307,6 +308,17 @@ final class GarbageCollector: Sendable {
         }
         if !disputed.isEmpty { try repair.run(disputed: disputed) }
         if let failure = failures.first { throw failure }
+    }
+
+    /// An operator may take a retirement back at any time, also during a long run of deletions.
+    private func areInForce(_ retirements: [Retirement], followedAt: inout Int64) throws -> Bool {
+        let now = catalog.clock.monotonic()
+        if now - followedAt >= Retirement.recheckSeconds * .nanosecondsPerSecond {
+            try following.follow()
+            followedAt = now
+        }
+        let retired = catalog.state.withLock { $0.segments.lifecycle.retired }
+        return retirements.allSatisfy { retired[$0.segment] == $0 }
     }
 
     /// Returns false for an object that the reconciler has to judge.

@@ -31,6 +31,11 @@ final class SoleCopies {
     }
 }
 
+extension Retirement {
+    /// The maximum time between a server's last read of the catalog and the start of a deletion.
+    public static let recheckSeconds: Int64 = 1
+}
+
 extension CatalogChange {
     /// Takes back the retirement of those segments that are intact. None holds lines of a processed delete request, which waits for the
     /// deletion of retired segments; unprocessed requests need ``restartErasures(of:)``.

@@ -9,6 +9,8 @@ public struct ObjectDrop {
     public private(set) var change = CatalogChange()
     /// One line for each thing that is lost.
     public private(set) var losses: [String] = []
+    /// The objects whose retired segments replace dropped ones.
+    private var reinstated = Set<String>()
 
     private let catalog: CatalogState
     private let objects: any ObjectStore
@@ -18,6 +20,32 @@ public struct ObjectDrop {
     public init(_ catalog: CatalogState, objects: any ObjectStore, found: Reconciliation, now: Timestamp) {
         (self.catalog, self.objects, self.found, self.now) = (catalog, objects, found, now)
         (change.isExternal, change.lifecycle.drops) = (true, catalog.lifecycle.drops + 1)
+    }
+
+    /// Drops the objects, and returns one line for each loss.
+    ///
+    /// A running server may have begun to delete a source that the drop reinstates. Such a source
+    /// is dropped in turn, so that the catalog names no missing object and the loss is reported.
+    ///
+    /// - Parameter begin: returns an empty plan for the current catalog.
+    public static func run(
+        _ names: [String],
+        begin: () throws -> ObjectDrop,
+        commit: (CatalogChange) throws -> Void,
+        sleep: (_ seconds: Double) -> Void
+    ) throws -> [String] {
+        var losses: [String] = []
+        var remaining = Set(names)
+        while !remaining.isEmpty {
+            var drop = try begin()
+            for name in remaining.sorted() { try drop.add(name) }
+            try commit(drop.change)
+            losses += drop.losses
+            if drop.reinstated.isEmpty { break }
+            sleep(3 * Double(Retirement.recheckSeconds))
+            remaining = try drop.reinstated.filter { try !drop.objects.contains($0) }
+        }
+        return losses
     }
 
     public mutating func add(_ name: String) throws(StorageError) {
@@ -49,7 +77,9 @@ public struct ObjectDrop {
         }
         for record in damaged {
             let sources = catalog.lifecycle.retired.values.filter(record.mayReplace)
-            let rows = try change.reinstate(sources, from: objects) { $0.order >= record.order }.reduce(0) { $0 + $1.rows }
+            let replacements = try change.reinstate(sources, from: objects) { $0.order >= record.order }
+            reinstated.formUnion(replacements.map(\.objectName))
+            let rows = replacements.reduce(0) { $0 + $1.rows }
             let recovered = rows > 0 ? "; \(rows) entries of this range are recovered from merged segments that were not deleted yet" : ""
             losses.append(Self.describe(record) + recovered)
         }

@@ -181,16 +181,28 @@ extension SimulatedStore {
 
     /// Does what `sigyn catalog drop` does.
     ///
-    /// - Parameter names: nil drops all missing objects.
+    /// - Parameters:
+    ///   - names: nil drops all missing objects.
+    ///   - beforeCommit: runs between the first plan and its commit.
     @discardableResult
-    func drop(_ names: [String]? = nil) throws -> [String] {
-        let known = try catalog.load()
-        let found = try Reconciler(objects, after: known).reconcile(known, .settled(below: .max), now: time.now)
-        var drop = ObjectDrop(known, objects: objects, found: found, now: time.now)
-        for name in names ?? Set(found.missing.map(\.objectName)).sorted() { try drop.add(name) }
-        try catalog.commit(drop.change).get()
+    func drop(_ names: [String]? = nil, beforeCommit: () -> Void = {}) throws -> [String] {
+        func reconcile() throws -> (CatalogState, Reconciliation) {
+            let known = try catalog.load()
+            return (known, try Reconciler(objects, after: known).reconcile(known, .settled(below: .max), now: time.now))
+        }
+        func begin() throws -> ObjectDrop {
+            let (known, found) = try reconcile()
+            return ObjectDrop(known, objects: objects, found: found, now: time.now)
+        }
+        var isFirst = true
+        func commit(_ change: CatalogChange) throws {
+            if exchange(&isFirst, with: false) { beforeCommit() }
+            try catalog.commit(change).get()
+        }
+        let names = try names ?? reconcile().1.missing.map(\.objectName)
+        let losses = try ObjectDrop.run(names, begin: begin, commit: commit, sleep: { _ in })
         try store.cluster.readCatalog()
-        return drop.losses
+        return losses
     }
 
     /// Does what `sigyn catalog drop --damaged` does to the named objects.

@@ -17,8 +17,14 @@ public struct SnapshotHistory: Sendable {
     /// Distinguishes views of the same data that hide different entries.
     public private(set) var view: [Int] = []
     private var arrivals: [Arrivals]
+    /// The times whose scan carries a warning, which a cached result would lack.
+    private var incomplete: [TimeRange]
 
-    public init(tenant: String, arrivals: Arrivals, mark: UInt64, now: Timestamp, retentionStarts: [Timestamp] = []) {
+    public init(
+        tenant: String, arrivals: Arrivals, mark: UInt64, now: Timestamp,
+        retentionStarts: [Timestamp] = [], incomplete: [TimeRange] = []
+    ) {
+        self.incomplete = incomplete
         self.tenant = tenant
         self.now = now
         self.arrivals = [arrivals]
@@ -37,6 +43,7 @@ public struct SnapshotHistory: Sendable {
     public func joined(with other: SnapshotHistory) -> SnapshotHistory {
         var history = variant([.min] + other.tenant.utf8.map(Int.init) + other.view)
         history.arrivals += other.arrivals
+        history.incomplete += other.incomplete
         history.version.marks += other.version.marks
         history.version.expiries += other.version.expiries
         return history
@@ -50,10 +57,10 @@ public struct SnapshotHistory: Sendable {
 
     public func changes(sinceMark mark: UInt64) -> [TimeRange] { arrivals.flatMap { $0.changes(since: mark) } }
 
-    /// Returns the times that have the same entries as in the other version, in ascending order.
+    /// Returns the times for which a result of the other version can be reused, in ascending order.
     public func unchanged(since old: Version) -> [TimeRange] {
         guard old.expiries.count == version.expiries.count else { return [] }
         let expired = zip(old.expiries, version.expiries).map { TimeRange(start: min($0, $1), end: max($0, $1)) }
-        return TimeRange.all.gaps(between: changes(since: old) + expired)
+        return TimeRange.all.gaps(between: changes(since: old) + expired + incomplete)
     }
 }

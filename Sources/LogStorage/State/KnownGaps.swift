@@ -9,8 +9,10 @@ public struct KnownGaps: Sendable {
     private var warnings: [(time: TimeRange, text: String)] = []
     private var failures: [(extent: Extent, text: String)] = []
 
-    /// False if a cached result would bypass a gap. Results are never cached for the time that retention hides.
+    /// False if a cached result would bypass a gap. The time that retention hides is only excluded, by ``warnedTimes``.
     private(set) var isCacheable = true
+
+    var warnedTimes: [TimeRange] { warnings.map(\.time) }
 
     init() {}
 

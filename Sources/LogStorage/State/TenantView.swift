@@ -55,7 +55,8 @@ public struct TenantView: Sendable {
         (heads, earlierHeads) = (before + heads + after.filter { !$0.streams.isEmpty }, before.count)
         if gaps.isCacheable {
             history = SnapshotHistory(
-                tenant: tenant, arrivals: arrivals, mark: peers.mark ?? arrivals.mark, now: now, retentionStarts: horizon.periodStarts
+                tenant: tenant, arrivals: arrivals, mark: peers.mark ?? arrivals.mark, now: now,
+                retentionStarts: horizon.periodStarts, incomplete: gaps.warnedTimes
             ).variant([Int(horizon.checksum)])
         }
         if let unindexed { noteHeadRead = HeadIndexer.request(unindexed, of: tenant, in: store.state) }

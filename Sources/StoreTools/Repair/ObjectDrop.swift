@@ -36,14 +36,17 @@ public struct ObjectDrop {
     ) throws -> [String] {
         var losses: [String] = []
         var remaining = Set(names)
+        var drop = try begin()
         while !remaining.isEmpty {
-            var drop = try begin()
             for name in remaining.sorted() { try drop.add(name) }
             try commit(drop.change)
             losses += drop.losses
-            if drop.reinstated.isEmpty { break }
+            let reinstated = drop.reinstated
+            if reinstated.isEmpty { break }
             sleep(3 * Double(Retirement.recheckSeconds))
-            remaining = try drop.reinstated.filter { try !drop.objects.contains($0) }
+            drop = try begin()
+            // A source is also gone once the server has merged it again, which is no loss.
+            remaining = reinstated.intersection(drop.found.missing.map(\.objectName))
         }
         return losses
     }

@@ -28,10 +28,24 @@ import Testing
 
     @Test func `a source that is deleted during a drop is reported as lost, and queries succeed`() async throws {
         let (simulation, sources, merged) = try await prepare(tenants: ["t"])
-        let losses = try simulation.drop([merged]) { #expect(simulation.store.collector.collect() == 2) }
+        let losses = try simulation.drop([merged], beforeCommit: { #expect(simulation.store.collector.collect() == 2) })
         #expect(losses.map { $0.split(separator: ": ")[1] }.map(String.init) == [merged] + sources)
         #expect(try simulation.lines() == [])
         #expect(simulation.warnings() == [])
+    }
+
+    @Test func `a source that is merged again during a drop is no loss`() async throws {
+        let (simulation, sources, merged) = try await prepare(tenants: ["t"])
+        func mergeAndCollect() throws {
+            try simulation.store.cluster.readCatalog()
+            #expect(try simulation.merge())
+            simulation.turn(hour)
+            simulation.store.collector.collect()
+        }
+        let losses = try simulation.drop([merged], afterCommit: { #expect(throws: Never.self, performing: mergeAndCollect) })
+        #expect(losses.count == 1)
+        #expect(try Set(simulation.storedObjects).isDisjoint(with: sources))
+        #expect(try simulation.lines() == ["first", "second"])
     }
 
     @Test func `a run of deletions spares a source that is reinstated meanwhile`() async throws {

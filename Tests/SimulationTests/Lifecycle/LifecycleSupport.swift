@@ -184,8 +184,9 @@ extension SimulatedStore {
     /// - Parameters:
     ///   - names: nil drops all missing objects.
     ///   - beforeCommit: runs between the first plan and its commit.
+    ///   - afterCommit: runs while the command waits for running servers.
     @discardableResult
-    func drop(_ names: [String]? = nil, beforeCommit: () -> Void = {}) throws -> [String] {
+    func drop(_ names: [String]? = nil, beforeCommit: () -> Void = {}, afterCommit: () -> Void = {}) throws -> [String] {
         func reconcile() throws -> (CatalogState, Reconciliation) {
             let known = try catalog.load()
             return (known, try Reconciler(objects, after: known).reconcile(known, .settled(below: .max), now: time.now))
@@ -200,7 +201,7 @@ extension SimulatedStore {
             try catalog.commit(change).get()
         }
         let names = try names ?? reconcile().1.missing.map(\.objectName)
-        let losses = try ObjectDrop.run(names, begin: begin, commit: commit, sleep: { _ in })
+        let losses = try ObjectDrop.run(names, begin: begin, commit: commit, sleep: { _ in afterCommit() })
         try store.cluster.readCatalog()
         return losses
     }

@@ -6,7 +6,7 @@ struct Alternative: Sendable {
     typealias Atom = TermScanner.Atom
 
     /// After these keys, a `:` is never text.
-    private static let conditionKeys: Set = ["level", "service", "service_name", "status"]
+    static let conditionKeys: Set = ["level", "service", "service_name", "status"]
     /// What `service` stands for where streams get no service name.
     private static let serviceNames = ["service_name", "service", "job", "app"]
 
@@ -18,6 +18,12 @@ struct Alternative: Sendable {
     var field: (key: String, names: [String])?
     /// The only value that the field must equal.
     var value: String?
+
+    var negated: Alternative {
+        var opposite = self
+        opposite.isNegated.toggle()
+        return opposite
+    }
 
     init(_ atom: Atom, hasServiceNames: Bool) throws(SyntaxError) {
         isNegated = atom.isNegated
@@ -46,7 +52,8 @@ struct Alternative: Sendable {
             let level = key == "level" ? Condition(level: operation, value) : nil
             conditions += level.map { [$0] } ?? names.compactMap { Condition(name: $0, operation, value) }
         }
-        let mayBeText = typed == nil && !atom.values.isEmpty && !Self.conditionKeys.contains(key)
+        let hasFewValues = (1..<[Condition].joinedCountMin).contains(atom.values.count)
+        let mayBeText = typed == nil && hasFewValues && !Self.conditionKeys.contains(key)
         // Neither `http://shop` nor `std::vector` names a field.
         if conditions.isEmpty || mayBeText && (atom.values[0].hasPrefix("//") || atom.values[0].hasPrefix(":")) {
             conditions = []

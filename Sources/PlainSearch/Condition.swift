@@ -102,7 +102,7 @@ extension Condition {
     /// The regular expression of `5xx` and `/api/*`; nil for other values.
     private static func pattern(ofWildcard value: String) -> String? {
         if value == "*" { return ".+" }
-        if value.wholeMatch(of: /[1-5]xx/) != nil { return value.prefix(1) + ".." }
+        if value.hasSuffix("xx"), value.wholeMatch(of: /[1-5]xx/) != nil { return value.prefix(1) + ".." }
         guard value.contains("*") else { return nil }
         let pattern = value.split(separator: "*", omittingEmptySubsequences: false).map(LogQLText.escaped).joined(separator: ".*")
         // A value may have line feeds, which `.*` matches by itself only at the ends.

@@ -15,16 +15,16 @@ extension EmptyResultDiagnosis {
 
     /// - Parameter query: selects the lines that the other terms leave, with their fields.
     func hint(for term: PlainSearch.Term, after query: String) async throws -> Hint {
-        guard case .anyOf(let alternatives, isNegated: false) = term.content, alternatives.count == 1, !alternatives[0].isNegated else {
-            return Hint()
-        }
-        let alternative = alternatives[0]
+        guard case .expression(.leaf(let alternative)) = term.content, !alternative.isNegated else { return Hint() }
         guard let (key, names) = alternative.field else { return try await hint(forWord: term.text, after: query) }
         if let hint = try await hint(forText: term.text, after: query) { return hint }
         let name = names[0]
         let spelled = TextSearch.spelling(ofName: name)
         var values = try await sampledValues(of: name, "\(query) | search \(spelled)=~\".+\"")
         if values.isEmpty {
+            if try await hasLines("\(query) | search \(spelled)=~\".+\"") {
+                return Hint(remark: "`\(key)` is an array, and none of its elements fits.")
+            }
             let known = try await logs.streamLabels(valuesOf: nil, in: range) + sample(query).map(\.name) + ["service", "level"]
             let nearest = Nearest.texts(to: name, among: known.filter { $0 != PlainSearch.serviceName })
             let corrections = term.text.hasPrefix(key) ? nearest.map { $0 + String(term.text.dropFirst(key.count)) } : []

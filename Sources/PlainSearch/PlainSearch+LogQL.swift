@@ -46,9 +46,6 @@ extension PlainSearch {
 
 /// The parts of the query, by their place in it.
 private struct Draft {
-    /// Each negated alternative of several conditions multiplies the stages of its term.
-    private static let stagesPerTermMax = 16
-
     var extractsFields: Bool
     var matchers: [Matcher] = []
     /// Stages that need no parser.
@@ -60,12 +57,8 @@ private struct Draft {
 
     mutating func add(_ content: PlainSearch.Content) throws(SyntaxError) {
         switch content {
-        case .anyOf(let alternatives, isNegated: false): try add(anyOf: alternatives)
-        case .anyOf(let alternatives, isNegated: true):
-            for var alternative in alternatives {
-                alternative.isNegated.toggle()
-                try add(anyOf: [alternative])
-            }
+        case .expression(let expression):
+            for clause in try expression.clauses() { addStage(anyOf: clause) }
         case .id(let id):
             let pattern = (TraceID.find(id) == nil ? "" : "(?i)") + LogQLText.escaped(id)
             // A pattern does not see stream labels.
@@ -78,18 +71,6 @@ private struct Draft {
             let parsed = try PlainSearch.stages(text)
             if !parsed.contains(where: \.isParser) && parsed.contains(where: \.readsFields) { extractsFields = true }
         }
-    }
-
-    private mutating func add(anyOf alternatives: [Alternative]) throws(SyntaxError) {
-        var clauses: [[Condition]] = [[]]
-        for alternative in alternatives {
-            let choices = alternative.isNegated ? alternative.conditions.map { [$0.negated] } : [alternative.conditions]
-            clauses = clauses.flatMap { clause in choices.map { clause + $0 } }
-            if alternatives.count > 1 && clauses.count > Self.stagesPerTermMax {
-                throw SyntaxError(.query, "too many negated alternatives: write `-name=value` instead of `-name:value`")
-            }
-        }
-        for clause in clauses { addStage(anyOf: clause) }
     }
 
     private mutating func addStage(anyOf conditions: [Condition]) {

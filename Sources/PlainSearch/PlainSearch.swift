@@ -11,10 +11,12 @@ public struct PlainSearch: Sendable {
             case text, condition, id, stages
         }
 
-        let content: Content
+        var content: Content
         /// In UTF-16 code units, as browsers count.
         public let range: Range<Int>
         public let text: String
+        /// The text with the parentheses that its operators imply: `a OR (b AND c)`.
+        public let grouped: String
         /// The whole text without this term.
         public let remainder: String
 
@@ -23,29 +25,32 @@ public struct PlainSearch: Sendable {
         /// What a matching line or its metadata contains, for highlighting.
         public var words: [String] {
             switch content {
-            case .anyOf(let alternatives, isNegated: false): alternatives.filter { !$0.isNegated }.flatMap(\.words)
+            case .expression(let expression): expression.leaves.filter { !$0.isNegated }.flatMap(\.words)
             case .id(let id): [id]
-            case .anyOf, .error, .stages: []
+            case .error, .stages: []
             }
         }
 
         var selectsServices: Bool {
-            guard case .anyOf(let alternatives, _) = content else { return false }
-            return alternatives.allSatisfy { $0.field?.names == [PlainSearch.serviceName] }
+            guard case .expression(let expression) = content else { return false }
+            return expression.leaves.allSatisfy { $0.field?.names == [PlainSearch.serviceName] }
         }
     }
 
     enum Content: Sendable {
-        /// Any of them holds; if negated, none does.
-        case anyOf([Alternative], isNegated: Bool)
+        case expression(SearchExpression)
         case id(String)
         case error(ErrorTerm)
         /// LogQL as it was typed.
         case stages(String)
 
+        init(_ expression: SearchExpression) {
+            self = if case .error(let term) = expression { .error(term) } else { .expression(expression) }
+        }
+
         var kind: Term.Kind {
             switch self {
-            case .anyOf(let alternatives, _): alternatives.contains { $0.field != nil } ? .condition : .text
+            case .expression(let expression): expression.hasCondition ? .condition : .text
             case .id: .id
             case .error: .condition
             case .stages: .stages
@@ -55,8 +60,11 @@ public struct PlainSearch: Sendable {
 
     static let bytesMax = 16 << 10
     static let termsMax = 64
+    private static let warningsMax = 3
 
     public let terms: [Term]
+    /// About text that looks like an operator, but is searched for.
+    public private(set) var warnings: [String] = []
     let hasServiceNames: Bool
     private let text: String
 
@@ -69,11 +77,18 @@ public struct PlainSearch: Sendable {
         self.terms = try parser.terms()
         self.hasServiceNames = hasServiceNames
         self.text = text
+        warnings = Array(Set(parser.warnings).sorted().prefix(Self.warningsMax))
+    }
+
+    /// Returns the warnings of a query; none for LogQL, or for a search that is rejected anyway.
+    public static func warnings(for text: String) -> [String] {
+        guard isPlain(text), let search = try? PlainSearch(parsing: text) else { return [] }
+        return search.warnings
     }
 
     /// The search for an ID of any form, as a line spells it.
     public init(id: String, hasServiceNames: Bool = true) {
-        terms = [Term(content: .id(TraceID.find(id) ?? id), range: 0..<id.utf16.count, text: id, remainder: "")]
+        terms = [Term(content: .id(TraceID.find(id) ?? id), range: 0..<id.utf16.count, text: id, grouped: id, remainder: "")]
         self.hasServiceNames = hasServiceNames
         text = id
     }

@@ -12,6 +12,8 @@ enum Quantity {
 
     /// Returns it as LogQL spells it; nil for other text.
     static func literal(_ text: String) -> String? {
+        // LogQL takes a leading zero for the start of an octal number.
+        let text = text.replacing(/^(-?)0+(?=[0-9])/) { $0.1 }
         if text.wholeMatch(of: /-?(?:[0-9]*+\.)?[0-9]++(?:e-?[0-9]++)?/) != nil { return text }
         if !text.hasPrefix("+"), DurationText.parse(text) != nil { return text }
         guard text.lowercased().hasSuffix("b"), let bytes = try? ByteSizeText.parse(text) else { return nil }

@@ -1,93 +1,89 @@
 import LogQL
 
-/// Cuts a plain search into terms. OR binds more tightly than the implied AND, so parentheses only ever enclose alternatives.
+/// Cuts a plain search into terms: the expressions and stages that must all hold.
 struct TermParser {
-    private typealias Atom = TermScanner.Atom
-
     /// So many ends of a pipeline are tried when terms follow it.
     private static let pipelineEndsMax = 8
 
-    private static let groupDepthMax = 8
-
-    private var scanner: TermScanner
-    private let hasServiceNames: Bool
+    private var expressions: ExpressionParser
+    private var found: [PlainSearch.Term] = []
 
     init(_ text: String, hasServiceNames: Bool) {
-        scanner = TermScanner(text)
-        self.hasServiceNames = hasServiceNames
+        expressions = ExpressionParser(text, hasServiceNames: hasServiceNames)
+    }
+
+    var warnings: [String] { expressions.warnings }
+
+    private var scanner: TermScanner {
+        get { expressions.scanner }
+        set { expressions.scanner = newValue }
     }
 
     mutating func terms() throws(SyntaxError) -> [PlainSearch.Term] {
-        // `lead` is where the AND before a term starts, or else the term.
-        var found: [(content: PlainSearch.Content, lead: Int, range: Range<Int>)] = []
         scanner.skipSpaces()
-        var lead = scanner.position
-        var followsCondition = false
         while scanner.current != nil {
             let start = scanner.position
-            if takeAnd(followsCondition: followsCondition) || scanner.take(keyword: "*") { continue }
-            let content = if let stages = try stages(isFirst: found.isEmpty) { stages } else { try alternatives() }
-            found.append((content, lead, start..<scanner.position))
-            guard found.count <= PlainSearch.termsMax else {
-                throw SyntaxError(.query, "the search exceeds the maximum of \(PlainSearch.termsMax) terms: put a phrase in quotes")
+            if scanner.take(operator: "AND") { continue }
+            if let stages = try stages(isFirst: found.isEmpty) {
+                try add(stages, start..<scanner.position, removing: start..<scanner.position)
+                scanner.skipSpaces()
+                _ = scanner.take(keyword: "and") || scanner.take(keyword: "&&")
+            } else {
+                try add(try expressions.conjuncts())
             }
             scanner.skipSpaces()
-            lead = scanner.position
-            followsCondition = content.kind == .condition
         }
-        let terms = found.indices.map { index in
-            let resumption = index == 0 && found.count > 1 ? found[1].range.lowerBound : found[index].range.upperBound
-            return term(found[index].content, found[index].range, removing: found[index].lead..<resumption)
-        }
-        guard terms.count == 1, let id = TraceID.find(terms[0].text) else { return terms }
-        return [PlainSearch.Term(content: .id(id), range: terms[0].range, text: terms[0].text, remainder: "")]
+        try expressions.checkParentheses()
+        guard found.count == 1, let id = TraceID.find(found[0].text) else { return found }
+        found[0].content = .id(id)
+        return found
     }
 
-    private func term(_ content: PlainSearch.Content, _ range: Range<Int>, removing removed: Range<Int>) -> PlainSearch.Term {
+    /// Adds the operands of `a AND b`, each of which is removed together with one `AND`.
+    private mutating func add(_ operands: [ExpressionParser.Operand]) throws(SyntaxError) {
+        for (index, operand) in operands.enumerated() {
+            if case .all(let parts) = operand.expression, parts.isEmpty { continue }
+            var removed = operand.range
+            if index > 0 {
+                removed = operands[index - 1].range.upperBound..<removed.upperBound
+            } else if operands.count > 1 {
+                removed = removed.lowerBound..<operands[1].range.lowerBound
+            }
+            try add(PlainSearch.Content(operand.expression), operand.range, removing: removed)
+        }
+    }
+
+    private mutating func add(
+        _ content: PlainSearch.Content, _ range: Range<Int>, removing removed: Range<Int>
+    ) throws(SyntaxError) {
+        guard found.count < PlainSearch.termsMax else {
+            let remedy = "put a phrase in quotes, or write a list, as in `id=(a b)` or `id!=(a b)`"
+            throw SyntaxError(.query, "the search exceeds the maximum of \(PlainSearch.termsMax) terms: \(remedy)")
+        }
         let kept = [0..<removed.lowerBound, removed.upperBound..<scanner.scalars.count].map { Self.trimmed(scanner.text($0)) }
         let text = scanner.text(range)
         let start = scanner.text(0..<range.lowerBound).utf16.count
-        let remainder = kept.filter { !$0.isEmpty }.joined(separator: " ")
-        return PlainSearch.Term(content: content, range: start..<start + text.utf16.count, text: text, remainder: remainder)
+        let term = PlainSearch.Term(
+            content: content, range: start..<start + text.utf16.count, text: text,
+            grouped: grouped(range), remainder: kept.filter { !$0.isEmpty }.joined(separator: " "))
+        found.append(term)
+    }
+
+    /// Returns the text with the parentheses that the order of the operators implies.
+    private func grouped(_ range: Range<Int>) -> String {
+        var pieces = scanner.scalars[range].map { String($0) }
+        for group in expressions.impliedGroups where range.overlaps(group) {
+            let first = group.lowerBound - range.lowerBound
+            pieces[first] = "(" + pieces[first]
+            pieces[first + group.count - 1] += ")"
+        }
+        return pieces.joined()
     }
 
     private static func trimmed(_ text: String) -> Substring {
         var rest = text.drop(while: \.isWhitespace)
         while rest.last?.isWhitespace == true { rest.removeLast() }
         return rest
-    }
-
-    // MARK: Keywords
-
-    /// In lower case, the keywords are words unless they are next to conditions.
-    private mutating func takeAnd(followsCondition: Bool) -> Bool {
-        scanner.take(keyword: "AND") || take(anyOf: ["and", "&&"], needsCondition: !followsCondition)
-    }
-
-    private mutating func takeOr(after atom: Atom) -> Bool {
-        scanner.take(keyword: "OR") || atom.comparison != nil && take(anyOf: ["or", "||"], needsCondition: true)
-    }
-
-    private mutating func takeNot() -> Bool {
-        var ahead = scanner
-        if ahead.take("NOT("), ahead.atom(isInGroup: true)?.comparison != nil { return scanner.take("NOT") }
-        return scanner.take(keyword: "NOT") || take(anyOf: ["not"], needsCondition: true)
-    }
-
-    private mutating func take(anyOf keywords: [String], needsCondition: Bool) -> Bool {
-        var ahead = scanner
-        guard keywords.contains(where: { ahead.take(keyword: $0) }), ahead.current != nil else { return false }
-        let end = ahead.position
-        if needsCondition {
-            _ = ahead.take(keyword: "NOT") || ahead.take(keyword: "not")
-            _ = ahead.takeMinus()
-            let isInGroup = ahead.take("(")
-            guard let next = ahead.atom(isInGroup: isInGroup), let (_, operation) = next.comparison else { return false }
-            // As in `not found:404`.
-            if keywords == ["not"] && operation == nil { return false }
-        }
-        scanner.position = end
-        return true
     }
 
     // MARK: Stages
@@ -127,113 +123,6 @@ struct TermParser {
     private static func namesStage(_ text: String) -> Bool {
         text.prefixMatch(of: /\|\s*+(?:sort|distinct|json|logfmt|regexp|pattern|line_format|label_format)(?:[\s(]|$)/) != nil
             || text.prefixMatch(of: /\|\s*+[\w.]++\s++in\s*+\(/) != nil
-    }
-
-    // MARK: Alternatives
-
-    private mutating func alternatives() throws(SyntaxError) -> PlainSearch.Content {
-        let start = scanner.position
-        var isNegated = takeNot()
-        if scanner.current == nil {
-            scanner.position = start
-            isNegated = false
-        }
-        let opening = scanner.position
-        if let (atoms, hasMinus) = group(depth: 0) {
-            var ahead = self
-            ahead.scanner.skipSpaces()
-            if !ahead.takeOr(after: atoms[atoms.count - 1]) { return try content(atoms, isNegated: isNegated != hasMinus) }
-            scanner.position = opening
-        }
-        var ahead = scanner
-        if ahead.range() != nil { throw SyntaxError(.query, "a range needs a field, as in status:[500 TO 599]") }
-        let atoms = row(isNegated: isNegated, depth: 0)
-        if atoms.contains(where: { $0.text.hasPrefix("(") && !$0.text.contains(")") }), hasKeywordOr || opensConditions(at: opening) {
-            throw SyntaxError(.query, "parentheses can only enclose alternatives, such as (refused OR reset)")
-        }
-        return try content(atoms, isNegated: false)
-    }
-
-    private var hasKeywordOr: Bool { scanner.text(0..<scanner.scalars.count).split(whereSeparator: \.isWhitespace).contains("OR") }
-
-    /// Whether the text has `(a=1 and …` or `(a=1 b=2` there.
-    private func opensConditions(at start: Int) -> Bool {
-        var ahead = scanner
-        ahead.position = start
-        _ = ahead.takeMinus()
-        guard ahead.take("("), ahead.atom(isInGroup: true)?.comparison != nil else { return false }
-        ahead.skipSpaces()
-        if ["and", "AND", "&&"].contains(where: { ahead.take(keyword: $0) }) { return true }
-        return ahead.atom(isInGroup: true)?.comparison?.operation != nil
-    }
-
-    /// Consumes `(a OR b)`, `(a=1)`, or one of them after `-`.
-    ///
-    /// - Parameter depth: the number of groups around it.
-    private mutating func group(depth: Int) -> (atoms: [Atom], hasMinus: Bool)? {
-        let start = scanner.position
-        let hasMinus = scanner.takeMinus()
-        let opening = scanner.position
-        if depth < Self.groupDepthMax, scanner.take("(") {
-            scanner.skipSpaces()
-            let atoms = row(isNegated: takeNot(), depth: depth + 1)
-            scanner.skipSpaces()
-            if !atoms.isEmpty, scanner.take(")"), scanner.isAtBoundary || depth > 0 && scanner.current == ")" {
-                if atoms.count > 1 { return (atoms, hasMinus) }
-                // Lines also have such text, as in `failed (code=5)`.
-                let text = scanner.text(opening..<scanner.position)
-                if atoms[0].comparison != nil { return ([Atom(values: [text], isQuoted: true, text: text)] + atoms, hasMinus) }
-            }
-        }
-        scanner.position = start
-        return nil
-    }
-
-    /// Consumes `a OR b OR c`. Outside a group, it has at least one atom.
-    ///
-    /// - Parameter isNegated: of the first operand.
-    private mutating func row(isNegated: Bool, depth: Int) -> [Atom] {
-        var atoms = operand(isNegated: isNegated, depth: depth)
-        while let last = atoms.last {
-            let end = scanner.position
-            scanner.skipSpaces()
-            let next = takeOr(after: last) ? operand(isNegated: takeNot(), depth: depth) : []
-            if next.isEmpty {
-                scanner.position = end
-                break
-            }
-            atoms += next
-        }
-        return atoms
-    }
-
-    /// Consumes an atom, or a group that is equivalent to alternatives.
-    private mutating func operand(isNegated: Bool, depth: Int) -> [Atom] {
-        let start = scanner.position
-        if let (atoms, hasMinus) = group(depth: depth) {
-            if isNegated == hasMinus { return atoms }
-            let isOneCondition = atoms.count == 2 && atoms[0].text == scanner.text(start + (hasMinus ? 1 : 0)..<scanner.position)
-            if isOneCondition {
-                var condition = atoms[1]
-                condition.isNegated.toggle()
-                return [condition]
-            }
-            scanner.position = start
-        }
-        guard var atom = scanner.atom(isInGroup: depth > 0) else { return [] }
-        if isNegated { atom.isNegated.toggle() }
-        return [atom]
-    }
-
-    private func content(_ atoms: [Atom], isNegated: Bool) throws(SyntaxError) -> PlainSearch.Content {
-        if let term = atoms.lazy.compactMap({ ErrorTerm($0) }).first {
-            guard atoms.count == 1, atoms[0].isNegated == isNegated else {
-                throw SyntaxError(.query, "\(term.text) cannot be negated or be an alternative: search for one error at a time")
-            }
-            return .error(term)
-        }
-        let alternatives = try atoms.map { (atom) throws(SyntaxError) in try Alternative(atom, hasServiceNames: hasServiceNames) }
-        return .anyOf(alternatives, isNegated: isNegated)
     }
 }
 

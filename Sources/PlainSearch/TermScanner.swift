@@ -24,9 +24,15 @@ struct TermScanner {
     private static let rangeScalarsMax = 100
 
     let scalars: [Unicode.Scalar]
+    /// Whether the text has `AND`, `OR` or `NOT` anywhere.
+    let hasKeyword: Bool
     var position = 0
 
-    init(_ text: String) { scalars = Array(text.unicodeScalars) }
+    init(_ text: String) {
+        scalars = Array(text.unicodeScalars)
+        let words = text.split { $0.isWhitespace || $0 == "(" || $0 == ")" }
+        hasKeyword = words.contains { $0 == "AND" || $0 == "OR" || $0 == "NOT" }
+    }
 
     var current: Unicode.Scalar? { scalar(at: position) }
 
@@ -57,29 +63,63 @@ struct TermScanner {
         return true
     }
 
+    /// The same for an operator, which needs no space before a parenthesis.
+    mutating func take(operator name: String) -> Bool {
+        if take(keyword: name) { return true }
+        guard take(name + "(") else { return false }
+        position -= 1
+        return true
+    }
+
+    /// Returns the position after the group that starts here. Nil for text such as `(null),` or `()`.
+    func groupEnd(isInGroup: Bool) -> Int? {
+        var ahead = self
+        guard ahead.take("(") else { return nil }
+        var depth = 1
+        var isEmpty = true
+        while depth > 0 {
+            ahead.skipSpaces()
+            if ahead.take(")") {
+                depth -= 1
+            } else if ["(", "-(", "!("].contains(where: { ahead.take($0) }) {
+                depth += 1
+            } else {
+                guard ahead.takeAnyOperator() || ahead.atom(isInGroup: true) != nil else { return nil }
+                isEmpty = false
+            }
+        }
+        let end = ahead.position
+        let endsTerm = ahead.isAtEnd(isInGroup) || ahead.takeAnyOperator()
+        return endsTerm && !isEmpty ? end : nil
+    }
+
+    private mutating func takeAnyOperator() -> Bool {
+        guard let current, "AONaon&|".unicodeScalars.contains(current) else { return false }
+        return ["AND", "OR", "NOT", "and", "or", "not", "&&", "||"].contains { take(operator: $0) }
+    }
+
     /// Consumes a `-` that negates, unlike that of `-5` or `--force`.
     mutating func takeMinus() -> Bool {
         guard current == "-", let next = scalar(at: position + 1) else { return false }
-        if next == "-" || next.isDigit || next.properties.isWhitespace { return false }
+        if next == "-" || next == ")" || next.isDigit || next.properties.isWhitespace { return false }
         position += 1
         return true
     }
 
-    /// - Parameter isInGroup: a parenthesis ends the atom.
+    /// - Parameter isInGroup: a closing parenthesis ends the atom, unless the atom has opened it.
     /// - Returns: nil if none comes next.
     mutating func atom(isInGroup: Bool) -> Atom? {
         var atom = Atom(isNegated: takeMinus())
         let start = position
         atom.comparison = comparison()
-        var ahead = self
-        if atom.comparison == nil || isAtEnd(isInGroup) && ahead.list(mayBeSingle: atom.comparison?.operation == nil) == nil {
+        if atom.comparison == nil || isAtEnd(isInGroup) {
             atom.comparison = nil
             position = start
         }
-        let takesSeveral = atom.comparison.map { $0.operation == nil || $0.operation == .equal } == true
+        let takesSeveral = atom.comparison.map { [nil, .equal, .notEqual].contains($0.operation) } == true
         if takesSeveral, let range = range() {
             atom.range = range
-        } else if takesSeveral, let values = list(mayBeSingle: atom.comparison?.operation == nil) {
+        } else if takesSeveral, let values = list() {
             atom.values = values
         } else if let phrase = quoted(isInGroup: isInGroup) {
             atom.values = [phrase]
@@ -106,12 +146,12 @@ struct TermScanner {
     }
 
     /// Consumes `(500 OR 502)`, `(500 502)` or `(500, 502)`.
-    private mutating func list(mayBeSingle: Bool) -> [String]? {
+    private mutating func list() -> [String]? {
         let start = position
         guard take("(") else { return nil }
         var values: [String] = []
         skipSpaces()
-        while !isAtEnd(true) {
+        while !isAtEnd(true) && current != "(" && values.last?.last != "(" {
             if let phrase = quoted(isInGroup: true, isInList: true) {
                 values.append(phrase)
             } else {
@@ -121,7 +161,7 @@ struct TermScanner {
             _ = take(keyword: "OR") || take(keyword: "or")
         }
         // The parentheses around one value may be a part of it, as in `(null)`.
-        if mayBeSingle, values.count == 1, !values[0].hasPrefix("<") || values[0].last != ">" { values.append("(\(values[0]))") }
+        if values.count == 1, !values[0].hasPrefix("<") || values[0].last != ">" { values.append("(\(values[0]))") }
         if values.count > 1 && take(")") && isAtEnd(true) { return values }
         position = start
         return nil
@@ -129,13 +169,18 @@ struct TermScanner {
 
     private mutating func word(isInGroup: Bool) -> String {
         let start = position
-        while !isAtEnd(isInGroup) { position += 1 }
+        var open = 0
+        while !isAtEnd(isInGroup && open == 0) {
+            if current == "(" { open += 1 }
+            if current == ")" { open -= 1 }
+            position += 1
+        }
         return text(start..<position)
     }
 
     private func scalar(at index: Int) -> Unicode.Scalar? { index < scalars.count ? scalars[index] : nil }
 
-    private func isAtEnd(_ isInGroup: Bool) -> Bool { isAtBoundary || isInGroup && (current == "(" || current == ")") }
+    private func isAtEnd(_ isInGroup: Bool) -> Bool { isAtBoundary || isInGroup && current == ")" }
 
     /// Consumes a key and its sign. After nil the position is arbitrary.
     private mutating func comparison() -> (key: String, operation: Condition.Operator?)? {

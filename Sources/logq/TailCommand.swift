@@ -1,6 +1,7 @@
 import ArgumentParser
 import LogModel
 import LogqLines
+import PlainSearch
 
 /// `logq tail '{app="shop"} |= "error"'`
 struct TailCommand: ParsableCommand {
@@ -36,6 +37,7 @@ struct TailCommand: ParsableCommand {
         let range = try TimeArguments.range(from: from, to: nil, since: since, now: WallClock.system.now(), zone: try zone.output())
         if link { StandardError.print(PageLink.text(try server.settings(), query: query, range: nil)) }
         var printer = try shown.printer(forward: true, zone: zone)
+        server.warn(PlainSearch.warnings(for: query))
         let logQL = try QueryText.logQL(query, in: range, fields: shown.chosenFields, isLive: true, client: try server.client())
         try Follower(query: logQL, start: range.start, limit: limit, delaySeconds: delayFor, server: server).run(&printer)
     }

@@ -32,6 +32,7 @@ enum PlainSearchRoutes {
             var members: [(name: String, value: JSONValue)] = [
                 ("plain", .boolean(search != nil)), ("query", .text(query)), ("id", search?.id.map { .text($0) } ?? .null),
                 ("terms", .array(search?.terms.map(json) ?? [])),
+                ("warnings", .array(search?.warnings.map { .text($0) } ?? [])),
             ]
             if form["diagnose"] == "true" {
                 let now = try call.ready().clock.now()
@@ -65,7 +66,7 @@ enum PlainSearchRoutes {
         .members([
             ("kind", .text(term.kind.rawValue)), ("text", .text(term.text)), ("start", .number("\(term.range.lowerBound)")),
             ("end", .number("\(term.range.upperBound)")), ("without", .text(term.remainder)),
-            ("words", .array(term.words.map { .text($0) })),
+            ("words", .array(term.words.map { .text($0) })), ("grouped", .text(term.grouped)),
         ])
     }
 }

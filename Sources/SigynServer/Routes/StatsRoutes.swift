@@ -21,16 +21,19 @@ enum StatsRoutes {
         let parameters = try PatternParameters(form, now: call.ready().clock.now())
         let logQL: String
         let clause: StatsClause
+        let warnings: [String]
         do {
             guard let search = StatsSearch(parameters.query) else {
                 throw SyntaxError(.query, "invalid query: expected a search that ends in `| stats`, such as `| stats count() by service`")
             }
             (logQL, clause) = try search.translated(hasServiceNames: !call.scope.limits.push.discoverServiceName.isEmpty)
+            warnings = PlainSearch.warnings(for: search.lines)
         } catch let error as SyntaxError { throw APIError(400, "parse error: \(error.message)") }
         let queries = try call.queries()
-        let (result, statistics) = try await queries.stats(
+        var (result, statistics) = try await queries.stats(
             clause, of: logQL, in: parameters.range, step: form["step"] == nil ? nil : parameters.step, plain: call.isPlain,
             over: call.source(), in: call.work)
+        statistics.warnings += warnings
         let metricQueries = clause.metricQueries(of: try QueryService.logQuery(logQL), units: result.units, limit: result.limit)
         let body = json(result, statistics, of: clause, logQL: logQL, metricQueries: metricQueries)
         return .json(Array(body.text.utf8))

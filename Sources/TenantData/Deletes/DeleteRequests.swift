@@ -116,6 +116,7 @@ public final class DeleteRequests: Sendable {
 
     /// Compiles a new request under a budget of its own, whose size is then moved to the pool of long-lived state.
     private func admit(_ parameters: DeleteParameters) throws(APIError) -> (Tombstone, Reservation) {
+        try QueryChecks.checkStages(try QueryService.parse(parameters.query))
         let budget = Budget(pool: MemoryPool(limit: pool.limit))
         let compiled = Budget.$current.withValue(budget) {
             Result { () throws(APIError) in try Self.tombstone(parameters.query, parameters.start, parameters.end) }

@@ -5,6 +5,9 @@ import ServerConfig
 
 /// The limits that apply before the engine gets a query; the engine applies the others.
 struct QueryChecks: Sendable {
+    /// The cost of planning grows faster than the number of stages.
+    private static let stagesMax = 1000
+
     let limits: Config.Limits
     /// For queries that read only internal streams; nil: the same.
     var internalLimits: Config.Limits?
@@ -44,6 +47,7 @@ struct QueryChecks: Sendable {
     /// - Throws: ``APIError`` 400 for the first limit that the query does not keep.
     private func checkSize(_ query: Query, limit: Int?) throws(APIError) {
         try checkMatchers(query.logQueries.reduce(0) { $0 + $1.matchers.count })
+        try Self.checkStages(query)
         switch query {
         case .log:
             if let limit, limits.maxEntriesLimitPerQuery > 0, limit > limits.maxEntriesLimitPerQuery {
@@ -57,6 +61,13 @@ struct QueryChecks: Sendable {
                 )
             }
         }
+    }
+
+    static func checkStages(_ query: Query) throws(APIError) {
+        let count = query.logQueries.reduce(0) { $0 + $1.stages.count }
+        guard count > stagesMax else { return }
+        let remedy = #"join similar filters into one regular expression, as in `!~ "a|b"`"#
+        throw APIError(400, "the query has \(count) stages, and the maximum is \(stagesMax): \(remedy)")
     }
 
     /// Applies `required_labels` and `minimum_labels_number`, with Loki's messages.

@@ -248,7 +248,7 @@ public struct QueryService: Sendable {
         return log
     }
 
-    private static func parse(_ text: String) throws(APIError) -> Query {
+    static func parse(_ text: String) throws(APIError) -> Query {
         do throws(SyntaxError) { return try Query(parsing: text) } catch { throw APIError(400, error.description) }
     }
 

@@ -52,7 +52,7 @@ function partsOf(text) {
 /// Below the box: a chip for each term or stage, with a button that removes it.
 function showParts(text) {
     const {search} = app, isEdited = text.trim() !== search.text, isPlain = search.plain && !parse(text).isLog;
-    const parts = isPlain ? search.terms.map((term) => [term.text, term.without]) : partsOf(text);
+    const parts = isPlain ? search.terms.map((term) => [term.grouped ?? term.text, term.without]) : partsOf(text);
     const remove = (rest) => {
         editor.box.focus();
         query(rest);
@@ -61,6 +61,8 @@ function showParts(text) {
     byId("parts").replaceChildren(...parts.map(([label, rest]) => el("li", {}, el("span", {title: label}, label),
         el("button", {type: "button", "aria-label": `Remove: ${label}`, title: "Remove", disabled: isPlain && isEdited, onclick: () => remove(rest)}, "×"))));
     byId("chips").hidden = !parts.length;
+    byId("literal").textContent = search.warnings?.join("\n") ?? "";
+    byId("literal").hidden = !isPlain || !search.warnings?.length;
     byId("logql-open").hidden = !isPlain;
     byId("logql").hidden = !isPlain || !parts.length || byId("logql-open").getAttribute("aria-expanded") !== "true";
     byId("logql-text").textContent = search.query;

@@ -3,6 +3,7 @@ import ArgumentParser
 import LogModel
 import LogqLines
 import LokiAPI
+import PlainSearch
 
 /// `logq compare '{app="shop"}' --from 14:20 --to 14:30`
 struct CompareCommand: ParsableCommand {
@@ -44,6 +45,7 @@ struct CompareCommand: ParsableCommand {
         let baseEnd = try baseTo.map { try TimeArguments.time($0, flag: "--base-to", zone: zone) } ?? baseStart.map { _ in range.start }
         let client = try server.client()
         let covered = QueryText.rangeWithBaseline(range, start: baseStart, end: baseEnd)
+        server.warn(PlainSearch.warnings(for: query))
         let query = try QueryText.logQL(query, in: covered, client: client)
         let others = try others.map { try QueryText.logQL($0, in: covered, client: client) }
         let found = try answered { () throws(LokiClientError) in

@@ -3,6 +3,7 @@ import ArgumentParser
 import LogModel
 import LogqLines
 import LokiAPI
+import PlainSearch
 
 /// `logq detected-fields '{app="shop"}'` and `logq detected-fields '{app="shop"}' status`
 struct DetectedFieldsCommand: ParsableCommand {
@@ -33,6 +34,7 @@ struct DetectedFieldsCommand: ParsableCommand {
         guard limit > 0 else { throw CommandFailure(sentence: "--limit expects a number above 0, not \(limit)") }
         let range = try times.range()
         let client = try server.client()
+        server.warn(PlainSearch.warnings(for: query))
         let query = try QueryText.logQL(query, in: range, client: client)
         var out = OutputBuffer()
         let count: Int

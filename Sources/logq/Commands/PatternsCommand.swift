@@ -3,6 +3,7 @@ import ArgumentParser
 import LogModel
 import LogqLines
 import LokiAPI
+import PlainSearch
 
 /// `logq patterns '{app="shop"}' --since 1h`
 struct PatternsCommand: ParsableCommand {
@@ -26,6 +27,7 @@ struct PatternsCommand: ParsableCommand {
         let range = try times.range()
         let step = try step.map { text in try TimeArguments.duration(text, flag: "--step") }
         let client = try server.client()
+        server.warn(PlainSearch.warnings(for: selector))
         let query = try QueryText.logQL(selector, in: range, client: client)
         let (found, sampledLines) = try answered { () throws(LokiClientError) in
             try client.patterns(query, start: range.start, end: range.end, step: step)

@@ -19,6 +19,7 @@ extension QueryCommand {
         if stdin, let search = StatsSearch(query) {
             if printsLogQL { throw CommandFailure(sentence: "cannot print the LogQL of `stats` without a server: remove --stdin") }
             let response = try StatsResponse(ofStandardInput: search)
+            server.warn(PlainSearch.warnings(for: search.lines))
             try print(response, with: printer)
             if response.isEmpty { throw NothingFound() }
             return

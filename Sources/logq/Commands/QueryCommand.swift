@@ -3,6 +3,7 @@ import ArgumentParser
 import LogModel
 import LogqLines
 import LokiAPI
+import PlainSearch
 
 /// `logq query '{app="shop"} |= "error"' --since 1h`
 struct QueryCommand: ParsableCommand {
@@ -84,6 +85,7 @@ struct QueryCommand: ParsableCommand {
         } else {
             translated.query = try QueryText.localLogQL(query, fields: shown.chosenFields)
         }
+        server.warn(PlainSearch.warnings(for: query))
         if printsLogQL { return OutputBuffer.print(translated.query + "\n") }
         do { try translated.runLogQL(in: range) } catch let nothing as NothingFound {
             if let range, !server.quiet { server.warn(QueryText.explainEmpty(query, in: range, client: try server.client())) }

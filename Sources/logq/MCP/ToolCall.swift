@@ -1,6 +1,7 @@
 import APIClient
 import LogModel
 import LogqLines
+import PlainSearch
 
 extension Int64 {
     static let nanosecondsPerMillisecond: Int64 = 1_000_000
@@ -80,6 +81,7 @@ struct ToolCall {
         result.set("from", time(range.start))
         result.set("to", time(range.end))
         if let logQL { result.set("logql", text: logQL) }
+        result.warn(PlainSearch.warnings(for: text("query") ?? ""))
         return result
     }
 

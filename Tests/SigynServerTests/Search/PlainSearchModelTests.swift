@@ -95,6 +95,9 @@ import Testing
             Term(text: "\(name)=*") { !$0.values(name).isEmpty },
             Term(text: "path=/api/*") { $0.values("path").contains { $0.hasPrefix("/api/") } },
             Term(text: "status:(200 OR 503)") { $0.values("status").contains { $0 == "200" || $0 == "503" } },
+            Term(text: "\(name)=(0 vm. GE /api \(value))") { $0.values(name).contains(value) },
+            Term(text: "(zq1 OR zq2 OR t.meout OR zq3 OR \(word))") { $0.has(word) },
+            Term(text: "\(name)<=00\(Int(limit))") { numbers($0).contains { $0 <= limit } },
             Term(text: "\(name)>=\(Int(limit))") { numbers($0).contains { $0 >= limit } },
             Term(text: "\(name):<\(Int(limit))") { numbers($0).contains { $0 < limit } },
             Term(text: "\(name):[5 TO \(Int(limit))}") { numbers($0).contains { $0 >= 5 && $0 < limit } },
@@ -103,15 +106,21 @@ import Testing
         return random.oneIn(4) ? Term(text: "NOT " + term.text) { !term.holds($0) } : term
     }
 
-    private static func search(_ random: inout SeededRandom) -> Term {
-        let terms = (0..<Int.random(in: 1...2, using: &random)).map { _ -> Term in
-            let first = atom(&random)
-            if !random.oneIn(3) || first.text.hasPrefix("NOT") { return first }
-            let second = atom(&random)
-            let either = Term(text: "(\(first.text) OR \(second.text))") { first.holds($0) || second.holds($0) }
-            return random.oneIn(3) ? Term(text: "-" + either.text) { !either.holds($0) } : either
+    /// Parentheses are left out at random where the order of the operators implies them.
+    private static func search(_ random: inout SeededRandom, depth: Int = 3, binding outer: Int = 0) -> Term {
+        if depth == 0 || random.oneIn(4) { return atom(&random) }
+        let binding = Int.random(in: 0...2, using: &random)
+        let left = search(&random, depth: depth - 1, binding: binding)
+        let right = search(&random, depth: max(0, depth - 2), binding: binding)
+        let texts = [left.text, right.text].shuffled(using: &random)
+        let joined = Term(text: texts.joined(separator: [" ", " OR ", " AND "][binding])) { line in
+            binding == 1 ? left.holds(line) || right.holds(line) : left.holds(line) && right.holds(line)
         }
-        return Term(text: terms.map(\.text).joined(separator: " ")) { line in terms.allSatisfy { $0.holds(line) } }
+        if random.oneIn(4) {
+            let negation = ["-", "NOT ", "NOT"].randomElement(using: &random)!
+            return Term(text: "\(negation)(\(joined.text))") { !joined.holds($0) }
+        }
+        return binding < outer || random.oneIn(4) ? Term(text: "(\(joined.text))", holds: joined.holds) : joined
     }
 
     /// Pushes streams of these services, and returns their lines.

@@ -67,6 +67,13 @@ import Testing
         "(status=502) OR (status=503)": "json logfmt", "(status=502) or (status=503)": "json logfmt", "((status=502))": "json",
         "service=shop NOT(status=502 OR status=503)": "ok", "(reset OR (timed OR paid)) OR size=1": "json ok logfmt",
         "service=shop status=1 OR NOT (status=502)": "ok", "service=shop (NOT status=502)": "ok",
+        "status=503 OR status=502 AND took>1s": "json logfmt", "status=502 AND took>1s OR status=503": "json logfmt",
+        "service=shop NOT (paid)": "json", "service=shop -(paid)": "json", "service=shop !(paid)": "json",
+        "(service=shop paid) OR (service=cart reset)": "ok logfmt", "(paid)OR(reset)": "ok logfmt",
+        "reset or status=502": "json logfmt", "reset || timed": "json logfmt", "(f(x) OR paid)": "ok",
+        "service=shop status!=(200,404)": "json", "offset<08 offset:[007 TO 09]": "logfmt", "took>01s": "json",
+        "at (Handler.java:7": "fatal", "(at (Handler.java:7) see)": "fatal", "is:error and timed": "json",
+        "service=(shop) status!=(200)": "json",
     ]
 
     private func harness() async throws -> RouteHarness {
@@ -216,7 +223,7 @@ import Testing
             ("method=get", "method=get", "method=GET"), ("url=/items/59", "url=/items/59", "req_url=/items/59"),
             ("paid status>=500 a", "status>=500", nil), ("nginx", "nginx", "service=nginx"), ("reset or timed", "or", "reset OR timed"),
             ("timed and not paid", "and", "timed AND NOT paid"), ("took>1", "took>1", "took>1s"), ("status>1s", "status>1s", nil),
-            ("+timed && !paid", "+timed", "timed AND -paid"), ("t?med", "t?med", "t*med"),
+            ("+timed && !paid", "+timed", "timed && -paid"), ("t?med", "t?med", "t*med"),
             ("status IN (500,503)", "IN", "status = (500,503)"), ("status:501..503", "status:501..503", "status:[501 TO 503]"),
             ("/t.med/", "/t.med/", #"|~ "(?i)t.med""#), ("status:=500", "status:=500", "status=500"),
             (#"{service_name="shop"} |= "paid" |= "nowhere""#, #"|= "nowhere""#, nil),
@@ -226,6 +233,7 @@ import Testing
             #expect(diagnosis["cause"]?.string == "term" && diagnosis["term"]?.string == term, "\(diagnosis.text)")
             #expect(diagnosis["suggestions"]?.array?.first?.string == suggestion, "\(diagnosis.text)")
         }
+        #expect(try await translate("tags=blue", "&diagnose=true", harness).text.contains("`tags` is an array"))
         let route = "/sigyn/api/v1/translate?diagnose=true&query=service%3Dshop+paid"
         for times in ["&start=1786990000&end=1786990100", "&start=1797000000&end=1797000100"] {
             let other = try #require(try JSONValue(parsing: await harness.get(route + times).text)["diagnosis"])
@@ -247,6 +255,53 @@ import Testing
         #expect(terms[1]["without"]?.string == "😀 a=1 OR a=2 | sort took desc")
     }
 
+    @Test func `a term shows its grouping, and its removal leaves the others as they are`() async throws {
+        let response = try await translate("a OR b AND c (d e OR f) AND g", "", try RouteHarness())
+        let terms = try #require(response["terms"]?.array)
+        #expect(terms.map { $0["grouped"]?.string } == ["a OR (b AND c)", "(d (e OR f))", "g"])
+        #expect(terms[1]["without"]?.string == "a OR b AND c g")
+    }
+
+    @Test func `text that looks like an operator gets a warning`() async throws {
+        let harness = try RouteHarness()
+        let remedies: KeyValuePairs = [
+            "a or b": "OR", "NOT user: ann": "user:VALUE", "http.status!=200,404": "http.status!=(200,404)",
+            "status:!200": "status!=200", "a OR !b": "-b", "user:(not bob)": "user=A AND NOT user=B", "NOT a : 1": "NAME:VALUE",
+            "a!=1, 2": "a=(A,B)", "a!=1&&b=2": "a!=1 && b=2", "a NOT IN (1,2)": "NAME=(A,B)",
+        ]
+        for (text, remedy) in remedies {
+            #expect(try await translate(text, "", harness)["warnings"]?.text.contains("write `\(remedy)`") == true, "\(text)")
+            #expect(await get("/sigyn/api/v1/stats", text + " | stats count()", "", harness).text.contains("write `\(remedy)`"))
+        }
+        for text in [#""a or b""#, "KeyError: id", "/api/ +4930 10:00:01,123", #"a="1,2""#] {
+            #expect(try await translate(text, "", harness)["warnings"] == .array([]), "\(text)")
+        }
+    }
+
+    @Test func `a long list is one regular expression, however it is spelled`() async throws {
+        let harness = try RouteHarness()
+        let ids = (100..<400).map { "u\($0)" }
+        let pattern = ids.joined(separator: "|")
+        let expected: KeyValuePairs = [
+            "user:(\(ids.joined(separator: " ")))": "| autoparse | search user=~\"\(pattern)\"",
+            "-user=(\(ids.joined(separator: ",")))": "| autoparse | search not user=~\"\(pattern)\"",
+            ids.map { "user=\($0)" }.joined(separator: " OR "): "| autoparse | search user=~\"\(pattern)\"",
+            "NOT (\(ids.joined(separator: " OR ")))": "| search not \"(?i)\(pattern)\"",
+        ]
+        for (text, stages) in expected {
+            #expect(try await translate(text, "", harness)["query"]?.string == #"{service_name=~".+"} "# + stages)
+        }
+    }
+
+    @Test func `over a thousand stages are rejected`() async throws {
+        let harness = try RouteHarness()
+        let query = #"{app="a"}"# + String(repeating: #"!="b""#, count: 1001)
+        let deletion = await harness.send(.post, "/loki/api/v1/delete?start=1787000000&query=\(URLEscape.escaped(query))")
+        for response in [await get("/loki/api/v1/query_range", query, "", harness), deletion] {
+            #expect(response.status == 400 && response.text.contains("1001 stages"), "\(response.text)")
+        }
+    }
+
     @Test func `LogQL, and a failed attempt at it, is no plain search`() async throws {
         let harness = try RouteHarness()
         for text in ["timeout", "10.0.0.1", "2026-12-25", "sum of all", #"{"a": 1}"#, "rate limit (429)", #""{a=\"b\"}""#] {
@@ -260,8 +315,11 @@ import Testing
     @Test func `a mistake is a parse error`() async throws {
         let harness = try RouteHarness()
         let mistakes: KeyValuePairs = [
-            "[500 TO 599]": "needs a field", "(a b OR c)": "parentheses", "(a=1 and b=2) or c=3": "parentheses", "a=~(": "regexp",
-            "(a=1 b=2)": "parentheses", "NOT (a=1 AND b=2)": "parentheses", "-(a OR b) OR c": "parentheses", "a:(>=5)": "invalid list",
+            "[500 TO 599]": "needs a field", "(a b OR c": "parentheses", "a OR b)": "parentheses", "a=~(": "regexp",
+            "-(a b": "parentheses", "a OR": "each side", "OR a": "each side", "(a AND) b": "each side", "a NOT": "after it",
+            "a OR AND b": "each side", "a:(>=5)": "invalid list", "NOT *": "no line",
+            String(repeating: "(", count: 17) + "a" + String(repeating: ")", count: 17): "maximum depth",
+            (1...7).map { "(a=\($0) b=\($0))" }.joined(separator: " OR "): "64 combinations",
             "| jso": "syntax error", "a | sort req.url": "req_url", "a | distinct": "invalid stage", "a | r in (b)": "invalid stage",
             "a | limit 5": "invalid stage", "a=1 | head 5": "--limit", "| where a=1": "without it", "a:[1 TO x]": "invalid range",
             "status:(>=500 AND <600)": "invalid list", String(repeating: "a ", count: 65): "64 terms",

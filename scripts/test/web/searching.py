@@ -48,6 +48,17 @@ def plain_stays_plain(web):
 
 
 @test
+def grouping(web):
+    """Chips show how operators group, and a word that looks like an operator gets a warning"""
+    view = opened(web, "nowhere OR errored AND res.status>=500")
+    counted(view, 300)
+    assert chips(view) == ["nowhere OR (errored AND res.status>=500)"]
+    assert view.page.locator("#literal").is_hidden()
+    view.ask("errored res.status!=200,404")
+    assert "write `res.status!=(200,404)`" in view.page.inner_text("#literal")
+
+
+@test
 def first_view(web):
     """B4: the first view has an empty box with the hint, over all lines; on a phone, controls leave two thirds for the lines"""
     view = web.view(server(web).url, 390, 844)

@@ -4,10 +4,10 @@ import {dropErrors, isPlain, parse, unquote} from "./query.js";
 import {levelClass} from "../common/text.js";
 
 /**
- * @typedef {{kind: "text" | "condition" | "id" | "stages", text: string, start: number, without: string, words?: string[]}} Term
+ * @typedef {{kind: "text" | "condition" | "id" | "stages", text: string, grouped?: string, start: number, without: string, words?: string[]}} Term
  *     `without` is the search without it, and `words` are those to highlight
  * @typedef {{cause: string, message: string, suggestions: string[], start: string | null, end: string | null}} Diagnosis
- * @typedef {{text: string, plain: boolean, query: string, terms: Term[], diagnosis?: Diagnosis}} Translation `text` is what was typed, and `query` its LogQL
+ * @typedef {{text: string, plain: boolean, query: string, terms: Term[], warnings?: string[], diagnosis?: Diagnosis}} Translation `text` is what was typed, and `query` its LogQL
  */
 
 /**

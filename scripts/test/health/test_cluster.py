@@ -39,10 +39,20 @@ class HandoverTests(HealthTest):
         evaluations = [node.metric("sigyn_rule_evaluations_total") for node in impaired[:2]]
 
         self.aws.denied = {"reads": BUCKET_READS, "writes": BUCKET_WRITES}
-        self.until(lambda: "processed" in healthy.send("GET", "/loki/api/v1/delete").text, "the delete request is processed")
+
+        def is_processed():
+            return "processed" in healthy.send("GET", "/loki/api/v1/delete").text
+
+        def waits_for_a_flush():
+            # After some seconds an impaired node has the history of its self-alerts, which it cannot flush.
+            logs = [(self.directory / f"{name}.log").read_text() for name in ("healthy", "table")]
+            return any("may have unflushed entries to delete" in log for log in logs)
+
+        self.until(lambda: is_processed() or waits_for_a_flush(), "a healthy node works on the delete request")
         self.assertEqual([node.metric("sigyn_rule_evaluations_total") for node in impaired[:2]], evaluations)
         self.aws.denied = {}
         self.until(lambda: all(node.is_ready() for node in impaired), "all nodes are ready")
+        self.until(is_processed, "the delete request is processed")
         self.until(lambda: sum(node.metric("sigyn_rule_evaluations_total") for node in impaired[:2]) > sum(evaluations),
                    "the recovered nodes evaluate rules")
 

@@ -13,7 +13,7 @@ class PagingTests(ReceiverTest):
     def pager(self, **keys):
         return [self.hook("pager", routing_key="key", matchers='{severity="page"}', **keys)]
 
-    def fail(self, pods):
+    def log_errors(self, pods):
         now = time.time_ns()
         self.client.push([(now, {"app": "shop", "pod": f"pod-{n}", "zone": f"z{n % 2}"}, "error") for n in pods]).checked("the push")
 
@@ -28,9 +28,9 @@ class PagingTests(ReceiverTest):
         self.set_overrides(a={"max_global_streams_per_user": 0})
         self.start(pagerduty=self.pager(), webhooks=[self.hook("rest", default=True)])
         self.fire("Errors", BY_POD % "20s", labels=PAGE)
-        self.fail(range(400))
+        self.log_errors(range(400))
         self.until(self.open_incidents, equals=11)
-        self.fail(range(5000))
+        self.log_errors(range(5000))
         self.until(lambda: any("holds for 5000 series, such as {pod=" in payload["summary"] for payload in self.triggers().values()))
         self.until(lambda: ("SigynRuleFailing", "firing") in self.endpoint.changes("rest"))
         self.assertEqual({event["event_action"] for event in self.endpoint.bodies("pager")}, {"trigger"})
@@ -40,7 +40,7 @@ class PagingTests(ReceiverTest):
     def test_routes_and_silences_on_labels_of_the_series_apply_above_the_limit(self):
         self.start(pagerduty=[self.hook("pager", routing_key="key", matchers='{zone="z0"}')], webhooks=[self.hook("hook")])
         self.client.send("POST", SIGYN + "silences", {"matchers": '{zone="z1"}', "duration": "1h", "comment": "known"}).checked("silence")
-        self.fail(range(600))
+        self.log_errors(range(600))
         self.fire("Errors", BY_POD % "1h")
         self.until(lambda: self.triggers() and ("Errors", "firing") in self.endpoint.changes("hook"))
         [payload] = self.triggers().values()
@@ -52,11 +52,15 @@ class PagingTests(ReceiverTest):
         self.start(pagerduty=self.pager())
         rule = {"alert": "Errors", "expr": BY_POD % "2s", "labels": PAGE, "for": "4s"}
         self.client.send("POST", LOKI + "rules/test", {"name": "g", "interval": "2s", "limit": 5, "rules": [rule]}).checked("the rule")
-        self.until(lambda: self.fail(range(3)) or self.open_incidents(), equals=3)
-        self.until(lambda: self.fail(range(50)) or self.open_incidents(), equals=1)
-        self.until(lambda: self.fail(range(3)) or self.open_incidents(), equals=3)
-        actions = [event["event_action"] for event in self.endpoint.bodies("pager")]
-        self.assertEqual(actions[-4:], ["trigger"] * 3 + ["resolve"])
+        self.until(lambda: self.log_errors(range(3)) or self.open_incidents(), equals=3)
+
+        def actions(pods):
+            self.log_errors(range(pods))
+            return [event["event_action"] for event in self.endpoint.bodies("pager")]
+
+        # Events arrive one at a time, so the number of open incidents alone can be right too early.
+        self.until(lambda: (actions(50).count("resolve"), self.open_incidents()), equals=(3, 1))
+        self.until(lambda: actions(3)[-4:] + [self.open_incidents()], equals=["trigger"] * 3 + ["resolve", 3])
 
     def test_a_page_of_the_server_finds_a_pager_that_serves_one_tenant(self):
         receivers = {"pagerduty": self.pager(tenants=["a"]), "webhooks": [self.hook("minor", matchers='{severity="warning"}')]}
@@ -82,7 +86,7 @@ class PagingTests(ReceiverTest):
 
     def test_group_by_joins_rules_and_groups(self):
         self.start(pagerduty=self.pager(group_by=["zone"]), webhooks=[self.hook("hook", group_by=["zone"])])
-        self.fail(range(6))
+        self.log_errors(range(6))
         for name in "First", "Second":
             self.fire(name, BY_POD % "1h", labels=PAGE)
         self.until(lambda: (len(self.endpoint.bodies("pager")), len(self.endpoint.bodies("hook"))), equals=(4, 4))

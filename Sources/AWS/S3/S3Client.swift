@@ -49,8 +49,9 @@ public final class S3Client: Sendable {
         let region = regions.withLock { $0[bucket] } ?? caller.options.region
         let base: Endpoint
         if let endpoint { base = endpoint } else { base = try Endpoint(settings.endpoint(of: "s3", region: region)) }
+        let subject = key ?? query.first { $0.name == "prefix" }?.value ?? ""
         var call = AWSCaller.Call(
-            what: "\(verb) s3://\(bucket)/\(key ?? "")", method: method, endpoint: base, region: region, path: "/" + (key ?? ""))
+            what: "\(verb) s3://\(bucket)/\(subject)", method: method, endpoint: base, region: region, path: "/" + (key ?? ""))
         if addressing == .virtualHost && !bucket.contains(".") {
             call.endpoint.host = "\(bucket).\(base.host)"
         } else {

@@ -7,25 +7,42 @@ public enum ApplicationVersion {
     public static let labels = ["service_version", "version", "release"]
     public static let bytesMax = 64
 
-    private static let keys = Vocabulary("serviceversion version release")
+    private static let keys = labels.map(Vocabulary.init)
 
-    /// Returns the first such field. Those of nested objects, such as `http.version`, mean something else.
-    public static func find(in line: UnsafeRawBufferPointer) -> Range<Int>? {
+    /// Calls `body` with the version that the line states, also in Docker's wrapper.
+    public static func withValue<Result>(in line: UnsafeRawBufferPointer, _ body: (LineText) -> Result) -> Result? {
         guard line.end(of: "ersion") != nil || line.end(of: "elease") != nil else { return nil }
         let structure = LineStructure(line)
+        if let value = find(in: structure) { return body(line[value]) }
+        guard let wrapped = structure.object.flatMap(structure.wrappedLine) else { return nil }
+        var text: [UInt8] = []
+        guard JSONEscapes.decode(line, wrapped, into: &text) else { return nil }
+        return text.withUnsafeBytes { inner in find(in: LineStructure(inner)).map { body(inner[$0]) } }
+    }
+
+    /// The fields of nested objects, such as `http.version`, mean something else.
+    private static func find(in structure: LineStructure) -> Range<Int>? {
+        let line = structure.line
+        var found: Range<Int>?
+        var foundRank = keys.count
+        func consider(key: Range<Int>, value: Range<Int>) {
+            guard let rank = keys[..<foundRank].firstIndex(where: { $0.contains(line[key]) }) else { return }
+            if value.isEmpty || line[value].equals("null") { return }
+            found = value
+            foundRank = rank
+        }
         guard let object = structure.object else {
-            var found: Range<Int>?
-            structure.forEachField { if found == nil && !$0.value.isEmpty && keys.contains(line[$0.key]) { found = $0.value } }
+            structure.forEachField { consider(key: $0.key, value: $0.value) }
             return found
         }
         var tokens = JSONTokens(line, from: object.lowerBound)
         var isInService = false
         while let token = tokens.next() {
-            if token.kind == .objectStart && token.depth == 2 { isInService = line[token.key].equals("service") }
-            guard token.isMember, token.kind == .string || token.kind == .literal, !token.value.isEmpty else { continue }
+            if token.kind == .objectStart && token.depth == 1 { isInService = line[token.key].equals("service") }
+            guard token.isMember, token.kind == .string || token.kind == .literal else { continue }
             let isOwn = token.depth == 1 || token.depth == 2 && isInService
-            if isOwn && keys.contains(line[token.key]) && !line[token.value].equals("null") { return token.value }
+            if isOwn { consider(key: token.key, value: token.value) }
         }
-        return nil
+        return found
     }
 }

@@ -2,20 +2,6 @@ import LogModel
 import LogQL
 import LogScan
 
-/// What has occurred in each period that an ``ErrorHistory`` has read.
-struct KeptErrors: Sendable {
-    typealias Table = [ErrorKey: ErrorSpan]
-
-    static let groupBytes = 200
-
-    var tables: [TimeRange: Table] = [:]
-    var version: SnapshotHistory.Version
-
-    var byteCount: Int { tables.values.reduce(0) { $0 + Self.byteCount(of: $1) } }
-
-    static func byteCount(of table: Table) -> Int { 128 + groupBytes * table.count }
-}
-
 /// A group's occurrences from a time on.
 struct ErrorsSince: Hashable {
     let key: ErrorKey
@@ -34,35 +20,49 @@ struct ErrorHistory {
     /// Returns the spans of those of the groups that have occurred.
     ///
     /// - Parameter needsOnlyLast: the search ends once each group is found, so only ``ErrorSpan/last`` is right.
-    func spans(of keys: Set<ErrorKey>, in time: TimeRange, needsOnlyLast: Bool = false) async throws(QueryError) -> KeptErrors.Table {
-        var scan: ErrorScan?
-        let groupsMax = (context.parts?.valueBytesMax ?? 0) / KeptErrors.groupBytes
-        return try await search(for: keys, in: time, kind: "errors", stopsEarly: needsOnlyLast) { (period) async throws(QueryError) in
-            if scan == nil { scan = try ErrorScan(LogQuery(matchers: matchers), context: context) }
-            var table = KeptErrors.Table()
-            try await scan?.forEach(in: period) { (key, _, version, times) throws(QueryError) in
-                // Such a table does not fit the cache, so nothing will ask it for other groups.
-                if table.count > groupsMax && !keys.contains(key) { return }
-                if table[key] == nil { try context.reserve(KeptErrors.groupBytes) }
-                table[key, default: ErrorSpan()].merge(ErrorSpan(times, version: version))
+    func spans(of keys: Set<ErrorKey>, in time: TimeRange, needsOnlyLast: Bool = false) async throws(QueryError) -> ErrorTable.Spans {
+        var scanOfAll: ErrorScan?
+        return try await search(for: keys, in: time, kind: "errors", stopsEarly: needsOnlyLast) { (period, only) async throws(QueryError) in
+            if let only {
+                let query = LogQuery(matchers: matchers + [Matcher(services: only.map(\.service))])
+                return try await table(of: try ErrorScan(query, context: context), in: period, needing: only)
             }
-            context.release(KeptErrors.groupBytes * table.count)
-            return table
+            let scan = if let scanOfAll { scanOfAll } else { try ErrorScan(LogQuery(matchers: matchers), context: context) }
+            scanOfAll = scan
+            return try await table(of: scan, in: period, needing: keys)
         }
+    }
+
+    private var cacheBytesMax: Int { context.parts?.valueBytesMax ?? 0 }
+
+    /// Returns all groups of a period, or only the needed ones if all would crowd the cache.
+    private func table(
+        of scan: ErrorScan, in period: TimeRange, needing keys: Set<ErrorKey>
+    ) async throws(QueryError) -> ErrorTable {
+        let groupsMax = max(keys.count, cacheBytesMax / 4 / ErrorTable.groupBytes)
+        var table = ErrorTable()
+        try await scan.forEach(in: period) { (key, _, version, times) throws(QueryError) in
+            if table.spans.count > groupsMax && !keys.contains(key) { return }
+            if table.spans[key] == nil { try context.reserve(ErrorTable.groupBytes) }
+            table.spans[key, default: ErrorSpan()].merge(ErrorSpan(times, version: version))
+        }
+        context.release(ErrorTable.groupBytes * table.spans.count)
+        if table.spans.count > groupsMax { table.restrict(to: keys) }
+        return table
     }
 
     /// Returns those of the services that have any line before a time.
     func services(among names: Set<String>, before end: Timestamp) async throws(QueryError) -> Set<String> {
         let keys = Set(names.map { ErrorKey(service: $0, fingerprint: "") })
         let time = TimeRange(start: .min, end: end)
-        let found = try await search(for: keys, in: time, kind: "services", stopsEarly: true) { (period) async throws(QueryError) in
+        let found = try await search(for: keys, in: time, kind: "services", stopsEarly: true) { (period, _) async throws(QueryError) in
             var values = DistinctLabels(.values(of: ErrorLabel.service))
             let matching = try PipelinePlan(LogQuery(matchers: matchers), passes: []).matching
             do throws(StorageError) { try context.snapshot.collectLabels(into: &values, matching: matching, in: period) } catch {
                 throw context.failure(error)
             }
             let keys = (0..<values.texts.count).map { ErrorKey(service: values.texts.string($0), fingerprint: "") }
-            return Dictionary(keys.map { ($0, ErrorSpan()) }) { $1 }
+            return ErrorTable(spans: Dictionary(keys.map { ($0, ErrorSpan()) }) { $1 })
         }
         return Set(found.keys.map(\.service))
     }
@@ -74,7 +74,9 @@ struct ErrorHistory {
         var firsts = Firsts()
         let byKey = Dictionary(grouping: wanted, by: \.key)
         for (period, table) in cache.unchangedTables() where period.end <= end {
-            for errors in table.keys.flatMap({ byKey[$0] ?? [] }) where period.contains(errors.start) { firsts[errors] = period.end - 1 }
+            for errors in table.spans.keys.flatMap({ byKey[$0] ?? [] }) where period.contains(errors.start) {
+                firsts[errors] = period.end - 1
+            }
         }
         let missing = Dictionary(grouping: wanted.subtracting(firsts.keys), by: \.key)
         if let start = missing.values.joined().map(\.start).min() {
@@ -86,46 +88,65 @@ struct ErrorHistory {
                 }
             }
         }
-        var tables: [TimeRange: KeptErrors.Table] = [:]
-        for (errors, time) in firsts { tables[TimeRange(first: errors.start, last: time), default: [:]][errors.key] = ErrorSpan() }
+        var tables: [TimeRange: ErrorTable] = [:]
+        for (errors, time) in firsts {
+            tables[TimeRange(first: errors.start, last: time), default: ErrorTable()].spans[errors.key] = ErrorSpan()
+        }
         cache.keep(tables)
         return firsts
     }
 
     /// Visits the periods from the newest to the oldest.
+    ///
+    /// - Parameter read: returns the table of a period, which may lack all groups but the given ones.
     private func search(
         for keys: Set<ErrorKey>, in time: TimeRange, kind: String, stopsEarly: Bool,
-        read: (TimeRange) async throws(QueryError) -> KeptErrors.Table
-    ) async throws(QueryError) -> KeptErrors.Table {
+        read: (TimeRange, _ only: Set<ErrorKey>?) async throws(QueryError) -> ErrorTable
+    ) async throws(QueryError) -> ErrorTable.Spans {
         if keys.isEmpty || time.isEmpty { return [:] }
-        let periods = periods(of: time)
+        let history = context.snapshot.history
+        let changing = [min(time.end, history?.now ?? .max)] + (history?.version.expiries ?? [])
+        let pieces = periods(of: time, changing: changing)
+        let edges = Set(pieces.map(\.start) + [time.end])
         let cache = Cache("\(kind) \(LogQuery(matchers: matchers))", context)
-        let current = Set(periods)
-        var tables = cache.unchangedTables().filter { current.contains($0.key) }
-        var room = tables.values.reduce((context.parts?.valueBytesMax ?? 0)) { $0 - KeptErrors.byteCount(of: $1) }
+        let known = cache.unchangedTables().filter { edges.isSuperset(of: [$0.key.start, $0.key.end]) }
+        let covered = known.keys.sorted { $0.start < $1.start }
+        let unread = pieces.filter { !covered.cover($0) }
+        var keptCount = pieces.count - unread.count
+        var tables = known
         defer { cache.keep(tables) }
-        var found = KeptErrors.Table()
-        for period in periods.reversed() where !stopsEarly || found.count < keys.count {
-            let table = if let known = tables[period] { known } else { try await read(period) }
+        var found = ErrorTable()
+        for period in (covered + unread).sorted(by: { $0.start > $1.start }) {
+            if stopsEarly && found.spans.count == keys.count { break }
+            var table = if let cached = known[period] { cached } else { try await read(period, nil) }
+            var isChanged = known[period] == nil
+            if let asked = table.asked {
+                let needed = stopsEarly ? keys.subtracting(found.spans.keys) : keys
+                if !needed.isSubset(of: asked) {
+                    table.merge(try await read(period, needed.subtracting(asked)).spans)
+                    table.restrict(to: needed)
+                    isChanged = true
+                }
+            }
             try context.check()
             context.resetScanned()
-            if tables[period] == nil && KeptErrors.byteCount(of: table) <= room {
-                tables[period] = table
-                room -= KeptErrors.byteCount(of: table)
-                context.noteProgress(Double(tables.count - 1) / Double(periods.count))
-            }
-            for (key, span) in table where keys.contains(key) { found[key, default: ErrorSpan()].merge(span) }
+            found.merge(table.spans.filter { keys.contains($0.key) })
+            guard isChanged else { continue }
+            if tables.byteCount + table.byteCount > cacheBytesMax / 2 { tables.compact(around: changing) }
+            guard tables.byteCount + table.byteCount <= cacheBytesMax else { continue }
+            guard tables.updateValue(table, forKey: period) == nil else { continue }
+            context.noteProgress(Double(keptCount) / Double(pieces.count))
+            keptCount += 1
         }
-        return found
+        return found.spans
     }
 
     /// Days, and hours in the days that change: the present one, and those in which a retention period ends.
-    private func periods(of time: TimeRange) -> [TimeRange] {
+    private func periods(of time: TimeRange, changing: [Timestamp]) -> [TimeRange] {
         let extents = context.snapshot.extents(in: time)
         let days = Set(extents.flatMap { [UTCDay.number($0.first), UTCDay.number($0.last)] })
         var cuts = Set(days.flatMap { [UTCDay.start($0), UTCDay.end($0)] })
-        let history = context.snapshot.history
-        for edge in [min(time.end, history?.now ?? .max)] + (history?.version.expiries ?? []) where days.contains(UTCDay.number(edge)) {
+        for edge in changing where days.contains(UTCDay.number(edge)) {
             cuts.formUnion((1..<24).map { UTCDay.start(UTCDay.number(edge)).saturatingAdd($0 * Self.hour) })
         }
         let edges = [time.start] + cuts.filter { $0 > time.start && $0 < time.end }.sorted() + [time.end]
@@ -148,13 +169,13 @@ extension ErrorHistory {
             entry = (parts, question, history)
         }
 
-        func unchangedTables() -> [TimeRange: KeptErrors.Table] {
+        func unchangedTables() -> [TimeRange: ErrorTable] {
             guard let entry, case .errors(let kept)? = entry.parts.value(entry.question) else { return [:] }
             let unchanged = entry.history.unchanged(since: kept.version)
             return kept.tables.filter { unchanged.cover($0.key) }
         }
 
-        func keep(_ tables: [TimeRange: KeptErrors.Table]) {
+        func keep(_ tables: [TimeRange: ErrorTable]) {
             guard let entry else { return }
             entry.parts.keep(.errors(KeptErrors(tables: tables, version: entry.history.version)), for: entry.question)
         }

@@ -56,7 +56,7 @@ struct ErrorSink: RowSink {
         for field in versions.dropLast() {
             if let found = value(of: field) { return found }
         }
-        if let own = line.withBytes({ bytes in ApplicationVersion.find(in: bytes).map { number(bytes[$0]) } }) { return own }
+        if let own = line.withBytes({ bytes in ApplicationVersion.withValue(in: bytes, number) }) { return own }
         return value(of: versions[versions.count - 1]) ?? builder.version(UnsafeRawBufferPointer(start: nil, count: 0))
     }
 }

@@ -17,6 +17,10 @@ struct Timeline: Sendable {
     private static let instantStepsMax: Int64 = 2
     /// The steps of one range query.
     private static let rangeStepsMax = 60
+    /// A range query caches a pane for each step of its window, and none if they are too many.
+    private static let windowStepsMax: Int64 = 10_000
+    /// From this range on, an instant query caches whole hours.
+    private static let longRangeMin = 6 * 3600 * Timestamp.nanosecondsPerSecond
 
     let query: MetricQuery
     /// Steps without series are left out.
@@ -63,12 +67,13 @@ struct Timeline: Sendable {
     private mutating func evaluate(_ stale: TimeRange, _ tick: LateTick) async throws(RuleRun.Failure) {
         let first = tick.time - (tick.time - stale.start) / tick.interval * tick.interval
         let pastSteps = (stale.end - 1 - first) / tick.interval
+        let isInstant = pastSteps < Self.instantStepsMax || isCachedOnlyAsInstant(every: tick.interval)
         let end = (stale.end - 1).saturatingSubtract(tick.group.queryOffset)
         let ranges = StepResults(step: tick.interval, end: end, stepsMax: Self.rangeStepsMax, query: tick.source.data.range)
         valid.append(TimeRange(start: stale.start, end: min(first, stale.end)))
         for step in stride(from: first, to: stale.end, by: Int(tick.interval)) {
             let time = step.saturatingSubtract(tick.group.queryOffset)
-            let result = pastSteps < Self.instantStepsMax ? await tick.evaluation.query(query, time) : await ranges.result(query, at: time)
+            let result = isInstant ? await tick.evaluation.query(query, time) : await ranges.result(query, at: time)
             if let failure = await ranges.failure {
                 throw RuleRun.Failure(query: (failure as? APIError)?.message ?? "\(failure)", isUnavailable: true)
             }
@@ -83,6 +88,13 @@ struct Timeline: Sendable {
             }
             valid[valid.count - 1].end = min(step + tick.interval, stale.end)
         }
+    }
+
+    private func isCachedOnlyAsInstant(every interval: Int64) -> Bool {
+        let long = query.rangeAggregations.filter { $0.range >= Self.longRangeMin }
+        // Quantiles are never cached.
+        if long.contains(where: { $0.operation == .quantileOverTime }) { return false }
+        return long.contains { $0.range / interval > Self.windowStepsMax }
     }
 
     private mutating func replace(_ step: Timestamp, with samples: [RuleSample], at time: Timestamp) {

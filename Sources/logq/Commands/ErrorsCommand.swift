@@ -3,6 +3,7 @@ import ArgumentParser
 import LogModel
 import LogqLines
 import LokiAPI
+import PlainSearch
 
 /// `logq errors service=shop --since 1d`
 struct ErrorsCommand: ParsableCommand {
@@ -17,7 +18,7 @@ struct ErrorsCommand: ParsableCommand {
     var limit = 100
 
     @Option(help: ArgumentHelp("Resolve a group instead, so that it notifies if it comes back.", valueName: "term"))
-    var resolve: String?
+    var resolve: [String] = []
 
     @OptionGroup var times: TimeOptions
     @OptionGroup var table: TableOptions
@@ -25,20 +26,22 @@ struct ErrorsCommand: ParsableCommand {
 
     func validate() throws {
         if limit < 1 { throw ValidationError("invalid --limit: expected at least 1") }
-        if resolve != nil && !query.isEmpty { throw ValidationError("--resolve and a query cannot be combined") }
+        if !resolve.isEmpty && !query.isEmpty { throw ValidationError("--resolve and a query cannot be combined") }
     }
 
     func run() throws {
         let client = try server.client()
         let figures = try Figures(table, times.zone)
         let range = try times.range()
-        if let resolve {
+        for term in resolve {
             var form = FormValues()
-            form.append("group", resolve)
+            form.append("group", term)
             _ = try answered { () throws(LokiClientError) in try client.post("/sigyn/api/v1/errors/resolution", form) }
-            let found = try ErrorGroups(resolve, in: range, offset: 0, limit: 1, zone: figures.zone, client: client)
-            return server.warn(found.total > 0 ? [] : ["resolved, but no line in the time range has this group: check the term"])
+            let found = try ErrorGroups(term, in: range, offset: 0, limit: 1, zone: figures.zone, client: client)
+            if found.total == 0 { server.warn(["\(term) is resolved, but no line in the time range has it: check the term"]) }
         }
+        guard resolve.isEmpty else { return }
+        server.warn(PlainSearch.warnings(for: query))
         var rows: [[String]] = []
         var page: ErrorGroups
         repeat {

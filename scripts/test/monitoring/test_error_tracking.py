@@ -156,6 +156,41 @@ class ErrorTrackingTest(SharingTest):
         expected = [("worker", "new", 1, str(self.now - MINUTE), "7"), ("api", "known", 2, str(self.now - 90 * DAY), "2.0")]
         self.assertEqual(self.listed("service", "state", "count", "firstSeen", "firstVersion"), expected)
 
+    def test_the_first_version_does_not_depend_on_the_search(self):
+        self.start()
+        inner = {"level": "error", "msg": "no lock", "n": 1, "service": {"version": "1.9"}}
+        self.push("box", [json.dumps({"log": json.dumps(inner)})], MINUTE)
+        self.push("shop", ["ERROR no lock n=1 version=77 service_version=1.9"], MINUTE)
+        for query in "", "n=1":
+            self.assertEqual(self.listed("firstVersion", query=query), [("1.9",)] * 2)
+        (first,), (second,) = self.listed("term")
+        self.logq("errors", "--resolve", first, "--resolve", second)
+        self.assertEqual(self.listed("state"), [("resolved",)] * 2)
+
+    def test_a_past_that_exceeds_the_cache_is_not_read_again(self):
+        self.start(query__parts_cache="256KiB")
+        routine = [f"ERROR the {part} is slow" for part in PARTS]
+        noise = [f"ERROR the {a} {b} {c} is lost" for a in PARTS for b in PARTS for c in PARTS]
+        for day in range(1, 200):
+            self.push("shop", routine, day * DAY)
+        self.push("noisy", noise, 5 * DAY)
+        self.push("shop", ["ERROR the disk is full"], MINUTE)
+        self.client.send("POST", "/flush").checked("the flush")
+
+        def lines_read():
+            response = self.client.get(LOKI + "query", query=NEW_ERRORS)
+            return response["data"]["stats"]["summary"]["totalLinesProcessed"]
+
+        self.assertGreater(lines_read(), len(noise))
+        self.assertLess(min(lines_read() for _ in range(3)), 100)
+        self.push("noisy", [noise[-1], "ERROR the lock is held"], SECOND)
+        self.assertEqual(self.new_errors(), [("noisy", "the lock is held"), ("shop", "the disk is full")])
+        self.push("shop", ["ERROR the disk is full"], 100 * DAY)
+        self.assertEqual(self.new_errors(), [("noisy", "the lock is held")])
+        self.push("shop", routine[:1], SECOND)
+        for _ in range(3):
+            self.assertEqual(self.listed("firstSeen", query="slow"), [(str(self.now - 199 * DAY),)])
+
     def test_a_search_filters_groups_and_a_term_opens_one(self):
         self.start()
         for service in "shop", 'a "b" c':

@@ -19,8 +19,8 @@ def trace(line, user):
 @test
 def errors(web):
     """errors: groups with count, trend, times, version and an example; one click resolves or mutes; a group opens as a term"""
-    server, now = web.server("errors"), time.time_ns()
-    known = [(now - minutes * MINUTE, f"ERROR order {minutes} timed out") for minutes in (3 * 1440, *range(50, 0, -2))]
+    server, now = web.server("errors", limits={"reject_old_samples": False}), time.time_ns()
+    known = [(now - minutes * MINUTE, f"ERROR order {minutes} timed out") for minutes in (400 * 1440, *range(50, 0, -2))]
     fresh = [(now - 9 * MINUTE, trace(12, "ann")), (now - 2 * MINUTE, trace(97, HOSTILE))]
     push(server, [*known, *fresh, "INFO all is well"], {"service_name": "shop", "version": "2.1"})
     push(server, ["ERROR order 7 timed out"], {"service_name": HOSTILE})
@@ -34,10 +34,13 @@ def errors(web):
     assert rows.locator("a").all_inner_texts() == ["KeyError in price (shop.py)", "order <_> timed out", "order <_> timed out"]
     assert rows.locator(".count").all_inner_texts() == ["2", "1", "25"]
     assert rows.locator(".new").count() == 2
-    for name, row, age in ("first", 0, 9), ("first", 2, 3 * 1440), ("last", 2, 2):
+    for name, row, age in ("first", 0, 9), ("first", 2, 400 * 1440), ("last", 2, 2):
         text = rows.nth(row).locator("." + name).inner_text()
-        assert time.strftime("%-d %b %H:%M", time.gmtime((now - age * MINUTE) // 10**9)) in text, (name, text)
+        # A day of an earlier year is shown with its year.
+        pattern = time.strftime("%-d %b( %Y)? %H:%M", time.gmtime((now - age * MINUTE) // 10**9))
+        assert re.search(pattern, text), (name, text)
     assert rows.first.locator(".first small").inner_text() == "in 2.1"
+    assert rows.nth(2).locator(".first").evaluate("cell => cell.scrollWidth <= cell.clientWidth")
     assert "onerror" in rows.first.locator("summary").text_content()
 
     def silences():

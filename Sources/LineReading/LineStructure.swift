@@ -72,7 +72,9 @@ public struct LineStructure {
         member(of: object) { ($0.value.kind == .string || $0.value.kind == .object) && Self.mayHoldObject(key: line[$0.key]) }
     }
 
-    public static func mayHoldObject(key: LineText) -> Bool { key.equals("message") || key.equals("msg") || key.equals("MESSAGE") }
+    public static func mayHoldObject(key: LineText) -> Bool {
+        key.equals("message") || key.equals("msg") || key.equals("Message") || key.equals("MESSAGE")
+    }
 
     /// False for most lines of prose.
     public var mayHaveFields: Bool {

@@ -19,6 +19,7 @@ extension StackFrame {
 
     /// Whose code it is as far as the trace shows, for a frame that ``origin`` gives to the application.
     var evidentOrigin: Origin? {
+        if isPythonStandardLibrary { return .library }
         guard let location else { return nil }
         if language == .go { return Self.goLibraryDirectories.contains { location.cut(at: $0) != nil } ? .library : .application }
         if Self.callerPrefixes.contains(where: function.begins) { return .library }
@@ -26,6 +27,12 @@ extension StackFrame {
         if isOwn { return .application }
         return Self.callerMethods.contains(function.afterLast { $0 == UInt8(ascii: ".") }) ? .library : nil
     }
+
+    /// Where Amazon Linux and Red Hat install it.
+    var isPythonStandardLibrary: Bool { language == .python && path.cut(at: "/lib64/python") != nil }
+
+    /// Whether it is a middleware of ASP.NET Core, through which every request passes.
+    var isMiddleware: Bool { function.ends("Middleware.InvokeAsync") || function.ends("Middleware.Invoke") }
 
     /// Whether it hands a request to the application, so that only filters are beyond it.
     var isDispatcher: Bool { language == .java && Self.dispatcherPrefixes.contains(where: function.begins) }
@@ -41,6 +48,7 @@ extension StackFrame {
             let last = Self.sharedDomains.contains(second) ? function[second.endIndex...].dropFirst().before(".") : second
             return function[..<last.endIndex]
         case .go: return evidentOrigin == .application ? path : function.before(".")
+        case .python where isPythonStandardLibrary: return path.before("/python")
         case .python where path.begins("/var/task/"): return path.dropFirst(10).cut(at: "/")?.before ?? path.prefix(0)
         case .python where path.begins("/var/runtime/") || path.begins("/opt/python/"): return path.prefix(9)
         default: return path.prefix(0)

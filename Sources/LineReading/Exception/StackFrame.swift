@@ -59,7 +59,7 @@ struct StackFrame {
     }
 
     static func appendFile(of path: LineText, to name: inout [UInt8]) {
-        let file = path.afterLast { $0.isOne(of: "/\\") }.before(":")
+        let file = path.afterLast { $0.isOne(of: "/\\") }.before(":").before("?")
         guard let hash = bundleHash(in: file) else { return append(file, to: &name) }
         append(file[..<hash.startIndex], to: &name)
         append(file[hash.endIndex...], to: &name)

@@ -18,6 +18,8 @@ public struct StackTrace: Sendable {
         var vendor: UInt64
         var isIncidental: Bool
         var isDispatcher: Bool
+        /// Whether it only hands the request back to the framework, and so says nothing of the error.
+        var passesOn = false
     }
 
     /// What identifies a PHP exception where its frames do not. The ranges are in `names`.
@@ -162,7 +164,10 @@ public struct StackTrace: Sendable {
             let callsByReflection = frames.last.map { names[$0.name].elementsEqual("java.lang.reflect.Method.invoke".utf8) } ?? false
             found.evidentOrigin = frame.evidentOrigin ?? (callsByReflection ? .library : nil)
             found.vendor = Vocabulary.hash(frame.vendor)
-            found.isIncidental = frame.language == .php && frame.isIncidental
+            found.isIncidental = frame.language == .php && frame.isIncidental || frame.isPythonStandardLibrary
+            if frame.isMiddleware, let called = frames.last {
+                found.passesOn = called.passesOn || names[called.name].starts(with: "Microsoft.AspNetCore.".utf8)
+            }
         }
         frames.append(found)
         let last = exceptions.count - 1
@@ -177,8 +182,8 @@ public struct StackTrace: Sendable {
     /// Appends the types and frames to `key`, and the last type and its innermost frame to `title`.
     public mutating func describe(key: inout [UInt8], title: inout [UInt8]) {
         guard let first = exceptions.first, let last = exceptions.last else { return }
-        let hasOwnFrames =
-            frames[first.frames].contains { $0.origin == .application } || frames[last.frames].contains { $0.origin == .application }
+        func isOwn(_ frame: Frame) -> Bool { frame.origin == .application && !frame.passesOn }
+        let hasOwnFrames = frames[first.frames].contains(where: isOwn) || frames[last.frames].contains(where: isOwn)
         let origin: StackFrame.Origin = hasOwnFrames ? .application : .library
         var innermost = append(first, origin, to: &key)
         if exceptions.count > 1 { innermost = append(last, origin, to: &key) ?? innermost }

@@ -65,6 +65,7 @@ public enum TraceLine: Sendable {
                 #"\[stacktrace\]"#, #"Caused by:(?: |$)"#, #"--- End of "#, #" +\| +File ""#, #"[Ss]tack backtrace:$"#,
                 #"note: .*RUST_BACKTRACE"#, #"-+ Native stack trace"#, #"\s*\d+: 0x[0-9a-f]+ "#, #"Node\.js v\d[\d.]*$"#,
                 #"stack traceback:$"#, #"[\w-]+ \([\w.]+\) \S+:\d+:in [`']"#,
+                #"app/views/\S+:\d+$"#, #"Information for(?: cause)?: [A-Z][\w:]* \("#,
                 // Syslog removes the indentation.
                 #"File ".*", line \d+, in "#, #"at (?:async |new )?[\w$.<>/`]+(?: \[as \w+\])? ?\(.*\)(?: [~\[{i]|$)"#, #"at \S+:\d+:\d+$"#,
                 #"\S+\.go:\d+ \+0x"#,

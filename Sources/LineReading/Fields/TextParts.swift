@@ -139,9 +139,12 @@ public struct TextParts {
             start = line[keyFloor..<start].lastIndex { $0.isOne(of: "[(") } ?? start
         }
         while start > keyFloor, Self.isKeyByte(line[start - 1]) || mayHaveColon && line[start - 1] == UInt8(ascii: ":") {
+            let wideStart = start - WidePunctuation.byteCount
+            if line[start - 1] >= 0x80 && WidePunctuation(in: line, at: wideStart) != nil { break }
             start -= 1
         }
-        return start
+        // Rails tags its SQL with `/*job='Mail'*/`.
+        return line[start..<sign].begins("/*") ? start + 2 : start
     }
 
     @inline(__always)
@@ -173,6 +176,7 @@ public struct TextParts {
         var firstSpace: Int?
         var isURL = false
         var hasAngle = false
+        var hasWideBracket = false
         scan: while end < line.count && depth <= Self.depthMax {
             // Digits and small letters are most bytes. One test for them avoids a jump that cannot be predicted.
             while end + 1 < line.count && Self.isPlain(line[end]) { end += 1 }
@@ -194,6 +198,11 @@ public struct TextParts {
             case "/", "?": isURL = true
             case "<": hasAngle = true
             case ">": if depth == 0 && !hasAngle && endsWord(end) { break scan }
+            case "\u{E3}", "\u{EF}":
+                let mark = WidePunctuation(in: line, at: end)
+                if mark == .opening { hasWideBracket = true }
+                let endsPair = mark == .separator || mark == .closing && !hasWideBracket
+                if depth == 0 && endsPair { break scan }
             default: break
             }
             end += 1
@@ -210,7 +219,12 @@ public struct TextParts {
     /// False within `1,000` and within a list such as `a,b`.
     private func isSeparator(at position: Int, ofValueAt start: Int) -> Bool {
         if endsWord(position) || precedesKey(position) { return true }
-        return (line[position + 1] | 0x20).isLowercase && position > start && line[start..<position].reversed().allSatisfy(Bytes.isDigit)
+        guard (line[position + 1] | 0x20).isLowercase, position > start else { return false }
+        if line[position] == UInt8(ascii: ";") { return true }
+        if line[start..<position].reversed().allSatisfy(Bytes.isDigit) { return true }
+        // The members of a list are alike, which an ID and a word are not: `c1,retrying`.
+        let following = line[(position + 1)...].prefix(while: Self.isKeyByte)
+        return Bytes.isDigit(line[position - 1]) && !following.contains(where: Bytes.isDigit)
     }
 
     private func endsWord(_ position: Int) -> Bool {

@@ -12,12 +12,13 @@ public struct LinePrefix {
     private static let bytesMax = 300
     /// `2026-08-20T10:00:00`
     private static let timeBytesMin = 19
+    private static let nanosecondTimeBytes = 30
     private static let requestIDBytesMin = 32
 
     public init?(_ line: UnsafeRawBufferPointer) {
         let head = line.prefix(Self.bytesMax)
         take(Self.compose(head))
-        take(Self.syslog(head[end...]) ?? Self.timestamp(head[end...]))
+        take(Self.timestamp(head[end...]) ?? Self.syslog(head[end...]))
         take(Self.rubyLogger(head[end...]))
         take(Self.tags(head[end...]))
         guard end > 0 else { return nil }
@@ -52,9 +53,11 @@ public struct LinePrefix {
         return tag.ends(":") && LogLevel.stated(host.buffer) == nil ? rest[..<tag.endIndex] : nil
     }
 
-    /// pm2's `2026-08-20 10:00:00 +02:00: `
+    /// pm2's `2026-08-20 10:00:00 +02:00: `, and the nanoseconds of `docker logs` and `kubectl logs`.
     private static func timestamp(_ text: LineText) -> LineText? {
         let time = text.prefix { Bytes.isDigit($0) || $0.isOne(of: "-:T+.Z ") }
+        let word = time.before(" ")
+        if word.count == nanosecondTimeBytes && word.ends("Z") { return word.suffix(1) }
         guard let (before, _) = time.cut(at: ": "), before.count >= timeBytesMin else { return nil }
         return text[before.endIndex...].prefix(1)
     }

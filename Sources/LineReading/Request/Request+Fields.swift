@@ -10,8 +10,8 @@ extension Request {
     }
 
     private static let spellings: [(role: Role, keys: String)] = [
-        (.method, "method request_method http_method httpMethod cs-method RequestMethod"),
-        (.target, "path uri url request_uri request_path resourcePath cs-uri-stem RequestPath"),
+        (.method, "method request_method http_method httpMethod cs-method RequestMethod requestMethod"),
+        (.target, "path uri url request_uri request_path resourcePath cs-uri-stem RequestPath requestUrl"),
         (.requestLine, "request"),
         (.status, "status status_code statusCode StatusCode response_code sc-status DownstreamStatus"),
         (.code, "code"),

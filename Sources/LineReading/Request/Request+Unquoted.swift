@@ -4,7 +4,7 @@ import LogModel
 extension Request {
     private static let wordsBeforeMethodMax = 16
     private static let cloudFrontColumns = 20
-    private static let fillers = Vocabulary("responded in ms bytes")
+    private static let fillers = Vocabulary("responded in ms bytes null")
 
     /// The formats that begin with a name in brackets, perhaps after a collector's header.
     static func bracketed(_ line: UnsafeRawBufferPointer, _ head: LineText) -> Request? {

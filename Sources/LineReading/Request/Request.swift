@@ -68,11 +68,24 @@ public struct Request {
         return LogLevel.status(line[status].buffer)
     }
 
-    /// Whether a server gives every request this message.
+    /// Whether a server gives every request this message, or its path.
     public static func isGeneric(message: LineText) -> Bool {
-        guard let (first, second) = message.cut(at: " ") else { return requestWords.contains(message) }
+        guard let (first, second) = message.cut(at: " ") else { return message.begins("/") || requestWords.contains(message) }
         return requestWords.contains(first) && genericWords.contains(second)
             || genericWords.contains(first) && requestWords.contains(second)
+    }
+
+    /// Whether the text before a line's fields is only a header and such a message, as with zap:
+    /// `10:00:01⇥INFO⇥log/gin.go:39⇥/cart⇥{"status": 200, …}`.
+    public static func hasGenericHeader(_ structure: LineStructure) -> Bool {
+        guard let object = structure.object else { return false }
+        let header = structure.line[..<object.lowerBound]
+        if let own = LineMessage(structure.line[object].buffer) {
+            guard isGeneric(message: structure.line[object].buffer[own.text]) else { return false }
+        }
+        guard header.ends("\t") else { return LinePrefix(structure.line)?.end == header.endIndex }
+        let message = header.dropLast().afterLast { $0 == 0x09 }
+        return message.isEmpty || isGeneric(message: message) || LogLevel.stated(message.buffer) != nil
     }
 
     public static func isMethod(_ word: LineText) -> Bool { word.allSatisfy(\.isUppercase) && methods.contains(word) }

@@ -80,6 +80,10 @@ public struct ErrorFingerprint: Sendable {
         // Lambda and zap write the exception as JSON behind the message.
         guard !group.hasFrames, let object = structure.object else { return }
         fields.read(structure.line[object])
+        let isOnlyRequest =
+            fields.details.isEmpty && Request.hasGenericHeader(structure)
+            && structure.request?.level(in: structure.line) != nil
+        if isOnlyRequest || !fields.group.isEmpty { return group.read(fields, of: structure) }
         fields.traces.withUnsafeBytes { group.add(trace: $0[...], heading: nil) }
     }
 

@@ -37,8 +37,14 @@ struct ErrorGroup {
             LogfmtScanner.decode(text.base, text.startIndex..<text.endIndex, into: &unescaped)
             unescaped.withUnsafeBytes { trace.read($0[...]) }
         }
-        if needsPattern { pattern.append(message: text, hasHeader: true) }
+        if needsPattern { pattern.append(message: withoutRepeatedHeader(text), hasHeader: true) }
         combine()
+    }
+
+    /// The header on each line of a trace names a host and a process, which must not split the group.
+    private func withoutRepeatedHeader(_ text: LineText) -> LineText {
+        guard trace.hasFrames, let first = LinePrefix(text.buffer), let (_, rest) = text.cut(at: "\n") else { return text }
+        return LinePrefix(rest.buffer)?.writer == first.writer ? text.dropFirst(first.end) : text
     }
 
     mutating func read(_ fields: ErrorFields, of structure: LineStructure) {

@@ -61,6 +61,8 @@ struct MessagePattern {
     private static func hasCause(_ request: Request, in line: UnsafeRawBufferPointer) -> Bool {
         if request.format == .gin { return line.contains(0x0A) }
         guard request.format == .words, let method = request.method else { return false }
+        // ASP.NET Core begins every line so.
+        if line[..<method.lowerBound].cut(at: "Request finished HTTP/") != nil { return false }
         var before = MessagePattern()
         before.appendWords(before.appendHeader(line[..<method.lowerBound]))
         return before.wordCount > 1

@@ -27,8 +27,10 @@ enum AccessMask {
     static func append(_ line: UnsafeRawBufferPointer, message: Range<Int>?, to mask: inout [UInt8]) -> Bool {
         if let message, !Request.isGeneric(message: line[message]) { return append(inString: message, of: line, to: &mask) }
         let structure = LineStructure(line)
+        guard let request = structure.request else { return false }
         // The pattern must keep the words of a text with fields.
-        guard let request = structure.request, request.format != .fields || structure.format != .text else { return false }
+        let isInText = request.format == .fields && structure.format == .text
+        if isInText && !Request.hasGenericHeader(structure) { return false }
         return append(request, line, to: &mask)
     }
 

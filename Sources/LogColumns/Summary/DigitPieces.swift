@@ -93,16 +93,20 @@ struct DigitPieces {
 struct PieceSurvey {
     /// Unless the block also has narrower IDs, the pieces of hexadecimal runs may add this share to it.
     private static let blockBytesPerKey = 50
+    /// A block that compresses well is small, but costs no less to read.
+    private static let lineBytesPerKey = 500
 
     private var hexKeys: [UInt64] = []
     private var hasNarrowIDs = false
     private let frames: ColumnFrames
+    private let lineBytes: Int
 
     /// - Parameters:
     ///   - joinsDigits: the templates whose runs may reach beyond a value. Their lines are examined whole.
     ///   - keys: gets the pieces of numbers.
     init(_ block: ColumnBlock, lineBytes: Int, joinsDigits: [Bool], keys: inout KeyBuilder) throws(FormatError) {
         frames = block.frames
+        self.lineBytes = lineBytes
         for column in block.index.columns { try examine(column, &keys) }
         guard joinsDigits.contains(true) else { return }
         var lines: [UInt8] = []
@@ -119,7 +123,8 @@ struct PieceSurvey {
 
     /// Adds the hexadecimal pieces if they are worth their size, and returns the kinds that are indexed.
     func finish(blockBytes: Int, _ keys: inout KeyBuilder) -> SegmentSummary.Texts.Flags {
-        guard hasNarrowIDs || hexKeys.count * Self.blockBytesPerKey <= blockBytes else { return .indexedNumbers }
+        let keysMax = max(blockBytes / Self.blockBytesPerKey, lineBytes / Self.lineBytesPerKey)
+        guard hasNarrowIDs || hexKeys.count <= keysMax else { return .indexedNumbers }
         for key in hexKeys { keys.addID(key) }
         return [.indexedNumbers, .indexedHex]
     }

@@ -8,13 +8,14 @@ import LogScan
 ///     {"log":"status=503\n","stream":"stderr"}   →   log="status=503\n"  stream="stderr"  status="503"
 ///
 /// Of several values of a name, the first in this order is the label: a request in the text, pairs and members, a request in those, the
-/// wrapped line, and an object in the message. ``AutoReader`` does the same for a whole template.
+/// wrapped line, and an object or a request in the message. ``AutoReader`` does the same for a whole template.
 struct AutoParser: Sendable {
     static let escape: UInt8 = 0x1B
 
     private static let colorStart = [escape]
     /// Only a string with this has an object in it.
     static let escapedObjectStart = Array("{\\".utf8)
+    private static let protocolName = Array(" HTTP/".utf8)
 
     private let requestNames: [(field: RequestField, name: Int)]
     private let json = JSONParser(readsArrays: true)
@@ -63,6 +64,25 @@ struct AutoParser: Sendable {
             Self.withDecoded(string, of: line, &found) { parse($0, mayBeWrapper: false, &names, &$1) }
         }
         parseMessage(structure, of: object, &names, &found)
+        if wantsRequest(names, found) { parseRequestInMessage(structure, of: object, names, &found) }
+    }
+
+    /// Whether a JSON string may have a quoted request line.
+    static func mayHoldRequest(_ string: UnsafeRawBufferPointer) -> Bool {
+        string.position(of: UInt8(ascii: "\\"), in: string.indices) != nil && Bytes.find(protocolName, in: string) != nil
+    }
+
+    /// An access log that has passed through a JSON logger, as morgan's does through winston.
+    private func parseRequestInMessage(
+        _ structure: LineStructure, of object: Range<Int>, _ names: borrowing LabelNameTable, _ found: inout ExtractedLabels
+    ) {
+        let line = structure.line
+        guard Self.mayHoldRequest(line), let message = structure.messageValue(in: object) else { return }
+        guard message.kind == .string, Self.mayHoldRequest(line[message.range].buffer) else { return }
+        Self.withDecoded(message.range, of: line, &found) { text, found in
+            guard !LineStructure(text).isObject, let request = Request(text: text) else { return }
+            add(request, text, names, &found)
+        }
     }
 
     /// Returns the first object.

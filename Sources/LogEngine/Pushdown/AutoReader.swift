@@ -16,6 +16,9 @@ final class AutoReader: Sendable {
     private static let withoutObject = ValueRule(sufficient: .unescaped(orEmpty: true)) {
         Bytes.find(AutoParser.escapedObjectStart, in: $0) == nil
     }
+    private static let withoutObjectOrRequest = ValueRule(sufficient: .unescaped(orEmpty: true)) {
+        withoutObject.holds($0) && !AutoParser.mayHoldRequest($0)
+    }
 
     init?() {
         guard var json = TemplateReader(.json([])), let logfmt = TemplateReader(.logfmt(LogfmtStage())) else { return nil }
@@ -90,7 +93,8 @@ final class AutoReader: Sendable {
         var message = structure.messageValue(in: object)
         if found.isSettled { return true }
         if let value = message, value.kind == .string, view.text[value.range] == [0] {
-            view.require(.each(Self.withoutObject), of: view.text[..<value.range.lowerBound].count { $0 == 0 })
+            let rule = RequestField.all(in: found.labels).isEmpty ? Self.withoutObject : Self.withoutObjectOrRequest
+            view.require(.each(rule), of: view.text[..<value.range.lowerBound].count { $0 == 0 })
             message = nil
         }
         guard let range = wrapped ?? message?.range else { return true }

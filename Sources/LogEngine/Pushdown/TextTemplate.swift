@@ -10,8 +10,10 @@ struct TextTemplate {
     private static let apostrophe = UInt8(ascii: "'")
     private static let equalsSign = UInt8(ascii: "=")
 
+    /// Statistics prove this only of ASCII, which has no wide punctuation.
+    private static let plainASCII = SlotRule.both(.plain(orEmpty: true), .notEnding(0x80))
     /// A value that is read must be all of its slot.
-    private static let whole = ValueRule(sufficient: .plain(orEmpty: true)) { TextParts.isWholeValue($0) }
+    private static let whole = ValueRule(sufficient: plainASCII) { TextParts.isWholeValue($0) }
     /// Any other must have no pair in it, and begin no quoted text.
     private static let withoutPairs = ValueRule(sufficient: .plain(orEmpty: true)) { value in
         let isInert = value.first?.isOne(of: "'>") != true && value.allSatisfy { $0 > 0x20 && $0 != quote && $0 != equalsSign }

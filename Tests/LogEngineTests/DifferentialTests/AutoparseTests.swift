@@ -32,7 +32,8 @@ struct AutoparseTests {
         #"10.0.0.1:# [t#] web a/b #/# # # - - ---- #/# #/# {% %} "GET /%/# HTTP/1.1""#,
         #"[GIN] t# - t# | # | #ms | 10.0.0.# | GET   "/%/#""#,
         "d#\tt#\tFRA#\t#\t10.0.0.#\tGET\ta.b\t/%/#\t#\t%", "[pid: #|app: #] 10.0.0.# () [t#] GET /%?a=% => generated # bytes (HTTP/1.1 #)",
-        "GET /% # #ms",
+        "GET /% # #ms", "失败：status=#，level=%；（user=%）。", "user=%,% status=#;% level=c#,%",
+        #"{"level":"%","message":"::1 - - [t#] \"GET /%/# HTTP/1.1\" # #"}"#, "BEGIN /*user='%',level='%'*/ /*status=#",
     ]
     private static let wrappers = [
         "@", "@", "@", #"{"log":"@\n","stream":"stdout","time":"%"}"#, #"{"status":#,"log":"@"}"#, #"{"level":"%","log": "@"}"#,
@@ -59,6 +60,7 @@ struct AutoparseTests {
                 : [
                     (StoredColumnsTests.texts + [
                         "GET", "\\", "\u{1B}[0m", "x,status=7", "7.", "a'", "'a", "(", "]", "1,000", "{\\\"level\\\":7}",
+                        "500，", "error）", "（", "c1,x", "error;x",
                     ]).randomElement(using: &random)!
                 ]
             let scalars = ["500", "200", "12"] + (random.oneIn(4) ? [StoredColumnsTests.scalars.randomElement(using: &random)!] : [])

@@ -23,6 +23,8 @@ struct AutoParserTests {
         (#"paid a=1 msg="x \"y\"" flag e="#, #"a=1|msg=x "y""#),
         ("", ""),
         ("nothing here", ""),
+        ("失败：id=c1，code=5（重试）；（n=2）。", "id=c1|code=5（重试）|n=2"),
+        ("failed id=c1,retrying ids=a1,b2 Server=db;User Id=sa", "id=c1|ids=a1,b2|Server=db|Id=sa"),
         (common, commonFields),
         (common + #" "https://r/" "curl \"8\"""#, commonFields + #"|referer=https://r/|user_agent=curl \"8\""#),
         (

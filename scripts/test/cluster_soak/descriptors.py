@@ -13,13 +13,13 @@ KINDS = (FILES, INCOMING, TO_BUCKET, OUTGOING, INTERNAL)
 LISTENING = "0A"
 
 
-def _targets(pid: int) -> list[str]:
-    targets = []
+def targets(pid: int) -> list[str]:
+    found = []
     for name in os.listdir(f"/proc/{pid}/fd"):
         # The descriptor may have been closed since the listing.
         with contextlib.suppress(FileNotFoundError):
-            targets.append(os.readlink(f"/proc/{pid}/fd/{name}"))
-    return targets
+            found.append(os.readlink(f"/proc/{pid}/fd/{name}"))
+    return found
 
 
 def _port(address: str) -> int:
@@ -44,4 +44,4 @@ def _tcp_kinds(pid: int, bucket_port: int) -> dict[str, str]:
 
 def count(pid: int, bucket_port: int) -> collections.Counter[str]:
     tcp_kinds = _tcp_kinds(pid, bucket_port)
-    return collections.Counter(FILES if target.startswith("/") else tcp_kinds.get(target, INTERNAL) for target in _targets(pid))
+    return collections.Counter(FILES if target.startswith("/") else tcp_kinds.get(target, INTERNAL) for target in targets(pid))

@@ -1,6 +1,5 @@
 """Kubernetes discovery, against a real kube-apiserver and etcd on loopback. The tests write the files that a kubelet would."""
 import json
-import os
 import shutil
 import signal
 import tempfile
@@ -8,6 +7,7 @@ import time
 from pathlib import Path
 
 from client import timestamp
+from cluster_soak.descriptors import targets
 from kubernetes.api_server import Cluster
 from server_process import until
 from shipping.agent import ShippingTest
@@ -105,8 +105,7 @@ class KubernetesTests(ShippingTest):
     def await_open(self, directory):
         """Fails before the minute after which the agent checks all folders anyway."""
         def is_open():
-            return any(os.path.realpath(link).startswith(str(directory.resolve())) for link in descriptors.iterdir())
-        descriptors = Path(f"/proc/{self.agent.pid}/fd")
+            return any(target.startswith(str(directory.resolve())) for target in targets(self.agent.pid))
         until(is_open, f"the log in {directory.name} is open", seconds=50)
 
     def test_a_new_log_is_opened_without_a_rescan_and_shipped_after_its_removal(self):

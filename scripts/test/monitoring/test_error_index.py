@@ -5,6 +5,7 @@ import random
 import time
 
 from client import DAY, HOUR, LOKI, MINUTE, SECOND, SIGYN
+from erasure.search import files_below
 from sharing.users import SharingTest, User
 
 SEED = int(os.environ.get("SEED", "1"))
@@ -114,7 +115,9 @@ class ErrorIndexTest(SharingTest):
         self.churn(self.cluster(2, **self.settings()))
 
     def indexes(self, node):
-        return {path: path.read_bytes() for path in (node.data / "error-index").glob("*.eix")}
+        directory = node.data / "error-index"
+        files = files_below(directory).items()
+        return {directory / name: content for name, content in files if name.endswith(".eix")}
 
     def indexed_node(self):
         node = self.node(**self.settings())

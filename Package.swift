@@ -292,9 +292,9 @@ let package = Package(
         tests(
             "SimulationTests",
             uses: [
-                "Delivery", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogQL", "LogRetention", "LogScan", "LogSegments",
-                "LogSnapshots", "LogStorage", "LogWAL", "Logging", "LokiAPI", "ObjectStores", "Ruler", "Rules", "ServerConfig",
-                "SharedCatalog", "SigynServer", "StoreTools", "TenantData", "TestSupport",
+                "Delivery", "LogAnalysis", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogQL", "LogRetention", "LogScan",
+                "LogSegments", "LogSnapshots", "LogStorage", "LogWAL", "Logging", "LokiAPI", "ObjectStores", "PlainSearch", "Ruler",
+                "Rules", "ServerConfig", "SharedCatalog", "SigynServer", "StoreTools", "TenantData", "TestSupport",
             ]),
         tests("TidyTests", uses: ["TestSupport"]),
         tests("YAMLInputTests", uses: ["LogModel", "YAMLInput", "Yams"]),

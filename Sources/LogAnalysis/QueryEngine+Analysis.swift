@@ -1,13 +1,15 @@
 import LogEngine
 import LogModel
+import LogQL
 import LogScan
 
 extension QueryEngine {
     /// Measures by group.
     public func runStats(
-        _ request: StatsRequest, over snapshot: any LogSnapshot
+        _ request: StatsRequest, over snapshot: any LogSnapshot, distributor: (any QueryDistributor)? = nil
     ) async throws(QueryError) -> (StatsResult, QueryStatistics) {
-        try await run(over: snapshot, plain: request.plain) { (context) async throws(QueryError) in
+        let distributing = distributor.map { (query: Query.log(request.query), by: $0) }
+        return try await run(over: snapshot, plain: request.plain, distributing: distributing) { (context) async throws(QueryError) in
             try await StatsEvaluator(request: request, context: context).run()
         }
     }

@@ -204,6 +204,9 @@ public final class QueryContext: Sendable {
     /// Nil if the query's text and the values of its subqueries would not give a peer the same plan.
     func task(_ kind: ShareTask.Kind, of plan: PipelinePlan, in time: TimeRange) -> ShareTask? {
         if plan.inputs?.chosen != nil { return nil }
+        var query = query
+        // Each scan of `stats` has a query of its own.
+        if case .range(_, _, _, _, stats: .some) = kind { query = .log(plan.query) }
         guard let query, case let text = "\(query)", case .success(query) = Result(catching: { try Query(parsing: text) }) else {
             return nil
         }

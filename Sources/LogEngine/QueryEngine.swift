@@ -114,11 +114,12 @@ public struct QueryEngine: Sendable {
         }
     }
 
-    /// Runs an evaluator on this node alone, under the query's budget and on the engine's threads.
+    /// Runs an evaluator under the query's budget and on the engine's threads.
     package func run<T: Sendable>(
-        over snapshot: any LogSnapshot, plain: Bool, _ body: @Sendable @escaping (QueryContext) async throws(QueryError) -> T
+        over snapshot: any LogSnapshot, plain: Bool, distributing: (query: Query, by: any QueryDistributor)? = nil,
+        _ body: @Sendable @escaping (QueryContext) async throws(QueryError) -> T
     ) async throws(QueryError) -> (T, QueryStatistics) {
-        try await run(snapshot, passes: PlanPass.passes(plain: plain), body)
+        try await run(snapshot, passes: PlanPass.passes(plain: plain), distributing: distributing, body)
     }
 
     private func run<T: Sendable>(

@@ -41,6 +41,15 @@ struct Condition: Sendable {
 
     var negated: Condition { Condition(test: test, isNegated: !isNegated, readsFields: readsFields) }
 
+    /// The name that it reads, if that can be a field of the line.
+    var field: String? {
+        switch test {
+        case .value(let matcher) where readsFields: matcher.name
+        case .order(let name, _) where readsFields: name
+        default: nil
+        }
+    }
+
     /// Whether its text is also a stage by itself.
     var isStage: Bool {
         switch test {

@@ -48,7 +48,9 @@ public struct EmptyResultDiagnosis: Sendable {
 
     public func diagnose(_ search: PlainSearch) async throws -> EmptyResult {
         let services = search.terms.filter(\.selectsServices)
-        let terms = services + search.terms.filter { !$0.selectsServices }
+        // A condition on an extracted field needs its term first.
+        let others = search.terms.filter { !$0.selectsServices }
+        let terms = services + others.filter { !$0.extractedFields.isEmpty } + others.filter(\.extractedFields.isEmpty)
         let selector = try search.logQL(of: services, extractsFields: false)
         if let result = try await diagnoseRange(selector, all: try search.logQL(of: [], extractsFields: false)) { return result }
         if let result = try await diagnoseSpelling(search) { return result }

@@ -187,9 +187,12 @@ struct ExpressionParser {
         if let misplaced = Operator(rawValue: atom.text), !atom.isNegated { throw misplaced.lacksTerm }
         if atom.text == "*" && !atom.isNegated { return .all([]) }
         if let term = ErrorTerm(atom) { return atom.isNegated ? .not(.error(term)) : .error(term) }
+        if let term = try ExtractTerm(atom) { return atom.isNegated ? .not(.extract(term)) : .extract(term) }
         if atom.hasStrayParenthesis { strayParenthesis = strayParenthesis ?? atom.text }
         let isCombined = isNegated || atom.isNegated || scanner.hasKeyword
-        if let warning = ForeignTerm.warning(for: atom, isCombined: isCombined) {
+        ahead = scanner
+        ahead.skipSpaces()
+        if let warning = ForeignTerm.warning(for: atom, isCombined: isCombined, precedesGroup: ahead.current == "(") {
             warnings.append(warning)
         }
         return .leaf(try Alternative(atom, hasServiceNames: hasServiceNames))

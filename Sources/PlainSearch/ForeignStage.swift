@@ -11,6 +11,8 @@ enum ForeignStage {
             case "tail" where isCount: "remove it and reverse the order; `logq` takes --forward and --limit"
             case "where", "filter": "write conditions without it, as in `status>=500 path=/pay`"
             case "fields", "table", "project": "remove it and choose columns; `logq` takes --fields"
+            case "parse" where rest.contains("\""), "extract" where rest.contains("\""), "rex":
+                #"write a term such as extract:"duration: <took> ms""#
             case "dedup", "uniq": "write `| distinct FIELD`"
             case "top", "count", "timechart", "chart", "summarize": "write `| stats count() by FIELD`"
             case "stats": "it gives a table, and lines are needed here: remove it, or in MCP call the tool `stats`"

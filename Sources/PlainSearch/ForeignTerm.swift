@@ -3,6 +3,10 @@ import LogModel
 /// Terms of other search languages, which plain search reads as text or as a value.
 enum ForeignTerm {
     private static let operators = ["and": "AND", "or": "OR", "Or": "OR", "not": "NOT", "!": "NOT", "IN": "="]
+    /// The operators of SQL that have another form here.
+    private static let keywords = [
+        "IN": "NAME=(A,B)` or `NAME!=(A,B)", "XOR": "(A OR B) NOT (A AND B)", "LIKE": "NAME=A*", "BETWEEN": "NAME:[A TO B]",
+    ]
 
     /// Returns what such a term probably means; nil for other terms.
     static func respelled(_ term: String) -> String? {
@@ -14,16 +18,17 @@ enum ForeignTerm {
     /// Nil unless the atom looks like an operator, or has one in its value.
     ///
     /// - Parameter isCombined: with a negation or other operators, which can hide that it matches nothing.
-    static func warning(for atom: TermScanner.Atom, isCombined: Bool) -> String? {
+    static func warning(for atom: TermScanner.Atom, isCombined: Bool, precedesGroup: Bool) -> String? {
+        if atom.text.hasPrefix("extract:") { return #"`extract:` needs quotes and a name, as in extract:"duration: <took> ms""# }
         if atom.isQuoted { return nil }
-        let meant = misplacedOperator(in: atom, isCombined: isCombined) ?? respelledOperator(atom.text)
+        let keyword = keywords[precedesGroup && atom.text == "in" ? "IN" : atom.text]
+        let meant = keyword ?? misplacedOperator(in: atom, isCombined: isCombined) ?? respelledOperator(atom.text)
         return meant.map { "`\(atom.text)` is taken literally: write `\($0)` if you mean that, or else use quotes" }
     }
 
     /// Returns the form that an operator needs where it stands apart from its terms, or within one.
     private static func misplacedOperator(in atom: TermScanner.Atom, isCombined: Bool) -> String? {
         let text = atom.text
-        if text == "IN" { return "NAME=(A,B)` or `NAME!=(A,B)" }
         if text == ":" { return "NAME:VALUE" }
         if text == "-" && isCombined { return "NOT" }
         if let key = atom.comparison?.key {

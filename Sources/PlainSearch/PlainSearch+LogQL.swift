@@ -12,22 +12,36 @@ extension PlainSearch {
     ///
     /// - Parameter fields: are extracted even if no term names them.
     public func logQL(extracting fields: [String] = []) throws(SyntaxError) -> String {
-        try logQL(of: terms, extractsFields: fields.contains { !Self.builtInFields.contains($0) })
+        try logQL(of: terms, reading: fields.filter { !Self.builtInFields.contains($0) })
     }
 
-    func logQL(of terms: [Term], extractsFields: Bool) throws(SyntaxError) -> String {
-        var draft = Draft(extractsFields: extractsFields)
+    /// - Parameter extractsFields: all of them, whichever are read.
+    func logQL(of terms: [Term], reading fields: [String] = [], extractsFields: Bool = false) throws(SyntaxError) -> String {
+        var draft = Draft(extractsFields: extractsFields, fields: fields)
         for term in terms { try draft.add(term.content) }
         if !draft.matchers.contains(where: \.selectsStreams) {
             draft.matchers.insert(Matcher(Self.serviceName, .matches, hasServiceNames ? ".+" : ".*"), at: 0)
         }
-        var parsing = draft.extractsFields ? [Stage.autoparse.description] + draft.fieldFilters : []
+        let autoparses = draft.extractsFields || !Set(draft.fields).isSubset(of: terms.flatMap(\.extractedFields))
+        var parsing = (autoparses ? [Stage.autoparse.description] : []) + draft.fieldFilters
         // Directly after the stage's name, `!= "text"` would be a label filter.
-        if parsing.count == 1 && draft.stages.first?.prefixMatch(of: /![=~]/) != nil { parsing.append(#"|= """#) }
+        if autoparses && parsing.count == 1 && draft.stages.first?.prefixMatch(of: /![=~]/) != nil { parsing.append(#"|= """#) }
         let selector = LogQuery(matchers: draft.matchers).description
-        let query = ([selector] + draft.storedFilters + draft.errorStages + parsing + draft.stages).joined(separator: " ")
+        let query = ([selector] + draft.storedFilters + draft.errorStages + draft.patterns + parsing + draft.stages).joined(separator: " ")
         do throws(SyntaxError) { _ = try Query(parsing: query) } catch { throw SyntaxError(.query, error.message) }
         return query
+    }
+
+    /// Returns it as filters that can follow another query, and the fields that these read.
+    func filters() throws(SyntaxError) -> (stages: [Stage], fields: [String]) {
+        var draft = Draft(extractsFields: false)
+        for term in terms { try draft.add(term.content) }
+        guard draft.stages.isEmpty && draft.patterns.isEmpty else {
+            throw SyntaxError(.query, "invalid condition of a measure: stages and `extract:` go before `| stats`")
+        }
+        let texts = draft.storedFilters + draft.errorStages + draft.fieldFilters
+        let services = draft.matchers.map { Stage.labelFilter(.string($0)) }
+        return (services + (try Self.stages(texts.joined(separator: " "))), draft.fields)
     }
 
     /// Returns LogQL with a parser at its end if it is a log query without any, so that its lines have fields.
@@ -47,11 +61,15 @@ extension PlainSearch {
 /// The parts of the query, by their place in it.
 private struct Draft {
     var extractsFields: Bool
+    /// Those that are read by name.
+    var fields: [String] = []
     var matchers: [Matcher] = []
     /// Stages that need no parser.
     var storedFilters: [String] = []
     /// Those of an ``ErrorTerm``, which cost more.
     var errorStages: [String] = []
+    /// The parsers of ``ExtractTerm``s.
+    var patterns: [String] = []
     var fieldFilters: [String] = []
     var stages: [String] = []
 
@@ -66,10 +84,16 @@ private struct Draft {
         case .error(let term):
             matchers.append(term.matcher)
             errorStages.append(term.stages)
+        case .extract(let term):
+            storedFilters.append(term.filter)
+            patterns.append(term.parser)
         case .stages(let text):
             stages.append(text)
             let parsed = try PlainSearch.stages(text)
-            if !parsed.contains(where: \.isParser) && parsed.contains(where: \.readsFields) { extractsFields = true }
+            if parsed.contains(where: \.isParser) { return }
+            for stage in parsed where stage.readsFields {
+                if case .sort(let keys) = stage { fields += keys.map(\.name) } else { extractsFields = true }
+            }
         }
     }
 
@@ -78,7 +102,7 @@ private struct Draft {
         if conditions.count == 1 && conditions[0].isStage { return storedFilters.append("| " + conditions[0].text) }
         let stage = "| search " + conditions.map(\.text).joined(separator: " or ")
         guard conditions.contains(where: \.readsFields) else { return storedFilters.append(stage) }
-        extractsFields = true
+        fields += conditions.compactMap(\.field)
         fieldFilters.append(stage)
     }
 

@@ -27,9 +27,11 @@ public struct PlainSearch: Sendable {
             switch content {
             case .expression(let expression): expression.leaves.filter { !$0.isNegated }.flatMap(\.words)
             case .id(let id): [id]
-            case .error, .stages: []
+            case .error, .extract, .stages: []
             }
         }
+
+        var extractedFields: [String] { if case .extract(let term) = content { term.names } else { [] } }
 
         var selectsServices: Bool {
             guard case .expression(let expression) = content else { return false }
@@ -41,18 +43,23 @@ public struct PlainSearch: Sendable {
         case expression(SearchExpression)
         case id(String)
         case error(ErrorTerm)
+        case extract(ExtractTerm)
         /// LogQL as it was typed.
         case stages(String)
 
         init(_ expression: SearchExpression) {
-            self = if case .error(let term) = expression { .error(term) } else { .expression(expression) }
+            switch expression {
+            case .error(let term): self = .error(term)
+            case .extract(let term): self = .extract(term)
+            default: self = .expression(expression)
+            }
         }
 
         var kind: Term.Kind {
             switch self {
             case .expression(let expression): expression.hasCondition ? .condition : .text
             case .id: .id
-            case .error: .condition
+            case .error, .extract: .condition
             case .stages: .stages
             }
         }

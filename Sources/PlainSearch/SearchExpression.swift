@@ -2,6 +2,7 @@
 indirect enum SearchExpression: Sendable {
     case leaf(Alternative)
     case error(ErrorTerm)
+    case extract(ExtractTerm)
     case not(SearchExpression)
     /// Without parts, it holds for every line.
     case all([SearchExpression])
@@ -15,7 +16,7 @@ indirect enum SearchExpression: Sendable {
     var leaves: [Alternative] {
         switch self {
         case .leaf(let alternative): [alternative]
-        case .error: []
+        case .error, .extract: []
         case .not(let inner): inner.leaves.map(\.negated)
         case .all(let parts), .any(let parts): parts.flatMap(\.leaves)
         }
@@ -24,6 +25,7 @@ indirect enum SearchExpression: Sendable {
     /// Whether it tests more than words.
     var hasCondition: Bool {
         if case .error = self { return true }
+        if case .extract = self { return true }
         return leaves.contains { $0.field != nil || $0.words.isEmpty }
     }
 }

@@ -1,24 +1,9 @@
 import LogEngine
 import LogModel
 import LogQL
-import LogScan
-import Synchronization
 
-/// Runs a ``StatsRequest`` on this node.
+/// Runs a ``StatsRequest`` as range aggregations of the engine.
 struct StatsEvaluator {
-    /// Counts the lines of all workers, to tell when percentiles can no longer keep every sample.
-    private final class SampleAllowance: Sendable {
-        private let linesMax: Int
-        private let lines = Atomic(0)
-
-        init(fields: Int, memoryLimit: Int) {
-            let fitting = memoryLimit > 0 ? memoryLimit / (4 * QuantileSamples.sampleBytes) : .max
-            linesMax = min(2 << 20, fitting) / max(1, fields)
-        }
-
-        func isExceeded(adding count: Int) -> Bool { lines.add(count, ordering: .relaxed).newValue > linesMax }
-    }
-
     private static let defaultRows = 100
     private static let defaultSeries = 10
 
@@ -27,23 +12,29 @@ struct StatsEvaluator {
 
     func run() async throws(QueryError) -> StatsResult {
         let limit = try rowLimit()
-        let steps = try await scan()
-        var totals = steps
-        if request.step != nil {
-            totals = StatsTable(request.clause)
-            if steps.fields.contains(where: \.condenses) { totals.condenseSamples() }
-            try totals.merge(steps, keepsSteps: false, context)
-        } else if request.clause.groups.isEmpty && totals.cells.isEmpty {
-            // No lines are a count of zero.
-            let group = totals.group(UnsafeRawBufferPointer(start: nil, count: 0))
-            _ = totals.add(lines: 0, group: group, step: 0)
+        var hidden = try fieldsBehindLabels()
+        let held = context.budget.memory.bytes
+        var scans = try await JoinedScans(request, ending: Self.revealing(hidden), context)
+        let missed = try fieldsBehindGroups(of: scans).filter { !hidden.contains($0) }
+        if !missed.isEmpty {
+            hidden += missed
+            scans.removeAll()
+            context.budget.memory.settle(at: held)
+            scans = try await JoinedScans(request, ending: Self.revealing(hidden), context)
         }
-        return try StatsRows(request, context: context).result(totals: totals, steps: steps, limit: limit)
+        for name in hidden where scans.lineCount > 0 {
+            context.warn("`\(name)` is the field that the search has matched, not the label or metadata of that name")
+        }
+        scans.warnOfMissingValues()
+        var result = try StatsRows(scans, request, context).result(limit: limit)
+        result.lastStages = Self.revealing(hidden)
+        return result
     }
 
     private func rowLimit() throws(QueryError) -> Int {
         let maximum = context.limits.series > 0 ? context.limits.series : .max
-        guard let limit = request.clause.limit else { return min(maximum, request.step == nil ? Self.defaultRows : Self.defaultSeries) }
+        let hasSeries = request.step != nil && request.clause.buckets == nil
+        guard let limit = request.clause.limit else { return min(maximum, hasSeries ? Self.defaultSeries : Self.defaultRows) }
         guard limit <= maximum else {
             throw QueryError(
                 .limit, "the limit of \(limit) rows exceeds the maximum of \(maximum): lower it, or raise limits.max_query_series")
@@ -51,40 +42,38 @@ struct StatsEvaluator {
         return limit
     }
 
-    private func scan() async throws(QueryError) -> StatsTable {
-        context.beginPipeline()
-        let demand = PipelinePlan.Demand.rows(labels: NameSet(request.clause.fields).withError, readsLine: false)
-        let pending = try PipelinePlan(request.query, for: demand, passes: context.passes)
-        let plan = try await context.resolved(pending, in: request.time)
-        var all = StatsTable(request.clause)
-        let allowance = SampleAllowance(fields: all.fields.count(where: \.keepsSamples), memoryLimit: context.budget.memoryLimit)
-        var scans = SliceScans(request.time, of: context.snapshot, context)
-        while let (_, scan) = try scans.next(plan, plan.scanHints) {
-            let workers = try await context.forEachUnit(
-                scan,
-                make: { [request, context] (isFirst) throws(QueryError) -> PipelineWorker<StatsSink> in
-                    var own = isFirst ? plan : try plan.recompiled()
-                    let sink = StatsSink(request, names: &own.names, context: context)
-                    return PipelineWorker(own, state: sink)
-                },
-                body: { (worker, _, batch) throws(QueryError) in
-                    let before = worker.state.passed
-                    try worker.pipeline.run(batch, streams: scan.streams, into: &worker.state)
-                    let isExceeded = allowance.isExceeded(adding: worker.state.passed - before)
-                    try worker.state.endBlock(condenses: isExceeded)
-                })
-            for worker in workers {
-                context.add(worker.pipeline, passed: worker.state.passed)
-                if all.cells.isEmpty {
-                    context.release(all.reserved)
-                    all = worker.state.table
-                } else {
-                    try all.merge(worker.state.table, keepsSteps: true, context)
-                    context.release(worker.state.table.reserved)
-                }
-                if allowance.isExceeded(adding: 0) { all.condenseSamples() }
-            }
+    /// The stages that put fields in the place of the labels that hide them.
+    private static func revealing(_ names: [String]) -> [Stage] {
+        names.map { .labelFormat([LabelFormat(name: $0, source: .label($0 + "_extracted"))]) }
+    }
+
+    /// The names of stream labels that the search cannot mean. This needs no matching line, so it
+    /// also holds for an alert on what has not happened yet.
+    private func fieldsBehindLabels() throws(QueryError) -> [String] {
+        var names: [String] = []
+        for name in request.clause.fields {
+            let searched = try SearchedName(name, in: request.query)
+            let isExtracted = request.clause.extractedFields.contains(name)
+            guard searched.isTested || isExtracted else { continue }
+            let values = try context.streamValues(of: name, in: request.query, request.time)
+            let meansLabel = !isExtracted && (0..<values.count).contains { values.withBytes($0, searched.isSought) }
+            if values.count > 0 && !meansLabel { names.append(name) }
         }
-        return all
+        return names
+    }
+
+    /// The group fields with a value that the search excludes.
+    private func fieldsBehindGroups(of scans: JoinedScans) throws(QueryError) -> [String] {
+        var names: [String] = []
+        for (index, group) in request.clause.groups.enumerated() where group.field != request.clause.buckets?.field {
+            let searched = try SearchedName(group.field, in: request.query)
+            guard searched.isTested else { continue }
+            let isContradicted = (0..<scans.groupCount).contains { number in
+                let value = scans.label(index, of: number)
+                return !value.isEmpty && value.withUnsafeBytes(searched.excludes) && scans.hasLines(number)
+            }
+            if isContradicted { names.append(group.field) }
+        }
+        return names
     }
 }

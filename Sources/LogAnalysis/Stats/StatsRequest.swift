@@ -2,12 +2,15 @@ import LogEngine
 import LogModel
 import LogQL
 
-/// Several measures by group, from one scan of a log query.
+/// Several measures by group over the lines of a log query.
 public struct StatsRequest: Sendable {
     private static let stepsMax: Int64 = 11_000
     /// In seconds.
     private static let roundSteps: [Int64] = [1, 5, 10, 30, 60, 300, 600, 1800, 3600, 10_800, 21_600, 43_200, 86_400]
     private static let automaticStepsMax: Int64 = 60
+    /// Within the years 1933 to 2116, and with steps of 73 years, the arithmetic of times cannot overflow.
+    private static let times: Range<Timestamp> = -(1 << 60)..<1 << 62
+    private static let stepMax: Int64 = 1 << 61
 
     let query: LogQuery
     let clause: StatsClause
@@ -22,6 +25,8 @@ public struct StatsRequest: Sendable {
     public init(_ query: LogQuery, clause: StatsClause, time: TimeRange, step: Int64?, plain: Bool) throws(QueryError) {
         self.query = query
         self.clause = clause
+        let bounded = (time.start..<max(time.start, time.end)).clamped(to: Self.times)
+        let time = TimeRange(start: bounded.lowerBound, end: bounded.upperBound)
         self.time = time
         self.plain = plain
         guard clause.isOverTime else {
@@ -34,10 +39,13 @@ public struct StatsRequest: Sendable {
         guard step > 0, length / step <= Self.stepsMax else {
             throw QueryError(.badRequest, "the range has more than \(Self.stepsMax) steps: use a longer step, as in time(1h)")
         }
+        guard step <= Self.stepMax else { throw QueryError(.badRequest, "the step is too long: use a shorter one, as in time(1d)") }
         let remainder = time.start % step
         self.step = step
         origin = time.start.saturatingSubtract(remainder < 0 ? remainder + step : remainder)
     }
+
+    public func time(earlierBy offset: Int64) -> TimeRange { TimeRange(start: time.start - offset, end: time.end - offset) }
 
     private static func automaticStep(for length: Int64) -> Int64 {
         let least = length.ceilDivided(by: automaticStepsMax * .nanosecondsPerSecond)
@@ -50,6 +58,8 @@ public struct StatsResult: Sendable {
     public struct Row: Sendable {
         /// One value for each group field; empty where the lines lack it.
         public var group: [String]
+        /// The bounds of its bucket, as a search spells them; the upper one is excluded.
+        public var bucket: (from: String, to: String)?
         /// One for each measure, over the whole range; nil: no line has a value.
         public var values: [Double?]
         /// The steps that have lines, ascending.
@@ -58,6 +68,9 @@ public struct StatsResult: Sendable {
 
     /// One for each measure.
     public var units: [StatsUnit]
+    public var fieldUnits: [String: StatsUnit]
+    /// The stages that were appended to the query, so that names mean what they do in its search.
+    public var lastStages: [Stage] = []
     public var rows: [Row]
     /// Before the limit.
     public var groupCount: Int

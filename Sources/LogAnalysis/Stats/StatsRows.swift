@@ -2,137 +2,170 @@ import LogEngine
 import LogModel
 import LogQL
 
-/// Turns the tables of a `stats` query into its sorted and limited rows, and warns of values that were missing or ignored.
+/// Filters, sorts and limits the groups of a `stats` query, and computes their measures.
 struct StatsRows {
-    /// Numbers come in the chosen direction, texts after them, and missing values last.
     private struct Rank: BitwiseCopyable {
-        /// Nil for a text or a missing value.
         let number: Double?
         let isMissing: Bool
-        /// Of the sorted value in the table's keys.
-        let start: Int
-        let end: Int
-        let cell: Int
+        let group: Int
     }
 
     /// For a value of the result, until it has been written as JSON.
     private static let valueBytes = 160
 
+    private let scans: JoinedScans
     private let request: StatsRequest
     private let context: QueryContext
     private let clause: StatsClause
-    /// For each measure, the index of its field in a table.
-    private let fieldIndices: [Int?]
+    private let measures: [Formula]
+    private let filter: Formula?
+    /// For the aggregates of the formulas. The first counts all lines.
+    private let sources: [JoinedScans.Source]
+    private let hasCounts: Bool
+    /// The index of the group field that has buckets.
+    private let bucketed: Int?
 
-    init(_ request: StatsRequest, context: QueryContext) {
+    init(_ scans: JoinedScans, _ request: StatsRequest, _ context: QueryContext) {
+        self.scans = scans
         self.request = request
         self.context = context
         clause = request.clause
-        fieldIndices = request.clause.measures.map { $0.field.flatMap(request.clause.measuredFields.firstIndex(of:)) }
+        var aggregates = [StatsAggregate(.count)]
+        measures = clause.measures.map { Formula($0.expression, known: &aggregates) }
+        filter = clause.filter.map { Formula($0, known: &aggregates) }
+        sources = aggregates.map(scans.source)
+        hasCounts = clause.measures.flatMap(\.expression.aggregates).contains { !$0.function.readsNumbers }
+        bucketed = clause.groups.firstIndex { $0.field == request.clause.buckets?.field }
     }
 
-    /// - Parameter totals: has one cell for each group.
-    func result(totals: StatsTable, steps: StatsTable, limit: Int) throws(QueryError) -> StatsResult {
-        let cells = try sortedCells(of: totals)
-        var rows: [StatsResult.Row] = []
-        for cell in cells.prefix(limit) {
-            let group = totals.values(ofGroup: totals.cells[cell].group)
-            try context.reserve(group.reduce(0) { $0 + Self.valueBytes + 4 * $1.utf8.count })
-            rows.append(StatsResult.Row(group: group, values: try values(of: cell, in: totals)))
-        }
-        if let step = request.step {
-            // Both tables number their groups in the order of their first cells.
-            let rowOfGroup = Dictionary(uniqueKeysWithValues: cells.prefix(limit).enumerated().map { (totals.cells[$1].group, $0) })
-            for (number, cell) in steps.cells.enumerated() {
-                guard let row = rowOfGroup[cell.group] else { continue }
-                rows[row].points.append((request.origin.saturatingAdd(Int64(cell.step) * step), try values(of: number, in: steps)))
-            }
-            for row in rows.indices { rows[row].points.sort { $0.start < $1.start } }
-        }
-        let lineCount = totals.cells.reduce(0) { $0 + $1.lines }
-        if lineCount > 0 { warn(of: totals) }
-        let units = zip(clause.measures, fieldIndices).map { measure, field -> StatsUnit in
-            guard let field, measure.function.readsNumbers else { return .number }
-            return totals.fields[field].unit
-        }
-        return StatsResult(units: units, rows: rows, groupCount: cells.count, lineCount: lineCount, limit: limit, step: request.step)
+    func result(limit: Int) throws(QueryError) -> StatsResult {
+        if scans.lineCount > 0 { warnOfMixedUnits() }
+        let (first, count) = try firstGroups(limit)
+        let rows = try first.map { (rank) throws(QueryError) in try row(of: rank.group) }
+        return StatsResult(
+            units: clause.measures.map { $0.expression.unit(given: scans.units) }, fieldUnits: scans.units,
+            rows: rows, groupCount: count, lineCount: scans.lineCount, limit: limit, step: request.step)
     }
 
-    private func values(of cell: Int, in table: StatsTable) throws(QueryError) -> [Double?] {
+    private func warnOfMixedUnits() {
+        for case .binary(let operation, let left, let right) in clause.expressions.flatMap(\.parts) {
+            if operation.isLogical || operation == .multiply || operation == .divide { continue }
+            let (first, second) = (left.unit(given: scans.units), right.unit(given: scans.units))
+            if first == second || Self.fits(right, first) || Self.fits(left, second) { continue }
+            context.warn("`\(operation.rawValue)` joins \(first.noun) and \(second.noun): give both the same unit")
+        }
+    }
+
+    /// Whether it is a number that is clear without being in the unit.
+    private static func fits(_ expression: StatsExpression, _ unit: StatsUnit) -> Bool {
+        guard case .number(let number, let own) = expression else { return false }
+        if unit == .number { return own != .seconds }
+        return number == 0 || own == .number && (unit == .bytes || unit == .ratio && number.magnitude <= 1)
+    }
+
+    // MARK: Rows
+
+    private func row(of group: Int) throws(QueryError) -> StatsResult.Row {
+        var labels = clause.groups.indices.map { String(decoding: scans.label($0, of: group), as: UTF8.self) }
+        try context.reserve(labels.reduce(0) { $0 + Self.valueBytes + 4 * $1.utf8.count })
+        let bucket = bucket(of: group)
+        if let bucketed, let bucket { labels[bucketed] = bucket.from }
+        let totals = sources.map { scans.value(of: $0, in: group) }
+        var row = StatsResult.Row(group: labels, bucket: bucket, values: try values { totals[$0] })
+        guard let length = request.step else { return row }
+        let steps = sources.map { scans.steps(of: $0, in: group) }
+        for step in Set(steps.flatMap(\.keys)).sorted() {
+            row.points.append((request.origin + Int64(step) * length, try values { steps[$0][step] ?? nil }))
+        }
+        return row
+    }
+
+    private func values(given aggregate: (Int) -> Double?) throws(QueryError) -> [Double?] {
         try context.check()
-        try context.reserve(Self.valueBytes * (1 + clause.measures.count))
-        var summaries: [Int: NumberSummary] = [:]
-        return clause.measures.indices.map { value(of: $0, cell, in: table, &summaries) }
+        try context.reserve(Self.valueBytes * (1 + measures.count))
+        return measures.map { $0.value(given: aggregate) }
     }
 
-    /// - Parameter summaries: of this cell by field, so that the measures of a field share one.
-    private func value(of measure: Int, _ cell: Int, in table: StatsTable, _ summaries: inout [Int: NumberSummary]) -> Double? {
-        guard let index = fieldIndices[measure] else { return Double(table.cells[cell].lines) }
-        let field = table.fields[index]
-        let function = clause.measures[measure].function
-        if function == .count { return Double(field.valueCount(in: cell)) }
-        if function == .distinctCount { return field.distinctCount(in: cell) }
-        let summary = summaries[index] ?? field.summary(of: cell)
-        summaries[index] = summary
-        if summary.isApproximate { context.warn("percentiles of so many lines are approximate, within 1 %") }
-        guard let value = summary.value(of: function), value.isFinite else { return nil }
-        return field.unit == .seconds ? value / 1e9 : value
-    }
-
-    /// Leaves out groups in which no measure has a value.
-    private func sortedCells(of table: StatsTable) throws(QueryError) -> [Int] {
-        try context.reserve(table.cells.count * (MemoryLayout<Rank>.stride + 24))
-        let hasCounts = clause.measures.contains { !$0.function.readsNumbers }
-        var ranks: [Rank] = []
-        for cell in table.cells.indices where hasCounts || table.fields.contains(where: { $0.hasNumbers(in: cell) }) {
-            if cell % 256 == 0 { try context.check() }
-            ranks.append(rank(of: cell, in: table))
+    private func bucket(of group: Int) -> (from: String, to: String)? {
+        guard let bucketed, case let lower = quantity(bucketed, of: group) else { return nil }
+        func text(_ number: Double) -> String {
+            guard let whole = Int64(exactly: number) else { return "\(number)".replacing("e+", with: "e") }
+            if lower.kind == .duration { return DurationText.go(whole) }
+            return lower.kind == .size && whole >= 0 ? ByteSizeText.literal(UInt64(whole)) : "\(whole)"
         }
-        let keys = table.groups.texts
-        let isDescending = clause.isDescending
-        let order = try context.order(of: ranks) { a, b in
-            if a.isMissing != b.isMissing { return b.isMissing }
-            if (a.number == nil) != (b.number == nil) { return b.number == nil }
-            if let first = a.number, let second = b.number, first != second { return (first < second) != isDescending }
-            let (first, second) = (keys.bytes[a.start..<a.end], keys.bytes[b.start..<b.end])
-            if first != second { return first.lexicographicallyPrecedes(second) != isDescending }
-            // The separator counts as the least byte, so that a value precedes those that it is a prefix of.
-            let (own, other) = (keys.range(table.cells[a.cell].group), keys.range(table.cells[b.cell].group))
-            return keys.bytes[own].lexicographicallyPrecedes(keys.bytes[other]) { $0 &+ 1 < $1 &+ 1 }
-        }
-        return order.map { ranks[$0].cell }
+        return clause.buckets?.range(around: lower).map { (text($0.lowerBound), text($0.upperBound)) }
     }
 
-    private func rank(of cell: Int, in table: StatsTable) -> Rank {
+    /// The value of a group field, or the lower bound of its bucket.
+    private func quantity(_ index: Int, of group: Int) -> MeasuredValue {
+        scans.label(index, of: group).withUnsafeBytes { BucketLabel.lowerBound(in: $0) ?? MeasuredValue(reading: $0) }
+    }
+
+    // MARK: Order
+
+    /// Returns the first groups in their order, and the number of all.
+    private func firstGroups(_ limit: Int) throws(QueryError) -> (first: [Rank], count: Int) {
+        var first: [Rank] = []
+        var last: Rank?
+        var count = 0
+        func truncate() throws(QueryError) {
+            first = try context.order(of: first, by: precedes).prefix(limit).map { first[$0] }
+            last = first.last
+        }
+        for group in 0..<scans.groupCount {
+            if group % 256 == 0 { try context.check() }
+            guard isListed(group) else { continue }
+            count += 1
+            let rank = rank(of: group)
+            if let last, !precedes(rank, last) { continue }
+            first.append(rank)
+            if first.count / 2 >= limit { try truncate() }
+        }
+        try truncate()
+        return (first, count)
+    }
+
+    private func isListed(_ group: Int) -> Bool {
+        let isTotal = clause.groups.isEmpty && request.step == nil
+        guard isTotal || scans.hasLines(group) else { return false }
+        guard hasCounts || sources.dropFirst().contains(where: { scans.hasNumbers($0, in: group) }) else { return false }
+        if let bucketed, [.absent, .text].contains(quantity(bucketed, of: group).kind) { return false }
+        return filter.map { value(of: $0, in: group) == 1 } ?? true
+    }
+
+    private func value(of formula: Formula, in group: Int) -> Double? {
+        formula.value { scans.value(of: sources[$0], in: group) }
+    }
+
+    private func rank(of group: Int) -> Rank {
         switch clause.sortColumn {
         case .measure(let measure):
-            var summaries: [Int: NumberSummary] = [:]
-            let number = value(of: measure, cell, in: table, &summaries)
-            return Rank(number: number, isMissing: number == nil, start: 0, end: 0, cell: cell)
+            let number = value(of: measures[measure], in: group)
+            return Rank(number: number, isMissing: number == nil, group: group)
         case .group(let index):
-            let text = value(index, ofGroup: table.cells[cell].group, in: table)
-            var parsed = MeasuredValue(kind: .text)
-            text.withUnsafeBytes { parsed.readNumber($0) }
-            let number = parsed.kind == .text ? nil : parsed.number
-            return Rank(number: number, isMissing: text.isEmpty, start: text.startIndex, end: text.endIndex, cell: cell)
+            let value = quantity(index, of: group)
+            return Rank(number: value.kind == .text ? nil : value.number, isMissing: value.kind == .absent, group: group)
         }
     }
 
-    private func value(_ index: Int, ofGroup group: Int, in table: StatsTable) -> ArraySlice<UInt8> {
-        let keys = table.groups.texts
-        return keys.bytes[keys.range(group)].split(separator: StatsTable.separator, omittingEmptySubsequences: false)[index]
+    private func precedes(_ a: Rank, _ b: Rank) -> Bool {
+        if a.isMissing != b.isMissing { return b.isMissing }
+        if (a.number == nil) != (b.number == nil) { return b.number == nil }
+        if let first = a.number, let second = b.number, first != second { return (first < second) != clause.isDescending }
+        if case .group(let index) = clause.sortColumn, let isLess = isLess(index, a.group, b.group) {
+            return isLess != clause.isDescending
+        }
+        for index in clause.groups.indices {
+            if let isLess = isLess(index, a.group, b.group) { return isLess }
+        }
+        return false
     }
 
-    private func warn(of table: StatsTable) {
-        for (index, group) in clause.groups.enumerated() {
-            let isPresent = (0..<table.groups.count).contains { !value(index, ofGroup: $0, in: table).isEmpty }
-            if !isPresent { context.warn("no matching line has the field `\(group.field)`") }
-        }
-        for (name, field) in zip(clause.measuredFields, table.fields) {
-            if field.valueCount == 0 { context.warn("no matching line has the field `\(name)`") }
-            guard field.ignoredCount > 0 else { continue }
-            let expected = field.unit == .seconds ? "a duration" : field.unit == .bytes ? "a size" : "a number"
-            context.warn("ignored \(field.ignoredCount) of \(field.valueCount) values of `\(name)`: expected \(expected)")
-        }
+    /// Compares two groups in one field; nil if they are equal there.
+    private func isLess(_ index: Int, _ a: Int, _ b: Int) -> Bool? {
+        let (first, second) = (scans.label(index, of: a), scans.label(index, of: b))
+        if first == second { return nil }
+        if index == bucketed { return quantity(index, of: a).number < quantity(index, of: b).number }
+        return first.lexicographicallyPrecedes(second)
     }
 }

@@ -26,8 +26,8 @@ extension ShareTask {
         case (.distinct(let goal, _), .log(let log)):
             let found = try await DistinctEvaluator(log, inputs, goal: goal, context: context).rows(of: context.snapshot, in: time)
             return try result(context, bytes: found.reserved / 2, found.encode)
-        case (.range(let number, let range, let grid, let exactSamplesMax), .metric(let metric)):
-            guard var plan = try MetricPlan(metric, passes: passes).ranges.dropFirst(number).first else { break }
+        case (.range(let number, let range, let grid, let exactSamplesMax, let stats), _):
+            guard var plan = try rangePlan(of: parsed, number: number, stats) else { break }
             plan.aggregation.range = range
             if !values.isEmpty { plan.pipeline = try plan.pipeline.given(inputs) }
             let evaluator = RangeEvaluator(plan: plan, grid: grid, context: context)
@@ -41,6 +41,14 @@ extension ShareTask {
         default: break
         }
         throw QueryError(.badRequest, "invalid task of a peer: it does not fit its query")
+    }
+
+    private func rangePlan(of query: Query, number: Int, _ stats: StatsScan?) throws(QueryError) -> RangePlan? {
+        switch (query, stats) {
+        case (.metric(let metric), nil): try MetricPlan(metric, passes: passes).ranges.dropFirst(number).first
+        case (.log(let log), let stats?): try RangePlan(stats, of: log, range: 1, passes: passes)
+        default: nil
+        }
     }
 
     private func result(_ context: QueryContext, bytes: Int, _ encode: (inout [UInt8]) -> Void) throws(QueryError) -> [UInt8] {

@@ -6,13 +6,14 @@ struct ShareTask: Equatable, Sendable {
     enum Kind: Equatable, Sendable {
         /// Finds the first entries.
         case log(limit: Int, isForward: Bool, categorizesLabels: Bool, identifies: Bool = false)
-        /// Gathers the partial result of the range aggregation with this number.
-        case range(number: Int, range: Int64, grid: StepGrid, exactSamplesMax: Int)
+        /// Gathers the partial result of the range aggregation with this number, or of a scan of `stats` over the log query.
+        case range(number: Int, range: Int64, grid: StepGrid, exactSamplesMax: Int, stats: StatsScan? = nil)
         /// Finds the first row of each combination, for a query that ends in `distinct`.
         case distinct(DistinctGoal, isForward: Bool)
     }
 
     private static let distinctTag: UInt8 = 2
+    private static let statsTag: UInt8 = 3
 
     static let magic = "SIGYNTSK"
     static let resultMagic = "SIGYNRES"
@@ -35,10 +36,11 @@ struct ShareTask: Equatable, Sendable {
             case .log(let limit, let isForward, let categorizesLabels, let identifies):
                 out += [0, isForward ? 1 : 0, categorizesLabels ? 1 : 0, identifies ? 1 : 0]
                 out.append(varint: limit)
-            case .range(let number, let range, let grid, let exactSamplesMax):
-                out += [1, grid.isInstant ? 1 : 0, 0]
+            case .range(let number, let range, let grid, let exactSamplesMax, let stats):
+                out += [stats == nil ? 1 : Self.statsTag, grid.isInstant ? 1 : 0, 0]
                 for count in [number, exactSamplesMax, grid.count] { out.append(varint: count) }
                 for time in [range, grid.start, grid.step] { out.append(int64: time) }
+                out += stats?.encoded ?? []
             case .distinct(let goal, let isForward):
                 out += [Self.distinctTag, isForward ? 1 : 0, goal == .values ? 1 : 0]
                 if case .entries(let limit) = goal { out.append(varint: limit ?? 0) }
@@ -81,6 +83,7 @@ extension ShareTask {
         let (range, start, step) = (try reader.int64(), try reader.int64(), try reader.int64())
         guard (1...StepGrid.pointsMax).contains(count), step > 0 else { throw FormatError(.invalid("grid"), at: reader.offset) }
         let grid = first ? StepGrid(at: start) : StepGrid(start: start, step: step, count: count)
-        return .range(number: number, range: range, grid: grid, exactSamplesMax: exact)
+        let stats = tag == statsTag ? try StatsScan(&reader) : nil
+        return .range(number: number, range: range, grid: grid, exactSamplesMax: exact, stats: stats)
     }
 }

@@ -56,6 +56,12 @@ struct GroupTable: Sendable {
         }
     }
 
+    /// Gives each group other labels, and merges those that become equal.
+    mutating func relabel(_ encoded: ByteTexts) {
+        let old = removeAll()
+        states.merge(old.states, from: Array(0..<old.count), into: labels.numbers(of: encoded, at: Array(0..<old.count)))
+    }
+
     /// Merges the next group that ``encode(_:bytesMax:)`` has written, if its labels have one of the hashes.
     mutating func mergeGroup(_ reader: inout ByteReader, hashes: ClosedRange<UInt64>, _ mapping: PaneMapping) throws(FormatError) {
         let encoded = try reader.encodedLabels()

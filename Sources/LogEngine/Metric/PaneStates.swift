@@ -253,7 +253,7 @@ struct PaneStates<State: Accumulator>: Sendable {
 
     /// The last pane or cell comes first.
     @inline(__always)
-    private func forEachState(of number: Int, _ body: (_ pane: Int, State) -> Void) {
+    func forEachState(of number: Int, _ body: (_ pane: Int, State) -> Void) {
         guard number < groups.count else { return }
         var place = Int(groups[number].place)
         if groups[number].isDense {
@@ -268,7 +268,7 @@ struct PaneStates<State: Accumulator>: Sendable {
     }
 
     /// Replaces `panes` by those of a group, ascending and each once.
-    private func collect(_ number: Int, into panes: inout [Pane<State>]) {
+    func collect(_ number: Int, into panes: inout [Pane<State>]) {
         panes.removeAll(keepingCapacity: true)
         forEachState(of: number) { panes.append(Pane(number: $0, state: $1)) }
         panes.reverse()

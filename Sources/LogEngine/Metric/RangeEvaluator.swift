@@ -17,7 +17,7 @@ struct RangeEvaluator: Sendable {
     init(plan: RangePlan, grid: StepGrid, context: QueryContext) {
         self.plan = plan
         self.context = context
-        function = plan.aggregation.function
+        function = plan.stats?.function ?? plan.aggregation.function
         panes = PaneGrid(grid, range: plan.aggregation.range)
         table = GroupTable(function.makeStates(panes))
     }
@@ -92,9 +92,9 @@ struct RangeEvaluator: Sendable {
     /// Adds the rows of all nodes.
     func gather(_ times: TimeRange, into all: inout RangePartial) async throws(QueryError) {
         if function.compaction == .inTimeOrder { return try await gatherInOrder(times, into: &all) }
-        let exact = exactSamples()
+        let exact = exactSamples(countMax: plan.exactSamplesMax)
         let kind = ShareTask.Kind.range(
-            number: context.pipelineNumber, range: aggregation.range, grid: grid, exactSamplesMax: exact?.countMax ?? 0)
+            number: context.pipelineNumber, range: aggregation.range, grid: grid, exactSamplesMax: exact?.countMax ?? 0, stats: plan.stats)
         for round in context.rounds(of: times) {
             try await context.evaluate(
                 round, of: plan.pipeline, task: { context.task(kind, of: plan.pipeline, in: round) },

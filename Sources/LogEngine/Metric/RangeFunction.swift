@@ -5,7 +5,7 @@ struct RangeFunction: Sendable {
     /// When the states are compacted.
     enum Compaction {
         case never
-        /// Once the query has more than its ``ExactSamples``. The result depends on it, so the states are not cached.
+        /// Once the query has more than its ``ExactSamples``. The result depends on it, so LogQL does not cache the states.
         case beyondExactSamples
         /// Once all rows of a span of time have been read, so the aggregation is not distributed.
         case inTimeOrder
@@ -56,6 +56,18 @@ extension RangeAggregation {
                 slide: { (panes, grid, context, series) throws(QueryError) in
                     try QuantileSamples.slide(panes, rank: rank, grid, context, into: &series)
                 }, result: { state, _ in state.quantile(rank, of: state.values.indices) })
+        }
+    }
+}
+
+extension StatsScan {
+    /// ``StatsGroups`` reads the states themselves; as a series, they are their lines.
+    var function: RangeFunction {
+        switch detail {
+        case .lines: RangeFunction(RowCountStates.self) { state, _ in Double(state.rows) }
+        case .sums: RangeFunction(FieldSumStates.self) { state, _ in Double(state.tally.lines) }
+        case .distinctValues: RangeFunction(FieldSketchStates.self) { state, _ in Double(state.tally.lines) }
+        case .samples: RangeFunction(FieldSampleStates.self, compaction: .beyondExactSamples) { state, _ in Double(state.tally.lines) }
         }
     }
 }

@@ -12,6 +12,8 @@ struct RangeSink: RowSink {
         case samples(UnwrapStage)
         /// The ``ValueHash`` of a field, to the sketch of its pane.
         case distinct(RowField)
+        /// The ``MeasuredValue/sample`` of a field, even if the row lacks it.
+        case field(RowField, any RowMeasure)
     }
 
     /// Reserved ahead, so that not every row asks the budget.
@@ -25,6 +27,7 @@ struct RangeSink: RowSink {
     private let offset: Int64
     private let rejectsErrors: Bool
     private var key: SeriesKey
+    private let bucket: BucketLabel?
     /// The labels of the groups that are about to be looked up together.
     private var keys = ByteTexts()
     private let context: QueryContext
@@ -53,6 +56,9 @@ struct RangeSink: RowSink {
             let stage = try UnwrapStage(unwrap, names: &names)
             measure = .samples(stage)
             hidden = plan.showsUnwrapped ? nil : stage.name
+        } else if let stats = plan.stats, let label = stats.field {
+            measure = .field(RowField(label, names: &names), stats.rowMeasure)
+            hidden = nil
         } else if let label = plan.aggregation.countedLabel {
             let field = RowField(label, names: &names)
             measure = .distinct(field)
@@ -69,6 +75,7 @@ struct RangeSink: RowSink {
         offset = plan.aggregation.offset
         context = evaluator.context
         key = SeriesKey(plan.grouping, hiding: hidden, names: &names)
+        bucket = plan.stats?.buckets.map(BucketLabel.init)
         groups = evaluator.table
         known = KnownSamples(names: plan.usedLabels)
         countsBytes = plan.aggregation.countsBytes
@@ -156,7 +163,7 @@ struct RangeSink: RowSink {
     }
 
     private mutating func resolveKeys() throws(QueryError) -> [Int] {
-        let numbers = groups.numbers(of: keys)
+        let numbers = groups.numbers(of: bucket?.applied(to: keys) ?? keys)
         keys.removeAll()
         try reserve()
         return numbers
@@ -221,6 +228,8 @@ struct RangeSink: RowSink {
         } else if case .distinct(let field) = measure {
             guard let hash = field.withValue(in: labels, { $0.isEmpty ? nil : ValueHash.of($0) }) else { return nil }
             value = Double(hash)
+        } else if case .field(let field, let measure) = measure {
+            value = field.withValue(in: labels) { $0.isEmpty ? MeasuredValue(.absent).sample : measure.value(of: $0) }
         }
         if rejectsErrors, let error = labels.error { throw Self.pipelineError(error, labels.labels(names, [.stream, .metadata, .parsed])) }
         return value
@@ -302,6 +311,10 @@ struct RangeSink: RowSink {
 
     private mutating func number(_ labels: borrowing RowLabels, _ names: inout RowNames) throws(QueryError) -> Int {
         key.write(labels, &names)
+        if bucket != nil {
+            keys.append(key.encoded)
+            return try resolveKeys()[0]
+        }
         let count = groups.count
         let number = key.encoded.withUnsafeBytes { groups.number(of: $0) }
         if number == count { try reserve() }

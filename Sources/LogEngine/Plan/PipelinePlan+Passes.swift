@@ -133,9 +133,9 @@ extension PipelinePlan {
         var operands: [String] = []
         var formatStep: Int?
         if let unwrap = demand.unwrap, !isChanged(unwrap.label), unwrap.label.isStoredName {
-            columns.measure = demand.hashesUnwrapped ? HashMeasure() : UnwrapMeasure(conversion: unwrap.conversion)
+            columns.measure = demand.measure ?? UnwrapMeasure(conversion: unwrap.conversion)
             operands = measured
-        } else if let unwrap = demand.unwrap, !demand.hashesUnwrapped,
+        } else if let unwrap = demand.unwrap, demand.measure == nil,
             let formatted = FormattedMeasure(steps, unwrap, demanded: demand.labels, names: names)
         {
             columns.measure = formatted

@@ -22,8 +22,8 @@ package struct PipelinePlan: Sendable {
         var keys: [String] = []
         /// The label whose numeric value is aggregated. It is in `labels` only if it is also read in another way.
         var unwrap: Unwrap?
-        /// It is that label's ``ValueHash`` that is aggregated.
-        var hashesUnwrapped = false
+        /// Makes the sample of that label, in place of the conversion of `unwrap`.
+        var measure: (any RowMeasure)?
         /// See ``StageEffects/parserHints``.
         var parserHints = NameSet.all
         /// The consumer stops after so many rows.

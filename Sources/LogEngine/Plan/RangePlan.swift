@@ -20,6 +20,10 @@ struct RangePlan: Sendable {
     private(set) var indexedErrors: IndexedErrors?
     /// `new_errors` is around it, which also depends on all earlier lines.
     var findsNewErrors = false
+    /// Supersedes the operation of `aggregation`.
+    let stats: StatsScan?
+    /// See ``ExactSamples``; nil: as many as the threads and the memory allow.
+    var exactSamplesMax: Int?
     /// Whether series have all labels of streams and metadata, although the pipeline is planned only for those that its stages write.
     private var readsStoredLabels = false
     private let kept: SeriesGrouping
@@ -28,17 +32,20 @@ struct RangePlan: Sendable {
     /// - Parameters:
     ///   - kept: the labels that remain after this aggregation and the one around it. Loki's parsers look only for these.
     ///   - named: labels that the query groups by.
-    init(_ aggregation: RangeAggregation, grouping: SeriesGrouping, kept: SeriesGrouping, named: [String], passes: Set<PlanPass>)
-        throws(QueryError)
-    {
+    init(
+        _ aggregation: RangeAggregation, grouping: SeriesGrouping, kept: SeriesGrouping, named: [String], passes: Set<PlanPass>,
+        stats: StatsScan? = nil
+    ) throws(QueryError) {
+        self.stats = stats
         (self.aggregation, self.grouping, self.kept, self.named) = (aggregation, grouping, kept, named)
         showsUnwrapped = aggregation.unwrap.map { named.contains($0.label) } ?? false
         // A sum of counts without any label has none to hold the error.
-        rejectsErrors = !grouping.showsErrors && !aggregation.isAbsence && !(aggregation.unwrap == nil && kept.names == [])
+        rejectsErrors = stats == nil && !grouping.showsErrors && !aggregation.isAbsence && !(aggregation.unwrap == nil && kept.names == [])
         let filtered = NameSet(aggregation.unwrap?.filters.flatMap(\.names) ?? [])
         let measured = aggregation.unwrap ?? aggregation.countedLabel.map { Unwrap(label: $0) }
-        var demand = PipelinePlan.Demand(
-            readsLine: aggregation.countsBytes, unwrap: measured, hashesUnwrapped: aggregation.countedLabel != nil)
+        var demand = PipelinePlan.Demand(readsLine: aggregation.countsBytes, unwrap: measured)
+        if aggregation.countedLabel != nil { demand.measure = stats?.rowMeasure ?? HashMeasure() }
+        demand.keepsUnreadFormats = stats != nil
         demand.isAggregation = true
         let readsError = rejectsErrors || aggregation.unwrap != nil || aggregation.countedLabel == RowNames.error
         demand.labels = grouping.names.union(filtered).withError.union(readsError ? .error : [])

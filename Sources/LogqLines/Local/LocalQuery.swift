@@ -81,6 +81,9 @@ package struct LocalQuery {
     package func stats(_ clause: StatsClause) throws(CommandFailure) -> (result: StatsResult, warnings: [String]) {
         guard case .log(let log) = query else { throw CommandFailure(sentence: "invalid query: expected a log query before `| stats`") }
         if clause.isOverTime { throw CommandFailure(sentence: "cannot use time() with --stdin, whose lines have no times: remove it") }
+        if clause.offsets != [0] {
+            throw CommandFailure(sentence: "cannot compare with an earlier range: the lines of --stdin have no times")
+        }
         let engine = QueryEngine(threads: 1, limits: Self.limits)
         let snapshot = try readAll(at: WallClock.system.now())
         return try answer { () async throws(QueryError) in

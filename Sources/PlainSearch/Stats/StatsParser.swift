@@ -4,166 +4,191 @@ import LogQL
 /// Reads what follows `| stats`: `count(), p95(took) as slow by service, time(5m) | sort slow desc | head 10`.
 struct StatsParser {
     private static let columnsMax = 16
+    private static let aggregatesMax = 64
     private static let tooManyColumns = SyntaxError(.query, "`stats` exceeds the maximum of \(columnsMax) columns: remove some")
-    private static let signs: Set<Character> = ["(", ")", ",", "|"]
-    private static let measureNames = "count(), or sum, avg, min, max, median, p95 or count_distinct of a field"
-    private static let functions: [String: StatsClause.Function] = [
-        "count": .count, "sum": .sum, "avg": .mean, "mean": .mean, "min": .minimum, "max": .maximum, "median": .quantile(0.5),
-        "count_distinct": .distinctCount, "count_uniq": .distinctCount, "dc": .distinctCount,
-    ]
+    private static let widthMin = 1e-6
 
-    private let aliases: [String: String]
-    private var tokens: ArraySlice<String>
-    private var result = StatsClause()
+    let hasServiceNames: Bool
+    var scanner: StatsScanner
+    var result = StatsClause()
+    /// The fields that the conditions of measures need.
+    var testedFields: [String] = []
+    var warnings: [String] = []
+    /// The usual spelling of the function that was read last.
+    var lastCall = ""
+    private(set) var hasColumns = false
 
-    /// - Parameter aliases: the fields that some names stand for, unless they start with `@`.
-    init(_ text: Substring, aliases: [String: String]) {
-        self.aliases = aliases
-        let spaced = text.map { Self.signs.contains($0) ? " \($0) " : String($0) }.joined()
-        tokens = spaced.split(whereSeparator: \.isWhitespace).map { String($0) }[...]
+    init(_ text: Substring, hasServiceNames: Bool) {
+        scanner = StatsScanner(text)
+        self.hasServiceNames = hasServiceNames
     }
 
     mutating func clause() throws(SyntaxError) -> StatsClause {
-        guard tokens.count <= 16 * Self.columnsMax else { throw Self.tooManyColumns }
-        while !isAtStageEnd && tokens.first?.lowercased() != "by" {
-            result.measures.append(try measure())
-            _ = take(",")
-        }
-        if result.measures.isEmpty { result.measures = [StatsClause.Measure(name: "count()", function: .count, field: nil)] }
-        if take("by") { try groups() }
+        try measures()
+        if scanner.take("by") { try groups() }
+        // In LogsQL, the groups come first.
+        if result.measures.isEmpty { try measures() }
+        if result.measures.isEmpty { result.measures = [.init(name: "count()", .aggregate(StatsAggregate(.count)))] }
         try checkColumns()
-        var isSorted = false
-        while take("|") {
-            if take("head") || take("limit") {
-                try limit()
-            } else if !isSorted && result.limit == nil && take("sort") {
-                try sort()
-                isSorted = true
-            } else {
-                throw expected("`| sort COLUMN` and then `| head 10`; filters go before `| stats`")
-            }
+        hasColumns = true
+        try laterStages()
+        guard result.aggregates.count <= Self.aggregatesMax else {
+            throw SyntaxError(.query, "`stats` exceeds the maximum of \(Self.aggregatesMax) functions: remove some")
         }
-        guard tokens.isEmpty else { throw expected("`| sort COLUMN`, `| head 10` or the end") }
         return result
     }
 
-    private var isAtStageEnd: Bool { tokens.isEmpty || tokens.first == "|" }
-
-    private mutating func take(_ word: String) -> Bool {
-        guard tokens.first?.lowercased() == word else { return false }
-        tokens.removeFirst()
-        return true
+    /// The label that a name stands for.
+    func field(_ name: String) -> String {
+        if name == "service" && hasServiceNames { return PlainSearch.serviceName }
+        return name == "level" ? LevelClass.label : PlainSearch.fieldName(String(name.trimmingPrefix("@")))
     }
 
-    private mutating func require(_ sign: String) throws(SyntaxError) {
-        guard take(sign) else { throw expected("`\(sign)`") }
-    }
-
-    private func expected(_ what: String) -> SyntaxError {
-        let place = tokens.first.map { GoQuote.quoted(String($0.prefix(40))) } ?? "its end"
-        return SyntaxError(.query, "invalid `stats` at \(place): expected \(what)")
-    }
-
-    private mutating func name(_ what: String) throws(SyntaxError) -> String {
-        guard let name = tokens.first, name.wholeMatch(of: /@?\w[\w.@-]*+/) != nil else { throw expected(what) }
-        tokens.removeFirst()
-        return name
-    }
-
-    private func field(_ name: String) -> String { aliases[name] ?? PlainSearch.fieldName(String(name.trimmingPrefix("@"))) }
-
-    private static func function(named name: String) -> StatsClause.Function? {
-        guard let digits = name.wholeMatch(of: /p(100|[0-9]{1,2}(?:\.[0-9]{1,6})?)/)?.1 else { return functions[name] }
-        return Double("\(digits)e-2").map { .quantile($0) }
-    }
-
-    private mutating func call() throws(SyntaxError) -> StatsClause.Measure {
-        guard let word = tokens.first?.lowercased(), let function = Self.function(named: word) else { throw expected(Self.measureNames) }
-        tokens.removeFirst()
-        var key: String?
-        if function != .count {
-            try require("(")
-            key = try name("a field, as in \(word)(took)")
-            try require(")")
-        } else if take("(") {
-            if !take("*") && tokens.first != ")" { key = try name("a field or `)`") }
-            try require(")")
-        }
-        return StatsClause.Measure(name: "\(word)(\(key ?? ""))", function: function, field: key.map(field))
-    }
-
-    private mutating func measure() throws(SyntaxError) -> StatsClause.Measure {
-        var measure = try call()
-        if take("as") { measure.name = try name("the name of the column") }
-        return measure
-    }
-
-    private mutating func groups() throws(SyntaxError) {
-        let isEnclosed = take("(")
-        repeat {
-            let key = try name("a field, or time()")
-            if ["time", "bin"].contains(key.lowercased()) && take("(") {
-                try step()
-            } else {
-                result.groups.append(StatsClause.GroupField(name: key, field: field(key)))
-            }
-        } while take(",") || !isAtStageEnd && tokens.first != ")"
-        if isEnclosed { try require(")") }
-    }
-
-    private mutating func step() throws(SyntaxError) {
-        result.isOverTime = true
-        if take(")") { return }
-        guard let step = tokens.first.flatMap(DurationText.parse), step >= 1_000_000, step % 1_000_000 == 0 else {
-            throw expected("a step of whole milliseconds, as in time(5m)")
-        }
-        tokens.removeFirst()
-        result.step = step
-        try require(")")
-    }
+    private var names: [String] { result.groups.map(\.name) + result.measures.map(\.name) }
 
     private func checkColumns() throws(SyntaxError) {
-        let names = (result.isOverTime ? ["time"] : []) + result.groups.map(\.name) + result.measures.map(\.name)
+        let names = (result.isOverTime ? ["time"] : []) + names
         guard names.count <= Self.columnsMax else { throw Self.tooManyColumns }
         if let repeated = names.first(where: { name in names.count { $0 == name } > 1 }) {
             throw SyntaxError(.query, "invalid `stats`: expected the column \(GoQuote.quoted(repeated)) only once")
         }
-    }
-
-    private mutating func sort() throws(SyntaxError) {
-        _ = take("by")
-        var isDescending = take("-")
-        if let first = tokens.first, first.hasPrefix("-") {
-            tokens[tokens.startIndex] = String(first.dropFirst())
-            isDescending = true
+        if let field = result.buckets?.field, result.groups.count(where: { $0.field == field }) > 1 {
+            throw SyntaxError(.query, "invalid `stats`: expected either the values of `\(field)` or its buckets")
         }
-        result.sortColumn = try column()
-        if take("desc") { isDescending = true } else if take("asc") { isDescending = false }
-        result.isDescending = isDescending
     }
 
-    private mutating func column() throws(SyntaxError) -> StatsClause.Column {
-        let unknown = expected("one of the columns " + (result.groups.map(\.name) + result.measures.map(\.name)).joined(separator: ", "))
-        if tokens.dropFirst().first != "(" {
-            let names = result.groups.map(\.name) + result.measures.map(\.name)
-            if let index = tokens.first.flatMap(names.firstIndex(of:)) {
-                tokens.removeFirst()
-                return index < result.groups.count ? .group(index) : .measure(index - result.groups.count)
+    private mutating func measures() throws(SyntaxError) {
+        while !scanner.isAtStageEnd && scanner.word.lowercased() != "by" {
+            guard result.measures.count < Self.columnsMax else { throw Self.tooManyColumns }
+            result.measures.append(try measure())
+            _ = scanner.take(",")
+        }
+    }
+
+    // MARK: Groups
+
+    private mutating func groups() throws(SyntaxError) {
+        let isEnclosed = scanner.take("(")
+        try group()
+        while !scanner.isAtStageEnd && scanner.rest.first != ")" {
+            guard result.groups.count <= Self.columnsMax else { throw Self.tooManyColumns }
+            if !scanner.take(",") { try rejectStageWithoutBar() }
+            try group()
+        }
+        if isEnclosed { try scanner.require(")") }
+    }
+
+    /// `by path limit 3` must not group by a field `limit`.
+    private func rejectStageWithoutBar() throws(SyntaxError) {
+        var ahead = scanner
+        let keywords = ["head", "limit", "sort", "order", "filter", "where", "having", "compare", "as"]
+        guard keywords.contains(where: { ahead.take($0) }), !ahead.word.isEmpty else { return }
+        throw scanner.expected("a comma before another field, or `| filter`, `| compare`, `| sort` or `| head`")
+    }
+
+    private mutating func group() throws(SyntaxError) {
+        let start = scanner
+        let key = try scanner.name("a field, bucket(FIELD) or time()")
+        let function = key.lowercased()
+        guard ["time", "bin", "bucket"].contains(function) && scanner.take("(") else {
+            return result.groups.append(StatsClause.GroupField(name: key, field: field(key)))
+        }
+        let startsField = scanner.word.first?.isNumber == false
+        guard function == "bucket" || function == "bin" && startsField else { return try step() }
+        guard result.buckets == nil else { throw start.expected("buckets of only one field") }
+        let buckets = try buckets()
+        result.buckets = buckets
+        result.sortColumn = .group(result.groups.count)
+        result.isDescending = false
+        result.groups.append(StatsClause.GroupField(name: scanner.text(since: start), field: buckets.field))
+    }
+
+    private mutating func step() throws(SyntaxError) {
+        result.isOverTime = true
+        if scanner.take(")") { return }
+        result.step = try scanner.duration("a step of whole milliseconds, as in time(5m)")
+        try scanner.require(")")
+    }
+
+    private mutating func buckets() throws(SyntaxError) -> StatsClause.Buckets {
+        var buckets = StatsClause.Buckets(field: field(try scanner.name("a field, as in bucket(took)")))
+        if scanner.take(",") {
+            let invalid = scanner.expected("a width of at least 0.000001, such as 100, 250ms or 1MB")
+            guard let (width, unit) = scanner.quantity(), width >= Self.widthMin, unit != .ratio else { throw invalid }
+            buckets.width = width
+            buckets.unit = unit
+        }
+        try scanner.require(")")
+        return buckets
+    }
+
+    // MARK: Stages after the groups
+
+    private mutating func laterStages() throws(SyntaxError) {
+        let stages = "`| filter`, `| compare 1w` or `| sort COLUMN`, and then `| head 10`"
+        var sorting: String?
+        while scanner.take("|") {
+            let isOpen = result.limit == nil
+            if scanner.take("head") || scanner.take("limit") {
+                try limit()
+            } else if scanner.take("compare") {
+                try compare()
+            } else if isOpen && (scanner.take("filter") || scanner.take("where")) {
+                result.filter = try filter()
+            } else if isOpen && sorting == nil && scanner.take("sort") {
+                sorting = scanner.text(upTo: "|")
+            } else {
+                throw scanner.expected("\(stages); other filters go before `| stats`")
             }
-            guard tokens.first?.lowercased() == "count" else { throw unknown }
         }
-        let wanted = try call()
-        guard let index = result.measures.firstIndex(where: { $0.function == wanted.function && $0.field == wanted.field }) else {
-            throw unknown
+        guard scanner.rest.isEmpty else { throw scanner.expected("the end, or \(stages)") }
+        // It may name a column that a later `compare` has added.
+        if let sorting { try sort(by: sorting) }
+    }
+
+    private mutating func compare() throws(SyntaxError) {
+        let typed = scanner.word
+        let offset = try offset()
+        for (index, measure) in result.measures.enumerated() where measure.present == nil {
+            let earlier = measure.expression.earlier(by: offset)
+            result.measures.append(.init(name: "\(measure.name) \(typed) ago", earlier, present: index))
         }
+        try checkColumns()
+    }
+
+    private mutating func sort(by text: String) throws(SyntaxError) {
+        scanner = StatsScanner(text[...])
+        _ = scanner.take("by")
+        result.isDescending = scanner.take("-")
+        var column = scanner.rest
+        if let space = column.lastIndex(where: { $0.isWhitespace || $0 == ")" }) {
+            let direction = column[space...].dropFirst().lowercased()
+            if direction == "desc" || direction == "asc" {
+                result.isDescending = direction == "desc"
+                column = column[...space]
+            }
+        }
+        while column.last?.isWhitespace == true { column.removeLast() }
+        result.sortColumn = try self.column(column)
+    }
+
+    private mutating func column(_ text: Substring) throws(SyntaxError) -> StatsClause.Column {
+        if let index = names.firstIndex(of: String(text)) {
+            return index < result.groups.count ? .group(index) : .measure(index - result.groups.count)
+        }
+        scanner = StatsScanner(text)
+        let unknown = scanner.expected("one of the columns " + names.joined(separator: ", "))
+        guard let wanted = try? measure(), scanner.rest.isEmpty,
+            let index = result.measures.firstIndex(where: { $0.expression == wanted.expression })
+        else { throw unknown }
         return .measure(index)
     }
 
     private mutating func limit() throws(SyntaxError) {
         var limit = 10
-        if !isAtStageEnd {
-            guard let given = tokens.first.flatMap({ Int($0) }), given > 0 else { throw expected("a number of rows above 0") }
-            tokens.removeFirst()
+        if !scanner.isAtStageEnd {
+            guard let given = Int(scanner.word), given > 0 else { throw scanner.expected("a number of rows above 0") }
+            scanner.skip(scanner.word)
             limit = given
         }
         result.limit = min(limit, result.limit ?? .max)

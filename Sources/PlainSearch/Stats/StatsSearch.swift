@@ -21,7 +21,8 @@ public struct StatsSearch: Sendable {
         guard text.utf8.count <= bytesMax, text.contains("stats") else { return nil }
         if let start = text.prefixMatch(of: /\s*+stats\s++(?=\w++\()/) { return ("", text[start.range.upperBound...]) }
         // A stage inside quotes is text. Escapes are skipped, so that many escaped quotes do not each start a search for their end.
-        let quotedOrStage = /\\.|"(?:[^"\\]|\\.)*+"|`[^`]*+`|“[^“”]*+”|(?:^|[\s=:(-])'[^']*+'|(\|\s*+stats(?:\s*+$|\s++(?=\w)(?!in\s*+\()))/
+        let quotedOrStage =
+            /\\.|"(?:[^"\\]|\\.)*+"|`[^`]*+`|“[^“”]*+”|(?:^|[\s=:(-])'[^']*+'|(\|\s*+stats(?:\s*+$|\s++(?=\w|\(++\s*+(?:\d|[\w.]++\())(?!in\s*+\()))/
         guard let stage = text.matches(of: quotedOrStage).first(where: { $0.1 != nil }) else { return nil }
         var lines = text[..<stage.range.lowerBound]
         while lines.last?.isWhitespace == true { lines.removeLast() }
@@ -31,12 +32,16 @@ public struct StatsSearch: Sendable {
     /// Returns the log query, and the clause with the names that its fields have there.
     ///
     /// - Parameter hasServiceNames: whether every stream gets a `service_name` at ingestion.
-    public func translated(hasServiceNames: Bool) throws(SyntaxError) -> (logQL: String, clause: StatsClause) {
-        var parser = StatsParser(rest, aliases: ["service": hasServiceNames ? "service_name" : "service", "level": LevelClass.label])
-        let clause = try parser.clause()
+    public func translated(hasServiceNames: Bool) throws(SyntaxError) -> (logQL: String, clause: StatsClause, warnings: [String]) {
+        var parser = StatsParser(rest, hasServiceNames: hasServiceNames)
+        var clause = try parser.clause()
         // Without a parser, counts by service or level need not read the lines.
-        let parsed = clause.fields.filter { $0 != "service_name" && $0 != LevelClass.label }
-        guard PlainSearch.isPlain(lines) else { return (parsed.isEmpty ? lines : PlainSearch.extractingFields(from: lines), clause) }
-        return (try PlainSearch(parsing: lines, hasServiceNames: hasServiceNames).logQL(extracting: parsed), clause)
+        let parsed = clause.fields.filter { $0 != "service_name" && $0 != LevelClass.label } + parser.testedFields
+        guard PlainSearch.isPlain(lines) else {
+            return (parsed.isEmpty ? lines : PlainSearch.extractingFields(from: lines), clause, parser.warnings)
+        }
+        let search = try PlainSearch(parsing: lines, hasServiceNames: hasServiceNames)
+        clause.extractedFields = search.terms.flatMap(\.extractedFields)
+        return (try search.logQL(of: search.terms, reading: parsed), clause, search.warnings + parser.warnings)
     }
 }

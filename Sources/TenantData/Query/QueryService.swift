@@ -288,8 +288,20 @@ public struct QueryService: Sendable {
         do throws(QueryError) {
             request = try StatsRequest(all.request.query, clause: clause, time: all.request.time, step: step, plain: plain)
         } catch { throw APIError(error) }
-        return try await measured([all], all.plan.rowDemand, source, work) { (engine, input) async throws(QueryError) in
-            try await engine.runStats(request, over: input.snapshot)
+        var ranges = [all]
+        var demand = all.plan.rowDemand
+        for offset in clause.offsets.dropFirst() {
+            let time = request.time(earlierBy: offset)
+            let earlier = try checkScan(try Self.logQuery(logQL), text: logQL, in: time, plain: plain, origin: .request)
+            // A part of the earlier range would not be comparable.
+            guard earlier.request.time == time else {
+                throw APIError(400, "the earlier range begins before max_query_lookback: shorten the range or the offset")
+            }
+            ranges.append(earlier)
+            demand.time.start = time.start
+        }
+        return try await measured(ranges, demand, source, work) { (engine, input) async throws(QueryError) in
+            try await engine.runStats(request, over: input.snapshot, distributor: input.data.flatMap(distributor))
         }
     }
 

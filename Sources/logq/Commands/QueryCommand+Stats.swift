@@ -19,7 +19,6 @@ extension QueryCommand {
         if stdin, let search = StatsSearch(query) {
             if printsLogQL { throw CommandFailure(sentence: "cannot print the LogQL of `stats` without a server: remove --stdin") }
             let response = try StatsResponse(ofStandardInput: search)
-            server.warn(PlainSearch.warnings(for: search.lines))
             try print(response, with: printer)
             if response.isEmpty { throw NothingFound() }
             return
@@ -29,6 +28,9 @@ extension QueryCommand {
         if link { StandardError.print(PageLink.text(try server.settings(), query: query, range: range)) }
         let response = try StatsResponse(query, in: range, step: step, client: try server.client())
         if printsLogQL {
+            if response.measures.contains(where: \.logQL.isEmpty) {
+                throw CommandFailure(sentence: "cannot print LogQL, which has no buckets: count one range, as in count(took>=1s took<2s)")
+            }
             server.warn(response.warnings)
             return OutputBuffer.print(response.measures.map { $0.logQL + "\n" }.joined())
         }

@@ -75,7 +75,7 @@ struct StatsPrinter {
                 for (name, value) in zip(response.groupNames, total.group) where !value.isEmpty { labels[name] = value }
                 return known.isEmpty ? nil : ResultSeries(labels: labels, times: known.map(\.time), values: known.map(\.value))
             }
-            printer.out.write(line: measure.name + (measure.unit == "number" ? "" : " in " + measure.unit))
+            printer.out.write(line: measure.title)
             printer.drawsRanges = true
             try printer.print(QueryResult.matrix(series))
         }
@@ -84,6 +84,7 @@ struct StatsPrinter {
     /// `1.25s`, `340ms`, `1.5 MiB`, `1234`.
     private static func rounded(_ value: Double?, unit: String) -> String {
         guard let value else { return "-" }
+        if unit == "ratio" { return rounded(100 * value, unit: "number") + "%" }
         let units: [(size: Double, name: String)] =
             switch unit {
             case "seconds": [(3600, "h"), (60, "m"), (1, "s"), (1e-3, "ms"), (1e-6, "µs"), (1e-9, "ns")]

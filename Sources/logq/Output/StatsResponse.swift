@@ -11,7 +11,11 @@ struct StatsResponse {
     struct Measure {
         let name: String
         let unit: String
+        /// Empty if it has none.
         let logQL: String
+
+        /// For exact values.
+        var title: String { unit == "number" ? name : unit == "ratio" ? "\(name) as a fraction" : "\(name) in \(unit)" }
     }
 
     struct Row {
@@ -74,11 +78,13 @@ struct StatsResponse {
     /// Runs the search over the lines of stdin.
     init(ofStandardInput search: StatsSearch) throws {
         let clause: StatsClause
-        do throws(SyntaxError) { (logQL, clause) = try search.translated(hasServiceNames: false) } catch {
+        let literal: [String]
+        do throws(SyntaxError) { (logQL, clause, literal) = try search.translated(hasServiceNames: false) } catch {
             throw CommandFailure(sentence: "\(error)")
         }
-        let result: StatsResult
-        (result, warnings) = try LocalQuery(logQL, showsLevels: clause.fields.contains("detected_level")).stats(clause)
+        let mayReadLevels = clause.fields.contains("detected_level") || clause.aggregates.contains { !$0.condition.isEmpty }
+        let (result, missing) = try LocalQuery(logQL, showsLevels: mayReadLevels).stats(clause)
+        warnings = literal + missing
         groupNames = clause.groups.map(\.name)
         measures = zip(clause.measures, result.units).map { Measure(name: $0.name, unit: $1.rawValue, logQL: "") }
         totals = result.rows.map { Row(group: $0.group, values: $0.values) }

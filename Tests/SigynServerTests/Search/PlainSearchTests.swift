@@ -268,6 +268,7 @@ import Testing
             "a or b": "OR", "NOT user: ann": "user:VALUE", "http.status!=200,404": "http.status!=(200,404)",
             "status:!200": "status!=200", "a OR !b": "-b", "user:(not bob)": "user=A AND NOT user=B", "NOT a : 1": "NAME:VALUE",
             "a!=1, 2": "a=(A,B)", "a!=1&&b=2": "a!=1 && b=2", "a NOT IN (1,2)": "NAME=(A,B)",
+            "a in (1,2)": "NAME=(A,B)", "a LIKE b%": "NAME=A*",
         ]
         for (text, remedy) in remedies {
             #expect(try await translate(text, "", harness)["warnings"]?.text.contains("write `\(remedy)`") == true, "\(text)")

@@ -8,11 +8,11 @@ import Testing
 @testable import SigynServer
 
 @Suite struct StatsTests {
-    private static let start = 1_787_000_040
-    private static let seconds = 600
+    static let start = 1_787_000_040
+    static let seconds = 600
 
     /// A line as the model knows it.
-    private struct Line {
+    struct Line {
         let second: Int
         var texts: [String: String]
         /// In seconds and bytes.
@@ -54,7 +54,7 @@ import Testing
         }
     }
 
-    private static func model(_ function: String, _ field: String, of lines: [Line]) -> Double? {
+    static func model(_ function: String, _ field: String, of lines: [Line]) -> Double? {
         let texts = lines.compactMap { $0.texts[field] }
         if function == "count" { return Double(field.isEmpty ? lines.count : texts.count) }
         if function == "count_distinct" { return Double(Set(texts).count) }
@@ -68,30 +68,30 @@ import Testing
         return lower + (numbers[Int(position.rounded(.up))] - lower) * (position - position.rounded(.down))
     }
 
-    private func push(_ streams: [JSONValue], _ harness: RouteHarness) async {
+    func push(_ streams: [JSONValue], _ harness: RouteHarness) async {
         let body = JSONValue.members([("streams", .array(streams))]).text
         #expect(await harness.send(.post, "/loki/api/v1/push", headers: ["Content-Type": "application/json"], body: body).status == 204)
     }
 
-    private func push(lines: [String], _ harness: RouteHarness) async {
+    func push(lines: [String], _ harness: RouteHarness) async {
         let values = lines.enumerated().map { JSONValue.array([.text("\(Self.start * 1_000_000_000 + $0)"), .text($1)]) }
         await push([.members([("stream", .members([("service_name", .text("shop"))])), ("values", .array(values))])], harness)
     }
 
-    private func send(_ query: String, _ harness: RouteHarness, headers: [String: String] = [:]) async -> RouteHarness.Answer {
-        let target = "/sigyn/api/v1/stats?start=\(Self.start)&end=\(Self.start + Self.seconds)&query=\(URLEscape.escaped(query))"
+    func send(_ query: String, _ harness: RouteHarness, headers: [String: String] = [:]) async -> RouteHarness.Answer {
+        let target = "/sigyn/api/v1/stats?alert=true&start=\(Self.start)&end=\(Self.start + Self.seconds)&query=\(URLEscape.escaped(query))"
         return await harness.send(.get, target, headers: headers)
     }
 
-    private func stats(_ query: String, _ harness: RouteHarness, headers: [String: String] = [:]) async throws -> JSONValue {
+    func stats(_ query: String, _ harness: RouteHarness, headers: [String: String] = [:]) async throws -> JSONValue {
         let response = await send(query, harness, headers: headers)
         try #require(response.status == 200, "\(query): \(response.text)")
         return try JSONValue(parsing: response.text)
     }
 
-    private func numbers(_ json: JSONValue?) -> [Double?] { (json?.array ?? []).map { Double($0.text) } }
+    func numbers(_ json: JSONValue?) -> [Double?] { (json?.array ?? []).map { Double($0.text) } }
 
-    private func areClose(_ a: [Double?], _ b: [Double?], within share: Double = 1e-9) -> Bool {
+    func areClose(_ a: [Double?], _ b: [Double?], within share: Double = 1e-9) -> Bool {
         a.elementsEqual(b) { a, b in
             guard let a, let b else { return a == b }
             return abs(a - b) <= share * abs(b) + 1e-9
@@ -174,12 +174,12 @@ import Testing
         #expect(await send("| stats p95(tok) by p", harness).text.contains("no matching line has the field `tok`"))
     }
 
-    @Test func `three measures read the lines once`() async throws {
+    @Test func `three measures of a field read the lines once`() async throws {
         let harness = try RouteHarness("limits: {reject_old_samples: false}")
         await push(lines: (0..<3000).map { "path=/\($0 % 3) took=\($0 % 997)ms user=u\($0 % 50)" }, harness)
         try await harness.services.store.flush()
         let one = try await stats("| stats p95(took) by path", harness)["cost"]
-        let three = try await stats("| stats count(), p95(took), count_distinct(user) by path", harness)["cost"]
+        let three = try await stats("| stats count(), p95(took), avg(took) by user", harness)["cost"]
         #expect(one?["lines"]?.integer == 3000)
         for name in ["lines", "blocks"] { #expect(three?[name] == one?[name]) }
     }
@@ -203,6 +203,10 @@ import Testing
             "| stats count() | a>1": "filters go before", "| stats count() | head 0": "above 0", "| stats count, count": "only once",
             "| stats count() by time(0s)": "time(5m)", "| stats count() by time(1ms)": "11000 steps",
             "| stats count() by a | head 3": "max_query_series", #"rate({a="b"}[1m]) | stats count()"#: "expected a log query",
+            "| stats count() by a limit 3": "`| head`", "| stats count() > 1": "`| filter count() > 10`",
+            "| stats count() by a | filter a=1": "go before", "| stats count() by bucket(a, 0)": "a width",
+            "| stats count() | compare 11y": "ten years", "| stats count(a=1 | json)": "go before",
+            #"-extract:"a=<b>" | stats count()"#: "cannot be negated",
         ]
         for (query, part) in errors {
             let response = await send(query, harness)

@@ -1,7 +1,9 @@
+import LogAnalysis
 import LogCatalog
 import LogEngine
 import LogModel
 import LogQL
+import PlainSearch
 import Synchronization
 import TestSupport
 import Testing
@@ -100,6 +102,32 @@ import Testing
             Issue.record(error)
             return nil
         }
+    }
+
+    @Test(arguments: ["level", "bucket(took), time(7s)"]) func `peers take shares of stats`(groups: String) async throws {
+        var random = SeededRandom(seed: 1)
+        let (cluster, nodes) = (ManualCluster(time: TestClock(100 * Self.second)), Nodes())
+        let members = try (0..<3).map { _ in try cluster.join { nodes[$0] } }
+        nodes.stores.withLock { [stores = members.map(\.store)] in
+            $0 = Dictionary(uniqueKeysWithValues: stores.map { ($0.cluster.node, $0) })
+        }
+        defer { nodes.stores.withLock { $0 = [:] } }
+        try await Self.fill(members, &random)
+        let text = #"{s=~".+"} | stats count(took>9), p90(took), avg(trace), dc(took) by \#(groups) | compare 9s"#
+        let (logQL, clause, _) = try #require(StatsSearch(text)).translated(hasServiceNames: false)
+        let time = TimeRange(start: 10 * Self.second, end: 95 * Self.second)
+        let request = try StatsRequest(QueryService.logQuery(logQL), clause: clause, time: time, step: nil, plain: false)
+        let home = members[0].store
+        let data = try Self.data(home, .everything)
+        let distributor = ClusterDistributor(
+            data, home: home.cluster.node, peers: home.cluster.neighbours.map(\.node), bytesMin: 0,
+            patience: Int64(Loopback.patienceSeconds) * Self.second, send: { await Self.run($0, on: nodes[$1], as: .responds) },
+            finished: { if $0 { nodes.sharesOnPeers.add(1, ordering: .relaxed) } })
+        let alone = try await Self.engine.runStats(request, over: data.snapshot).0
+        let shared = try await Self.engine.runStats(request, over: data.snapshot, distributor: distributor).0
+        #expect(!alone.rows.isEmpty && "\(shared.rows)" == "\(alone.rows)")
+        let sharesOnPeers = nodes.sharesOnPeers.load(ordering: .relaxed)
+        #expect(sharesOnPeers >= 8)
     }
 
     @Test(arguments: SeededRandom.seeds(20)) func `selected and distributed results equal those of one node`(seed: UInt64) async throws {

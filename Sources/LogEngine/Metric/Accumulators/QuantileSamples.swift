@@ -18,25 +18,38 @@ package struct QuantileSamples: Accumulator {
     /// With at most so many windows for a sample, selecting in each window costs less than a tree.
     private static let sortedWindowsMax: Int64 = 4
 
-    package private(set) var values: [Double] = []
+    private(set) var values: [Double] = []
     /// How often each value counts; empty: once.
     private(set) var weights: [Int] = []
 
-    package init() {}
+    init() {}
 
     var isEmpty: Bool { values.isEmpty }
-    package var heapBytes: Int { isEmpty ? 0 : Self.arrayBytes + values.count * Self.sampleBytes }
+    var heapBytes: Int { isEmpty ? 0 : Self.arrayBytes + values.count * Self.sampleBytes }
 
     mutating func add(_ samples: UnsafeBufferPointer<Sample>) {
         for sample in samples { values.append(sample.value) }
         if !weights.isEmpty { weights += repeatElement(1, count: samples.count) }
     }
 
-    package mutating func add(_ value: Double) {
-        withUnsafePointer(to: Sample(group: 0, pane: 0, value: value)) { add(UnsafeBufferPointer(start: $0, count: 1)) }
+    @inline(__always)
+    mutating func add(_ value: Double) {
+        values.append(value)
+        if !weights.isEmpty { weights.append(1) }
     }
 
-    package mutating func merge(_ other: QuantileSamples) {
+    /// The same samples, and as many zeros as it takes to have so many.
+    func filledWithZeros(to count: Int) -> QuantileSamples {
+        let missing = min(Self.weightMax, max(0, count)) - (weights.isEmpty ? values.count : weights.reduce(0, +))
+        guard missing > 0 else { return self }
+        var all = QuantileSamples()
+        all.values = [0]
+        all.weights = [missing]
+        all.merge(self)
+        return all
+    }
+
+    mutating func merge(_ other: QuantileSamples) {
         if isEmpty {
             self = other
             return
@@ -48,7 +61,7 @@ package struct QuantileSamples: Accumulator {
         values += other.values
     }
 
-    package mutating func compact() {
+    mutating func compact() {
         let old = exchange(&self, with: QuantileSamples())
         var index = HashIndex()
         // Logged numbers repeat, and a logarithm costs more than all the rest.
@@ -127,7 +140,7 @@ extension QuantileSamples {
         }
     }
 
-    package func quantile(_ rank: Double, of samples: Range<Int>) -> Double {
+    func quantile(_ rank: Double, of samples: Range<Int>) -> Double {
         let count = weights.isEmpty ? samples.count : weights[samples].reduce(0, +)
         // Most queried ranks are high: what is below a value that enough others reach cannot be selected.
         let needed = rank > 0.5 && rank <= 1 ? count - Int(rank * Double(count - 1)) : count

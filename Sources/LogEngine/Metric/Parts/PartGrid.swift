@@ -50,6 +50,13 @@ struct PartGrid: Sendable {
         return [PartGrid(start: start, width: width, count: Int(length / width))]
     }
 
+    /// Returns the whole steps of a grid within a time, and what is left of that time on either side.
+    static func cover(_ time: TimeRange, in grid: StepGrid) -> [PartGrid] {
+        let isBounded = [time.start, time.end, grid.step].allSatisfy { $0.magnitude < 1 << 62 }
+        guard isBounded, grid.step >= leastWidth else { return [] }
+        return aligned(time.start - 1, time.end - 1, [grid.step], grid.start)
+    }
+
     /// The widest panes that fit, and narrower ones on either side.
     private static func aligned(_ start: Timestamp, _ end: Timestamp, _ widths: [Int64], _ offset: Int64) -> [PartGrid] {
         guard start < end else { return [] }

@@ -7,22 +7,30 @@ extension RangeEvaluator {
     private static let longPanesPerRead = 24
     /// So many short runs at the end of a grid are joined into one.
     private static let joinedRunsMin = 12
+    /// Single samples are large, so one query gets only this fraction of the cache for them.
+    private static let samplesShare = 4
 
     /// Returns the groups through the result cache. Its panes can cost far more than the query's own, so this is only an attempt.
     ///
+    /// - Parameter time: cuts the first and the last of consecutive windows short.
     /// - Returns: nil if the aggregation has to run without the cache.
-    func cachedPanes() async throws(QueryError) -> GroupTable? {
+    func cachedPanes(within time: TimeRange? = nil) async throws(QueryError) -> GroupTable? {
+        let keepsSamples = function.compaction == .beyondExactSamples
+        // `stats` says when its percentiles are approximate.
         guard plan.isCacheable, context.mayAttempt, let parts = context.parts, let history = context.snapshot.history,
-            function.compaction != .beyondExactSamples
+            !keepsSamples || plan.stats != nil
         else { return nil }
-        let grids = PartGrid.cover(grid, range: aggregation.range, offset: aggregation.offset)
-        guard !grids.isEmpty, case let question = question(history, grids[0]), parts.expects(question) else { return nil }
+        let grids = time.map { PartGrid.cover($0, in: grid) } ?? PartGrid.cover(grid, range: aggregation.range, offset: aggregation.offset)
+        guard let widest = grids.max(by: { $0.width < $1.width }) else { return nil }
+        let question = question(history, widest)
+        guard parts.expects(question) else { return nil }
+        let bytesMax = keepsSamples ? parts.bytesMax / Self.samplesShare : parts.bytesMax
         let groups = try await context.attempt(bytesMax: parts.workingBytesMax) { () async throws(QueryError) -> GroupTable? in
             var kept = parts.panes(question) ?? KeptPanes(version: history.version)
             kept.update(to: history, for: grids, offset: aggregation.offset)
             if !kept.runs.isEmpty { context.trace { $0.usedCache = true } }
             do throws(QueryError) {
-                guard try await fill(&kept, grids, bytesMax: parts.bytesMax) else { return nil }
+                guard try await fill(&kept, grids, bytesMax: bytesMax) else { return nil }
             } catch {
                 if context.budget.failure == .timedOut { parts.keep(.panes(kept), for: question) }
                 throw error
@@ -106,10 +114,11 @@ extension RangeEvaluator {
         return RangeEvaluator(plan: panePlan, grid: grid.steps, context: context)
     }
 
-    private func question(_ history: SnapshotHistory, _ first: PartGrid) -> KeptParts.Question {
+    private func question(_ history: SnapshotHistory, _ widest: PartGrid) -> KeptParts.Question {
         let isLong = PartGrid.isLong(grid, range: aggregation.range)
-        var question = KeptParts.Question(kind: .panes, history, text: cacheKey(range: isLong ? aggregation.range : first.width))
-        if !isLong { (question.width, question.phase) = (first.width, first.end % first.width) }
+        var question = KeptParts.Question(kind: .panes, history, text: cacheKey(range: isLong ? aggregation.range : widest.width))
+        if !isLong { (question.width, question.phase) = (widest.width, widest.end % widest.width) }
+        question.text += plan.stats?.encoded ?? []
         question.isRecurring = context.limits.isRecurring
         return question
     }

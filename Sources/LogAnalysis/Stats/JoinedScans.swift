@@ -1,0 +1,165 @@
+import LogEngine
+import LogModel
+import LogQL
+
+/// The results of all scans of a `stats` query, with one numbering of their groups.
+struct JoinedScans {
+    /// An aggregate, and the scan that has it.
+    struct Source {
+        let aggregate: StatsAggregate
+        let scan: Int
+        let unit: StatsUnit
+    }
+
+    private static let exactSamplesMax = 2 << 20
+    /// For a group in the numbering of one scan, and its place in the first.
+    private static let joinBytes = 64
+
+    private let clause: StatsClause
+    private let context: QueryContext
+    private let list: ScanList
+    private let labelNames: [[UInt8]]
+    /// The first one numbers the groups.
+    private var results: [StatsGroups] = []
+    /// For each further scan, its own number of each group; negative if it lacks the group.
+    private var ownNumbers: [[Int]] = []
+    /// By scan.
+    private var totals: [ValueTally] = []
+    private var bucketTally = ValueTally()
+    private(set) var units: [String: StatsUnit] = [:]
+
+    /// - Parameter last: the stages after the condition of each scan.
+    init(_ request: StatsRequest, ending last: [Stage], _ context: QueryContext) async throws(QueryError) {
+        self.context = context
+        clause = request.clause
+        list = ScanList(clause)
+        labelNames = clause.groups.map { Array($0.field.utf8) }
+        for item in list.items {
+            var log = request.query
+            log.stages += item.condition + last
+            let steps = request.step.map { (origin: request.origin - item.offset, length: $0) }
+            let groups = try await StatsGroups(
+                item.scan, of: log, in: request.time(earlierBy: item.offset), steps: steps,
+                exactSamplesMax: exactSamplesPerScan, context)
+            results.append(groups)
+            totals.append((0..<groups.count).reduce(into: ValueTally()) { $0.merge(groups.tally(of: $1)) })
+        }
+        findUnits()
+        try join()
+    }
+
+    private var exactSamplesPerScan: Int {
+        let memory = context.budget.memoryLimit
+        let fitting = memory > 0 ? memory / (4 * QuantileSamples.sampleBytes) : .max
+        return min(Self.exactSamplesMax, fitting) / max(1, list.items.count { $0.scan.detail == .samples })
+    }
+
+    private mutating func findUnits() {
+        var tallies: [String: ValueTally] = [:]
+        for (item, total) in zip(list.items, totals) where item.scan.detail != .distinctValues {
+            if let field = item.scan.field { tallies[field, default: ValueTally()].merge(total) }
+        }
+        units = tallies.mapValues(\.unit)
+        guard let buckets = clause.buckets else { return }
+        for (item, groups) in zip(list.items, results) where item.condition.isEmpty && bucketTally.values == 0 {
+            bucketTally = groups.tally(of: buckets)
+        }
+        let unit = bucketUnit
+        for scan in results.indices { results[scan].normalize(buckets, to: unit) }
+    }
+
+    private var bucketUnit: StatsUnit { clause.buckets?.unit == .seconds ? .seconds : bucketTally.unit }
+
+    private mutating func join() throws(QueryError) {
+        // No lines are a count of zero.
+        if clause.groups.isEmpty { results[0].addTotal() }
+        for other in Array(results.dropFirst()) {
+            try context.check()
+            let joined = results[0].join(other)
+            try context.reserve(Self.joinBytes * groupCount)
+            var own = [Int](repeating: -1, count: groupCount)
+            for (number, group) in joined.enumerated() { own[group] = number }
+            ownNumbers.append(own)
+        }
+    }
+
+    mutating func removeAll() { results = [] }
+
+    // MARK: Reading
+
+    var groupCount: Int { results[0].count }
+    var lineCount: Int { totals[0].lines }
+
+    /// The value of the group field with this index.
+    func label(_ index: Int, of group: Int) -> ArraySlice<UInt8> { results[0].label(labelNames[index], of: group) }
+
+    func hasLines(_ group: Int) -> Bool {
+        results.indices.contains { scan in number(of: group, in: scan).map { results[scan].tally(of: $0).lines > 0 } == true }
+    }
+
+    func source(of aggregate: StatsAggregate) -> Source {
+        let unit = StatsExpression.aggregate(aggregate).unit(given: units)
+        return Source(aggregate: aggregate, scan: list.index(of: aggregate), unit: unit)
+    }
+
+    func hasNumbers(_ source: Source, in group: Int) -> Bool {
+        guard let own = number(of: group, in: source.scan) else { return false }
+        return results[source.scan].tally(of: own).count(of: source.unit) > 0
+    }
+
+    func value(of source: Source, in group: Int) -> Double? {
+        guard let own = number(of: group, in: source.scan) else { return nil }
+        return results[source.scan].value(of: source.aggregate, unit: source.unit, in: own, context)
+    }
+
+    func steps(of source: Source, in group: Int) -> [Int: Double?] {
+        guard let own = number(of: group, in: source.scan) else { return [:] }
+        return results[source.scan].steps(of: source.aggregate, unit: source.unit, in: own, context)
+    }
+
+    private func number(of group: Int, in scan: Int) -> Int? {
+        if scan == 0 { return group }
+        guard group < ownNumbers[scan - 1].count, ownNumbers[scan - 1][group] >= 0 else { return nil }
+        return ownNumbers[scan - 1][group]
+    }
+
+    // MARK: Warnings
+
+    func warnOfMissingValues() {
+        guard lineCount > 0 else { return }
+        for (index, group) in clause.groups.enumerated() {
+            let isPresent = (0..<groupCount).contains { !label(index, of: $0).isEmpty && hasLines($0) }
+            if !isPresent { context.warn("no matching line has the field `\(group.field)`") }
+        }
+        if let buckets = clause.buckets {
+            let remedy = buckets.width > 0 ? ", like the width of the buckets" : ""
+            warnOfIgnored(bucketTally, of: buckets.field, unit: bucketUnit, remedy: remedy)
+        }
+        for source in clause.aggregates.map(source) {
+            let (aggregate, total) = (source.aggregate, totals[source.scan])
+            if total.lines == 0 && aggregate.condition.isEmpty {
+                context.warn("no line matched \(DurationText.prometheus(aggregate.offset)) earlier")
+            }
+            guard let field = aggregate.field, total.lines > 0 else { continue }
+            if total.values == 0 && aggregate.offset == 0 { context.warn("no matching line has the field `\(field)`") }
+            if aggregate.function.readsNumbers { warnOfIgnored(total, of: field, unit: source.unit) }
+        }
+    }
+
+    private func warnOfIgnored(_ tally: ValueTally, of field: String, unit: StatsUnit, remedy: String = "") {
+        let ignored = tally.values &- tally.count(of: unit)
+        guard ignored > 0 else { return }
+        context.warn("ignored \(ignored) of \(tally.values) values of `\(field)`: expected \(unit.noun)\(remedy)")
+    }
+}
+
+extension StatsUnit {
+    var noun: String {
+        switch self {
+        case .number: "a number"
+        case .seconds: "a duration"
+        case .bytes: "a size"
+        case .ratio: "a percentage"
+        }
+    }
+}

@@ -1,0 +1,139 @@
+import LogModel
+import LogQL
+
+/// Reads measures and filters: `count(status>=500) / count()`, `slow > 1s and count() >= 10`.
+extension StatsParser {
+    private typealias Operator = StatsExpression.Operator
+
+    static let offsetMax = 3660 * UTCDay.nanoseconds
+    private static let partsMax = 64
+    private static let depthMax = 8
+    private static let tooComplex = SyntaxError(.query, "an expression of `stats` is too large: use fewer operators")
+    private static let measureNames = "count(), or sum, avg, min, max, median, p95 or count_distinct of a field"
+    private static let functions: [String: StatsAggregate.Function] = [
+        "count": .count, "sum": .sum, "avg": .mean, "mean": .mean, "min": .minimum, "max": .maximum,
+        "median": .quantile(0.5), "count_distinct": .distinctCount, "count_uniq": .distinctCount, "dc": .distinctCount,
+    ]
+    /// From the loosest to the tightest.
+    private static let levels: [[Operator]] = [
+        [.or], [.and], Operator.allCases.filter { !$0.isArithmetic && !$0.isLogical }, [.add, .subtract], [.multiply, .divide],
+    ]
+
+    mutating func measure() throws(SyntaxError) -> StatsClause.Measure {
+        let start = scanner
+        let expression = try expression()
+        if expression.aggregates.isEmpty { throw start.expected(Self.measureNames) }
+        if expression.isCondition { throw start.expected("a measure; compare it after the groups, as in `| filter count() > 10`") }
+        var name = scanner.text(since: start)
+        // One function of a field has one spelling.
+        if case .aggregate(let only) = expression, only.condition.isEmpty && only.offset == 0 { name = lastCall }
+        if scanner.take("as") { name = try scanner.name("the name of the column") }
+        return StatsClause.Measure(name: name, expression)
+    }
+
+    mutating func filter() throws(SyntaxError) -> StatsExpression {
+        let condition = try expression()
+        guard condition.isCondition else { throw scanner.expected("a comparison, as in `| filter count() > 10`") }
+        guard let earlier = result.filter else { return condition }
+        return try joined(earlier, .and, condition)
+    }
+
+    private mutating func expression(level: Int = 0, depth: Int = 0) throws(SyntaxError) -> StatsExpression {
+        guard level < Self.levels.count else { return try operand(depth: depth) }
+        var left = try expression(level: level + 1, depth: depth)
+        while let operation = Self.levels[level].first(where: { take($0) }) {
+            left = try joined(left, operation, try expression(level: level + 1, depth: depth))
+        }
+        return left
+    }
+
+    private mutating func take(_ operation: Operator) -> Bool {
+        // LogsQL writes `errors:>5`.
+        scanner.take(operation.rawValue) || scanner.take(":" + operation.rawValue) || operation == .equal && scanner.take("=")
+    }
+
+    private func joined(
+        _ left: StatsExpression, _ operation: Operator, _ right: StatsExpression
+    ) throws(SyntaxError) -> StatsExpression {
+        let whole = StatsExpression.binary(operation, left, right)
+        guard whole.parts.count <= Self.partsMax else { throw Self.tooComplex }
+        let hasRightOperands = left.isCondition == operation.isLogical && right.isCondition == operation.isLogical
+        let comparesNothing = whole.isCondition && whole.aggregates.isEmpty
+        guard hasRightOperands && !comparesNothing else {
+            let operands = operation.isLogical ? "comparisons" : "measures"
+            throw SyntaxError(.query, "invalid `stats`: expected \(operands) around `\(operation.rawValue)`")
+        }
+        return whole
+    }
+
+    private mutating func operand(depth: Int) throws(SyntaxError) -> StatsExpression {
+        if scanner.take("(") {
+            guard depth < Self.depthMax else { throw Self.tooComplex }
+            let inner = try expression(depth: depth + 1)
+            try scanner.require(")")
+            return inner
+        }
+        let isNegative = scanner.take("-")
+        if let (value, unit) = scanner.quantity() { return .number(isNegative ? -value : value, unit) }
+        if isNegative { throw scanner.expected("a number") }
+        guard !scanner.isAtCall, let named = result.measures.first(where: { $0.name == scanner.word }) else {
+            return .aggregate(try aggregate())
+        }
+        scanner.skip(named.name)
+        return named.expression
+    }
+
+    private mutating func aggregate() throws(SyntaxError) -> StatsAggregate {
+        let word = scanner.word.lowercased()
+        guard let function = Self.function(named: word) else {
+            throw scanner.expected(hasColumns ? "a measure or its name; filters on fields go before `| stats`" : Self.measureNames)
+        }
+        scanner.skip(word)
+        var aggregate = StatsAggregate(function)
+        var key = ""
+        if function != .count {
+            try scanner.require("(")
+            key = try scanner.name("a field, as in \(word)(took)")
+            guard scanner.take(")") else { throw scanner.expected("`)`; conditions are written as in count(status>=500)") }
+        } else if scanner.take("(") {
+            let argument = try enclosed()
+            if StatsScanner(argument[...]).word == argument {
+                key = argument
+            } else if argument != "*" {
+                aggregate.condition = try stages(of: argument)
+            }
+        }
+        aggregate.field = key.isEmpty ? nil : field(key)
+        lastCall = "\(word)(\(key))"
+        if scanner.take("if") {
+            try scanner.require("(")
+            aggregate.condition += try stages(of: try enclosed())
+        }
+        if scanner.take("offset") { aggregate.offset = try offset() }
+        return aggregate
+    }
+
+    mutating func offset() throws(SyntaxError) -> Int64 {
+        try scanner.duration("a duration of at most ten years, such as 1d or 1w", atMost: Self.offsetMax)
+    }
+
+    private mutating func enclosed() throws(SyntaxError) -> String {
+        let text = scanner.text(upTo: ")")
+        try scanner.require(")")
+        return text
+    }
+
+    private mutating func stages(of condition: String) throws(SyntaxError) -> [Stage] {
+        let search = try PlainSearch(parsing: condition, hasServiceNames: hasServiceNames)
+        let (stages, fields) = try search.filters()
+        testedFields += fields
+        warnings += search.warnings
+        return stages
+    }
+
+    private static func function(named name: String) -> StatsAggregate.Function? {
+        if let function = functions[name] { return function }
+        let digits = name.wholeMatch(of: /p(100|[0-9]{1,2}(?:\.[0-9]{1,6})?)/)?.1
+        return digits.flatMap { Double("\($0)e-2") }.map { .quantile($0) }
+    }
+}

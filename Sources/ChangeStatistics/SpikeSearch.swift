@@ -12,6 +12,8 @@ public enum SpikeSearch {
     /// The search looks for this factor, and accepts the lower one.
     private static let soughtFactor = 4.0
     private static let factorMin = 2.5
+    /// The first, lower part of a much higher spike still belongs to it.
+    private static let trimmingFactorMax = 30.0
     /// About 5,000 runs are tried, with an error rate of 5 %.
     private static let surpriseMin = 11.5
     /// The usual level is the mean of this lowest part of the bins.
@@ -39,7 +41,29 @@ public enum SpikeSearch {
             let rest = counts.indices.filter { bin in !excluded.contains { $0.contains(bin) } }.map { counts[$0] }
             if let spike = spike(run, count: counts[run].reduce(0, +), rest: rest, weight: weight) { spikes.append(spike) }
         }
-        return spikes.sorted { $0.bins.lowerBound < $1.bins.lowerBound }
+        return spikes.map { trimmed($0, in: counts) }.sorted { $0.bins.lowerBound < $1.bins.lowerBound }
+    }
+
+    /// Removes the ends that are more likely ordinary than of the spike's own rate. The search was for
+    /// a small factor, which a few ordinary lines before a high spike reach by chance.
+    private static func trimmed(_ spike: Spike, in counts: [Double]) -> Spike {
+        guard spike.expected > 0 else { return spike }
+        let usual = spike.expected / Double(spike.bins.count)
+        let factor = min(trimmingFactorMax, spike.count / spike.expected)
+        let ordinaryMax = usual * (factor - 1) / log(factor)
+        func ordinaryLength(_ bins: some Sequence<Int>) -> Int {
+            var best = (length: 0, excess: 0.0)
+            var excess = 0.0
+            for (index, bin) in bins.enumerated() {
+                excess += counts[bin] - ordinaryMax
+                if excess < best.excess { best = (index + 1, excess) }
+            }
+            return best.length
+        }
+        var bins = spike.bins
+        bins.removeFirst(ordinaryLength(bins.dropLast()))
+        bins.removeLast(ordinaryLength(bins.dropFirst().reversed()))
+        return Spike(bins: bins, count: counts[bins].reduce(0, +), expected: usual * Double(bins.count))
     }
 
     private static func spike(_ run: Range<Int>, count: Double, rest: [Double], weight: Double) -> Spike? {

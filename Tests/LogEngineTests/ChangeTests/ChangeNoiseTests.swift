@@ -189,6 +189,13 @@ struct ChangeNoiseTests {
         #expect(found.filter { $0.kind == .pattern }.map(\.value) == (isIncident ? ["disk is full", "lease was lost"] : []))
     }
 
+    @Test func `a few errors before a high spike are not its start`() async throws {
+        let usual = errors("disk is full", in: "db", from: Self.start, every: 1)
+        let chance = errors("disk is full", in: "db", from: 847.1, to: 847.9, every: 0.125)
+        let spike = errors("disk is full", in: "db", from: 850, to: 858, every: 0.03125)
+        #expect(try await compare(usual + chance + spike).spikes.map(\.time.start) == [Self.nanoseconds(850)])
+    }
+
     @Test func `two high spikes stay apart`() async throws {
         let bursts = [810.0, 880].flatMap { errors("disk is full", in: "db", from: $0, to: $0 + 5, every: 0.0625) }
         let spikes = try await compare(steady(from: Self.start) + bursts).spikes

@@ -367,20 +367,21 @@ def metrics(server):
 
 
 def cpu_of_abandoned_queries(server, pid):
-    """A flush or a merge is not a client's work, so a measurement that one overlaps is repeated."""
+    """A flush, a merge or an error index is not a client's work, so a measurement that one overlaps is repeated."""
     def maintenance():
         figures = metrics(server)
-        return [float(figures[name]) for name in ('sigyn_memory_reserved_bytes{pool="maintenance"}', "sigyn_flushes_total", "sigyn_merges_total")]
+        running = ('sigyn_memory_reserved_bytes{pool="maintenance"}', "sigyn_error_index_pending_segments")
+        return [any(float(figures[name]) for name in running), figures["sigyn_flushes_total"], figures["sigyn_merges_total"]]
 
     for _ in range(3):
         for _ in range(60):
             before = cpu_seconds([pid])
             time.sleep(1)
-            if maintenance()[0] == 0 and cpu_seconds([pid]) - before < 0.1:
+            if not maintenance()[0] and cpu_seconds([pid]) - before < 0.1:
                 break
         before = maintenance()
         busy = soak_routes.cpu_after_disconnect(server.port, pid)
-        if maintenance() == before:
+        if maintenance() == before and not before[0]:
             break
     return busy
 

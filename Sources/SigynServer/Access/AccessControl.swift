@@ -148,7 +148,11 @@ final class AccessControl: Sendable {
         switch header {
         case .bearer(let token): return state.withLock { $0.credentials }.token(token)
         case .basic(let user, let password):
-            let credential = state.withLock { $0.credentials.users[user] }
+            let credentials = state.withLock { $0.credentials }
+            let credential = credentials.users[user]
+            // Many clients can send only a user name and a password.
+            let mayBeToken = credential == nil && !password.isEmpty
+            if mayBeToken, let token = credentials.token(password) { return token }
             var hash = nobody
             if let credential, case .bcrypt(let stored) = credential.secret { hash = stored }
             return try await passwords.isPassword(password, ofBcrypt: hash) ? credential : nil

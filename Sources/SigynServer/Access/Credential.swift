@@ -5,7 +5,7 @@ struct Credential: Sendable, Equatable {
     enum Secret: Sendable, Hashable {
         /// `$2y$10$…` as `htpasswd -B` writes it: a user and a password, by HTTP's Basic.
         case bcrypt(String)
-        /// SHA-256 of a token, 32 bytes: by HTTP's Bearer.
+        /// SHA-256 of a token, 32 bytes: by HTTP's Bearer, or as the password of Basic.
         case sha256([UInt8])
     }
 

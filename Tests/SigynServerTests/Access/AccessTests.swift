@@ -10,10 +10,14 @@ import Testing
 @Suite struct AccessTests {
     private let folder = TemporaryFolder()
 
+    private static func digest(_ token: String) -> String {
+        SecretHash.sha256(Array(token.utf8)).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+    }
+
     /// Tokens are named like their credentials.
     private func harness(_ credentials: [(name: String, rights: String, tenants: String)], settings: String = "") throws -> RouteHarness {
         let lines = credentials.map { credential in
-            let digest = SecretHash.sha256(Array(credential.name.utf8)).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+            let digest = Self.digest(credential.name)
             return
                 "  - {token: \(credential.name), token_sha256: \(digest), rights: [\(credential.rights)], tenants: [\(credential.tenants)]}\n"
         }
@@ -160,6 +164,26 @@ import Testing
         let push = await harness.send(.post, "/loki/api/v1/push", headers: ["Authorization": "Basic dTpwYTpzcw=="])
         #expect(push.status == 403)
         #expect(push.text == "the credential `u` needs the `push` permission\n")
+    }
+
+    @Test func `a token is a password with any name but a user's`() async throws {
+        let hash = try #require(SecretHash.bcrypt("pass", cost: 4))
+        let entries = [
+            "{user: u, password_bcrypt: '\(hash)', rights: [read]}",
+            "{token: reader, token_sha256: \(Self.digest("reads")), rights: [read]}",
+            "{token: pusher, token_sha256: \(Self.digest("pushes")), rights: [push]}",
+            "{token: unset, token_sha256: \(Self.digest("")), rights: [read]}",
+        ]
+        let path = folder.write("p.yaml", "credentials: [\(entries.joined(separator: ", "))]")
+        let harness = try RouteHarness("auth: {credentials_file: \(path)}\n")
+        let statuses = [
+            "reader:reads": 200, "any:reads": 200, ":reads": 200, "u:pass": 200, "reader:pushes": 403,
+            "u:reads": 401, "reader:wrong": 401, "any:pass": 401, "any:": 401,
+        ]
+        for (pair, status) in statuses {
+            let headers = ["Authorization": "Basic " + Base64.encoded(Array(pair.utf8))]
+            #expect(await harness.send(.get, "/loki/api/v1/labels", headers: headers).status == status, "\(pair)")
+        }
     }
 
     @Test func `a changed file counts, a wrong one does not`() async throws {

@@ -31,6 +31,19 @@ import Testing
         for (name, value) in expected { #expect(record.metadata[name] == value, "\(name)") }
     }
 
+    @Test(arguments: [
+        ("10.0.0.1:80 -1 -1 -1 504", "09:59:00.180", "60.006"), ("- -1 -1 -1 504", "09:59:50.186", "10.000"),
+        ("10.0.0.1:80 0.001 -1 -1 460", "09:59:59.364", "0.822"), ("10.0.0.1:80 0.001 -1 -1 502", "09:59:30.186", "30.000"),
+        ("- -1 -1 -1 301", "10:00:00.186", ""), ("- -1 -1 -1 503", "10:00:00.186", ""),
+        ("- -1 -1 -1 504", "10:00:01.000", ""), ("- -1 -1 -1 504", "invalid", ""),
+    ])
+    func `a request without its target's response has the time that it waited`(columns: String, created: String, seconds: String) {
+        let line = Self.alb.replacing("10.0.0.1:80 0.086 0.048 -1 200", with: columns).replacing("09:59:59.364", with: created)
+        let (record, _) = Self.parse(line)
+        #expect(record.metadata["target_s"] ?? "" == seconds)
+        #expect(record.line == Array(line.utf8))
+    }
+
     @Test(arguments: [12, 25, 29, 30])
     func `columns may be missing at the end`(count: Int) {
         var columns = SpacedColumns()

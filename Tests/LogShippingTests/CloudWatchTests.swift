@@ -29,7 +29,7 @@ extension ObjectTests {
             #expect(server.stored.map(\.text) == ["START", "START", "two\nlines"])
             #expect(Set(server.stored).count == 3)
             let entry = server.stored.first
-            #expect(entry?.labels == #"{account_id="123456789012", job="aws_cloudwatch", log_group="/aws/lambda/x"}"#)
+            #expect(entry?.labels == #"{account_id="123456789012", job="aws_cloudwatch", log_group="/aws/lambda/x", service_name="x"}"#)
             #expect(entry?.metadata == ["event_id": "1", "log_stream": "s/1"] && entry?.time == 1_782_900_000_123_000_000)
         }
 

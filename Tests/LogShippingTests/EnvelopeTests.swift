@@ -66,6 +66,34 @@ import Testing
 
     private func lines(_ records: [Record]) -> [String] { records.map { String(decoding: $0.line, as: UTF8.self) } }
 
+    @Test(arguments: [
+        ("/aws/lambda/shop", "shop"), ("/aws/rds/instance/shop/postgresql", "rds/shop"), ("/aws/rds/cluster/shop/error", "rds/shop"),
+        ("/aws/docdb/shop/audit", "docdb/shop"), ("/ecs/shop", "/ecs/shop"), ("/aws/lambda/", "/aws/lambda/"),
+    ])
+    func `each function, database or log group is a service`(group: String, service: String) {
+        #expect(LogGroupService.name(ofGroup: group) == service)
+    }
+
+    @Test(arguments: [
+        ("", "/g"), ("labels: {job: own}", "/g"), ("labels: {service_name: own}", "own"), ("labels: {app: own}", ""),
+        ("stages: [{static_labels: {service: own}}]", ""), ("stages: [{labeldrop: [log_group]}]", ""),
+        ("legacy_cloudwatch_labels: true", ""),
+    ])
+    func `a log group names the service unless the source does`(source: String, service: String) throws {
+        #expect(try read(Self.delivery(["text"]), source: source).map { $0.labels["service_name"] ?? "" } == [service])
+    }
+
+    @Test func `access records in a log group get the job that dashboards and rules select`() throws {
+        let json = #"{"time":"2026-07-01T10:00:00Z","elb":"app/web/1","elb_status_code":504}"#
+        let cloudFront = #"{"date":"2026-07-01","time":"10:00:00","x-edge-location":"FRA2","sc-status":"200"}"#
+        let delivery = Self.delivery([Self.alb, json, cloudFront, json.replacing("2026", with: "x"), Self.flow, "text"])
+        func jobs(_ source: String) throws -> [String] { try read(delivery, source: source).map { $0.labels["job"] ?? "" } }
+        #expect(try jobs("") == ["aws_alb", "aws_alb", "aws_cloudfront", "aws_cloudwatch", "aws_cloudwatch", "aws_cloudwatch"])
+        #expect(try Set(jobs("legacy_cloudwatch_labels: true")) == ["aws_cloudwatch"])
+        #expect(try Set(jobs("labels: {job: own}")) == ["own"])
+        #expect(try read(delivery).compactMap { $0.labels["lb"] } == ["web", "web"])
+    }
+
     @Test(arguments: records.indices) func `a format is detected in every envelope`(index: Int) throws {
         let (text, name, value) = Self.records[index]
         let deliveries = ["a", "b"].map { Self.delivery([text], stream: $0) }

@@ -110,7 +110,7 @@ extension ObjectTests {
             second.stop()
             #expect(server.stored.count == 12_004 && Set(server.stored).count == 12_004)
             let late = try #require(server.stored.first { $0.text == "late" })
-            #expect(late.labels == #"{account_id="123456789012", job="aws_cloudwatch", log_group="/polled/a"}"#)
+            #expect(late.labels == #"{account_id="123456789012", job="aws_cloudwatch", log_group="/polled/a", service_name="/polled/a"}"#)
             #expect(late.time == (now - 120_000) * 1_000_000 && late.metadata["log_stream"] == "s/1" && late.metadata["event_id"] != nil)
         }
 

@@ -260,7 +260,7 @@ def alb():
                "4xx and 5xx only. The load balancer generates these itself: 460: the client disconnected, 463: too many forwarded addresses, "
                "502: a target closed the connection, 503: no healthy target, 504: a target timed out.",
                [loki("sum by (source, status) (count_over_time(%s [$__auto]))" % failed, "{{source}} {{status}}")], stack=True, bars=True),
-         graph("Target latency", "Time until the target's response headers. Requests without a target response are excluded.",
+         graph("Target latency", "Time until the target's response headers, or until the request timed out.",
                [loki("quantile_over_time(%s, %s | unwrap target_s [$__auto]) by ()" % (q, timed), name)
                 for q, name in [("0.5", "p50"), ("0.95", "p95"), ("0.99", "p99")]], "s", connect=True),
          graph("Latency by target (p95)", "The ten slowest targets of each step. An outlier may be unhealthy.",
@@ -277,12 +277,14 @@ def alb():
 
 
 def cloudfront():
+    # Records that come through CloudWatch Logs or Kinesis may lack the label.
+    distribution = values("distribution", "distribution", '{job="aws_cloudfront"}') | {"allValue": ".*"}
     selector = '{job="aws_cloudfront", distribution=~"$distribution"} | path=~`${path:raw}`'
     classed = selector + ' | status!="" | label_format class="{{ substr 0 1 .status }}xx"'
     hits = selector + ' | result_type=~"Hit|RefreshHit"'
     return dashboard(
         "sigyn-cloudfront", "Amazon CloudFront", "Cache hits, status codes and bytes from CloudFront access logs.",
-        [source("logs", "Logs", "loki"), values("distribution", "distribution", '{job="aws_cloudfront"}'), PATH, filters()],
+        [source("logs", "Logs", "loki"), distribution, PATH, filters()],
         [stat("Requests", "In the logs of the time range. AWS delivers most within an hour, some after a day.",
               "sum(count_over_time(%s [$__range]))" % selector),
          stat("Cache hit ratio", "Hit and RefreshHit as a fraction of all requests.",

@@ -65,6 +65,10 @@ def load_balancer(line):
         fields = {name: clean(columns[at]) for at, name in CLASSIC.items() if at < len(columns)}
         return nanoseconds(columns[0]), {**fields, "client_ip": columns[2].rpartition(":")[0]}
     fields = {name: clean(columns[at]) for at, name in ALB.items() if at < len(columns)}
+    has_waited = fields["target"] or fields["status"] in ("408", "460", "504")
+    if has_waited and not fields["target_s"] and len(columns) > 21 and clean(columns[21]):
+        milliseconds = (nanoseconds(columns[1]) - nanoseconds(columns[21])) // 10**6
+        fields["target_s"] = f"{milliseconds / 1000:.3f}" if milliseconds >= 0 else None
     return nanoseconds(columns[1]), {**fields, "client_ip": columns[3].rpartition(":")[0].strip("[]")}
 
 

@@ -106,6 +106,7 @@ struct LoadBalancerParser: Sendable {
                 record.metadata.append(name, UnsafeRawBufferPointer(rebasing: text[..<min(text.count, options.textBytesMax)]))
             }
         }
+        if layout == .application { Self.addTimeWaited(to: &record) }
         let client = address(layout, line)
         if !Self.isAbsent(client) {
             if case .keep = options.clientIP {

@@ -101,9 +101,16 @@ public struct LineParser: Sendable {
     }
 
     /// Parses a message that may have any format, whatever the one before had, and is never a header.
-    public mutating func parse(event: UnsafeRawBufferPointer, into record: inout Record) -> LineOutcome {
+    ///
+    /// - Parameter replacesJob: load balancer and CloudFront records get the `job` of their format,
+    ///   by which dashboards and rules select them, in place of the record's.
+    public mutating func parse(event: UnsafeRawBufferPointer, into record: inout Record, replacesJob: Bool = false) -> LineOutcome {
         detect(record: event)
+        let hasOwnJob = current == .elb || current == .cloudfront || current == .cloudfrontRealtime
+        let replacedJob = replacesJob && hasOwnJob ? record.labels["job"] : nil
+        if replacedJob != nil { record.labels.remove("job") }
         let outcome = parse(event, into: &record)
+        if let replacedJob, outcome != .record { record.labels.set("job", replacedJob) }
         if outcome == .record && !record.isOfAWS { LambdaFields.add(of: event, to: &record.metadata) }
         return outcome
     }

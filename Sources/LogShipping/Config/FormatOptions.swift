@@ -12,6 +12,7 @@ public struct FormatOptions: Sendable {
     /// Of events of CloudWatch Logs: else it is metadata.
     var labelsLogStream = false
     var hasAWSLabels = false
+    var hasLegacyCloudWatchLabels = false
 
     /// Whether metadata says which object or file a line comes from.
     enum Origin: String, CaseIterable, Sendable {
@@ -42,6 +43,9 @@ public struct FormatOptions: Sendable {
         Setting(
             "aws_labels", .flag, \.hasAWSLabels,
             "Adds lambda-promtail's `__aws_*` labels. Without it, stages have them as extracted values."),
+        Setting(
+            "legacy_cloudwatch_labels", .flag, \.hasLegacyCloudWatchLabels,
+            "Gives all CloudWatch events the job and service `aws_cloudwatch`, instead of a service for each log group."),
         Setting("records", RecordOptions.settings, \.records),
     ]
 }

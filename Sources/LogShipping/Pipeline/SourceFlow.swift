@@ -26,6 +26,8 @@ package struct SourceFlow {
     private var unparsed: [LineFormat: Int] = [:]
     /// Entries so far that have kept the time that the source gave them.
     private(set) var givenTimeCount = 0
+    /// Set for events of CloudWatch Logs. It follows the stages, which may name the service or mask the group.
+    var logGroupService: LogGroupService?
     /// Shows what comes out instead of sending it (`--dry-run`, `logship test`).
     package var show: ((Record) -> Void)?
 
@@ -216,6 +218,7 @@ package struct SourceFlow {
             metrics.add("logship_truncated_entries_total", [("source", name)])
         }
         record.metadata.repairText()
+        logGroupService?.addName(to: &record.labels)
         // What its writer says of the time may be said of other lines, too.
         if record.time == record.givenTime {
             givenTimeCount += 1

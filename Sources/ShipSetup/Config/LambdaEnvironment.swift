@@ -59,11 +59,16 @@ public struct LambdaEnvironment {
         if let name = ["RELABEL_CONFIGS", "LOKI_STAGE_CONFIGS", "DROP_LABELS"].first(where: isUnused) {
             throw ConfigError("\(name) has no effect with a configuration file: move it into the file's stages, and remove the variable")
         }
-        return ["WRITE_ADDRESS", "TENANT_ID", "USERNAME", "PASSWORD", "BEARER_TOKEN", "EXTRA_LABELS", "KEEP_STREAM", "LOGSHIP_FORMAT"]
-            .filter(isUnused).map { "\($0) has no effect, because the function has a configuration file" }
+        let names = [
+            "WRITE_ADDRESS", "TENANT_ID", "USERNAME", "PASSWORD", "BEARER_TOKEN", "EXTRA_LABELS", "KEEP_STREAM", "LOGSHIP_FORMAT",
+            "LOGSHIP_LEGACY_CLOUDWATCH_LABELS",
+        ]
+        return names.filter(isUnused).map { "\($0) has no effect, because the function has a configuration file" }
     }
 
-    private static let flags = ["SKIP_TLS_VERIFY", "KEEP_STREAM", "OMIT_EXTRA_LABELS_PREFIX", "LOGSHIP_AWS_LABELS"]
+    private static let flags = [
+        "SKIP_TLS_VERIFY", "KEEP_STREAM", "OMIT_EXTRA_LABELS_PREFIX", "LOGSHIP_AWS_LABELS", "LOGSHIP_LEGACY_CLOUDWATCH_LABELS",
+    ]
 
     private func flag(_ name: String) -> Bool { variable(name)?.lowercased() == "true" }
 
@@ -148,6 +153,7 @@ public struct LambdaEnvironment {
         let sendsLabels = flag("LOGSHIP_AWS_LABELS")
         var source = YAMLTree([("type", "lambda"), ("format", variable("LOGSHIP_FORMAT"))])
         if flag("KEEP_STREAM") { source.set("log_stream_label", "true") }
+        if flag("LOGSHIP_LEGACY_CLOUDWATCH_LABELS") { source.set("legacy_cloudwatch_labels", "true") }
         if sendsLabels || !stages.isEmpty { source.set("aws_labels", "true") }
         if !sendsLabels && !stages.isEmpty {
             stages.append(YAMLTree.stage("relabel", YAMLTree([("action", "labeldrop"), ("regex", "__aws_.*")]).node))

@@ -13,21 +13,21 @@ extension PushedEntries {
     ///
     /// - Parameter received: the same rows before redaction.
     mutating func separateEntries(thatDifferedIn received: PushedEntries) {
-        separateDuplicates()
+        if timesSeparatingDuplicates() == nil { return }
+        // Entries that were received as duplicates still count once: each gets the time of the first.
         let source = received.columns
-        if columns.timestamps == source.timestamps { return }
-        // Entries that were received as duplicates still count once.
-        var result = columns
-        var times: [Identity: Timestamp] = [:]
+        var originals = Array(source.timestamps.indices)
+        var firstRows: [Identity: Int] = [:]
         for stream in received.streams {
             for row in stream.rows {
                 let identity = Identity(
                     labels: stream.labels, time: source.timestamps[row], line: source.lines[source.lineRange(row)],
                     metadata: source.metadata[source.metadataRange(row)])
-                result.timestamps[row] = times[identity] ?? result.timestamps[row]
-                times[identity] = result.timestamps[row]
+                originals[row] = firstRows[identity] ?? row
+                firstRows[identity] = originals[row]
             }
         }
-        self = PushedEntries(streams: streams, columns: result)
+        guard let times = timesSeparatingDuplicates(except: { originals[$0] != $0 }) else { return }
+        setTimestamps(originals.map { times[$0] })
     }
 }

@@ -7,11 +7,18 @@ public enum BulkResponse {
     private static let created = 201
     /// Elasticsearch's type of a 429, by which some clients decide to retry.
     private static let retryType = "es_rejected_execution_exception"
+    /// Fluent Bit reads 512,000 bytes by default, and sends a chunk again if its response is larger.
+    private static let briefBytesMax = 480_000
 
     /// A status for each item, in the order of the request.
     ///
-    /// - Parameter firstIdentifier: items without an `_id` are numbered from it. These IDs are not stored.
-    public static func items(_ items: PushItems, rejections: PushRejections, milliseconds: Int, firstIdentifier: Int64 = 0) -> [UInt8] {
+    /// - Parameters:
+    ///   - firstIdentifier: items without an `_id` are numbered from it. These IDs are not stored.
+    ///   - isBrief: for a client that only checks which statuses occur. Items have no index
+    ///     and ID, and beyond a size limit only the first item with each status is listed.
+    public static func items(
+        _ items: PushItems, rejections: PushRejections, milliseconds: Int, firstIdentifier: Int64 = 0, isBrief: Bool = false
+    ) -> [UInt8] {
         /// The status of an accepted item, then that for each reason.
         let statuses = ([nil] + rejections.groups.map(\.reason)).map(status)
         var results = [Int](repeating: 0, count: items.actions.count)
@@ -19,12 +26,20 @@ public enum BulkResponse {
             for item in group.items { results[item] = index + 1 }
         }
         var list = [UInt8(ascii: "[")]
+        var isListed = [Bool](repeating: false, count: statuses.count)
         for (item, result) in results.enumerated() {
+            let isFull = isBrief && list.count >= briefBytesMax
+            if isFull && isListed[result] { continue }
+            isListed[result] = true
             if item > 0 { list.append(UInt8(ascii: ",")) }
             list.append(UInt8(ascii: "{"))
             JSONText.append(string: items.actions[item].rawValue, to: &list)
             list.append(UInt8(ascii: ":"))
-            append(item, of: items, status: statuses[result], firstIdentifier: firstIdentifier, to: &list)
+            if isBrief {
+                list += statuses[result]
+            } else {
+                append(item, of: items, status: statuses[result], firstIdentifier: firstIdentifier, to: &list)
+            }
             list.append(UInt8(ascii: "}"))
         }
         list.append(UInt8(ascii: "]"))

@@ -29,6 +29,11 @@ struct LevelMetadata {
         encoded = LogLevel.allCases.map { MetadataCodec.encode([Label("detected_level", $0.name)]) }
     }
 
+    /// Whether a server may have added this pair.
+    static func mayBeDerived(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) -> Bool {
+        value.count <= wordBytesMax && name.elementsEqual(Self.name)
+    }
+
     /// Gives every row its level: that of the stream's labels, else of the row's metadata, else of its line. A `detected_level`
     /// that the client sent stays.
     func add(to push: inout PushedEntries) {

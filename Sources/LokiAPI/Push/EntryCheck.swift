@@ -77,9 +77,15 @@ struct EntryCheck {
             var reader = ByteReader(UnsafeRawBufferPointer(rebasing: metadata[range]))
             var count = 0
             var size = 0
+            var hasLevel = false
             while !reader.atEnd {
                 guard let name = try? reader.bytes(count: reader.varintCount()), let value = try? reader.bytes(count: reader.varintCount())
                 else { break }
+                // The level is added after this check, so it must not reject a copy of a stored entry.
+                if !hasLevel, LevelMetadata.mayBeDerived(name: name, value: value) {
+                    hasLevel = true
+                    continue
+                }
                 count += 1
                 size += name.count + value.count
             }

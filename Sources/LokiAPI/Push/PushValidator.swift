@@ -46,9 +46,21 @@ public struct PushValidator: Sendable {
         verdict.lines = push.entries.count
         verdict.bytes = push.entries.byteCount
         levels?.add(to: &push.entries)
-        if limits.keepDuplicateEntries || push.keepsDuplicates { push.entries.separateDuplicates(exceptWith: push.identifierName) }
+        separateDuplicates(in: &push)
         if let text = reasons.text { verdict.error = APIError(400, text) }
         return verdict
+    }
+
+    /// Moves equal entries apart if the protocol or the limits keep them. Entries with an ID stay
+    /// in place, so that their retry counts once in any batch.
+    public func separateDuplicates(in push: inout DecodedPush) {
+        guard limits.keepDuplicateEntries || push.keepsDuplicates else { return }
+        let columns = push.entries.columns
+        let name = push.identifierName
+        let times = push.entries.timesSeparatingDuplicates { row in
+            !name.isEmpty && columns.metadataValue(name, of: row) != nil
+        }
+        if let times { push.entries.setTimestamps(times) }
     }
 
     /// The same streams and rows with `service_name` and `detected_level`, as queries will see them.

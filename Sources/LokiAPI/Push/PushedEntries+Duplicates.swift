@@ -1,12 +1,14 @@
 import LogModel
 
 extension PushedEntries {
-    /// Moves each repetition of an entry to the next nanosecond at which its stream has no equal entry, so that deduplication keeps it.
+    /// Returns timestamps with which deduplication keeps every entry, or nil if none has to move.
     ///
-    /// The result depends only on the push, so a retry is still deduplicated.
+    /// A repetition moves by a nanosecond, and the entries after it move along to keep their order:
+    /// `a b a c` at 0 0 0 0 get 0 0 1 1. The result depends only on the stream's entries in this
+    /// push, so a retry is still deduplicated.
     ///
-    /// - Parameter identifierName: equal entries that have this metadata are one entry, and stay in place.
-    package mutating func separateDuplicates(exceptWith identifierName: [UInt8] = []) {
+    /// - Parameter isFixed: whether a row stays in place, and moves no other.
+    package func timesSeparatingDuplicates(except isFixed: (Int) -> Bool = { _ in false }) -> [Timestamp]? {
         var times = columns.timestamps
         var hasMoved = false
         for rows in rowsByLabels() {
@@ -21,11 +23,14 @@ extension PushedEntries {
                     latest = latest.saturatingAdd(1)
                     end += 1
                 }
-                if end - start > 1, separate(order[start..<end], &times, identifierName) { hasMoved = true }
+                if end - start > 1, separate(order[start..<end], &times, isFixed) { hasMoved = true }
                 start = end
             }
         }
-        guard hasMoved else { return }
+        return hasMoved ? times : nil
+    }
+
+    package mutating func setTimestamps(_ times: [Timestamp]) {
         var moved = columns
         moved.timestamps = times
         self = PushedEntries(streams: streams, columns: moved)
@@ -40,23 +45,24 @@ extension PushedEntries {
 
     /// - Parameter rows: ascending by time.
     /// - Returns: whether a row has moved.
-    private func separate(_ rows: ArraySlice<Int>, _ times: inout [Timestamp], _ identifierName: [UInt8]) -> Bool {
+    private func separate(_ rows: ArraySlice<Int>, _ times: inout [Timestamp], _ isFixed: (Int) -> Bool) -> Bool {
         var index = HashIndex()
         /// The latest row of each content.
         var latest: [Int] = []
         var hasMoved = false
-        for row in rows {
+        var time = Timestamp.min
+        for row in rows where !isFixed(row) {
+            time = max(time, times[row])
             let hash = contentHash(row)
-            guard let number = index.number(hash, where: { columns.sameContent(latest[$0], row) }) else {
+            if let number = index.number(hash, where: { columns.sameContent(latest[$0], row) }) {
+                if times[latest[number]] == time { time = time.saturatingAdd(1) }
+                latest[number] = row
+            } else {
                 index.add(hash)
                 latest.append(row)
-                continue
             }
-            if times[row] <= times[latest[number]], columns.metadataValue(identifierName, of: row) == nil {
-                times[row] = times[latest[number]].saturatingAdd(1)
-                hasMoved = true
-            }
-            latest[number] = row
+            if times[row] != time { hasMoved = true }
+            times[row] = time
         }
         return hasMoved
     }

@@ -70,7 +70,10 @@ enum ElasticsearchRoutes {
         return try await PushRoutes.store(call, .bulk(index: call.names.first), rejection: rejection) { outcome in
             let milliseconds = Int((ContinuousClock.now - start) / .milliseconds(1))
             let items = outcome.items ?? PushItems()
-            return reply(BulkResponse.items(items, rejections: outcome.rejections, milliseconds: milliseconds, firstIdentifier: now))
+            let isFluentBit = call.request.headers[.userAgent]?.lowercased().hasPrefix("fluent-bit") == true
+            let body = BulkResponse.items(
+                items, rejections: outcome.rejections, milliseconds: milliseconds, firstIdentifier: now, isBrief: isFluentBit)
+            return reply(body)
         }
     }
 

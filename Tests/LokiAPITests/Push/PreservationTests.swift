@@ -6,7 +6,7 @@ import Testing
 
 /// Entries that Loki would deduplicate or reject.
 @Suite struct PreservationTests {
-    @Test(arguments: SeededRandom.seeds(100)) func `equal entries of a push move to the next free nanosecond`(seed: UInt64) {
+    @Test(arguments: SeededRandom.seeds(100)) func `equal entries of a push move apart, and all keep their order`(seed: UInt64) {
         var random = SeededRandom(seed: seed)
         var entries = EntryColumns()
         for _ in 0..<40 {
@@ -16,6 +16,7 @@ import Testing
         var expected = entries.timestamps
         var placed: [Int] = []
         for row in (0..<entries.count).sorted(by: { (entries.timestamps[$0], $0) < (entries.timestamps[$1], $1) }) {
+            if let previous = placed.last { expected[row] = max(expected[row], expected[previous]) }
             while placed.contains(where: { expected[$0] == expected[row] && entries.sameContent($0, row) }) { expected[row] += 1 }
             placed.append(row)
         }
@@ -23,9 +24,8 @@ import Testing
         push.append(Labels([Label("a", "b")]), entries, rows: 0..<15)
         push.append(Labels([Label("other", "stream")]), entries, rows: 0..<1)
         push.append(Labels([Label("a", "b")]), entries, rows: 15..<40)
-        push.separateDuplicates()
         expected.insert(entries.timestamps[0], at: 15)
-        #expect(push.columns.timestamps == expected, "seed \(seed)")
+        #expect(push.timesSeparatingDuplicates() ?? push.columns.timestamps == expected, "seed \(seed)")
     }
 
     @Test(arguments: SeededRandom.seeds(100)) func `the longest attributes are truncated until the entry fits`(seed: UInt64) throws {

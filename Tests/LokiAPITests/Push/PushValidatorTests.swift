@@ -22,6 +22,19 @@ import Testing
         return (push, verdict)
     }
 
+    @Test func `a detected level does not count towards the metadata limits`() {
+        func isAccepted(_ extra: Label) -> Bool {
+            let result = validate([(Self.now, "x", [Label("a", "b"), extra])]) { limits in
+                limits.maxStructuredMetadataEntriesCount = 1
+                limits.maxStructuredMetadataSize = 2
+            }
+            return result.verdict.error == nil
+        }
+        #expect(isAccepted(Label("detected_level", "info")))
+        #expect(!isAccepted(Label("detected_level", String(repeating: "x", count: 33))))
+        #expect(!isAccepted(Label("level", "info")))
+    }
+
     @Test func `what is good passes unchanged, and is counted`() {
         let (push, verdict) = validate([(Self.now, "line", [Label("k", "v")]), (Self.now + 1, "x", [])])
         #expect(verdict.error == nil)

@@ -135,6 +135,16 @@ import Testing
         #expect(answer.status == 200 && statuses == [201, 429, 201], "\(answer.text)")
     }
 
+    @Test func `the response to a large chunk fits Fluent Bit's buffer, and has each status`() async throws {
+        let harness = try RouteHarness()
+        let body = String(repeating: "{\"create\":{}}\n{\"log\":\"x\"}\n", count: 13_000) + "{\"delete\":{}}\n"
+        let answer = await harness.send(.post, "/elasticsearch/a/_bulk", headers: ["User-Agent": "Fluent-Bit"], body: body)
+        #expect(answer.text.utf8.count < 500_000)
+        let items = try #require(try JSONValue(parsing: answer.text)["items"]?.array)
+        #expect(items.first?["create"]?["status"]?.integer == 201)
+        #expect(items.last?["delete"]?["status"]?.integer == 400)
+    }
+
     @Test func `documents that are sent to an unknown route are listed`() async throws {
         let harness = try RouteHarness()
         for path in ["/_bulk", "/elasticsearch/logs/event", "/elasticsearch/logs/event/1/_create", "/other"] {

@@ -99,6 +99,17 @@ import Testing
         #expect(try await stored(harness).map(\.time) == [second, second, second])
     }
 
+    @Test(arguments: [Input.bulk, .wholeBulk, .jsonLines, .otlp])
+    func `the lines after a repetition stay after it, also in a retry`(input: Input) async throws {
+        let harness = try RouteHarness()
+        let time = second + 1_000_000
+        let entries = ["frame", "cause", "frame", "next"].map { Entry(time: time, text: $0) }
+        for _ in 0..<2 { await send(entries, as: input, to: harness) }
+        let found = try await stored(harness)
+        #expect(found.map { $0.time - time } == [0, 0, 1, 1])
+        #expect(found.first { $0.line.contains("next") }?.time == time + 1)
+    }
+
     @Test func `equal OTLP records without a time are all stored`() async throws {
         let harness = try RouteHarness()
         await send([Entry(time: 0), Entry(time: 0)], as: .otlp, to: harness)

@@ -23,9 +23,11 @@ public struct StorageOptions: Sendable {
     public var sealedHeadsMax = 2
     /// Bytes of pushes that wait for the write-ahead log; beyond them pushes are refused.
     public var queueBytesMax = 64 << 20
-    /// A log in a bucket gets an object at most so often …
+    /// The minimum average interval between WAL objects in a bucket.
     public var logObjectInterval: Int64 = 250_000_000
-    /// … or at once when so many bytes of entries wait.
+    /// The maximum number of unused intervals that are saved for a burst of WAL objects.
+    public var logObjectBurstMax = 240
+    /// A WAL object is written at once when this many bytes of entries wait.
     public var logObjectFullBytes = 768 << 10
     /// A WAL object is put a second time when the first request takes so long; nil: never.
     public var logHedgeAfter: Int64? = 500_000_000

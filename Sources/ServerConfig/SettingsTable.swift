@@ -205,7 +205,9 @@ public enum SettingsTable {
             meaning: "Maximum time between syncs with `wal.sync: interval`."),
         Setting(
             key: "wal.object_interval", kind: .duration(\.wal.objectInterval, in: 0...(60 * .nanosecondsPerSecond)),
-            meaning: "Interval for batching pushes into one WAL object. A shorter one lowers push latency, and costs more S3 requests."),
+            meaning:
+                "Minimum average interval between WAL objects; up to 240 unused intervals are saved for bursts. "
+                + "A shorter one lowers the push latency of a busy node, and costs more S3 requests."),
         Setting(
             key: "wal.object_full", kind: .size(\.wal.objectFull, in: (1 << 10)...Int.max),
             meaning: "Batch size at which a WAL object is written without waiting for the interval. Smaller values cost more requests."),

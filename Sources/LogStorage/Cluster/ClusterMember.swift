@@ -33,6 +33,9 @@ public struct ClusterMember: Sendable {
     /// Whether pushes have been failing for so long that a load balancer should send them to other nodes.
     public var cannotWrite: Bool { node > 0 && committer.isFailing }
 
+    /// Whether a WAL write has succeeded in the last `nanoseconds`.
+    public func hasWrittenWAL(within nanoseconds: Int64) -> Bool { committer.lastWrite > clock.monotonic() - nanoseconds }
+
     /// Why the last flush has failed; nil if it has succeeded.
     public var flushFailure: String? { state.withLock { $0.wal.flushFailure } }
 

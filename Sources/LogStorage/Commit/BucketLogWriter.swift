@@ -11,7 +11,7 @@ final class BucketLogWriter: LogWriter {
     private(set) var end: LogPlace
     /// An object that was put, and nobody knows whether it is there.
     private var undecided: [UInt8]?
-    private var lastPut = Timestamp.min
+    private var pace: UploadPace
 
     init(_ log: BucketLog, end: LogPlace, options: StorageOptions, clock: WallClock) {
         self.log = log
@@ -19,15 +19,12 @@ final class BucketLogWriter: LogWriter {
         self.options = options
         self.clock = clock
         hedging = Hedging(after: options.logHedgeAfter)
+        pace = UploadPace(interval: options.logObjectInterval, burstMax: options.logObjectBurstMax, now: clock.monotonic())
     }
 
     var bytesMax: Int { options.logObjectBytesMax }
 
-    var pause: Int64 {
-        let now = clock.now()
-        // The clock may have been set back.
-        return now < lastPut ? 0 : max(0, options.logObjectInterval - min(now - max(lastPut, 0), options.logObjectInterval))
-    }
+    var pause: Int64 { pace.pause(now: clock.monotonic()) }
 
     var patience: Int64? { nil }
 
@@ -45,7 +42,7 @@ final class BucketLogWriter: LogWriter {
         var isOpen = true
         defer { if isOpen { undecided = object } }
         while true {
-            lastPut = clock.now()
+            pace.countUpload(now: clock.monotonic())
             let number = end.number + 1
             object.replaceSubrange(
                 ..<WALFormat.headerBytes, with: WALFormat.header(number: number, previous: end.number, previousLength: end.length))

@@ -131,7 +131,8 @@ final class LogCommitter: Sendable {
 
     /// Responds to the pushes that wait for a write that hangs. Those in that write may still be stored; a retry adds only duplicates.
     func rejectStalled() {
-        let limit = clock.monotonic() - Self.stallMax
+        // Waiting for a long interval is not a stall.
+        let limit = clock.monotonic() - max(Self.stallMax, 2 * options.logObjectInterval)
         let rejected = queue.withLock { queue -> [Waiter] in
             if queue.lastWrite > limit { return [] }
             let writing = Array(queue.writing.prefix { $0.since <= limit })
@@ -143,6 +144,9 @@ final class LogCommitter: Sendable {
         let error = StorageError(.unavailable, "cannot write the WAL (timed out): retry this push; duplicates are removed")
         for waiter in rejected { waiter.done(error) }
     }
+
+    /// The monotonic time of the last successful write.
+    var lastWrite: Int64 { queue.withLock { $0.lastWrite } }
 
     var queuedBytes: Int { queue.withLock { $0.bytes } }
 

@@ -26,7 +26,7 @@ struct HealthChecks: Sendable {
         guard store.fault == nil else { return interval }
         _ = OwnThread.map([NodeHealth.Check.bucketRead, .bucketWrite], threads: 2) { (check) throws(Never) in
             let start = clock.monotonic()
-            let problem = check == .bucketRead ? readProblem() : bucket.writeProblem()
+            let problem = check == .bucketRead ? readProblem() : writeProblem()
             health.record(check, error: problem, since: start)
         }
         health.record(.clock, error: clockProblem())
@@ -34,6 +34,12 @@ struct HealthChecks: Sendable {
     }
 
     private func readProblem() -> String? { bucket.readProblem() ?? SegmentProbe.problem(reading: store.cluster.segments, from: objects) }
+
+    /// A WAL object that has just been written saves the cost of the probe's PUT.
+    private func writeProblem() -> String? {
+        let hasUploaded = !config.keepsLog && store.cluster.hasWrittenWAL(within: config.cluster.heartbeatInterval / 2)
+        return hasUploaded && !health.isFailing(.bucketWrite) ? nil : bucket.writeProblem()
+    }
 
     private func clockProblem() -> String? {
         let clocks = detector.clocks

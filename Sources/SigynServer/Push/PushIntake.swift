@@ -69,6 +69,8 @@ final class PushIntake: Sendable {
     let onImport = Mutex<(@Sendable (PushedEntries, _ tenant: String) async throws -> Void)?>(nil)
     private let hook: IngestHook
     private let rejections: RejectionLog
+    /// Nil unless the WAL is in a bucket.
+    private let unbatched: UnbatchedClients?
     private let outages: PushOutages
     private let metrics: ServerMetrics
     private let tenantMetrics: TenantMetrics
@@ -87,6 +89,7 @@ final class PushIntake: Sendable {
         self.ledger = ledger
         hook = IngestHook(context)
         rejections = context.rejections
+        unbatched = config.keepsLog ? nil : UnbatchedClients(objectInterval: config.wal.objectInterval, log: context.log)
         outages = context.outages
         metrics = context.metrics
         tenantMetrics = context.tenantMetrics
@@ -111,6 +114,8 @@ final class PushIntake: Sendable {
         let receipt: IngestHook.Receipt
         do throws(APIError) {
             push = try decode(body, format, attempt)
+            // Redaction gives equal entries one timestamp, which would lose their order.
+            if hook.redacts(attempt.tenantLimits) { attempt.tenantLimits.validator.separateDuplicates(in: &push) }
             // The ingest rules come first: validation quotes labels, truncates values and derives fields from them.
             receipt = try hook.apply(to: &push.entries, tenant: tenant, limits: attempt.tenantLimits)
             push.items?.removeRows(receipt.droppedRows)
@@ -225,7 +230,9 @@ final class PushIntake: Sendable {
                 outages.rejected($0, tenant: attempt.tenant, streams: [$1], at: now)
             }
             metrics.refusedEntries(refused, reason: "stream_limited")
+            let start = clock.monotonic()
             try await deletes.append(push.entries, tenant: attempt.tenant)
+            recordWait(of: push.entries, since: start, attempt)
             return refusal
         }
         let excess = try await internalStreams.append(push.entries, tenant: attempt.tenant, origin: .push)
@@ -235,6 +242,13 @@ final class PushIntake: Sendable {
         if let refusal { push.removeStreams { excess.contains($0.labels) ? (.streamLimit, refusal) : nil } }
         metrics.refusedEntries(offered - push.entries.count, reason: "stream_limited")
         return refusal
+    }
+
+    private func recordWait(of entries: PushedEntries, since start: Int64, _ attempt: Attempt) {
+        guard let unbatched, entries.count == 1 else { return }
+        let source = Rejection.Source(attempt.request, tenant: attempt.tenant, credential: attempt.identity.name, reason: nil)
+        let service = entries.streams.first?.labels["service_name"] ?? ""
+        unbatched.record(source, service: service, start: start, end: clock.monotonic())
     }
 
     private func record(_ reason: RejectionReason, entries: Int, _ message: String, _ attempt: Attempt) {

@@ -1,4 +1,5 @@
 import LogModel
+import LogStorage
 import Synchronization
 
 /// Token buckets of one kind by key, made when first used and forgotten when full again.

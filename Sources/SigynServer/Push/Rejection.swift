@@ -1,6 +1,7 @@
 import HTTPServer
 import HTTPTypes
 import LogModel
+import Logging
 import LokiAPI
 
 /// The pushes of one client that were rejected, wholly or in part, for one reason.
@@ -30,11 +31,20 @@ struct Rejection: Sendable, Equatable {
 extension Rejection.Source {
     private static let headerLengthMax = 120
 
-    init(_ request: RouteRequest, tenant: String, credential: String, reason: RejectionReason) {
+    init(_ request: RouteRequest, tenant: String, credential: String, reason: RejectionReason?) {
         func header(_ name: String) -> String { String((request.header(name) ?? "").unicodeScalars.prefix(Self.headerLengthMax)) }
         self.init(
-            tenant: tenant, reason: reason.rawValue, address: Connection.current?.address ?? "", credential: credential,
+            tenant: tenant, reason: reason?.rawValue ?? "", address: Connection.current?.address ?? "", credential: credential,
             forwardedFor: header("X-Forwarded-For"), userAgent: header("User-Agent"))
+    }
+
+    /// The fields that identify the client in the server's log, and `details`. Empty ones are omitted.
+    func logMetadata(with details: [String: String]) -> Logger.Metadata {
+        let values = [
+            "tenant": tenant, "reason": reason, "client": address, "credential": credential,
+            "forwarded_for": forwardedFor, "user_agent": userAgent,
+        ]
+        return values.merging(details) { $1 }.filter { !$0.value.isEmpty }.mapValues { .string($0) }
     }
 }
 

@@ -1,4 +1,5 @@
 import LogModel
+import LogStorage
 import Logging
 import Synchronization
 
@@ -84,12 +85,8 @@ final class RejectionLog: Sendable {
     }
 
     private func write(_ rejection: Rejection) {
-        let source = rejection.source
-        let values = [
-            "tenant": source.tenant, "reason": source.reason, "client": source.address, "credential": source.credential,
-            "forwarded_for": source.forwardedFor, "user_agent": source.userAgent, "requests": "\(rejection.requests)",
-            "entries": rejection.entries > 0 ? "\(rejection.entries)" : "", "error": rejection.message,
-        ]
-        log.warning("push rejected", metadata: values.filter { !$0.value.isEmpty }.mapValues { .string($0) })
+        let entries = rejection.entries > 0 ? "\(rejection.entries)" : ""
+        let details = ["requests": "\(rejection.requests)", "entries": entries, "error": rejection.message]
+        log.warning("push rejected", metadata: rejection.source.logMetadata(with: details))
     }
 }

@@ -1,4 +1,5 @@
 import LogModel
+import LogStorage
 import Logging
 import ServerSupport
 import Synchronization

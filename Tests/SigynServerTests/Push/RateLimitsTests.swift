@@ -1,3 +1,4 @@
+import LogStorage
 import Testing
 
 @testable import SigynServer

@@ -45,6 +45,8 @@ final class SimulatedServer: @unchecked Sendable {
         options.segments.blockEncoding = .columns
         options.diskReserveBytes = 0
         options.logObjectInterval = 20_000_000
+        // A run is so short that its pushes would otherwise never wait for the interval.
+        options.logObjectBurstMax = 1
         options.maintenanceInterval = 500_000_000
         options.daySettleTime = .nanosecondsPerSecond
         options.orphanGrace = 5 * .nanosecondsPerSecond

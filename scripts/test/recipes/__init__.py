@@ -1,0 +1,1 @@
+"""Tests that run the recipes for sending logs, as the manual prints them."""

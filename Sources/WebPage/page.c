@@ -52,11 +52,20 @@ static const struct {
     {"alerts/newalert.js", (const unsigned char[]){
 #embed "page/alerts/newalert.js" suffix(, 0)
     }},
+    {"alerts/measure.js", (const unsigned char[]){
+#embed "page/alerts/measure.js" suffix(, 0)
+    }},
     {"alerts/rule.js", (const unsigned char[]){
 #embed "page/alerts/rule.js" suffix(, 0)
     }},
     {"charts/chart.js", (const unsigned char[]){
 #embed "page/charts/chart.js" suffix(, 0)
+    }},
+    {"charts/figure.js", (const unsigned char[]){
+#embed "page/charts/figure.js" suffix(, 0)
+    }},
+    {"charts/units.js", (const unsigned char[]){
+#embed "page/charts/units.js" suffix(, 0)
     }},
     {"charts/histogram.js", (const unsigned char[]){
 #embed "page/charts/histogram.js" suffix(, 0)
@@ -154,6 +163,12 @@ static const struct {
     {"fields/drill.js", (const unsigned char[]){
 #embed "page/fields/drill.js" suffix(, 0)
     }},
+    {"fields/distribution.js", (const unsigned char[]){
+#embed "page/fields/distribution.js" suffix(, 0)
+    }},
+    {"fields/extract.js", (const unsigned char[]){
+#embed "page/fields/extract.js" suffix(, 0)
+    }},
     {"fields/fields.js", (const unsigned char[]){
 #embed "page/fields/fields.js" suffix(, 0)
     }},
@@ -190,6 +205,9 @@ static const struct {
     {"lines/results.js", (const unsigned char[]){
 #embed "page/lines/results.js" suffix(, 0)
     }},
+    {"lines/selection.js", (const unsigned char[]){
+#embed "page/lines/selection.js" suffix(, 0)
+    }},
     {"logql/counts.js", (const unsigned char[]){
 #embed "page/logql/counts.js" suffix(, 0)
     }},
@@ -204,6 +222,9 @@ static const struct {
     }},
     {"shell/keys.js", (const unsigned char[]){
 #embed "page/shell/keys.js" suffix(, 0)
+    }},
+    {"shell/admin.js", (const unsigned char[]){
+#embed "page/shell/admin.js" suffix(, 0)
     }},
     {"shell/manage.js", (const unsigned char[]){
 #embed "page/shell/manage.js" suffix(, 0)
@@ -235,6 +256,9 @@ static const struct {
     {"stats/clause.js", (const unsigned char[]){
 #embed "page/stats/clause.js" suffix(, 0)
     }},
+    {"stats/buckets.js", (const unsigned char[]){
+#embed "page/stats/buckets.js" suffix(, 0)
+    }},
     {"stats/result.js", (const unsigned char[]){
 #embed "page/stats/result.js" suffix(, 0)
     }},
@@ -246,6 +270,9 @@ static const struct {
     }},
     {"usage/rule.js", (const unsigned char[]){
 #embed "page/usage/rule.js" suffix(, 0)
+    }},
+    {"usage/readers.js", (const unsigned char[]){
+#embed "page/usage/readers.js" suffix(, 0)
     }},
     {"usage/tables.js", (const unsigned char[]){
 #embed "page/usage/tables.js" suffix(, 0)

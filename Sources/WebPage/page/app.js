@@ -15,7 +15,7 @@ import {bytes, number} from "./common/text.js";
 import {rangeLabel, zoneName} from "./common/time.js";
 import {parseDuration} from "./common/timeinput.js";
 
-const app = {session: {}, search: {text: "", plain: false, query: "", terms: []}, running: null, live: null, chart: null, wanted: [], retry: 0, refresh: 0};
+const app = {session: {}, search: {text: "", plain: false, query: "", terms: []}, running: null, live: null, wanted: [], retry: 0, refresh: 0};
 
 const editor = new Editor({
     run: () => typed(), changed: showParts, range, history: async () => (await later("editor/saved"))?.openQueries(editor.text.trim(), query, await app.connecting),
@@ -28,6 +28,7 @@ const results = new Results({
 });
 const find = new Find(results.list);
 const tabs = ["lines", "patterns", "errors"];
+const link = () => results.copyLink();
 const question = () => ({query: view.query, ...shownRange()});
 const fields = new Fields({query: narrow, question, later, requests: showRequests});
 const histogram = new Histogram({zoom: (from, to) => go({from, to}), query: narrow});
@@ -123,9 +124,9 @@ const refresh = () => run({isBack: true, isRefresh: true});
 
 /// Shows all lines, in all services, that share their value of a field with a line of the current query.
 async function showRequests(field) {
-    const drill = await later("fields/drill"), {entries, count} = results.list;
-    if (!drill) return;
-    const {text, note} = drill.sameRequests(view.query, field, entries, pager.total === count);
+    const asked = question(), found = await (await later("fields/drill"))?.sameRequests(asked, field).catch(refused);
+    if (!found || view.query !== asked.query) return;
+    const {text, note} = found;
     await query(text, {columns: [...new Set(["service_name", field.name])], order: "newest", tab: "lines"});
     if (note && view.text === text && byId("notice").hidden) notice(note);
 }
@@ -173,7 +174,7 @@ async function run({isBack = false, isRefresh = false} = {}) {
         if (view.dashboard) return await dashboard(signal, record);
         const text = editor.text.trim();
         if (text !== view.trace.split(" ")[0]) view.trace = "";
-        if (/\bstats\b/.test(text) && await (await later("stats/view"))?.runStats(text, signal, {app, editor, record, show, showParts, arrived, query, go})) return;
+        if (/\bstats\b/.test(text) && await (await later("stats/view"))?.runStats(text, signal, {app, editor, record, show, showParts, arrived, query, go, link})) return;
         const search = await translate(text, {...range(), live: view.live}, {isID: Boolean(view.trace), signal}).catch((error) => {
             // A search that needs a sign-in or a retry stays in the address.
             if (!signal.aborted && error.status !== 400) { view.text = text; record(); }
@@ -221,8 +222,8 @@ function show(what) {
     document.body.dataset.view = what;
     document.body.classList.toggle("live", view.live);
     byId("live").setAttribute("aria-pressed", view.live);
-    byId("mode").textContent = view.dashboard || view.page ? "Search" : "Dashboards";
-    for (const name of Object.keys(pages)) byId(name).ariaCurrent = view.page === name;
+    const current = view.page.replace("usage", "admin") || (view.dashboard ? "dashboards" : "search");
+    for (const button of byId("pages").children) button.ariaCurrent = button.id === current;
     for (const name of ["chart", "patterns", "errors", "dashboard", "usage", "page"]) byId(name).hidden = what !== name;
     for (const name of tabs) byId(`tab-${name}`).setAttribute("aria-pressed", what === name);
     byId("order").textContent = orderName();
@@ -260,7 +261,7 @@ async function usage(signal, record) {
 }
 
 /// The pages that share the element `#page`, with their titles. Each module exports `showPage`.
-const pages = {alerts: ["Alerts", () => later("alerts/page")]};
+const pages = {alerts: ["Alerts", () => later("alerts/page")], admin: ["Admin", () => later("shell/admin")]};
 
 async function page(signal, record) {
     const [title, load] = pages[view.page], box = byId("page");
@@ -272,16 +273,15 @@ async function page(signal, record) {
     show("page");
     record();
     document.title = `${title} · Sigyn`;
-    await Promise.all([countAlerts(), module.showPage({box, signal, session, go, refresh, show: (text, changes) => query(text, {tab: "lines", ...changes})})]);
+    await Promise.all([countAlerts(), module.showPage({box, signal, session, go, refresh, selectTenant, show: (text, changes) => query(text, {tab: "lines", ...changes})})]);
 }
 
 async function numbers(signal) {
     const module = await later("charts/chart");
     if (!module || signal.aborted) return;
-    app.chart ??= new module.Chart({go, show: query, link: () => results.copyLink()});
     const {from, to} = range();
     view.shown = {from, to};
-    const {count, warnings, summary} = await app.chart.load(question(), signal);
+    const {count, warnings, summary} = await module.runMetric(question(), signal, {go, link, show: query});
     arrived();
     byId("found").replaceChildren(el("b", {}, count ? `${number(count)} series` : "No data"),
         summary.totalBytesProcessed ? ` · ${bytes(summary.totalBytesProcessed)} read in ${summary.execTime.toFixed(2)} s` : "");
@@ -417,14 +417,15 @@ on("tools-open", () => document.body.classList.toggle("tools", toggle("tools-ope
 on("order", () => go({order: view.order === "newest" ? "oldest" : "newest"}));
 on("wrap", () => results.setWrapped(!results.list.isWrapped));
 on("live", () => go({live: !view.live}));
-on("mode", () => go({dashboard: view.dashboard || view.page ? "" : "first", page: "", variables: {}}));
+on("search", () => go({dashboard: "", page: ""}));
+on("dashboards", () => go({dashboard: "first", page: "", variables: {}}));
 for (const name of Object.keys(pages)) on(name, () => go({page: name, dashboard: ""}));
 on("fresh", () => app.live?.resume());
 on("tenant-open", async () => (await later("shell/tenants"))?.openTenants(byId("tenant-open"), app.session, selectTenant));
 on("export", async () => (await later("lines/export"))?.openExport(byId("export"), {results, total: pager.total, notice}));
 on("pin", async () => (await later("dashboards/add"))?.openAdd(byId("pin"), go));
 on("columns", () => results.openColumns(byId("columns")));
-on("more", async () => (await later("shell/menu"))?.openMore(byId("more"), {openKeys, later, go, show: query, session: app.session, selectTenant}));
+on("more", async () => (await later("shell/menu"))?.openMore(byId("more"), {openKeys, later, go, show: query, session: app.session}));
 applyTheme();
 const watchAlerts = () => document.hidden || !app.connecting || countAlerts();
 setInterval(watchAlerts, 15_000);

@@ -203,7 +203,7 @@ def own_dashboard(web):
     look(web, view, "own-edit")
     page.get_by_role("button", name="Save", exact=True).click()
     titles(["Trend", "Users", "Rate"])
-    assert table(view, "#dashboard") == [["5"]]
+    assert view.texts(".stats-numbers b") == ["5"]
 
     page.get_by_role("button", name="Wall view").click()
     page.locator("header").wait_for(state="hidden")
@@ -224,7 +224,7 @@ def own_dashboard(web):
     view.settled()
     choose("Dashboard options", "Delete", "Delete for everyone")
     page.locator("#board-logs[aria-pressed=true]").wait_for()
-    assert view.texts("#boards button")[0] == "Metrics"
+    assert view.texts("#boards button")[0] == "Logs"
 
 
 @test

@@ -19,7 +19,7 @@ def numeric_field(web):
     assert view.texts("#lines .column")[:3] == ["5999", "5998", "5997"]
     page.get_by_role("button", name="p50, p99").click()
     page.locator("#chart tbody tr").first.wait_for()
-    assert view.texts("#chart tbody th") == ["p99", "p50"]
+    assert view.texts("#chart tbody th") == ["p50(responseTime)", "p99(responseTime)"]
 
 
 @test
@@ -96,7 +96,7 @@ def dashboards(web):
     page = view.page
     view.rows()
     view.allowed.add(400)
-    page.click("#mode")
+    page.click("#dashboards")
     for name in ("logs", "errors", "cloudfront", "alb"):
         page.click(f"#board-{name}")
         page.locator(f"#dashboard[data-name={name}]").wait_for()

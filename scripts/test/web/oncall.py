@@ -214,7 +214,7 @@ def structured(web):
         page.keyboard.press("Escape")
     view.ask(PINO)
     # A request stands in for a message that every request has.
-    starts = {re.sub(r"/\d+", "/N", text.split(" req.ip")[0]) for text in view.texts("#lines .line")}
+    starts = {re.sub(r"/\d+", "/N", text.split(" req_ip")[0]) for text in view.texts("#lines .line")}
     assert starts == {"/items/N 200  pid=7", "request errored  pid=7"} and set(view.texts("#lines .level")) == {"info", "error"}
     legend(view, ["error 300", "info 5,700"])
     page.locator("#lines .line").first.click()
@@ -244,7 +244,7 @@ def field_counts(web):
     assert field(view, "pod").locator(".pair").first.inner_text().split()[:2] == ["pod-77", "5"]
     now = end_of_lines(web)
     view = opened(web, PINO, **{"from": now - 700_123 * MS, "to": now - 400_000 * MS})
-    count = field(view, "service_name").locator(".pair b").inner_text()
+    count = field(view, "service").locator(".pair b").inner_text()
     counted(view, int(count.replace(",", "")))
     assert len(exported(view)) == int(count.replace(",", ""))
 

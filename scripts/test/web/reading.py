@@ -29,7 +29,7 @@ def rejected_push(web):
     page = web.view(server.url).page
     page.get_by_text("1 push was rejected").wait_for()
     page.get_by_role("button", name="Show why").click()
-    page.get_by_role("dialog").get_by_text("reject_old_samples_max_age").first.wait_for()
+    page.get_by_role("region", name="Rejected pushes").get_by_text("reject_old_samples_max_age").first.wait_for()
 
 
 @test
@@ -324,7 +324,7 @@ def fields(web):
     count = checkout.locator("b").inner_text()
     checkout.locator("button").first.click()
     view.settled()
-    assert page.input_value("#query") == '{service_name=~".+", service="checkout"}'
+    assert page.input_value("#query") == '{service_name="checkout"}'
     view.wait("count => document.querySelector('#found b').textContent === `${count} lines`", count)
     page.click("#tab-patterns")
     page.locator("#patterns").get_by_role("button", name="Exclude").first.click()
@@ -423,10 +423,9 @@ def figures(web):
     view = web.view(web.demo().url)
     page = view.page
     view.rows()
-    page.click("#more")
-    page.get_by_role("button", name="Server status").click()
-    page.get_by_role("dialog").get_by_text("since startup").first.wait_for()
-    page.get_by_role("dialog").get_by_text("Nothing was rejected.").wait_for()
+    page.click("#admin")
+    page.get_by_text("since startup").first.wait_for()
+    page.get_by_text("Nothing was rejected.").wait_for()
 
 
 @test

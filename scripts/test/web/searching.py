@@ -196,7 +196,7 @@ def dashboard_filter_is_a_search(web):
     push(source, ["level=error status=502 msg=declined"], {"service": "payments"})
     push(source, ["level=error"], {"service": "balancer"}, metadata={"status": "502"})
     view = opened(web, "", source)
-    view.page.click("#mode")
+    view.page.click("#dashboards")
     view.page.click("#board-errors")
     view.page.locator("#dashboard[data-name=errors]").wait_for()
     for text, count in [("status=502", "4"), ("DECLINED", "1"), ("service=checkout, status>=500", "3")]:

@@ -70,7 +70,7 @@ def hostile_names(web):
     page.locator("#fields .pair", has_text="onerror").first.wait_for()
     page.click("#tab-patterns")
     page.locator("#patterns code", has_text="onerror").first.wait_for()
-    page.select_option("#split", "service")
+    page.select_option("#split", label="service")
     page.locator("#legend", has_text="onerror").wait_for()
     page.click("#tab-lines")
     view.settled()

@@ -42,7 +42,7 @@ def usage(web):
     view = web.view(company(web).url + "/#org=south", allow={401})
     page = view.page
     view.rows()
-    page.click("#more")
+    page.click("#admin")
     page.get_by_role("button", name="Usage").click()
     loaded(view)
     assert {row[0]: row[2] for row in cells(view, "By tenant")} == {"north": "1,500", "south": "900"}
@@ -63,7 +63,7 @@ def usage(web):
 
     page.go_back()
     page.get_by_role("button", name="Service", exact=True).click()
-    page.get_by_role("heading", name="By service_name").wait_for()
+    page.get_by_role("heading", name="By service").wait_for()
     loaded(view)
     health, = (row for row in cells(view, "Largest patterns") if "/health" in row[0])
     assert health[1] == "1,200" and int(health[3][:-1]) > 50, health
@@ -79,6 +79,7 @@ def reduce(web):
     page = view.page
     loaded(view)
     page.get_by_role("row", name="/health").get_by_role("button", name="Reduce").click()
+    page.get_by_label("Action").select_option(label="Drop all")
     page.get_by_text("would have dropped 1,200 of 1,200 lines").wait_for()
     rule, = view.texts("dialog pre")
     assert '"north":' in rule and "action: drop" in rule and "/health" in rule, rule
@@ -101,6 +102,7 @@ def reduce_spares_errors(web):
     loaded(view)
     assert cells(view, "Ingest rules") == [["noise", "keep 10%", '{app="noisy"}']], cells(view, "Ingest rules")
     page.get_by_role("row", name="job <_> ran").get_by_role("button", name="Reduce").click()
+    page.get_by_label("Action").select_option(label="Drop all")
     page.get_by_text("By level: 195 info.").wait_for()
     page.get_by_label("Warnings and errors").select_option(label="Reduce them too")
     page.get_by_text("By level: 195 info, 5 error.").wait_for()
@@ -134,9 +136,8 @@ def running_queries(web):
     page = view.page
     view.rows()
     view.settled()
-    page.click("#more")
-    page.get_by_role("button", name="Running queries").click()
-    row = page.locator("dialog tr", has_text='|= "<b>"')
+    page.click("#admin")
+    row = page.locator(".running tr", has_text='|= "<b>"')
     row.wait_for()
     web.picture(view, "running-queries")
     row.get_by_role("button", name="Cancel").click()
@@ -146,7 +147,7 @@ def running_queries(web):
 
 @test
 def audit_log(web):
-    """an administrator opens the audit log from the menu, and leaves it"""
+    """an administrator opens the audit log from the Admin page, and leaves it"""
     credential = {"token": "auditor", "token_sha256": hashlib.sha256(b"secret").hexdigest(), "rights": ["admin"]}
     server = web.server("audited", auth={"credentials_file": web.write("auditor.yaml", {"credentials": [credential]})})
     headers = {"Authorization": "Bearer secret"}
@@ -154,7 +155,7 @@ def audit_log(web):
     view = web.view(server.url, extra_http_headers=headers)
     page = view.page
     view.rows()
-    page.click("#more")
+    page.click("#admin")
     page.get_by_role("button", name="Audit log").click()
     page.locator("#lines > .row", has_text="auditor").first.wait_for()
     page.click("#tenant-open")

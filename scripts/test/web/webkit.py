@@ -102,7 +102,7 @@ def walk_in_webkit(web):
         browser.wait("document.querySelector('#found b').textContent === 'Live'")
         push(server, ['{"level":"error","msg":"request failed","status":599}'], {"service": "checkout"})
         browser.wait("document.querySelector('#lines > .row:last-child')?.textContent.includes('status=599')")
-        browser.act("#mode")
+        browser.act("#dashboards")
         browser.wait("document.querySelectorAll('.panel svg').length >= 5")
         browser.settled()
         assert (problem := browser.run("window.problem")) is None, problem

@@ -3,8 +3,7 @@ import {send} from "../common/api.js";
 import {drawCurves, loadCurves} from "./curve.js";
 import {el} from "../common/dom.js";
 import {episodeTable} from "./history.js";
-import {parse} from "../logql/query.js";
-import {expression, isFixed, ruleGroup, valueExpression} from "./rule.js";
+import {expression, guard, isCount, isFixed, ruleGroup, valueExpression} from "./rule.js";
 import {plural} from "../common/text.js";
 import {nowNanoseconds, second} from "../common/time.js";
 
@@ -41,14 +40,17 @@ export class Backtest {
     stop() { this.#request.abort(); }
 
     /** @param {Error} error */
-    fail(error) { this.box.replaceChildren(el("p", {class: "wrong", role: "alert"}, error.message)); }
+    fail(error) {
+        this.stop();
+        this.box.replaceChildren(el("p", {class: "wrong", role: "alert"}, error.message));
+    }
 
     /** @type {(condition: Condition, pending: string, hours: number) => Promise<void>} */
     async run(condition, pending, hours) {
         this.stop();
         this.#request = new AbortController();
         const {signal} = this.#request, end = nowNanoseconds(), start = end - BigInt(hours * hourSeconds) * second;
-        const key = `${hours} ${valueExpression(condition)}`;
+        const key = `${hours} ${valueExpression(condition)}${guard(condition)}`;
         if (this.#cached?.key !== key) this.box.replaceChildren(el("p", {}, "Loading…"));
         try {
             const form = {group: ruleGroup(expression(condition), {name: "Alert", for: pending}), namespace: this.namespace, start, end};
@@ -67,10 +69,9 @@ export class Backtest {
 
     /** @type {(condition: Condition, curves: Curves, episodes: Episode[]) => HTMLElement[]} */
     #chart(condition, curves, episodes) {
-        const isCount = !parse(condition.query).isMetric;
         return drawCurves(condition, curves, {
             zone: this.zone, width: this.box.clientWidth, episodes, hint: isFixed(condition) ? "" : "Click the chart to set the threshold",
-            pick: (_series, _from, _to, value) => this.choose(Number((isCount ? Math.round(value) : value).toPrecision(3))),
+            pick: (_series, _from, _to, value) => this.choose(Number((isCount(condition) ? Math.round(value) : value).toPrecision(3))),
         });
     }
 

@@ -3,10 +3,11 @@ import {changeRule, styles} from "./api.js";
 import {Backtest} from "./backtest.js";
 import {blindness, Check, recipients} from "./checks.js";
 import {dialog, el, toast} from "../common/dom.js";
-import {translate} from "../logql/plain.js";
-import {anyParser, fieldName, parse, quote, unquote} from "../logql/query.js";
-import {defaults, expression, isFixed, ruleGroup} from "./rule.js";
-import {range} from "../common/state.js";
+import {unitOf} from "../fields/fields.js";
+import {MeasureInputs} from "./measure.js";
+import {termName} from "../logql/plain.js";
+import {parse, quote, unquote} from "../logql/query.js";
+import {defaults, expression, isCount, isFixed, ruleGroup} from "./rule.js";
 
 /**
  * @typedef {import("./api.js").Labels} Labels
@@ -22,6 +23,11 @@ const label = (text, control, isWide = false) => el("label", {class: isWide && "
 /** @type {(value: string | undefined, placeholder: string, more?: object) => HTMLInputElement} */
 const input = (value, placeholder, more) => el("input", {value, placeholder, autocomplete: "off", ...more});
 
+/** @param {import("./rule.js").Subject} subject a ratio is typed as a percentage */
+const scaleOf = ({measure}) => (measure?.unit === "percentunit" ? 100 : 1);
+/** @param {number} value loses the error of binary fractions */
+const rounded = (value) => Number(value.toPrecision(15));
+
 /** @param {Labels} labels */
 const formatLabels = (labels) => Object.entries(labels).map(([name, value]) => `${name}=${/^[\w.-]+$/.test(value) ? value : quote(value)}`).join(", ");
 
@@ -34,7 +40,7 @@ function parseLabels(text) {
 
 /**
  * @param {{condition: Partial<Condition> & {search: string, query: string}, rule?: import("./api.js").Rule, zone: string,
- *     fields: import("../logql/counts.js").Field[], done: () => unknown}} options `fields` are those of the loaded lines
+ *     fields: import("../fields/drill.js").Field[], done: () => unknown}} options `fields` are those of the loaded lines
  */
 export async function openAlertDialog({condition: given, rule, zone, fields, done}) {
     await styles;
@@ -46,36 +52,37 @@ export async function openAlertDialog({condition: given, rule, zone, fields, don
     const severity = select(isAlert ? ["page", "critical", "warning", "info"] : [], firstSeverity);
     const labels = input(formatLabels(otherLabels), "team=payments", {spellcheck: "false"});
     const summary = input(rule?.annotations.summary, "{{ $value }} errors in {{ $labels.service_name }}");
-    const search = el("textarea", {rows: Math.min(6, Math.ceil(first.search.length / 80) || 1), spellcheck: "false", placeholder: "all lines"}, first.search);
+    const inputs = new MeasureInputs(first, fields.filter(unitOf).map((field) => termName(field.name)));
     const op = select([">", "<"], first.op);
-    const threshold = input(`${first.threshold}`, "", {type: "number", step: "any", required: true});
+    const threshold = input(`${rounded(first.threshold * scaleOf(first))}`, "", {type: "number", step: "any", required: true});
     const window = select(["1m", "5m", "15m", "1h"], first.window);
-    const grouping = input(first.groups.map((field) => field.name).join(", "), "service_name, path", {spellcheck: "false", list: "group-names"});
+    const minimum = input(`${first.minimum}`, "", {type: "number", min: 0, title: "With fewer lines in the window, the alert does not fire"});
     const pending = select(["0s", "1m", "5m", "15m"], rule?.for ?? "0s");
     const lateness = select(["0s", "15m", "1h", "6h", "1d"], rule?.maxLateness ?? "0s");
     lateness.options[0].textContent = "ignore";
     lateness.disabled = Boolean(rule && rule.groupSize > 1);
     lateness.title = lateness.disabled ? "max_lateness applies to the whole group" : "Also fire for lines that arrive up to this long after their timestamps";
     const period = select(["1h", "6h", "24h", "168h"], "24h");
-    const parts = {op: label("Lines", op), threshold: label("Threshold", threshold), window: label("Within", window), grouping: label("Group by", grouping, true)};
-    const expr = el("pre", {}), caveat = el("p", {}), problem = el("p", {class: "wrong", role: "alert"});
+    const parts = {op: label("Lines", op), threshold: label("Threshold", threshold), window: label("Within", window), minimum: label("Minimum lines", minimum)};
+    const measured = el("div", {class: "inputs"}, label("Measure", inputs.measure), label("Group by", inputs.grouping));
+    const expr = el("pre", {}), caveat = el("p", {class: "caution"}), problem = el("p", {class: "wrong", role: "alert"});
+    const logql = el("details", {}, el("summary", {}, "LogQL"), expr);
     const routing = new Check(), sight = new Check();
     const backtest = new Backtest(rule?.namespace ?? namespace, zone, (value) => {
-        threshold.value = `${value}`;
+        threshold.value = `${rounded(value * scale)}`;
         test();
     });
     // An input drops line feeds, so a summary that is not edited is taken from the rule.
     const firstSummary = summary.value;
-    let timer = 0, latestTest = 0;
+    let timer = 0, latestTest = 0, scale = 1, suggestedName = "";
 
     /** @returns {Promise<Condition>} */
     async function condition() {
-        const text = search.value.trim();
-        // A translation depends on the stored logs, so a search that is not edited keeps its LogQL.
-        const query = text === first.search.trim() ? first.query : (await translate(text, range())).query;
-        const names = new Set(grouping.value.split(/[\s,]+/).filter(Boolean).map((word) => (word === "level" ? "detected_level" : fieldName([word]))));
-        const groups = [...names].map((name) => ({name, sources: [...([...first.groups, ...fields].find((field) => field.name === name)?.sources ?? anyParser)]}));
-        return {search: text, query, window: window.value, groups, op: op.value, threshold: Number(threshold.value), isComplete: first.isComplete};
+        const {warnings: _, ...subject} = await inputs.subject();
+        return {
+            ...subject, window: window.value, op: op.value, isComplete: first.isComplete,
+            threshold: rounded(Number(threshold.value) / scaleOf(subject)), minimum: Number(minimum.value),
+        };
     }
 
     /** @returns {Labels} */
@@ -84,24 +91,30 @@ export async function openAlertDialog({condition: given, rule, zone, fields, don
     const checkRouting = () => routing.run("the receivers", async (signal) =>
         recipients({...rule?.groupLabels, ...ruleLabels(), alertname: name.value.trim() || "NewAlert"}, backtest.groups, signal));
 
-    /** @param {Condition} current */
-    function showChoices(current) {
+    /** @type {(current: Condition, warnings?: string[]) => void} */
+    function showChoices(current, warnings = []) {
         const {isMetric} = parse(current.query);
-        parts.op.childNodes[0].textContent = isMetric ? "Value" : "Lines";
+        const unit = current.measure?.unit.replace("percentunit", "%");
+        scale = scaleOf(current);
+        parts.threshold.childNodes[0].textContent = unit ? `Threshold (${unit})` : "Threshold";
+        parts.op.childNodes[0].textContent = isCount(current) ? "Lines" : "Value";
+        parts.minimum.hidden = !current.denominator;
+        if (name.value === suggestedName) name.value = suggestedName = current.measure?.name ?? "";
         parts.op.hidden = parts.threshold.hidden = isFixed(current);
         parts.window.hidden = isMetric && !current.query.includes("$__");
-        parts.grouping.hidden = isMetric;
+        measured.hidden = isMetric;
         expr.textContent = expression(current);
-        expr.hidden = expr.textContent === current.search;
-        caveat.textContent = current.op === "<" && current.groups.length ? "A group without any line has no value, so it does not fire." : "";
+        logql.hidden = expr.textContent === current.search;
+        const gaps = current.op === "<" && current.groups.length ? ["A group without any line has no value, so it does not fire."] : [];
+        caveat.textContent = [...warnings, ...gaps].join("\n");
     }
 
     async function test() {
         const number = ++latestTest;
         try {
-            const current = await condition();
+            const {warnings} = await inputs.subject(), current = await condition();
             if (number !== latestTest) return;
-            showChoices(current);
+            showChoices(current, warnings);
             sight.run("for blindness", (signal) => blindness(expression(current), signal));
             if (!isAlert) return;
             await backtest.run(current, pending.value, Number.parseInt(period.value, 10));
@@ -143,10 +156,10 @@ export async function openAlertDialog({condition: given, rule, zone, fields, don
     const form = el("form", {class: "alert-form", onsubmit: save},
         el("div", {class: "inputs", oninput: isAlert && checkRouting}, label("Name", name, true), isAlert && label("Severity", severity), label("Labels", labels, true)),
         isAlert && el("div", {class: "inputs"}, label("Summary", summary)),
-        el("div", {class: "inputs", oninput: changed}, label("Search", search)),
+        el("div", {oninput: changed}, el("div", {class: "inputs"}, label("Search", inputs.search)), isAlert && measured),
         isAlert && el("div", {class: "inputs", oninput: changed}, Object.values(parts), label("Pending for", pending), label("Late lines", lateness), label("Backtest", period)),
-        el("datalist", {id: "group-names"}, fields.map((field) => el("option", {value: field.name}))),
-        sight.box, isAlert && backtest.box, expr, caveat, routing.box, problem, submit);
+        el("datalist", {id: "group-names"}, fields.map((field) => el("option", {value: termName(field.name)}))),
+        sight.box, isAlert && backtest.box, logql, caveat, routing.box, problem, submit);
     const box = dialog(title, [form], () => {
         for (const part of [backtest, routing, sight]) part.stop();
         clearTimeout(timer);

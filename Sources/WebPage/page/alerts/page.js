@@ -3,18 +3,20 @@ import {button, get, instant, labelText, prefix, row, selector, styles} from "./
 import {send} from "../common/api.js";
 import {byId, el, notice, toast} from "../common/dom.js";
 import {episodeTable, loadHistory, withCurrent} from "./history.js";
+import {conditionOf} from "./rule.js";
 import {ruleRow} from "./rules.js";
 import {openSilence, silenceRow} from "./silences.js";
 import {address, range, view} from "../common/state.js";
 import {number, plural} from "../common/text.js";
 import {lasting, nowNanoseconds, rangeLabel, second, spoken} from "../common/time.js";
+import {withUnit} from "../charts/units.js";
 
 /**
  * @typedef {import("./api.js").Alert} Alert
  * @typedef {import("./api.js").Rule} Rule
  * @typedef {{name: string, kind: string, health: string, lastError: string, waiting?: number, matchers?: string, default?: boolean}} Receiver
  * @typedef {(query: string, changes?: object) => void} Show
- * @typedef {{from: bigint, to: bigint, zone: string, signal: AbortSignal, alerts: Alert[], episodes: import("./history.js").Episode[],
+ * @typedef {{from: bigint, to: bigint, zone: string, signal: AbortSignal, alerts: Alert[], rules: Rule[], episodes: import("./history.js").Episode[],
  *     openEnd: string, author: string, mayChange: boolean, show: Show, refresh: () => Promise<void>,
  *     change: (request: () => Promise<unknown>, done: string) => Promise<void>}} Page `openEnd` describes an episode without an end
  */
@@ -41,13 +43,14 @@ function list(items, draw) {
 const section = (title, note, ...content) => el("section", {"aria-label": title}, el("h3", {}, title), note && el("p", {}, note), content);
 
 /** @type {(alert: Alert, isUnrouted: boolean, page: Page) => HTMLElement} */
-function alertRow({state, labels, annotations, value, activeAt, silencedUntil, lines, linesFrom = activeAt}, isUnrouted, page) {
+function alertRow({state, labels, annotations, value, namespace, group, activeAt, silencedUntil, lines, linesFrom = activeAt}, isUnrouted, page) {
     // Late evaluation names the period of the lines.
     const [start, end] = [annotations.sigyn_period_start, annotations.sigyn_period_end].map((time) => Date.parse(time) && instant(time));
     const period = start && end ? {from: start, to: end + second} : null;
+    const rule = page.rules.find((each) => each.namespace === namespace && each.group === group && each.name === labels.alertname);
     const facts = [
         period ? `lines of ${rangeLabel(period.from, period.to, page.zone)}` : `for ${lasting(nowNanoseconds() - instant(activeAt))}`,
-        `value ${number(Number(value))}`, labelText(labels),
+        `value ${withUnit(Number(value), rule && conditionOf(rule).measure?.unit)}`, labelText(labels),
         silencedUntil && `silenced until ${spoken(instant(silencedUntil), page.zone)}`,
     ];
     const warning = [
@@ -92,7 +95,7 @@ export async function showPage({box, signal, session, show, refresh}) {
     const restriction = session.selectors ? " Your credential sees only the history of alerts whose labels match its selectors." : "";
     /** @type {Page} */
     const page = {
-        from, to, zone, signal, alerts, show, refresh, episodes, openEnd: isRelative ? "still firing" : "past this range",
+        from, to, zone, signal, alerts, rules, show, refresh, episodes, openEnd: isRelative ? "still firing" : "past this range",
         author: session.name ?? "", mayChange: !session.name || Boolean(session.permissions?.some((word) => word === "rules" || word === "admin")),
         async change(request, done) {
             const failure = await request().then(() => toast(done), (/** @type {Error} */ error) => error);

@@ -5,10 +5,11 @@ import {dialog, el} from "../common/dom.js";
 import {stepFor} from "../charts/histogram.js";
 import {episodeTable} from "./history.js";
 import {openAlertDialog} from "./newalert.js";
-import {linesOf, parse, quote} from "../logql/query.js";
-import {conditionOf, isFixed, valueExpression} from "./rule.js";
+import {linesOf, quote} from "../logql/query.js";
+import {conditionOf, guard, isCount, isFixed, valueExpression} from "./rule.js";
 import {openSilence} from "./silences.js";
 import {plural} from "../common/text.js";
+import {withUnit} from "../charts/units.js";
 
 /**
  * @typedef {import("./api.js").Rule} Rule
@@ -22,11 +23,13 @@ const expanded = new Map();
 
 /** @type {(rule: Rule, condition: Condition) => string} */
 function describe(rule, condition) {
-    const {query, op, threshold, window, groups} = condition;
-    const limit = parse(query).isMetric ? `value ${op} ${threshold}` : `${op} ${plural(threshold, "line")} in ${window}`;
+    const {op, threshold, window, groups, measure, minimum} = condition;
+    const value = measure ? `${measure.name} ${op} ${withUnit(threshold, measure.unit)} in ${window}` : `value ${op} ${threshold}`;
+    const limit = isCount(condition) ? `${op} ${plural(threshold, "line")} in ${window}` : value;
     const {sigyn_paused: _, ...labels} = {...rule.groupLabels, ...rule.labels};
     return [
-        !isFixed(condition) && limit, groups.length && `by ${groups.map(({name}) => name).join(", ")}`, rule.for !== "0s" && `for ${rule.for}`,
+        !isFixed(condition) && limit, guard(condition) && `of at least ${plural(minimum, "line")}`,
+        groups.length && `by ${groups.map(({name}) => name).join(", ")}`, rule.for !== "0s" && `for ${rule.for}`,
         rule.maxLateness !== "0s" && `lines up to ${rule.maxLateness} late`, labelText(labels), `every ${rule.interval}`, rule.group === rule.name ? rule.namespace : `${rule.namespace} / ${rule.group}`,
     ].filter(Boolean).join(" · ");
 }

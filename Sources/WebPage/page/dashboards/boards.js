@@ -1,16 +1,26 @@
 // Chooses among the team's own dashboards and those that come with Sigyn.
+import {postJSON} from "../common/api.js";
 import {byId, el, notice} from "../common/dom.js";
-import {builtInTabs, showDashboard as showBuiltIn} from "./dashboard.js";
-import {ownTabs, showOwn} from "./own.js";
+import {showDashboard as showBuiltIn} from "./dashboard.js";
+import {showOwn} from "./own.js";
 import {view} from "../common/state.js";
 import {listBoards} from "./stored.js";
 
-/** @type {Record<string, string>} */
-const metricTitles = {metrics: "Metrics", aws: "AWS metrics"};
-
-/** @param {import("./own.js").Context["go"]} go */
-const metricTabs = (go) => Object.entries(metricTitles).map(([name, title]) =>
-    el("button", {type: "button", id: `board-${name}`, class: "quiet", "aria-pressed": name === view.dashboard, onclick: () => go({dashboard: name, variables: {}})}, title));
+/** @param {import("./own.js").Context} context */
+async function shippedBoards({from, to, signal}) {
+    /** @type {string[][]} if these fail, so do the panels, which show the error */
+    const [jobs, series] = await Promise.all(["job", "__metric__"].map((name) =>
+        postJSON(`label/${name}/values`, {start: from, end: to}, signal).then(({data}) => data ?? [], () => [])));
+    signal.throwIfAborted();
+    return [
+        {id: "alb", name: "Load balancers", hasData: jobs.includes("aws_alb")},
+        {id: "cloudfront", name: "CloudFront", hasData: jobs.includes("aws_cloudfront")},
+        {id: "logs", name: "Logs", hasData: true},
+        {id: "errors", name: "Service health", hasData: true},
+        {id: "metrics", name: "Metrics", hasData: series.length > 0},
+        {id: "aws", name: "AWS metrics", hasData: series.some((name) => name.startsWith("aws_"))},
+    ].filter(({id, hasData}) => hasData || id === view.dashboard);
+}
 
 /**
  * Returns its title.
@@ -23,12 +33,15 @@ export async function showDashboard(context, progress) {
         if (isOwn || error.status === 401 || context.signal.aborted) throw error;
         return {dashboards: [], warnings: [`Cannot list your team's dashboards: ${error.message}`]};
     });
+    const shipped = await shippedBoards(context);
     const board = view.dashboard === "first" ? dashboards[0] : dashboards.find(({id}) => id === view.dashboard);
     notice([...warnings, ...isOwn && !board ? ["The dashboard of this link has been renamed or deleted."] : []].join("\n"));
-    if (board) view.dashboard = board.id;
-    const tabs = [...ownTabs(dashboards, context.go), ...metricTabs(context.go)];
-    if (Object.hasOwn(metricTitles, view.dashboard)) return (await import("./metrics.js")).showMetrics(context, progress, tabs);
-    if (!board) return showBuiltIn(context, progress, tabs);
-    byId("boards").replaceChildren(...tabs, ...builtInTabs(context.go));
-    return showOwn(board, context, progress);
+    view.dashboard = (board ?? shipped.find(({id}) => id === view.dashboard) ?? shipped[0]).id;
+    byId("boards").replaceChildren(...[...dashboards, ...shipped].map(({id, name}) => {
+        const onclick = () => context.go({dashboard: id, variables: {}});
+        return el("button", {type: "button", id: `board-${id}`, class: "quiet", "aria-pressed": id === view.dashboard, onclick}, name);
+    }));
+    if (board) return showOwn(board, context, progress);
+    if (["metrics", "aws"].includes(view.dashboard)) return (await import("./metrics.js")).showMetrics(context, progress);
+    return showBuiltIn(context, progress);
 }

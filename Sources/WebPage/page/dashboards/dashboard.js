@@ -14,8 +14,6 @@ import {moved, view} from "../common/state.js";
  * @typedef {{title: string, templating: {list: Variable[]}, panels: Panel[]}} Dashboard
  */
 
-/** @type {Record<string, string>} */
-const titles = {alb: "Load balancers", cloudfront: "CloudFront", errors: "Errors", logs: "Logs"};
 /** @type {Map<string, Dashboard>} */
 const files = new Map();
 
@@ -91,28 +89,15 @@ function control(variable, {from, to, go}) {
     return el("label", {}, label, opener);
 }
 
-/** @param {Context["go"]} go */
-export const builtInTabs = (go) => Object.entries(titles).map(([name, title]) =>
-    el("button", {type: "button", id: `board-${name}`, class: "quiet", "aria-pressed": name === view.dashboard, onclick: () => go({dashboard: name, variables: {}})}, title));
-
-/**
- * The dashboard to begin with: the load balancers' if they have logs.
- * @param {{from: bigint, to: bigint}} range
- */
-const firstName = async ({from, to}) => ((await postJSON("label/job/values", {start: from, end: to})).data?.includes("aws_alb") ? "alb" : "logs");
-
 /**
  * @param {Context} context
  * @param {(share: number) => void} progress
- * @param {HTMLElement[]} ownTabs
  */
-export async function showDashboard(context, progress, ownTabs) {
-    if (!Object.hasOwn(titles, view.dashboard)) view.dashboard = await firstName(context);
+export async function showDashboard(context, progress) {
     const name = view.dashboard, {go, signal} = context, box = byId("dashboard");
     const file = files.get(name) ?? /** @type {Dashboard} */ (await (await send(`ui/${name}.json`, {signal})).json());
     files.set(name, file);
     const variables = file.templating.list.filter(({type}) => type !== "datasource"), focused = document.activeElement?.id;
-    byId("boards").replaceChildren(...ownTabs, ...builtInTabs(go));
     // A refresh keeps the old values in sight until the new ones are there.
     if (box.dataset.name !== name) {
         box.dataset.name = name;

@@ -1,4 +1,5 @@
 // Exports a team's dashboard as the JSON that Grafana imports. Its panels run LogQL on a Loki data source that points to Sigyn.
+import {notice} from "../common/dom.js";
 import {save} from "../lines/export.js";
 import {resolve} from "./resolve.js";
 import {iso, view} from "../common/state.js";
@@ -7,17 +8,17 @@ import {iso, view} from "../common/state.js";
 
 // biome-ignore lint/suspicious/noTemplateCurlyInString: a variable of Grafana
 const datasource = {type: "loki", uid: "${logs}"};
-const units = {number: "short", seconds: "s", bytes: "bytes"};
+const noBuckets = "LogQL has no buckets, so only Sigyn shows this histogram.";
 const height = 9;
 
 /** @param {number} index */
 const refId = (index) => String.fromCharCode(65 + index);
 
-/** @type {(expr: string, index?: number, queryType?: string) => object} */
+/** @type {(expr: string | null, index?: number, queryType?: string) => object} */
 const target = (expr, index = 0, queryType = "range") => ({datasource, expr, queryType, refId: refId(index)});
 
-/** @type {(matcher: string, options: string, unit: keyof units) => object} */
-const unitOverride = (matcher, options, unit) => ({matcher: {id: matcher, options}, properties: [{id: "unit", value: units[unit]}]});
+/** @type {(matcher: string, options: string, unit: string) => object} */
+const unitOverride = (matcher, options, unit) => ({matcher: {id: matcher, options}, properties: [{id: "unit", value: unit || "short"}]});
 
 /** @param {Stats} stats */
 function table({by, measures, sort, limit}) {
@@ -41,9 +42,21 @@ function chart({by, measures, step}) {
     };
 }
 
-/** @type {(resolved: import("./resolve.js").Resolved, order?: string) => object} */
+/** @param {Stats} stats */
+function largeNumbers({measures}) {
+    const overrides = measures.map(({name, unit}, index) => ({
+        matcher: {id: "byFrameRefID", options: refId(index)},
+        properties: [{id: "unit", value: unit || "short"}, {id: "displayName", value: name}],
+    }));
+    const targets = measures.map(({logql}, index) => target(logql, index, "instant"));
+    return {type: "stat", targets, fieldConfig: {defaults: {}, overrides}};
+}
+
+/** @type {(resolved: import("./resolve.js").Resolved, order?: string) => {type: string, targets?: object[], options?: object}} */
 function content({type, query, stats}, order) {
-    if (stats) return stats.step ? chart(stats) : table(stats);
+    if (stats?.measures.some(({logql}) => !logql)) return {type: "text", options: {mode: "markdown", content: noBuckets}};
+    if (stats?.step) return chart(stats);
+    if (stats) return stats.by.length ? table(stats) : largeNumbers(stats);
     if (type === "timeseries") return {type, targets: [target(query)]};
     return {type, targets: [target(query)], options: {showTime: true, enableLogDetails: true, sortOrder: order === "oldest" ? "Ascending" : "Descending"}};
 }
@@ -60,8 +73,10 @@ export async function exportBoard(board, {from, to}) {
     const dashboard = {
         uid: `sigyn-${board.id}`, title: board.name, tags: ["sigyn"], schemaVersion: 39, editable: true, timezone: "browser",
         time: isLookback ? {from: `now-${view.typed}`, to: "now"} : {from: iso(from), to: iso(to)},
-        templating: {list: [{type: "datasource", name: "logs", label: "Logs", query: "loki", refresh: 1}, {type: "adhoc", name: "filters", label: "Filter", datasource}]},
+        templating: {list: [{type: "datasource", name: "logs", label: "Logs", query: "loki", refresh: 1}, {type: "adhoc", name: "filters", label: "Stream labels", datasource}]},
         panels,
     };
     save([JSON.stringify(dashboard, null, 2)], {extension: "json", type: "application/json"}, "dashboard");
+    const leftOut = panels.filter(({type}) => type === "text");
+    notice(leftOut.map(({title}) => `Left out of the export: ${title}. ${noBuckets}`).join("\n"));
 }

@@ -1,6 +1,5 @@
 // Charts the series that are stored in Sigyn: all of them by name, or those of logship's CloudWatch source by service.
 import {postJSON} from "../common/api.js";
-import {builtInTabs} from "./dashboard.js";
 import {byId, el} from "../common/dom.js";
 import {stepFor} from "../charts/histogram.js";
 import {drawPanels, renderers} from "./panels.js";
@@ -87,11 +86,9 @@ function emptyState(isAWS, isFiltered) {
  * Returns the title.
  * @param {Context} context
  * @param {(share: number) => void} progress
- * @param {HTMLElement[]} tabs
  */
-export async function showMetrics(context, progress, tabs) {
+export async function showMetrics(context, progress) {
     const {from, to, go, signal} = context, box = byId("dashboard"), isAWS = view.dashboard === "aws";
-    byId("boards").replaceChildren(...tabs, ...builtInTabs(go));
     /** @type {string[]} */
     const stored = (await postJSON("label/__metric__/values", {start: from, end: to}, signal)).data ?? [];
     const filter = variable("name"), hours = Number(to - from) / 3600e9;

@@ -5,6 +5,7 @@ import {drawPanels, inSteps, renderers} from "./panels.js";
 import {orderOf, resolve} from "./resolve.js";
 import {renderStats} from "../stats/result.js";
 import {moved, view} from "../common/state.js";
+import {unitOfQuery} from "../charts/units.js";
 
 /**
  * @typedef {import("./stored.js").Board} Board
@@ -21,10 +22,10 @@ async function render(own, context, width) {
     const {text, query, type, stats} = await resolve(own, variable("filter"), context);
     if (stats) {
         const warnings = stats.warnings.map((warning) => el("p", {}, warning));
-        return {text, content: [...renderStats(stats, {...context, text, width}), ...warnings]};
+        return {text, content: [...renderStats(stats, {...context, text, width, isPanel: true}), ...warnings]};
     }
     const panel = {
-        type, title: own.title, description: "", gridPos: {w: 12, h: 8}, targets: [{expr: query}], fieldConfig: {defaults: {}, overrides: []},
+        type, title: own.title, description: "", gridPos: {w: 12, h: 8}, targets: [{expr: query}], fieldConfig: {defaults: {unit: unitOfQuery(query)}, overrides: []},
         columns: own.columns?.split(",").filter(Boolean), forward: own.order === "oldest",
     };
     const steps = inSteps(context);
@@ -44,10 +45,6 @@ function controls(board, context) {
     const filter = el("input", {id: "variable-filter", value: variable("filter"), placeholder: "status>=500", spellcheck: "false", autocapitalize: "off", onchange: () => set("filter", filter.value.trim())});
     return [el("label", {}, "Filter", filter), button("Zoom out", () => context.go(moved("wider"))), button("Wall view", () => set("wall", "1")), boardMenu(board, context)];
 }
-
-/** @type {(boards: Board[], go: (changes: object) => void) => HTMLElement[]} */
-export const ownTabs = (boards, go) => boards.map(({id, name}) =>
-    el("button", {type: "button", class: "quiet", "aria-pressed": id === view.dashboard, onclick: () => go({dashboard: id, variables: {}})}, name));
 
 /**
  * @param {Board} board

@@ -7,8 +7,9 @@ import {gridOf, instantOf, loadSeries, plot, topSeries} from "../charts/plot.js"
 import {linesOf, wholeRangeStages, withIntervals} from "../logql/query.js";
 import {cursorOf, read} from "../logql/search.js";
 import {loadStyles} from "../common/styles.js";
-import {appendText, bytes, number, percent, short} from "../common/text.js";
+import {appendText, short} from "../common/text.js";
 import {parseDuration} from "../common/timeinput.js";
+import {formats} from "../charts/units.js";
 
 await loadStyles("dashboards/dashboard.css");
 
@@ -26,12 +27,6 @@ await loadStyles("dashboards/dashboard.css");
 /** As many series as there are colors. */
 const seriesMax = 10, linesMax = 50;
 const concurrency = 3;
-/** @type {Record<string, (value: number) => string>} */
-const units = {
-    bytes, percentunit: percent, Bps: (value) => `${bytes(value)}/s`, cps: (value) => `${short(value)}/s`,
-    percent: (value) => percent(value / 100), ms: (value) => units.s(value / 1000),
-    s: (value) => (value && Math.abs(value) < 1 ? `${number(Number((value * 1000).toPrecision(3)))} ms` : `${short(value)} s`),
-};
 /** @type {Record<string, string>} Grafana's colors as classes */
 const colors = {red: "error", orange: "warn", purple: "critical", green: "c5", blue: "c6", text: "c9"};
 
@@ -45,7 +40,7 @@ export function inSteps(range) {
 }
 
 /** @param {Panel} panel */
-const formatOf = (panel) => units[panel.fieldConfig.defaults.unit ?? ""] ?? short;
+const formatOf = (panel) => formats[panel.fieldConfig.defaults.unit ?? ""] ?? short;
 const noData = () => [el("p", {}, "No data")];
 
 /** @param {string} text */

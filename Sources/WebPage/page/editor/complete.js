@@ -1,8 +1,9 @@
 // What could stand at the caret: names and values that the server has, stages and functions of LogQL.
 import {postJSON} from "../common/api.js";
 import {phrase, translate} from "../logql/plain.js";
+import {errorRate, masked, parseClause, splitStats} from "../stats/clause.js";
 import {read} from "../logql/search.js";
-import {fieldName, isPlain, parse, quote, tokens, unquote} from "../logql/query.js";
+import {escapeRegex, fieldName, isPlain, parse, quote, tokens, unquote, withParsers} from "../logql/query.js";
 
 const stages = [
     ["json", "parse JSON"], ["logfmt", "parse key=value"], ["autoparse", "parse any format"], ["errors", "only errors"], ["fingerprint", "group errors"],
@@ -10,6 +11,7 @@ const stages = [
     ["unpack", "lines packed by an agent"], ["line_format", "rewrite the line", 'line_format "{{.}}"'], ["label_format", "rename labels"], ["decolorize", "remove color codes"],
     ["drop", "remove labels"], ["keep", "only these labels"], ["unwrap", "a field as number"],
     ["search", "the line or its metadata", 'search ""'], ["sort", "the whole range by fields", "sort "], ["distinct", "one line for each value", "distinct "],
+    ["stats", "a table or chart", "stats "],
 ];
 const functions = [
     ["count_over_time", "lines"], ["rate", "lines per second"], ["bytes_over_time", "bytes"], ["bytes_rate", "bytes per second"], ["sum_over_time", "of unwrapped numbers"],
@@ -21,6 +23,14 @@ const functions = [
     ["clamp_min", "at least a number"], ["clamp_max", "at most a number"], ["label_replace", "rewrite a label"], ["label_join", "join labels"],
 ];
 const calls = functions.map(([text, hint]) => ({text, hint, insert: `${text}(`}));
+const choices = (rows) => rows.map(([text, hint, insert = `${text} `]) => ({text, hint, insert}));
+const measures = choices([
+    ["count()", "lines", "count()"], ["error_rate", "the share of errors", errorRate], ["count", "lines with a condition", "count("], ["count_distinct", "distinct values", "count_distinct("],
+    ...["avg", "sum", "min", "max", "median", "p50", "p90", "p95", "p99"].map((name) => [name, "of a field", `${name}(`]),
+]);
+const afterMeasure = choices([["by", "groups"], ["as", "a name"], ["if", "only some lines", "if ("]]);
+const groupings = choices([["time()", "a chart", "time()"], ["bucket", "a histogram", "bucket("]]);
+const resultStages = choices([["filter", "rows by their measures"], ["compare", "with an earlier time"], ["sort", "by a column"], ["head", "the first rows"]]);
 const levels = ["error", "warn", "info", "debug", "trace", "critical", "none"];
 const ranges = ["$__auto", "1m", "5m", "10m", "1h", "1d"];
 
@@ -66,7 +76,10 @@ export async function candidates(text, caret, range, isAskedFor = false) {
     const previous = signs.at(-1)?.text;
     const opened = signs.findLastIndex(({text}) => text === "{"), closed = signs.findLastIndex(({text}) => text === "}");
     if (opened > closed) return inSelector(text, caret, signs.slice(opened + 1), {typed, from, previous, range});
+    const stats = splitStats(text.slice(0, caret));
+    if (stats && typed !== "stats") return inStats(stats, caret, range);
     if (isPlain(text)) {
+        if (previous === "|" && signs.at(-2)?.text !== "|") return {from, list: matching(choices(stages.filter(([name]) => ["stats", "sort", "distinct"].includes(name))), typed)};
         const found = await inSearch(text, caret, range, isAskedFor);
         // The first word may also begin a metric query.
         if (signs.length || typed.length < 3) return found;
@@ -130,7 +143,7 @@ async function inSelector(text, caret, signs, {typed, from, previous, range}) {
 /** @type {(search: string, range: Range) => Promise<[string, string][]>} the labels, metadata and fields of the newest lines */
 const sample = (search, range) => cached(`sample ${search} ${timesKey(range)}`, async () => {
     const {query} = await translate(search, range, {fields: "all"});
-    const entries = await read({query, from: range.from, to: range.to, limit: 300});
+    const entries = await read({query: withParsers(query, ["autoparse"]), from: range.from, to: range.to, limit: 300});
     return entries.flatMap(({labels, metadata, parsed}) => [labels, metadata, parsed].flatMap((pairs) => Object.entries(pairs ?? {})));
 });
 
@@ -158,11 +171,41 @@ async function inSearch(text, caret, range, isAskedFor) {
     // Within a phrase or a stage, there is no term.
     if (/["|]/.test(earlier.replace(/"(?:[^"\\]|\\.)*"/g, "")) || !sign && key.length < 2 && !isAskedFor) return null;
     const services = /(?<=^|\s)service(?:==?|:)(?:"[^"]*"|[^\s"]+)(?=\s)/.exec(earlier)?.[0] ?? "";
-    const [pairs, labels] = await Promise.all([sample(services, range), labelNames("", range)]);
-    const names = [...new Set(["service", "level", ...pairs.map(([name]) => name.replace(/_extracted$/, "")), ...labels])].filter((name) => !["service_name", "detected_level"].includes(name));
+    const extractions = earlier.match(/(?<=^|\s)extract:"(?:[^"\\]|\\.)*"/g) ?? [];
+    const scope = [services, ...extractions].join(" "), names = await searchNames(scope, range);
     if (!sign) return {from: caret - key.length, list: matching(names.map((name) => ({text: name, hint: "field", insert: `${name}=`})), key.replace(/^@/, "").replaceAll(".", "_"))};
     // A colon may be text, as in a URL.
     if (!key || sign === ":" && !names.includes(fieldName([key.replace(/^@/, "")]))) return null;
-    const list = (await searchValues(key, services, range)).map((text) => ({text, insert: /^[\p{L}\p{N}_./:@-]+$/u.test(text) ? text : phrase(text)}));
-    return {from: caret - value.length, list: matching(list, value.replace(/^"/, ""))};
+    const list = (await searchValues(key, scope, range)).map((text) => ({text, insert: exactly(sign, text)}));
+    return {from: caret - value.length - sign.length, list: matching(list, value.replace(/^"/, ""))};
+}
+
+/** @type {(sign: string, value: string) => string} the end of a term in which the value is no wildcard */
+function exactly(sign, value) {
+    if (/\*|^\d+x+$/i.test(value)) return sign === "!=" ? `!~${phrase(escapeRegex(value))}` : `==${phrase(value)}`;
+    return sign + (/^[\p{L}\p{N}_./:@-]+$/u.test(value) ? value : phrase(value));
+}
+
+/** @type {(search: string, range: Range) => Promise<string[]>} */
+async function searchNames(search, range) {
+    const [pairs, labels] = await Promise.all([sample(search, range), labelNames("", range)]);
+    const names = new Set(["service", "level", ...pairs.map(([name]) => name.replace(/_extracted$/, "")), ...labels]);
+    return [...names].filter((name) => !["service_name", "detected_level"].includes(name));
+}
+
+/** @type {(stats: {lines: string, rest: string}, caret: number, range: Range) => Promise<object>} `rest` ends at the caret */
+async function inStats({lines, rest}, caret, range) {
+    const [typed] = /[\w.]*$/.exec(rest), head = rest.slice(0, rest.length - typed.length), outer = masked(head);
+    const offer = (list) => ({from: caret - typed.length, list: matching(list, typed.replaceAll(".", "_"))});
+    const words = (texts) => texts.map((text) => ({text}));
+    const fields = async () => (await searchNames(lines, range)).map((text) => ({text, hint: "field"}));
+    if (/\|\s*$/.test(outer)) return offer(resultStages);
+    if (/\|\s*compare\s+$/.test(outer)) return offer(words(["1d", "1w"]));
+    if (/\b(sort|filter|where|and|or)\s+$/.test(outer)) return offer(words(parseClause(`| stats ${rest}`).measures.map((text) => text.split(" as ").at(-1))));
+    if (outer.includes("|")) return null;
+    if (/\b(time|bin)\($/.test(head)) return offer(words(ranges.slice(1)));
+    if (/\w\s*\($/.test(head)) return offer(await fields());
+    if (/\bby\s+(.*,\s*)?$/.test(outer)) return offer([...groupings, ...await fields()]);
+    if (/(^|[-,+*/(])\s*$/.test(outer)) return offer(measures);
+    return /\s$/.test(outer) && !/\bby\b|\bas\s+$/.test(outer) ? offer(afterMeasure) : null;
 }

@@ -1,6 +1,7 @@
 // "What changed?": how the shown lines, or a spike among them, differ from a baseline. Each finding is a filter.
 import {postJSON} from "../common/api.js";
 import {copy, dialog, el} from "../common/dom.js";
+import {termName} from "../logql/plain.js";
 import {address} from "../common/state.js";
 import {parse, quote, selectorOf, withField, withParsers, withStage} from "../logql/query.js";
 import {appendPattern, appendText, number, percent, plural} from "../common/text.js";
@@ -24,7 +25,7 @@ const unitsMin = 6n;
 /** In a shorter range, a bar of the histogram can be less than two minutes. */
 const secondsShownMax = 4n * 3600n * second;
 /** @type {Record<string, string>} */
-const titles = {new: "New", increase: "More", burst: "Burst", shift: "Shifted", decrease: "Fewer", silent: "Silent"};
+const titles = {new: "New", increase: "Increased", burst: "Burst", shift: "Shifted", decrease: "Decreased", silent: "Silent"};
 
 /** @param {bigint} length */
 function rounded(length) {
@@ -117,7 +118,7 @@ function row(found, timeText, onclick) {
     const {kind, change, name, value, share, baseShare} = found;
     const what = el("code", {});
     if (kind === "pattern") appendPattern(what, value);
-    else appendText(what, kind === "volume" ? "all lines" : kind === "number" ? `${name} ${value}` : `${name} = ${value}`);
+    else appendText(what, kind === "volume" ? "all lines" : kind === "number" ? `${name} ${value}` : `${termName(name)} = ${value}`);
     return el("tr", {}, el("td", {class: "kind"}, el("span", {class: `badge ${change}`}, titles[change])),
         el("th", {scope: "row"}, el("button", {type: "button", class: "quiet", title: kind === "pattern" && !found.stages ? "Show these and similar lines" : "Show these lines", onclick}, what), detail(found, timeText)),
         el("td", {}, kind !== "volume" && [el("b", {}, percent(share)), el("small", {}, `baseline ${percent(baseShare)}`)]));

@@ -1,45 +1,46 @@
-// Queries that one click derives from the current one: percentiles, and all lines of the same requests.
+// The search for all lines of the same requests.
+import {appended} from "../stats/clause.js";
 import {summarise} from "./fields.js";
+import {traceKey, valueOf as fieldValue} from "../lines/line.js";
 import {phrase} from "../logql/plain.js";
-import {everything, withExtracted, withoutSort} from "../logql/query.js";
+import {escapeRegex, everything, quote, withExtracted, withoutSort} from "../logql/query.js";
+import {read} from "../logql/search.js";
 
-/**
- * @typedef {import("../logql/counts.js").Field} Field
- * @typedef {Field & {unit: "number" | "duration"}} NumericField
- */
+/** @typedef {import("../logql/counts.js").Field & {values: Map<string, number>}} Field */
 
-/** @param {string} query a line feed ends its comment */
-const gapAfter = (query) => (query.includes("#") ? "\n" : " ");
-
-/** @type {(query: string, field: NumericField, quantile: number) => string} */
-function quantileOf(query, {name, sources, unit}, quantile) {
-    const value = unit === "duration" ? `duration(${name})` : name;
-    return `quantile_over_time(${quantile}, ${withExtracted(query, sources)}${gapAfter(query)}| unwrap ${value} | __error__="" [$__auto]) by ()`;
-}
-
-/** @type {(query: string, field: NumericField) => string} */
-export const percentiles = (query, field) =>
-    [50, 99].map((percent) => `label_replace(${quantileOf(query, field, percent / 100)}, "${field.name}", "p${percent}${field.unit === "duration" ? " in seconds" : ""}", "", "")`).join("\nor ");
-
-const idsMax = 32;
+const idsMax = 2000, sampledIDs = 100, sampledLines = 500;
+/** Below the server's limits for a plain search and for LogQL. */
+const searchLengthMax = 8000, queryLengthMax = 80_000;
 /** A shorter value may occur in other text by chance. */
 const distinctive = /^[\w=.-]{12,}$/;
 
 /**
  * The search for the lines of all services that have a value of the field in common with a line of the query.
- * @param {string} query
+ * @param {import("../logql/search.js").Question} question
  * @param {Field} field
- * @param {import("../logql/search.js").Entry[]} entries the loaded lines of the query
- * @param {boolean} isComplete whether it has no others
- * @returns {{text: string, note?: string}} `note` says what the search cannot find
+ * @returns {Promise<{text: string, note?: string}>} `note` says what the search cannot find
  */
-export function sameRequests(query, {name, sources}, entries, isComplete) {
-    const ids = [...summarise(entries).find((field) => field.name === name)?.values.keys() ?? []];
+export async function sameRequests(question, {name, sources}) {
+    const inner = withExtracted(withoutSort(question.query), sources);
+    const entries = await read({...question, query: appended(inner, `| ${name}!="" | distinct ${name}`), limit: idsMax + 1});
+    const ids = entries.map((entry) => fieldValue(entry, name));
+    const selector = everything(Object.keys(entries[0]?.labels ?? {}));
+    /** @param {string[]} some */
+    const anyOf = (some) => `${selector} | search ${quote(`(?i)${some.map(escapeRegex).join("|")}`)}`;
     // As words, the IDs are found under any name and in any text.
-    if (isComplete && ids.length > 0 && ids.length <= idsMax && ids.every((id) => distinctive.test(id))) return {text: ids.map(phrase).join(" OR ")};
-    const outer = withExtracted(everything(Object.keys(entries[0]?.labels ?? {})), [...sources, "autoparse"]);
+    if (ids.length > 0 && ids.length <= idsMax && ids.every((id) => distinctive.test(id))) {
+        const words = ids.map(phrase).join(" OR ");
+        if (words.length <= searchLengthMax) return {text: words};
+        if (anyOf(ids).length <= queryLengthMax) return {text: anyOf(ids)};
+    }
+    // A subquery takes any number of IDs, but needs the names that the services have for them.
+    const sample = ids.slice(0, sampledIDs);
+    const others = summarise(await read({...question, query: anyOf(sample), limit: sampledLines}))
+        .filter((field) => sample.some((id) => field.values.has(id) && (distinctive.test(id) || traceKey.test(field.name))));
+    const names = [...new Set([name, ...others.map((field) => field.name)])];
+    const merged = names.length > 1 ? ` | label_format ${name}="{{ or .${names.join(" .")} }}"` : "";
     return {
-        text: `${outer}\n| ${name} in (${withExtracted(withoutSort(query), sources)}${query.includes("#") ? "\n" : ""})`,
-        note: `Matched by the field ${name} only. To find an ID under other names or in text, open one of its lines and choose "Follow trace".`,
+        text: `${withExtracted(selector, [...sources, "autoparse"])}${merged}\n| ${name} in (${appended(inner, ")")}`,
+        note: `Matched by the field ${names.join(" or ")} only. To find an ID in other text, open one of its lines and choose "Follow trace".`,
     };
 }

@@ -3,16 +3,16 @@ import {distinctCount, topValues} from "../logql/counts.js";
 import {byId, el} from "../common/dom.js";
 import {fieldsOf, traceKey} from "../lines/line.js";
 import {isLevelKey, numericLevel} from "../lines/message.js";
+import {termName} from "../logql/plain.js";
 import {escapeRegex, quote, withField, withStage} from "../logql/query.js";
 import {kept, view} from "../common/state.js";
 import {appendText, levelClass, number, plural, short} from "../common/text.js";
 
-const linesMax = 1000, parsedMax = 500, valuesMax = 20, fieldsMax = 200;
+const linesMax = 1000, parsedMax = 500, valuesMax = 20, fieldsMax = 200, exactValuesMax = 5;
 /// What most people look for first.
 const first = ["detected_level", "service_name", "service", "app", "status"];
 const isNumber = (text) => /^-?\d+(\.\d+)?([eE][+-]?\d+)?$/.test(text);
 const isDuration = (text) => /^(\d+(\.\d+)?(ns|us|µs|ms|s|m|h))+$/.test(text);
-const titles = new Map([["detected_level", "level"], ["level", "level (as logged)"]]);
 
 /// Counts of detected levels as `[level, count, spellings]`, named as in the rows and the histogram.
 function byLevelClass(counts) {
@@ -40,7 +40,7 @@ export function summarise(entries) {
     };
     const some = entries.length > linesMax ? entries.filter((_, index) => index % Math.ceil(entries.length / linesMax) === 0) : entries;
     const every = Math.ceil(some.length / parsedMax);
-    let repeatedLevels = 0;
+    let repeatedLevels = 0, repeatedServices = 0;
     some.forEach((entry, index) => {
         const own = {...entry.labels, ...entry.metadata};
         for (const [name, value] of Object.entries(entry.labels)) add(name, value, "label");
@@ -54,8 +54,10 @@ export function summarise(entries) {
         }
         const level = own.level ?? entry.parsed.level ?? inLine.get("level");
         if (level && level.toLowerCase() === own.detected_level) repeatedLevels++;
+        if (own.service_name && own.service_name === (own.service ?? entry.parsed.service ?? inLine.get("service"))) repeatedServices++;
     });
     if (fields.get("level")?.lines === repeatedLevels) fields.delete("level");
+    if (fields.get("service")?.lines === repeatedServices) fields.delete("service");
     // Lines that are not loaded may have the same field in the other format.
     for (const field of fields.values()) {
         if (field.sources.some((source) => parsers.has(source))) field.sources.push("json", "logfmt");
@@ -71,6 +73,9 @@ export function unitOf({name, values}) {
     if (isLevelKey(name) || /(^|_)(status|code|id|pid|port|ts|timestamp)$|[a-z](Id|Code)$/.test(name) || numeric.length < values.size * 0.6) return null;
     return numeric.filter(isNumber).length * 2 > numeric.length ? "number" : "duration";
 }
+
+const isContinuous = (field) => unitOf(field) && field.values.size > exactValuesMax;
+export const largestTitle = (name) => (/dur|time|laten|took|elapsed|_m?s$|Ms$/i.test(name) ? "Slowest" : "Largest");
 
 export class Fields {
     #open = new Set(["detected_level"]);
@@ -106,13 +111,13 @@ export class Fields {
         this.#fields = fields;
         this.#counts = new Map();
         const names = new Set([view.split, ...fields.slice(0, fieldsMax).map(({name}) => name)].filter((name) => name && name !== "detected_level"));
-        byId("split").replaceChildren(el("option", {value: ""}, "level"), ...[...names].sort().map((name) => el("option", {selected: name === view.split}, name)));
+        byId("split").replaceChildren(el("option", {value: ""}, "level"), ...[...names].sort().map((name) => el("option", {value: name, selected: name === view.split}, termName(name))));
         this.#draw();
     }
 
     #draw() {
         if (this.box.hidden) return;
-        const wanted = this.#fields.filter(({name}) => (titles.get(name) ?? name).toLowerCase().includes(this.#find) || name === this.#find);
+        const wanted = this.#fields.filter(({name}) => termName(name).toLowerCase().includes(this.#find) || name === this.#find);
         this.list.replaceChildren(...wanted.slice(0, fieldsMax).map((field) => this.#field(field)),
             wanted.length > fieldsMax ? el("p", {}, `${wanted.length - fieldsMax} more fields: type to find them`) : "");
     }
@@ -124,19 +129,25 @@ export class Fields {
 
     #field(field) {
         const {name, values} = field;
-        const title = el("span", {class: "name"}), body = el("div", {});
-        appendText(title, titles.get(name) ?? name);
+        const title = el("span", {class: "name"}), actions = el("div", {}), body = el("div", {});
+        appendText(title, termName(name));
         const grouped = name === "detected_level" ? byLevelClass : (counts) => counts;
         const badge = el("b", {title: "Distinct values in the loaded lines"}, short(grouped([...values]).length));
-        const box = el("details", {open: this.#open.has(name)}, el("summary", {}, title, badge), body);
+        const box = el("details", {open: this.#open.has(name)}, el("summary", {}, title, badge), actions, body);
         const fill = (counts, note) => {
             const most = Math.max(...counts.map(([, count]) => count), 1);
-            body.replaceChildren(this.#actions(field), ...counts.map((row) => this.#value(field, row, row[1] / most)), el("p", {}, note));
+            body.replaceChildren(...counts.map((row) => this.#value(field, row, row[1] / most)), el("p", {}, note));
         };
         const load = async () => {
             const loaded = grouped([...values].sort((a, b) => b[1] - a[1]).slice(0, 8));
+            actions.replaceChildren(this.#actions(field));
             fill(loaded, "In the loaded lines");
             try {
+                if (isContinuous(field)) {
+                    const {distribution} = await import("./distribution.js");
+                    if (!this.#counts.has(name)) this.#counts.set(name, distribution(view.text, termName(name), this.hooks.question(), (text) => this.#run(text)));
+                    return body.replaceChildren(await this.#counts.get(name));
+                }
                 if (!this.#counts.has(name)) this.#counts.set(name, this.#count(field));
                 const {top, estimate} = await this.#counts.get(name), counts = grouped(top);
                 if (!counts.length) return;
@@ -158,21 +169,20 @@ export class Fields {
     }
 
     #actions(field) {
-        const {name} = field, unit = unitOf(field), {query} = this.hooks.question();
+        const {name} = field, term = termName(name), unit = unitOf(field), {query} = this.hooks.question();
         const button = (text, title, onclick) => el("button", {type: "button", class: "small", title, onclick}, text);
-        const chart = async () => {
-            const drill = await this.hooks.later("fields/drill");
-            if (drill) this.#run(drill.percentiles(query, {...field, unit}));
+        const stats = (clause) => async () => {
+            const module = await this.hooks.later("stats/clause");
+            if (module) this.#run(module.withStats(view.text, clause));
         };
-        // A line feed ends a comment.
-        const stats = (clause) => this.#run(`${view.text}${view.text.includes("#") ? "\n" : " "}| stats ${clause}`.trim());
-        const group = [/(route|endpoint|operation)$/i, /(path|ur[li])$/i].map((pattern) => this.#fields.find((other) => pattern.test(other.name))).find(Boolean)?.name ?? "service";
+        const group = [/(route|endpoint|operation|statement)$/i, /(path|ur[li])$/i].map((pattern) => this.#fields.find((other) => pattern.test(other.name))).find(Boolean)?.name ?? "service";
         return el("div", {class: "field-actions"},
-            button("Count", `A table of the lines by ${name}`, () => stats(`count() by ${name.replace(/^level$/, "@level").replace(/^detected_level$/, "level")}`)),
-            unit && button(`Top 10 by ${group}`, `A table of the highest p95 of ${name}`, () => stats(`p95(${name}), count() by ${group} | head 10`)),
-            name !== "detected_level" && button("Split", `Split the histogram by ${name}`, () => this.#run(query, {split: name})),
-            unit && button("p50, p99", `Chart the percentiles of ${name}`, chart),
-            unit && button(unit === "duration" || /dur|time|laten|took|elapsed|_m?s$|Ms$/i.test(name) ? "Slowest" : "Largest", `Sort the whole range by ${name}`,
+            isContinuous(field) ? button("Distribution", `A histogram of ${term}`, stats(`count() by bucket(${term})`))
+                : button("Count", `A table of the lines by ${term}`, stats(`count() by ${term}`)),
+            unit && button(`Top 10 by ${group}`, `A table of the highest p95 of ${term}`, stats(`p95(${term}), count() by ${group} | head 10`)),
+            name !== "detected_level" && button("Split", `Split the histogram by ${term}`, () => this.#run(query, {split: name})),
+            unit && button("p50, p99", `Chart the percentiles of ${term}`, stats(`p50(${term}), p99(${term}) by time()`)),
+            unit && button(unit === "duration" ? "Slowest" : largestTitle(name), `Sort the whole range by ${name}`,
                 () => this.#run(query, {order: `by:${name}`, columns: [name], tab: "lines"})),
             (traceKey.test(name) || /(^|_)(id|request|session)$|[a-z]I[dD]$/.test(name)) && button("All their lines", `All lines, in all services, with a value of ${name} that these lines have`, () => {
                 if (this.narrow.matches) this.toggle(false);
@@ -190,7 +200,7 @@ export class Fields {
             this.#run(withStage(query, `| ${name}${isNot ? "!~" : "=~"}${quote(spellings.map(escapeRegex).join("|"))}`));
         };
         return el("div", {class: "pair"},
-            el("button", {type: "button", title: `Include ${name} = ${value.slice(0, 200)}; with Alt, exclude it`, onclick: (event) => run(event.altKey)}, bar, text, el("b", {}, short(count))),
+            el("button", {type: "button", title: `Include ${termName(name)} = ${value.slice(0, 200)}; with Alt, exclude it`, onclick: (event) => run(event.altKey)}, bar, text, el("b", {}, short(count))),
             el("button", {type: "button", class: "not", title: "Exclude", "aria-label": `Exclude ${value.slice(0, 200)}`, onclick: () => run(true)}, "≠"));
     }
 }

@@ -2,6 +2,7 @@
 import {copy, el, icon} from "../common/dom.js";
 import {readObject, readWrapped} from "../common/json.js";
 import {isLevelKey, leaves, levelOf, messageOf, numericLevel, readFields} from "./message.js";
+import {termName} from "../logql/plain.js";
 import {fieldName} from "../logql/query.js";
 import {appendLine, appendText, bytes, lineMax} from "../common/text.js";
 import {clock, lasting, nowNanoseconds, written, zoneName} from "../common/time.js";
@@ -10,6 +11,10 @@ import {clock, lasting, nowNanoseconds, written, zoneName} from "../common/time.
 const longValue = 160;
 /// An open line shows so much without being asked.
 const openMax = 100_000;
+/// Larger or deeper objects and arrays are folded.
+const flatMembersMax = 12, flatDepthMax = 4;
+/// A key as Fields and the server name it.
+const keyName = (key) => key.replace(/[.-]/g, "_");
 export const traceKey = /(^|[_./])((trace|request|req|correlation)[_.-]?id|trace(parent)?|@tr)$/i;
 
 /// What a column shows of a line: a label, metadata, or a field that stands in the line itself; "" for none.
@@ -63,7 +68,7 @@ function fillLine(line, entry, structured, length, breaks) {
     }
     if (!structured?.rest.length || breaks) return;
     const rest = el("span", {class: "rest"});
-    appendText(rest, `  ${structured.rest.map((pair) => pair.join("=")).join(" ")}`.replace(/(?<=^.{2000}).+/s, "…"));
+    appendText(rest, `  ${structured.rest.map(([key, value]) => (value === undefined ? key : `${keyName(key)}=${value}`)).join(" ")}`.replace(/(?<=^.{2000}).+/s, "…"));
     line.append(rest);
 }
 
@@ -121,7 +126,8 @@ export function fillDetails(entry, row, view, act) {
     const groups = [];
     const group = (title, rows) => rows.length && groups.push(el("section", {}, el("h2", {}, title), el("dl", {}, rows)));
     for (const {title, pairs, sources} of layersOf(entry)) group(title, tree(pairs, [], sources, entry, act));
-    const flat = (pairs, source) => Object.entries(pairs).map(([name, value]) => field(name, name, value, source, act));
+    const repeats = ([name, value]) => name === "service" && value === entry.labels.service_name || name === "level" && value === entry.metadata.detected_level;
+    const flat = (pairs, source) => Object.entries(pairs).filter((pair) => !repeats(pair)).map(([name, value]) => field(termName(name), name, value, source, act));
     const inLine = new Map(fieldsOf(entry));
     group("Parsed", flat(Object.fromEntries(Object.entries(entry.parsed).filter(([name, value]) => inLine.get(name) !== value)), "parsed"));
     group("Metadata", flat(entry.metadata, "metadata"));
@@ -129,46 +135,41 @@ export function fillDetails(entry, row, view, act) {
     row.append(el("div", {role: "gridcell", class: "details", onclick: (event) => event.stopPropagation()}, head, blocks, el("div", {class: "groups"}, groups)));
 }
 
-function tree(pairs, path, parser, entry, act) {
-    return pairs.map(([name, value]) => {
-        const at = [...path, name];
-        if (value.kind === "object" || value.kind === "array") return folded(name, value, at, parser, entry, act);
-        return field(name, nameIn(entry, fieldName(at)), value.text, parser, act, value.kind);
-    });
+const tree = (pairs, path, source, entry, act) => pairs.flatMap(([name, value]) => rowsOf(value, [...path, name], source, entry, act));
+
+function rowsOf(value, path, source, entry, act) {
+    const shown = keyName(path.join("_")), isArray = value.kind === "array";
+    if (!isArray && value.kind !== "object") return [field(shown, source === "element" ? fieldName(path) : nameIn(entry, fieldName(path)), value.text, source, act, value.kind)];
+    const members = () => (isArray ? value.items.flatMap((item) => rowsOf(item, path, "element", entry, act)) : tree(value.pairs, path, source, entry, act));
+    const {length} = value.items ?? value.pairs;
+    const isSmall = length > 0 && length <= flatMembersMax && path.length < flatDepthMax && !(isArray && source === "element");
+    return isSmall ? members() : [folded(shown, value, members)];
 }
 
 /// A value with more inside, made only when it is opened.
-function folded(name, value, path, parser, entry, act) {
+function folded(name, value, members) {
     const names = value.kind === "object" ? value.pairs.map(([name]) => name) : [];
     const summary = value.kind === "array" ? `[ ${value.items.length} ]` : `{ ${names.slice(0, 4).join(", ")}${names.length > 4 ? ", …" : ""} }`;
     const label = el("dt", {}), short = el("summary", {});
     appendText(label, name);
     appendText(short, summary);
     const box = el("details", {}, short);
-    box.addEventListener("toggle", () => {
-        if (box.childElementCount > 1) return;
-        // Elements of lists have no name for a filter.
-        const inner = value.kind === "object" ? tree(value.pairs, path, parser, entry, act)
-            : value.items.map((item, index) => (item.kind === "object" || item.kind === "array"
-                ? folded(String(index), item, [...path, String(index)], null, entry, act)
-                : field(String(index), null, item.text, null, act, item.kind)));
-        box.append(el("dl", {}, inner));
-    });
+    box.addEventListener("toggle", () => box.append(el("dl", {}, members())), {once: true});
     return el("div", {class: "field"}, label, el("dd", {}, box));
 }
 
 function field(shown, name, value, source, act, kind = "string") {
-    const label = el("dt", {});
+    const label = el("dt", {title: name});
     appendText(label, shown);
     const text = el("dd", {class: kind});
-    const level = isLevelKey(shown) && numericLevel(value);
+    const level = isLevelKey(shown.replace(/^log_/, "")) && numericLevel(value);
     appendText(text, value === "" ? "\"\"" : value.length > longValue ? `${value.slice(0, longValue / 2)}…` : level ? `${value} (${level})` : value);
-    const canFilter = source && name && value.length <= lineMax;
+    const canFilter = value.length <= lineMax;
     const button = (sign, title, action) => el("button", {type: "button", title, "aria-label": title, onclick: action}, sign);
     text.append(el("span", {class: "do"},
         canFilter && button("=", `Include this ${shown}`, () => act.filter(name, parsedText({kind, text: value}), source, false)),
         canFilter && button("≠", `Exclude this ${shown}`, () => act.filter(name, parsedText({kind, text: value}), source, true)),
-        name && source && button(icon("column"), act.hasColumn(name) ? `Remove the column ${shown}` : `Show ${shown} as a column`, () => act.column(name)),
+        source !== "element" && button(icon("column"), act.hasColumn(name) ? `Remove the column ${shown}` : `Show ${shown} as a column`, () => act.column(name)),
         button(icon("copy"), `Copy ${shown}`, () => copy(value, "Value copied"))));
     // A finger has no hover: it picks the field whose buttons it wants.
     return el("div", {class: "field", onclick: ({currentTarget}) => currentTarget.classList.toggle("picked")}, label, text);

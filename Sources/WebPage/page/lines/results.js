@@ -1,12 +1,13 @@
 // The lines as they are shown: columns, wrapping, open lines, what one can do with them.
 import {byId, copy, el, popUp, menuKeys, toast} from "../common/dom.js";
+import {summarise} from "../fields/fields.js";
 import {fillDetails, makeRow, valueOf} from "./line.js";
 import {List} from "./list.js";
 import {levelOf} from "./message.js";
-import {wholeRangeStages, withField, withStage, quote} from "../logql/query.js";
+import {wholeRangeStages, withField} from "../logql/query.js";
 import {cursorOf} from "../logql/search.js";
 import {address, kept, range, shownRange, sortKey, view} from "../common/state.js";
-import {bare} from "../common/text.js";
+import {termName} from "../logql/plain.js";
 import {written} from "../common/time.js";
 
 const columnMax = 60, traceReach = 900_000_000_000n;
@@ -42,7 +43,7 @@ export class Results {
         this.setWrapped(kept.get("wrap", false));
         byId("lines").addEventListener("click", (event) => this.#click(event));
         document.addEventListener("selectionchange", () => this.#selected());
-        byId("scroller").addEventListener("scroll", () => this.#offer?.close(), {passive: true});
+        byId("scroller").addEventListener("scroll", () => byId("offer")?.remove(), {passive: true});
     }
 
     get shown() { return {zone: view.zone, hasDates: this.hasDates, columns: this.columns, isRaw: kept.get("raw", false), isForward: view.live || view.order === "oldest"}; }
@@ -85,7 +86,7 @@ export class Results {
         const key = sortKey()?.name === name ? sortKey() : null;
         const next = !key ? `by:${name}` : key.isDescending ? `up:${name}` : "newest";
         const sort = el("button", {type: "button", title: `Sort the whole range by ${name}`, disabled: view.live || !/^[A-Za-z_]\w*$/.test(name), onclick: () => this.hooks.order(next)},
-            el("span", {}, name), key && (key.isDescending ? "↓" : "↑"));
+            el("span", {}, termName(name)), key && (key.isDescending ? "↓" : "↑"));
         const remove = el("button", {type: "button", class: "remove", title: "Remove the column", "aria-label": `Remove the column ${name}`, onclick: () => this.toggleColumn(name)}, "×");
         return el("div", {class: key && "sorted"}, sort, remove);
     }
@@ -148,49 +149,24 @@ export class Results {
     }
 
     /// What is selected in a line can be asked for.
-    #offer = null;
     #offerTimer = 0;
     #selected() {
         clearTimeout(this.#offerTimer);
-        this.#offerTimer = setTimeout(() => {
-            this.#offer?.remove();
-            this.#offer = null;
-            const selection = getSelection();
-            if (selection.isCollapsed || !selection.anchorNode) return;
-            const lineOf = (node) => (node.nodeType === 1 ? node : node.parentElement)?.closest("#lines .line");
-            const line = lineOf(selection.anchorNode);
-            const text = selection.toString();
-            if (!line || line !== lineOf(selection.focusNode) || !text.trim() || text.length > 500) return;
-            // What the eye sees may be other than the bytes: then there is nothing to ask for.
-            const entry = line.closest(".row").entry;
-            if (!entry || !entry.text.includes(text) && !bare(entry.text).includes(text)) return;
-            const ask = (op) => () => { selection.removeAllRanges(); this.hooks.query(withStage(view.query, `${op} ${quote(text)}`)); };
-            const place = selection.getRangeAt(0).getBoundingClientRect();
-            const bar = el("div", {id: "offer", role: "toolbar", "aria-label": "Selected text", onpointerdown: (event) => event.preventDefault()},
-                el("button", {type: "button", onclick: ask("|=")}, "Include"), el("button", {type: "button", onclick: ask("!=")}, "Exclude"),
-                el("button", {type: "button", onclick: () => copy(text)}, "Copy"));
-            byId("result").append(bar);
-            const box = byId("result").getBoundingClientRect();
-            bar.style.left = `${Math.max(8, Math.min(place.left - box.left, box.width - bar.offsetWidth - 8))}px`;
-            bar.style.top = `${place.top - box.top > 44 ? place.top - box.top - 38 : place.bottom - box.top + 6}px`;
-            bar.close = () => { bar.remove(); this.#offer = null; };
-            this.#offer = bar;
+        this.#offerTimer = setTimeout(async () => {
+            byId("offer")?.remove();
+            if (!getSelection().isCollapsed) (await this.hooks.later("lines/selection"))?.offerSelection(this.hooks.query);
         }, 150);
     }
 
     /// Which columns there are to choose from: what the first lines have.
     openColumns(opener) {
-        const names = new Map();
-        for (const {labels, metadata, parsed} of this.list.entries.slice(0, 200)) {
-            for (const part of [labels, metadata, parsed]) for (const name of Object.keys(part)) names.set(name, (names.get(name) ?? 0) + 1);
-        }
-        for (const entry of this.list.entries.slice(0, 100)) { valueOf(entry, ""); for (const name of entry.fields?.keys() ?? []) names.set(name, (names.get(name) ?? 0) + 1); }
+        const names = summarise(this.list.entries).map(({name}) => name);
         const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "Columns"}));
         const refill = () => { const at = document.activeElement.textContent; fill(); [...menu.children].find((item) => item.textContent === at)?.focus(); };
         const option = (title, name, standard) => el("button", {type: "button", "aria-pressed": kept.get(name, standard) !== standard, disabled: name === "line" && !view.columns?.length,
             onclick: () => { kept.set(name, !kept.get(name, standard)); this.redraw(); refill(); }}, title);
-        const fill = () => menu.replaceChildren(option("Raw lines", "raw", false), option("Columns only", "line", true), el("hr", {}), ...[...new Set([...this.columns, ...[...names].sort((a, b) => b[1] - a[1]).map(([name]) => name)])].slice(0, 200).map((name) =>
-            el("button", {type: "button", "aria-pressed": this.columns.includes(name), onclick: () => { this.toggleColumn(name); refill(); }}, name)));
+        const fill = () => menu.replaceChildren(option("Raw lines", "raw", false), option("Columns only", "line", true), el("hr", {}), ...[...new Set([...this.columns, ...names])].slice(0, 200).map((name) =>
+            el("button", {type: "button", "aria-pressed": this.columns.includes(name), onclick: () => { this.toggleColumn(name); refill(); }}, termName(name))));
         const panel = popUp(menu, opener, {align: "right"});
         fill();
         panel.place();

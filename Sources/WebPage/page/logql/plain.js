@@ -26,19 +26,23 @@ export async function translate(text, {from, to}, {isID, signal, fields, diagnos
 /** @param {string} text */
 export const phrase = (text) => `"${text.replace(/[\\"]/g, "\\$&")}"`;
 
+const termNames = new Map([["service_name", "service"], ["detected_level", "level"], ["service", "@service"], ["level", "@level"]]);
+/** @param {string} name of a label or field; returns the one that searches and the UI have for it */
+export const termName = (name) => termNames.get(name) ?? name;
+
 /**
  * The term for a line filter or label filter; null if plain search has none that means the same.
  * @param {string} stage
  */
 function termFor(stage) {
+    const element = /^\| search (not )?field\("(\w+)"\)=("(?:[^"\\]|\\[\\"])*")$/.exec(stage);
+    if (element) return `${element[1] ? "-" : ""}${termName(element[2])}==${element[3]}`;
     const levels = /^\| detected_level(=|=~|!=|!~)"(\w*)[\w|]*"( or detected_level="\w*")*$/.exec(stage);
     if (levels) return `${levels[1][0] === "!" ? "-" : ""}level=="${levelClass(levels[2])}"`;
     const [, lineOp, name, fieldOp, quoted] = /^(?:([|!]=) |\| (\w+)(!?=))("(?:[^"\\]|\\[\\"])*")$/.exec(stage) ?? [];
     if (!quoted) return /^\| (?!level |service )\w+ [<>]=? ?[\d.]+[a-z]*$/.test(stage) ? stage.slice(2).replaceAll(" ", "") : null;
     const sign = (lineOp ?? fieldOp) === "!=" ? "-" : "";
-    // In plain search, `level` and `service` are not the fields of these names.
-    const key = name === "service_name" ? "service" : name === "level" || name === "service" ? `@${name}` : name;
-    return `${sign}${key ? `${key}==` : ""}${phrase(unquote(quoted))}`;
+    return `${sign}${name ? `${termName(name)}==` : ""}${phrase(unquote(quoted))}`;
 }
 
 /** @param {string} query */

@@ -191,9 +191,10 @@ export function withExtracted(text, sources) {
 
 /// Only the lines with this value, or only the others. Where the field comes from decides the filter.
 ///
-/// - Parameter source: one or several of "label", "metadata", "parsed" (by the query itself), "json", "logfmt" and "autoparse".
+/// - Parameter source: one or several of "label", "metadata", "parsed" (by the query itself), "json", "logfmt" and "autoparse"; or "element" of an array.
 export function withField(text, name, value, source, isNot = false) {
     const op = isNot ? "!=" : "=", sources = [source].flat();
+    if (source === "element") return withStage(withParsers(text, anyParser), `| search ${isNot ? "not " : ""}field("${name}")=${quote(value)}`);
     if (sources.join() === "label") return withMatcher(text, name, op, value);
     return withStage(withParsers(text, sources), `| ${name}${op}${quote(value)}`);
 }

@@ -1,14 +1,17 @@
 // What is needed rarely.
 import {authorizationKey, credentials} from "../common/api.js";
 import {dialog, el, menuKeys, popUp} from "../common/dom.js";
-import {applyTheme, auditTenant, kept, shownRange, themes, view} from "../common/state.js";
-import {number} from "../common/text.js";
+import {applyTheme, kept, shownRange, themes, view} from "../common/state.js";
 
 const examples = [
     ["timeout -healthcheck", "lines with one word and without another, in any case"], ['"connection refused" OR reset', "a phrase, or a word"],
     ["status>=500 path=/api/*", "conditions on labels, metadata, and JSON or logfmt fields"], ["level=error duration>1.5s", "error or worse; durations and sizes have units"],
     ["4bf92f3577b34da6a3ce929d0e0e4736", "a trace or request ID, in lines and metadata"],
     ["status>=500 | sort duration desc", "stages may follow: here, the slowest of the whole range first"],
+    ["| stats count(), p95(duration) by path", "a table; add time() to the groups for a chart"],
+    ["| stats count(is:error) / count() as error_rate by service | filter error_rate > 2%", "a percentage, and only the rows above it"],
+    ["| stats count() by bucket(duration) | compare 1w", "a histogram, beside that of a week earlier"],
+    ['extract:"took <took_ms> ms" took_ms>100', "a field from plain text; or select a value in a line"],
     ['{service_name=~".+"} |= "error" | json', "LogQL: a selector, a line filter, a parser"], ['sum by (service_name) (rate({service_name=~".+"}[$__auto]))', "LogQL: lines per second, as a chart"],
 ];
 
@@ -18,19 +21,15 @@ function openHelp(show) {
             el("tr", {}, el("th", {scope: "row"}, el("button", {type: "button", class: "quiet", onclick: () => { box.close(); show(text); }}, el("code", {}, text))), el("td", {}, meaning)))))]);
 }
 
-/// - Parameter page: `{openKeys(), later(module), go(changes), show(query), session, selectTenant(tenant)}`.
-export async function openMore(opener, {openKeys, later, go, show, session, selectTenant}) {
-    const run = () => go(), isAdmin = !session.name || session.permissions.includes("admin");
+/// - Parameter page: `{openKeys(), later(module), go(changes), show(query), session}`.
+export async function openMore(opener, {openKeys, later, go, show, session}) {
+    const run = () => go();
     const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "More"}));
     const panel = popUp(menu, opener, {align: "right"});
     const item = (text, action, note) => el("button", {type: "button", onclick: () => { panel.close(); action(); }}, text, note && el("small", {}, note));
     const more = el("div", {});
-    const rejected = item("Rejected pushes", async () => (await later("shell/rejections"))?.openRejections(view.zone));
     menu.append(
-        item("Query help", () => openHelp(show)), item("Keyboard shortcuts", openKeys, "?"), item(kept.get("bars", true) ? "Hide histogram" : "Show histogram", () => { kept.set("bars", !kept.get("bars", true)); run(); }), item("Server status", async () => (await later("shell/server"))?.openServer()),
-        item("Errors", () => go({page: "", dashboard: "", tab: "errors", live: false})), item("Metrics", () => go({page: "", dashboard: "metrics", variables: {}})),
-        item("Usage", () => go({page: "usage", dashboard: ""})), item("Running queries", async () => (await later("shell/queries"))?.openQueries(isAdmin)),
-        rejected, ...(session.audit ? [item("Audit log", () => selectTenant(auditTenant))] : []), more,
+        item("Query help", () => openHelp(show)), item("Keyboard shortcuts", openKeys, "?"), item(kept.get("bars", true) ? "Hide histogram" : "Show histogram", () => { kept.set("bars", !kept.get("bars", true)); run(); }), more,
         el("hr", {}),
         ...Object.keys(themes).map((name) => el("button", {type: "button", "aria-pressed": kept.get("theme", "system") === name, onclick: () => { kept.set("theme", name); applyTheme(); panel.close(); }},
             {system: "System theme", light: "Light theme", dark: "Dark theme"}[name])));
@@ -44,7 +43,7 @@ export async function openMore(opener, {openKeys, later, go, show, session, sele
     }));
     panel.place();
     menu.firstChild.focus();
-    later("shell/rejections").then((module) => module?.countRejected()).then((count) => count && rejected.append(el("small", {class: "wrong"}, number(count))));
+    if (view.page || view.dashboard) return;
     const manage = await later("shell/manage"), deletes = await manage?.offersDeletes();
     if (deletes && manage.canDelete(view.query)) more.append(item("Delete matching logs…", () => manage.openDelete({query: view.query, ...shownRange(), zone: view.zone, done: run})));
     panel.place();

@@ -1,6 +1,6 @@
 // Running queries, and cancelling them.
 import {send} from "../common/api.js";
-import {dialog, el, toast} from "../common/dom.js";
+import {el, toast} from "../common/dom.js";
 import {bytes} from "../common/text.js";
 import {lasting} from "../common/time.js";
 
@@ -48,19 +48,19 @@ function update([what, time, memory], query) {
     memory.replaceChildren(bytes(query.memoryBytes), el("small", {}, query.estimatedBytes ? `reads up to ${bytes(query.estimatedBytes)}` : ""));
 }
 
-/** @param {boolean} seesAll whether the server lists other users' queries too */
-export function openQueries(seesAll) {
+/** @type {(box: HTMLElement, seesAll: boolean) => void} `seesAll`: the server lists other users' queries too */
+export function showQueries(box, seesAll) {
     const status = el("p", {}, "Loading…"), body = el("tbody", {});
     const heads = ["Query", "Time", "Memory"].map((name) => el("th", {scope: "col"}, name));
     const table = el("table", {class: "running", hidden: true}, el("thead", {}, el("tr", {}, heads, el("td", {}))), body);
     /** @type {Map<string, HTMLTableRowElement>} a row stays in place, so that the pointer and the focus stay on its button */
     const rows = new Map();
-    const listeners = new AbortController();
     let timer = 0;
     const load = async () => {
+        if (!box.offsetParent) return;
         try {
             /** @type {{queries: Query[], warnings?: string[]}} */
-            const {queries, warnings = []} = await (await send(path, {signal: listeners.signal, isForAllTenants: true})).json();
+            const {queries, warnings = []} = await (await send(path, {isForAllTenants: true})).json();
             const shown = new Map(queries.slice(0, rowsMax).map((query) => [query.id, query]));
             for (const [id, element] of rows) {
                 if (shown.has(id)) continue;
@@ -77,12 +77,11 @@ export function openQueries(seesAll) {
             const summary = queries.length ? `Running and queued ${whose}, longest first.` : `No ${whose} are running.`;
             status.replaceChildren(summary, queries.length > rowsMax ? ` Showing ${rowsMax} of ${queries.length}.` : "", el("span", {class: "wrong"}, ` ${warnings.join(" ")}`));
         } catch (error) {
-            if (listeners.signal.aborted) return;
             status.replaceChildren(el("span", {class: "wrong"}, /** @type {Error} */ (error).message));
         }
         clearTimeout(timer);
         timer = setTimeout(load, pollInterval);
     };
-    dialog("Running queries", [status, table], () => { listeners.abort(); clearTimeout(timer); });
+    box.append(status, table);
     load();
 }

@@ -1,6 +1,6 @@
 // Pushes that the server has rejected.
-import {send} from "../common/api.js";
-import {dialog, el} from "../common/dom.js";
+import {Refusal, send} from "../common/api.js";
+import {el} from "../common/dom.js";
 import {plural} from "../common/text.js";
 import {spoken} from "../common/time.js";
 
@@ -13,7 +13,7 @@ import {spoken} from "../common/time.js";
 /** @returns {Promise<Rejections>} those of the last 24 hours, newest first */
 const loadRejections = async () => (await send("sigyn/api/v1/rejections", {isForAllTenants: true})).json();
 
-/** The number of rejected pushes; 0 if it is unknown, for which the dialog gives the reason. */
+/** The number of rejected pushes; 0 if it is unknown, for which the Admin page gives the reason. */
 export const countRejected = () => loadRejections().then(({rejections}) => rejections.reduce((sum, {requests}) => sum + requests, 0), () => 0);
 
 /** @param {Rejection} rejection */
@@ -36,10 +36,10 @@ function row(rejection, zone) {
         el("td", {}, spoken(BigInt(rejection.last), zone, {seconds: true})));
 }
 
-/** @param {string} zone */
-export async function openRejections(zone) {
+/** @type {(box: HTMLElement, zone: string) => Promise<void>} */
+export async function showRejections(box, zone) {
     const status = el("p", {}, "Loading…");
-    dialog("Rejected pushes", [status]);
+    box.append(status);
     try {
         const {rejections, warnings} = await loadRejections();
         const summary = rejections.length
@@ -50,6 +50,7 @@ export async function openRejections(zone) {
         const heads = ["Reason and client", "Rejected", "Latest"].map((name) => el("th", {scope: "col"}, name));
         status.after(el("table", {class: "running"}, el("thead", {}, el("tr", {}, heads)), el("tbody", {}, rejections.map((rejection) => row(rejection, zone)))));
     } catch (error) {
+        if (error instanceof Refusal && error.status === 401) throw error;
         status.replaceChildren(el("span", {class: "wrong"}, /** @type {Error} */ (error).message));
     }
 }

@@ -1,6 +1,6 @@
 // Whether lines arrive, and what is refused: the server's own figures, from /metrics.
 import {send} from "../common/api.js";
-import {dialog, el} from "../common/dom.js";
+import {el} from "../common/dom.js";
 import {bytes, number} from "../common/text.js";
 
 /// Samples of Prometheus' text: `name{labels}` to value.
@@ -16,12 +16,14 @@ export function readMetrics(text) {
 const sum = (samples, name) => [...samples].reduce((all, [key, value]) => all + (key === name || key.startsWith(`${name}{`) ? value : 0), 0);
 const byLabel = (samples, name, label) => [...samples].filter(([key]) => key.startsWith(`${name}{`)).map(([key, value]) => [new RegExp(`${label}="([^"]*)"`).exec(key)?.[1] ?? "", value]);
 
-/// What arrives, what is refused and what it takes; asked every five seconds as long as it is open.
-export function openServer() {
-    const body = el("div", {class: "figures", "aria-busy": "true"}, el("p", {}, "Loading…"));
+/// What arrives, what is refused and what it takes; asked every five seconds as long as it is shown.
+export function showServer(box) {
+    const body = el("div", {class: "figures"}, el("p", {}, "Loading…"));
     let before = null;
     const figure = (title, value, more) => el("div", {}, el("dt", {}, title), el("dd", {}, value, more && el("small", {}, more)));
-    const load = async () => {
+    const load = async (isFirst = false) => {
+        if (!box.offsetParent) return;
+        setTimeout(load, isFirst ? 1000 : 5000);
         let samples;
         try { samples = readMetrics(await (await send("metrics")).text()); } catch (error) { return body.replaceChildren(el("p", {class: "wrong"}, error.message)); }
         const now = {at: Date.now(), lines: sum(samples, "sigyn_push_entries_total"), bytes: sum(samples, "sigyn_push_bytes_total")};
@@ -43,7 +45,6 @@ export function openServer() {
                 : el("p", {}, "Nothing was rejected."));
         before = now;
     };
-    load();
-    const timers = [setTimeout(load, 1000), setInterval(load, 5000)];
-    dialog("Server status", [body], () => timers.forEach(clearInterval));
+    box.append(body);
+    load(true);
 }

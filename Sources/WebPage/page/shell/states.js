@@ -5,8 +5,8 @@ import {card, copy, el} from "../common/dom.js";
 import {translate} from "../logql/plain.js";
 import {parse} from "../logql/query.js";
 import {read} from "../logql/search.js";
-import {countRejected, openRejections} from "./rejections.js";
-import {view} from "../common/state.js";
+import {countRejected} from "./rejections.js";
+import {address, view} from "../common/state.js";
 import {tenantChoices} from "./tenants.js";
 import {number} from "../common/text.js";
 import {lasting, nowNanoseconds} from "../common/time.js";
@@ -23,7 +23,7 @@ function rejectedNote() {
     countRejected().then((count) => {
         note.hidden = !count;
         note.append(`${number(count)} ${count === 1 ? "push was" : "pushes were"} rejected in the last 24 hours. `,
-            el("button", {type: "button", class: "small", onclick: () => openRejections(view.zone)}, "Show why"));
+            el("button", {type: "button", class: "small", onclick: () => location.assign(address({page: "admin"}))}, "Show why"));
     });
     return note;
 }

@@ -1,37 +1,59 @@
-// Loads the result of `stats`, and shows it as a table or as a chart for each measure.
+// Loads the result of `stats`, and shows it as large numbers, a table, a histogram or charts.
 import {send} from "../common/api.js";
 import {el} from "../common/dom.js";
 import {gridOf, plot} from "../charts/plot.js";
-import {linesOfRow} from "./clause.js";
+import {boundsOf, histogram, isHistogram} from "./buckets.js";
+import {linesOfRow, masked, parseClause} from "./clause.js";
+import {figure} from "../charts/figure.js";
 import {loadStyles} from "../common/styles.js";
-import {appendText, bytes, number, short} from "../common/text.js";
+import {appendText, number, short} from "../common/text.js";
+import {parseDuration} from "../common/timeinput.js";
+import {formats, unitInName, withUnit} from "../charts/units.js";
 
 await loadStyles("stats/stats.css");
 
 /**
- * @typedef {{name: string, unit: "number" | "seconds" | "bytes", additive: boolean, logql: string}} Measure
- * @typedef {{by: string[], values: (number | null)[], points?: (number | null)[][]}} Row a point is the start of its step in seconds, and its values
- * @typedef {{logql: string, by: {name: string, field: string}[], measures: Measure[], sort: {name: string, descending: boolean}, limit: number,
+ * @typedef {{name: string, unit: string, additive: boolean, logql: string | null, earlier?: number,
+ *     series?: string, denominator?: string}} Measure `unit` is a key of `formats`, or empty
+ * @typedef {{by: string[], values: (number | null)[], points?: (number | null)[][],
+ *     bucket?: {from: string, to: string, terms: string}}} Row a point is the start of its step in seconds, and its values
+ * @typedef {{logql: string, by: {name: string, field: string, bucket?: boolean}[], measures: Measure[], sort: {name: string, descending: boolean}, limit: number,
  *     step: number | null, rows: Row[], groups: number, lines: number, warnings: string[], cost: {bytes: number, seconds: number}}} Stats
- * @typedef {{text: string, from: bigint, to: bigint, zone: string, width: number, go: (changes: object) => void,
+ * @typedef {{text: string, from: bigint, to: bigint, zone: string, width: number, isPanel?: boolean, go: (changes: object) => void,
  *     show: (query: string, changes?: object) => void, sort?: (name: string, isDescending: boolean) => void}} Context
  */
 
 /** As many series as there are colors. */
 const seriesMax = 10;
-/** @type {[number, string][]} */
-const timeUnits = [[3600, "h"], [60, "min"], [1, "s"], [1e-3, "ms"], [1e-6, "µs"], [1e-9, "ns"]];
+/** @type {Record<string, string>} */
+const serverUnits = {seconds: "s", bytes: "bytes", ratio: "percentunit"};
 
-/** @type {(text: string, range: {from: bigint, to: bigint}, signal?: AbortSignal) => Promise<Stats>} */
-export const loadStats = async (text, {from, to}, signal) => (await send("sigyn/api/v1/stats", {form: {query: text, start: from, end: to}, signal})).json();
-
-/** @param {number} value */
-function seconds(value) {
-    const [size, name] = timeUnits.find(([least]) => Math.abs(value) >= least) ?? [1, "s"];
-    return `${number(Number((value / size).toPrecision(3)))} ${name}`;
+/** @param {string} measure as typed; returns the unit in the name of its field or column */
+function namedUnit(measure) {
+    const [, alias = ""] = /\sas\s+(\S+)$/i.exec(masked(measure)) ?? [];
+    const [, field = ""] = /^(?:sum|avg|mean|min|max|median|p[\d.]+)\s*\(\s*([^\s)]+)/i.exec(measure) ?? [];
+    const isScaled = /[*/]/.test(masked(measure));
+    return (!isScaled && unitInName(field)) || unitInName(alias);
 }
 
-const formats = {number, seconds, bytes};
+/** @type {(text: string, request: {from: bigint, to: bigint, alert?: boolean}, signal?: AbortSignal) => Promise<Stats>} */
+export async function loadStats(text, {from, to, alert}, signal) {
+    /** @type {Stats} */
+    const stats = await (await send("sigyn/api/v1/stats", {form: {query: text, start: from, end: to, alert}, signal})).json();
+    const typed = parseClause(text).measures;
+    for (const [index, measure] of stats.measures.entries()) {
+        measure.unit = serverUnits[measure.unit] ?? namedUnit(typed[measure.earlier ?? index] ?? "");
+    }
+    return stats;
+}
+
+/** @type {(stats: Stats) => number[][]} the index of each measure, followed by that of its earlier value */
+const pairs = ({measures}) => measures
+    .map((_, present) => [...measures.keys()].filter((index) => (measures[index].earlier ?? index) === present))
+    .filter((pair) => pair.length);
+
+/** @type {(stats: Stats, row: Row) => string[]} */
+const groupTexts = ({by}, row) => row.by.map((value, index) => (by[index].bucket ? boundsOf(row).join(" – ") : value));
 
 /** @param {string} value */
 function valueText(value) {
@@ -45,50 +67,83 @@ function table(stats, {text, show, sort}) {
     const {by, measures, rows} = stats;
     const barColumn = Math.max(0, measures.findIndex(({name}) => name === stats.sort.name));
     const largest = Math.max(...rows.map(({values}) => values[barColumn] ?? 0)) || 1;
-    /** @type {(name: string, isMeasure: boolean) => HTMLElement} */
-    const heading = (name, isMeasure) => {
+    /** @type {(column: {name: string, earlier?: number}, isMeasure: boolean) => HTMLElement} */
+    const heading = ({name, earlier}, isMeasure) => {
         const isSorted = name === stats.sort.name;
         const onclick = () => sort?.(name, isSorted ? !stats.sort.descending : isMeasure);
         return el("th", {scope: "col", class: isMeasure ? "measure" : "group", "aria-sort": isSorted ? (stats.sort.descending ? "descending" : "ascending") : null},
-            sort ? el("button", {type: "button", title: `Sort by ${name}`, onclick}, name) : name);
+            sort && earlier == null ? el("button", {type: "button", title: `Sort by ${name}`, onclick}, name) : name);
     };
     /** @param {Row} row */
     const line = (row) => {
         const bar = el("i", {});
         bar.style.width = `${Math.max(0, (row.values[barColumn] ?? 0) / largest) * 100}%`;
-        const texts = row.values.map((value, index) => el("span", {}, value === null ? "–" : formats[measures[index].unit](value)));
-        const [first, ...others] = [...row.by.map(valueText), ...texts];
+        const texts = row.values.map((value, index) => el("span", {}, withUnit(value, measures[index].unit)));
+        const [first, ...others] = [...groupTexts(stats, row).map(valueText), ...texts];
         // The button serves the keyboard; its click reaches the row.
         const cells = [el("button", {type: "button", title: "Show the lines"}, first), ...others];
-        const onclick = () => { if (getSelection()?.isCollapsed) show(linesOfRow(text, stats, row.by), {tab: "lines"}); };
+        const onclick = () => { if (getSelection()?.isCollapsed) show(linesOfRow(text, stats, row), {tab: "lines"}); };
         return el("tr", {onclick}, cells.map((cell, index) =>
             el("td", {class: index < by.length ? "group" : "measure"}, by.length > 0 && index - by.length === barColumn && bar, cell)));
     };
-    return el("table", {class: "stats-table"}, el("thead", {}, el("tr", {}, by.map(({name}) => heading(name, false)), measures.map(({name}) => heading(name, true)))),
+    return el("table", {class: "stats-table"}, el("thead", {}, el("tr", {}, by.map((column) => heading(column, false)), measures.map((column) => heading(column, true)))),
         el("tbody", {}, rows.map(line)));
 }
 
-/** @type {(stats: Stats, context: Context, index: number) => HTMLElement} */
-function chart(stats, {text, from, to, zone, width, go, show}, index) {
-    const {name, unit, additive} = stats.measures[index], step = stats.step ?? 1;
-    const format = unit === "number" ? short : formats[unit];
-    const drawn = stats.rows.slice(0, seriesMax).map((row, place) => ({
-        name: row.by.map((value) => value || "(none)").join(", ") || name, color: `c${place}`, labels: {}, row,
-        // A plot has each value at the end of its step.
-        points: new Map((row.points ?? []).filter((point) => point[index + 1] !== null).map((point) => [Number(point[0]) + step, Number(point[index + 1])])),
+/** @type {(stats: Stats, context: Context) => HTMLElement} */
+function largeNumbers(stats, {text, show}) {
+    const {lines, compare} = parseClause(text), onclick = () => show(lines, {tab: "lines"});
+    const values = stats.rows[0].values.map((value, index) => withUnit(value, stats.measures[index].unit));
+    return el("div", {class: "stats-numbers"}, pairs(stats).map(([present, earlier]) =>
+        el("button", {type: "button", title: "Show the lines", onclick},
+            el("span", {}, stats.measures[present].name), el("b", {}, values[present]),
+            earlier && el("span", {}, `${compare} ago: ${values[earlier]}`))));
+}
+
+/** @type {(stats: Stats, context: Context, columns: number[]) => HTMLElement} the columns have one unit */
+function chart(stats, {text, from, to, zone, width, isPanel, go, show}, columns) {
+    const {unit, additive} = stats.measures[columns[0]], step = stats.step ?? 1;
+    const title = columns.map((index) => stats.measures[index].name).join(", ");
+    const drawn = stats.rows.slice(0, seriesMax).flatMap((row, place) => columns.map((index) => {
+        const {name, earlier} = stats.measures[index], isEarlier = earlier != null;
+        const group = groupTexts(stats, row).map((value) => value || "(none)").join(", ");
+        const ago = isEarlier ? parseClause(text).compare : "";
+        return {
+            row, labels: {}, overall: row.values[index], back: parseDuration(ago) ?? 0n,
+            name: group ? `${group}${ago && `, ${ago} ago`}` : name,
+            color: `c${group ? place : (earlier ?? index) % seriesMax}${isEarlier ? " dashed" : ""}`,
+            // A plot has each value at the end of its step.
+            points: new Map((row.points ?? []).filter((point) => point[index + 1] !== null).map((point) => [Number(point[0]) + step, Number(point[index + 1])])),
+        };
     }));
-    /** @type {(row: Row, range?: object) => void} */
-    const showLines = (row, range) => show(linesOfRow(text, stats, row.by), {tab: "lines", ...range});
-    const picture = plot(drawn, {
-        title: name, grid: gridOf(from, to, step), zone, width, height: 180, format, hasBars: additive, isStacked: additive, zoom: (from, to) => go({from, to}),
-        pick: (series, start, end) => showLines(/** @type {typeof drawn[0]} */ (series).row, {from: start > from ? start : from, to: end < to ? end : to}),
-    });
-    const keys = drawn.map((series) => {
-        const total = series.row.values[index];
-        return el("button", {type: "button", class: `key ${series.color}`, title: "Show the lines", onclick: () => showLines(series.row)},
-            el("i", {}), valueText(series.name), el("b", {}, total === null ? "–" : format(total)));
-    });
-    return el("figure", {class: "stats-chart"}, el("figcaption", {}, name), picture, el("div", {class: "legend"}, keys));
+    /** @type {(series: typeof drawn[0], start: bigint, end: bigint) => void} */
+    const showLines = ({row, back}, start, end) => show(linesOfRow(text, stats, row), {tab: "lines", from: start - back, to: end - back});
+    const hasBars = additive && columns.length === 1;
+    /** @type {import("../charts/plot.js").Options} */
+    const options = {
+        title, zone, width, hasBars, isStacked: hasBars, grid: gridOf(from, to, step), height: isPanel ? 180 : 280,
+        format: formats[unit] ?? short,
+        zoom: (from, to) => go({from, to}),
+        pick: (series, start, end) => showLines(/** @type {typeof drawn[0]} */ (series), start > from ? start : from, end < to ? end : to),
+    };
+    const keys = drawn.map((series) =>
+        el("button", {type: "button", class: `key ${series.color}`, title: "Show the lines", onclick: () => showLines(series, from, to)},
+            el("i", {}), valueText(series.name), el("b", {}, withUnit(series.overall, unit))));
+    const content = isPanel ? [plot(drawn, options), el("div", {class: "legend"}, keys)] : figure(drawn, unit, options);
+    return el("figure", {class: "stats-chart"}, el("figcaption", {}, title), content);
+}
+
+/** @type {(stats: Stats, context: Context) => HTMLElement[]} */
+function content(stats, context) {
+    const {by, measures, step} = stats;
+    if (step) {
+        const sharesAxis = !by.length && measures.every(({unit, additive}) => !additive && unit === measures[0].unit);
+        return (sharesAxis ? [pairs(stats).flat()] : pairs(stats)).map((columns) => chart(stats, context, columns));
+    }
+    if (!by.length) return [largeNumbers(stats, context)];
+    if (!isHistogram(stats)) return [table(stats, context)];
+    const bars = histogram(stats, context.width, (row) => context.show(linesOfRow(context.text, stats, row), {tab: "lines"}));
+    return context.isPanel && pairs(stats).length === 1 ? [bars] : [bars, table(stats, context)];
 }
 
 /** @type {(stats: Stats, context: Context) => HTMLElement[]} */
@@ -96,5 +151,5 @@ export function renderStats(stats, context) {
     if (!stats.rows.length) return [el("p", {class: "stats-note"}, "No data")];
     const shown = stats.step ? Math.min(seriesMax, stats.rows.length) : stats.rows.length;
     const note = shown < stats.groups ? [el("p", {class: "stats-note"}, `${number(shown)} of ${number(stats.groups)} groups`)] : [];
-    return [...stats.step ? stats.measures.map((_, index) => chart(stats, context, index)) : [table(stats, context)], ...note];
+    return [...content(stats, context), ...note];
 }

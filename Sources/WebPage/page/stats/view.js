@@ -1,7 +1,9 @@
 // The view of a search that ends in `| stats`: its result, below the controls that build it from the fields of its lines.
 import {byId, copy, el, menuKeys, notice, popUp, say} from "../common/dom.js";
 import {cell, quoted, save, serverFlags} from "../lines/export.js";
-import {clauseText, parseClause, splitStats, termNames} from "./clause.js";
+import {clauseText, errorRate, parseClause, splitStats} from "./clause.js";
+import {button, chartTools, showChart, stepMenu} from "../charts/figure.js";
+import {termName} from "../logql/plain.js";
 import {summarise, unitOf} from "../fields/fields.js";
 import {instantOf} from "../charts/plot.js";
 import {isPlain} from "../logql/query.js";
@@ -16,14 +18,13 @@ import {bytes, plural} from "../common/text.js";
  * @typedef {(changes: Partial<Clause>) => void} Change
  * @typedef {{name: string, isNumeric: boolean}} Field
  * @typedef {{app: {search: object}, editor: {text: string, remember: () => void}, record: () => void, show: (what: string) => void,
- *     showParts: (text: string) => void, arrived: () => void, query: (text: string, changes?: object) => void, go: (changes: object) => void}} Page
+ *     showParts: (text: string) => void, arrived: () => void, query: (text: string, changes?: object) => void, go: (changes: object) => void,
+ *     link: () => void}} Page
  */
 
 const sampleSize = 500;
 const numericFunctions = ["p50", "p95", "p99", "avg", "min", "max", "sum"];
-
-/** @type {(text: string, onclick: (event: Event) => unknown, more?: object) => HTMLElement} */
-const button = (text, onclick, more) => el("button", {type: "button", class: "small quiet", onclick, ...more}, text);
+const comparisons = {"": "nothing", "1d": "a day earlier", "1w": "a week earlier"};
 
 /**
  * The fields of the newest lines.
@@ -32,7 +33,7 @@ const button = (text, onclick, more) => el("button", {type: "button", class: "sm
  */
 async function sampleFields(query) {
     const fields = summarise(await read({query, ...shownRange(), limit: sampleSize}));
-    return fields.map((field) => ({name: field.name === "detected_level" ? "level" : termNames.get(field.name) ?? field.name, isNumeric: Boolean(unitOf(field))}));
+    return fields.map((field) => ({name: termName(field.name), isNumeric: Boolean(unitOf(field))}));
 }
 
 /**
@@ -62,7 +63,7 @@ function measureMenu({measures}, query, change) {
     const row = ({name, isNumeric}) => el("div", {class: "stats-field"}, el("span", {}, name),
         isNumeric && numericFunctions.map((each) => offer(each, `${each}(${name})`)), offer("distinct", `count_distinct(${name})`));
     return fieldMenu("Measure", query, (fields) => [
-        el("div", {class: "stats-field"}, el("span", {}, "lines"), offer("count", "count()")),
+        el("div", {class: "stats-field"}, el("span", {}, "lines"), offer("count", "count()"), offer("error rate", errorRate)),
         ...fields.sort((a, b) => Number(b.isNumeric) - Number(a.isNumeric)).map(row),
     ]);
 }
@@ -70,19 +71,30 @@ function measureMenu({measures}, query, change) {
 /** @type {(clause: Clause, stats: Stats, change: Change) => HTMLElement} */
 function builder(clause, stats, change) {
     const {measures, groups, time} = clause;
-    /** @type {(part: "measures" | "groups", names: {name: string}[]) => HTMLElement[]} */
+    /** @type {(part: "measures" | "groups" | "filters", names: {name: string}[]) => HTMLElement[]} */
     const chips = (part, names) => clause[part].map((text, index) => {
-        const remove = () => change({[part]: clause[part].filter((other) => other !== text), sort: names[index]?.name === stats.sort.name ? "" : clause.sort});
+        const name = names[index]?.name;
+        const remove = () => change({
+            filters: clause.filters.filter((filter) => !name || !filter.includes(name)),
+            sort: name === stats.sort.name ? "" : clause.sort,
+            [part]: clause[part].filter((other) => other !== text),
+        });
         const isLast = part === "measures" && measures.length === 1;
         return el("span", {class: "stats-chip"}, text, !isLast && button("×", remove, {"aria-label": `Remove: ${text}`, title: "Remove"}));
     });
-    const groupMenu = fieldMenu("Group", stats.logql, (fields) => fields.filter(({name}) => !groups.includes(name)).map(({name}) =>
+    /** @param {Field} field */
+    const groupsOf = ({name, isNumeric}) => (isNumeric && !stats.by.some(({bucket}) => bucket) ? [name, `bucket(${name})`] : [name]);
+    const groupMenu = fieldMenu("Group", stats.logql, (fields) => fields.flatMap(groupsOf).filter((name) => !groups.includes(name)).map((name) =>
         el("button", {type: "button", onclick: () => change({groups: [...groups, name]})}, name)));
     const limits = [...new Set([5, 10, 20, 100, stats.limit])].sort((a, b) => a - b);
     const limit = el("select", {onchange: () => change({limit: limit.value})}, limits.map((count) => el("option", {selected: count === stats.limit}, count)));
+    const periods = Object.entries({[clause.compare]: `${clause.compare} earlier`, ...comparisons}).sort();
+    const compare = el("select", {onchange: () => change({compare: compare.value})},
+        periods.map(([value, text]) => el("option", {value, selected: value === clause.compare}, text)));
     return el("div", {class: "stats-builder"},
         chips("measures", stats.measures), measureMenu(clause, stats.logql, change), el("span", {}, "by"), chips("groups", stats.by), groupMenu,
-        groups.length > 0 && el("label", {}, "Limit", limit),
+        clause.filters.length > 0 && el("span", {}, "where"), chips("filters", []),
+        groups.length > 0 && el("label", {}, "Limit", limit), el("label", {}, "Compare with", compare),
         el("div", {role: "group", "aria-label": "Result view"},
             button("Table", () => change({time: ""}), {"aria-pressed": !time}), button("Chart", () => change({time: time || "time()"}), {"aria-pressed": Boolean(time)})));
 }
@@ -95,19 +107,25 @@ function exportCSV({by, measures, rows, step}) {
 }
 
 /** @type {(text: string, stats: Stats, page: Page) => void} */
-function draw(text, stats, {query, go}) {
+function draw(text, stats, {query, go, link}) {
     const clause = parseClause(text), box = byId("chart"), {from, to} = shownRange();
     /** @type {Change} */
     const change = (changes) => query(clauseText({...clause, ...changes}));
     const context = {
-        text, from, to, zone: view.zone, width: Math.max(200, box.clientWidth - 28), go, show: query,
+        text, from, to, zone: view.zone, go, link, show: query,
         sort: (/** @type {string} */ name, /** @type {boolean} */ isDescending) => change({sort: `${name} ${isDescending ? "desc" : "asc"}`}),
     };
     const command = `logq query --from ${iso(from)} --to ${iso(to)}${serverFlags()} -- ${quoted(text)}`;
-    const tools = el("div", {class: "chart-tools"}, button("Show lines", () => query(clause.lines)), button("Export CSV", () => exportCSV(stats)),
-        button("Copy as a logq command", () => copy(command, "Command copied")));
+    const typedStep = clause.time.replace(/^\w+|[()\s]/g, "");
+    const tools = chartTools(context, {
+        step: stats.step ? stepMenu(typedStep, stats.step, (step) => change({time: `time(${step})`})) : null,
+        lines: () => query(clause.lines),
+        csv: () => exportCSV(stats),
+    });
+    tools.append(button("Copy as a logq command", () => copy(command, "Command copied")));
+    const head = el("div", {class: "stats-head"}, builder(clause, stats, change), tools);
     const focused = box.contains(document.activeElement) && document.activeElement?.textContent;
-    box.replaceChildren(el("div", {class: "stats"}, el("div", {class: "stats-head"}, builder(clause, stats, change), tools), el("div", {class: "stats-result"}, renderStats(stats, context))));
+    showChart((width) => [head, el("div", {class: "stats-result"}, renderStats(stats, {...context, width}))]);
     if (focused) Array.from(box.querySelectorAll("button, select"), (each) => /** @type {HTMLElement} */ (each)).find((each) => each.textContent === focused)?.focus();
 }
 

@@ -1,6 +1,8 @@
 // Previews an ingest rule that drops or samples the lines of a pattern, and offers it for the overrides file.
 import {incidental, send} from "../common/api.js";
+import {Check} from "../alerts/checks.js";
 import {copy, dialog, el} from "../common/dom.js";
+import {readers} from "./readers.js";
 import {bytes, number, plural} from "../common/text.js";
 
 /**
@@ -36,19 +38,26 @@ function effect({selected, saved, levels, examples, warnings = []}) {
 
 /** @param {{tenant: string, service: string, selector: string, ruleSelector: string, pattern: string}} lines `ruleSelector` spares warnings and errors */
 export function openRulePreview({tenant, service, selector, ruleSelector, pattern}) {
-    const rate = el("select", {}, choices.map(([value, text]) => el("option", {value}, text)));
-    const field = el("input", {placeholder: "trace_id", autocomplete: "off", autocapitalize: "off", spellcheck: "false", disabled: true});
-    const levels = el("select", {}, el("option", {value: "keep"}, "Keep them all"), el("option", {value: "reduce"}, "Reduce them too"));
+    const rate = el("select", {}, choices.map(([value, text]) => el("option", {value, selected: value === "0.1"}, text)));
+    const field = el("input", {placeholder: "trace_id", autocomplete: "off", autocapitalize: "off", spellcheck: "false"});
+    const levels = el("select", {onchange: () => checkReaders()}, el("option", {value: "keep"}, "Keep them all"), el("option", {value: "reduce"}, "Reduce them too"));
     const result = el("div", {class: "backtest", "aria-live": "polite"}), yaml = el("pre", {});
     const copyButton = el("button", {class: "strong"}, "Copy rule");
     let request = new AbortController(), timer = 0;
+    const affected = new Check();
+    const chosenSelector = () => (levels.value === "keep" ? ruleSelector : selector);
+
+    function checkReaders() {
+        affected.box.textContent = "Checking dashboards and rules…";
+        affected.run("dashboards and rules", (signal) => readers(tenant, chosenSelector(), signal));
+    }
 
     async function preview() {
         request.abort();
         request = new AbortController();
         const {signal} = request;
         const action = rate.value === "0" ? {action: "drop"} : {action: "sample", rate: rate.value, by: field.value.trim()};
-        const form = {name: ruleName(service, pattern), selector: levels.value === "keep" ? ruleSelector : selector, since: "24h", ...action};
+        const form = {name: ruleName(service, pattern), selector: chosenSelector(), since: "24h", ...action};
         result.replaceChildren(el("p", {}, "Loading…"));
         try {
             /** @type {Preview} */
@@ -77,14 +86,16 @@ export function openRulePreview({tenant, service, selector, ruleSelector, patter
     }
 
     function onclose() {
+        affected.stop();
         request.abort();
         clearTimeout(timer);
     }
 
-    const form = el("form", {class: "new-alert", onsubmit, oninput: () => schedule(typingMilliseconds)},
+    const form = el("form", {class: "alert-form", onsubmit, oninput: () => schedule(typingMilliseconds)},
         el("div", {class: "inputs"}, el("label", {}, "Action", rate), el("label", {}, "Keep together by field", field), el("label", {}, "Warnings and errors", levels)),
-        result, yaml,
+        affected.box, result, yaml,
         el("p", {}, "Nothing changes until you add the rule to the server's overrides file. It then applies to new lines."), copyButton);
     dialog("Reduce these lines", [form], onclose);
     schedule(0);
+    checkReaders();
 }

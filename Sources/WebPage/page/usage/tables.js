@@ -3,6 +3,7 @@ import {dialog, el, svg} from "../common/dom.js";
 import {address, auditTenant, view} from "../common/state.js";
 import {appendPattern, bytes, number, percent, plural} from "../common/text.js";
 import {lasting, nowNanoseconds, second, spoken} from "../common/time.js";
+import {termName} from "../logql/plain.js";
 import {openRulePreview} from "./rule.js";
 
 /**
@@ -85,7 +86,7 @@ export class Tables {
         const figures = (/** @type {Amounts} */ item) =>
             [number(item.lines), bytes(item.bytes), bytes(item.storedBytes), bar(item[measure] / (total[measure] || 1))];
         const query = (/** @type {Row} */ {value}) => (value ? `{${by}=${JSON.stringify(value)}}` : undefined);
-        return table([by ?? "Tenant", "Raw per day", "Lines", "Raw", "Stored", total.storedBytes ? "Share of stored" : "Share of raw", "Last queried"], [
+        return table([termName(by ?? "Tenant"), "Raw per day", "Lines", "Raw", "Stored", total.storedBytes ? "Share of stored" : "Share of raw", "Last queried"], [
             ...rows.map((item) => row(this.#title(item, query(item)), perDay(this.#name(item), days, item), ...figures(item), lastQueried(item.lastQueried))),
             ...(other ? [row(plural(other.rows, "smaller row"), "", ...figures(other), "")] : []),
         ]);
@@ -123,7 +124,7 @@ export class Tables {
 
     /** @type {(by: string, services: Service[]) => HTMLElement} */
     unqueried(by, services) {
-        return table([by, "Lines", "Raw", "Stored", "Last queried"], services.map((service) =>
+        return table([termName(by), "Lines", "Raw", "Stored", "Last queried"], services.map((service) =>
             row(this.#title(service), number(service.lines), bytes(service.bytes), bytes(service.storedBytes), lastQueried(service.lastQueried))));
     }
 }

@@ -1,6 +1,7 @@
 // The usage page: what tenants and services ingest and store, and what could be saved.
 import {getJSON, send} from "../common/api.js";
 import {byId, el} from "../common/dom.js";
+import {termName} from "../logql/plain.js";
 import {view} from "../common/state.js";
 import {loadStyles} from "../common/styles.js";
 import {bytes, number} from "../common/text.js";
@@ -55,7 +56,7 @@ function overview(usage, tables) {
         el("div", {class: "figures"}, el("dl", {},
             figure("Lines", number(total.lines), `${usage.days[0]} to ${usage.days.at(-1)}, UTC`), figure("Raw", bytes(total.bytes), "before compression"),
             figure("Stored", bytes(total.storedBytes), "compressed; new lines count once they are flushed"))),
-        section(`By ${usage.by ?? "tenant"}`, rows.length ? `Stored bytes are estimated where rows share segments. ${trackedSince(usage.trackedSince)}` : "No logs in this period.",
+        section(`By ${termName(usage.by ?? "tenant")}`, rows.length ? `Stored bytes are estimated where rows share segments. ${trackedSince(usage.trackedSince)}` : "No logs in this period.",
             rows.length > 0 && tables.amounts(usage)),
         tenants.length > 0 && section("Quotas", limited.length ? "A self-alert fires at 80%." : "No daily quota or size limit is set.", limited.length > 0 && tables.quotas(limited)),
         tenants.length > 0 && section("Ingest rules", hasRules ? "They apply to new lines, in this order." : "No ingest rule is active.", hasRules && tables.rules(tenants)),
@@ -105,7 +106,7 @@ export async function showUsage({hasTenants, signal, go}) {
     const usage = await get("", {start: `${start}`, end: `${now}`, ...(by !== byTenant && {by})}, signal);
     const [largest, unused] = [1, 2].map(() => el("div", {}, el("p", {}, "Loading…")));
     page.replaceChildren(el("div", {}, bar, warnings(usage), overview(usage, tables),
-        section("Largest patterns", `The kinds of lines that take the most space since yesterday, by ${label}. Estimated from a sample.`, largest),
+        section("Largest patterns", `The kinds of lines that take the most space since yesterday, by ${termName(label)}. Estimated from a sample.`, largest),
         section(`Not queried in ${unqueriedDays} days`, "Logs that are stored, but that nobody reads. They may be worth dropping or sampling. Browsing all services at once does not count.", unused)));
     byId("result").classList.remove("stale");
     await Promise.all([fill(largest, signal, () => patterns(label, tables, signal)), fill(unused, signal, () => unqueried(label, tables, signal))]);

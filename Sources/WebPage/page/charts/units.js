@@ -1,0 +1,55 @@
+// Units of numbers, under the names that Grafana has for them.
+import {tokens} from "../logql/query.js";
+import {bytes, number, percent, short} from "../common/text.js";
+
+/** @type {[number, string][]} */
+const timeUnits = [[3600, "h"], [60, "min"], [1, "s"], [1e-3, "ms"], [1e-6, "µs"], [1e-9, "ns"]];
+const suffixes = {
+    ms: /_(ms|msec|millis|milliseconds)$/,
+    µs: /_(us|usec|micros|microseconds)$/,
+    ns: /_(ns|nanos|nanoseconds)$/,
+    s: /_(s|secs?|seconds)$/,
+    bytes: /_bytes(_|$)/,
+};
+
+/** @param {number} value */
+function seconds(value) {
+    const [size, name] = timeUnits.find(([least]) => Math.abs(value) >= least) ?? [1, "s"];
+    return `${number(Number((value / size).toPrecision(3)))} ${name}`;
+}
+
+/** @type {Record<string, (value: number) => string>} */
+export const formats = {
+    bytes,
+    s: seconds,
+    ms: (value) => seconds(value / 1e3),
+    µs: (value) => seconds(value / 1e6),
+    ns: (value) => seconds(value / 1e9),
+    percent: (value) => percent(value / 100),
+    percentunit: (value) => `${number(value * 100)}%`,
+    Bps: (value) => `${bytes(value)}/s`,
+    cps: (value) => `${short(value)}/s`,
+};
+
+/** @type {(value: number | null | undefined, unit?: string) => string} */
+export function withUnit(value, unit = "") {
+    if (!Number.isFinite(value)) return "–";
+    return (Object.hasOwn(formats, unit) ? formats[unit] : number)(Number(value));
+}
+
+/** @type {(name: string) => string} "ms" for `duration_ms` and `tookMs`; empty without a unit */
+export function unitInName(name) {
+    const words = `_${name}`.replace(/[.-]|(?<=[a-z])(?=[A-Z])/g, "_").toLowerCase();
+    if (words.includes("_per_")) return "";
+    return Object.entries(suffixes).find(([, suffix]) => suffix.test(words))?.[0] ?? "";
+}
+
+/** @type {(query: string) => string} the unit of a metric query; empty unless it is certain */
+export function unitOfQuery(query) {
+    const code = tokens(query).filter(({kind}) => kind === "word" || kind === "sign").map(({text}) => text).join(" ");
+    const changesUnit = /[*/%^]|\{.*\{|\b(count|bool|rate|rate_counter|stdvar\w*|absent_over_time)\b/.test(code);
+    if (changesUnit) return "";
+    if (code.includes("bytes_rate (")) return "Bps";
+    if (code.includes("bytes_over_time (")) return "bytes";
+    return code.includes("unwrap duration (") ? "s" : unitInName(/unwrap (\w+)/.exec(code)?.[1] ?? "");
+}

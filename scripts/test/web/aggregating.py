@@ -81,7 +81,7 @@ def ten_slowest(web):
             page.locator("#fields summary", has_text=re.compile("^took")).click,
             page.get_by_role("button", name="Top 10 by route").click,
             page.get_by_role("button", name="Add to dashboard").click,
-            page.get_by_role("button", name=target).click,
+            page.locator("[popover]").get_by_role("button", name=target).click,
         ]
         assert len(actions) <= 6
         for action in actions[:-3]:

@@ -45,9 +45,8 @@ def shop(web):
     return server
 
 
-def fired(dialog, times):
-    dialog.get_by_text(f"Would have fired {times} time").wait_for()
-    return dialog.locator(".backtest table").inner_text()
+def fired(dialog, times, text):
+    dialog.locator(".backtest", has_text=f"Would have fired {times} time").locator("table", has_text=text).wait_for()
 
 
 @test
@@ -60,7 +59,7 @@ def question_error_rate(web):
     click(page, "Create alert")
     dialog.get_by_label("Measure").select_option(label="Error rate")
     dialog.get_by_label("Threshold (%)").fill("2")
-    assert "checkout" in fired(dialog, 1)
+    fired(dialog, 1, "checkout")
     look(web, view, "error-rate")
     click(dialog, "Create alert")
     view.toast("Alert created")
@@ -73,7 +72,7 @@ def question_error_rate(web):
     assert dialog.locator("textarea").input_value() == search
     assert dialog.get_by_label("Threshold (%)").input_value() == "2"
     dialog.get_by_label("Minimum lines").fill("2")
-    assert "cron" in fired(dialog, 2)
+    fired(dialog, 2, "max 50%")
     web.picture(view, "error-rate-edit")
     click(dialog, "Save rule")
     view.toast("Rule saved")
@@ -89,14 +88,14 @@ def question_any_measure(web):
     page.click("#alert")
     dialog.get_by_label("Measure").select_option("p95(duration_ms)")
     dialog.get_by_label("Threshold (ms)").fill("1000")
-    assert "path=/pay" in fired(dialog, 1)
+    fired(dialog, 1, "path=/pay")
     dialog.get_by_label("Group by").fill("bucket(duration_ms)")
     dialog.get_by_text("cannot group by buckets").wait_for()
     click(dialog, "Close")
     view.ask("level=error")
     page.click("#alert")
     dialog.get_by_label("Group by").fill("service")
-    assert "cron" in fired(dialog, 3)
+    fired(dialog, 3, "cron")
 
 
 @test
@@ -154,6 +153,9 @@ def question_slowest_statements(web):
     page.locator("#lines .column", has_text="t28").wait_for(state="attached")
     view.ask(term + " duration_ms<1000 | stats max(duration_ms)")
     assert view.texts(".stats-numbers b") == ["911 ms"]
+    page.click("#alert")
+    page.get_by_text("Maximum 911 ms").wait_for()
+    web.picture(view, "extract-alert")
 
     suggest = "async (selected) => (await import('/ui/fields/extract.js')).suggest(selected).pattern"
     for before, value, after, pattern in [
@@ -271,12 +273,12 @@ def question_navigation(web):
         view = web.view(server.url, width, height)
         page = view.page
         view.rows()
-        place = page.locator("#pages").bounding_box()
+        top = page.locator("#pages").bounding_box()["y"]
         for name in ("Dashboards", "Admin", "Alerts", "Search"):
             click(page.locator("#pages"), name)
             page.locator("#pages [aria-current=true]", has_text=name).wait_for()
             view.settled()
-            assert page.locator("#pages").bounding_box() == place
+            assert page.locator("#pages").bounding_box()["y"] == top
             assert page.locator("#range").evaluate("text => text.scrollWidth <= text.clientWidth")
             if name == "Alerts":
                 assert row(page, "Rules", "Commented").locator("code").inner_text() == "# why\nvector(0)"

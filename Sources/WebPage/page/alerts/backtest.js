@@ -61,7 +61,7 @@ export class Backtest {
             const failure = episodes.find((/** @type {Episode} */ {error}) => error)?.error;
             if (failure) throw new Error(failure);
             this.#cached = {key, curves};
-            this.box.replaceChildren(...this.#chart(condition, curves, episodes), ...this.#episodes(episodes));
+            this.box.replaceChildren(...this.#chart(condition, curves, episodes), ...this.#episodes(episodes, condition.measure?.unit));
         } catch (error) {
             if (!signal.aborted) this.fail(/** @type {Error} */ (error));
         }
@@ -75,10 +75,11 @@ export class Backtest {
         });
     }
 
-    /** @param {Episode[]} episodes */
-    #episodes(episodes) {
+    /** @type {(episodes: Episode[], unit?: string) => HTMLElement[]} */
+    #episodes(episodes, unit) {
+        const latest = episodes.slice(-episodesListed).map((episode) => ({...episode, unit}));
         const listed = episodes.length > episodesListed ? `; the last ${episodesListed} are listed` : "";
         const summary = episodes.length ? `Would have fired ${plural(episodes.length, "time")}${listed}.` : "Would not have fired.";
-        return [el("p", {class: "summary", role: "status"}, summary), episodeTable(episodes.slice(-episodesListed), this.zone)];
+        return [el("p", {class: "summary", role: "status"}, summary), episodeTable(latest, this.zone)];
     }
 }

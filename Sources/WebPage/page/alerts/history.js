@@ -2,12 +2,12 @@
 import {get, instant, labelText, styles} from "./api.js";
 import {incidental, postJSON} from "../common/api.js";
 import {byId, el} from "../common/dom.js";
-import {number} from "../common/text.js";
+import {withUnit} from "../charts/units.js";
 import {lasting, nowNanoseconds, second, spoken} from "../common/time.js";
 
 /**
  * @typedef {{labels: import("./api.js").Labels, start: bigint | string, end: bigint | string | null, name?: string, namespace?: string,
- *     group?: string, max?: number | null, isEndUnknown?: boolean}} Episode without an end, it was still firing
+ *     group?: string, max?: number | null, unit?: string, isEndUnknown?: boolean}} Episode without an end, it was still firing
  */
 
 const changesMax = 2000, marksNamed = 5;
@@ -78,10 +78,10 @@ export function withCurrent(episodes, alerts, from, to) {
  * The newest first.
  * @type {(episodes: Episode[], zone: string, openEnd?: string) => HTMLElement}
  */
-export const episodeTable = (episodes, zone, openEnd = "still firing") => el("table", {class: "episodes"}, el("tbody", {}, [...episodes].reverse().map(({name, labels, start, end, max, isEndUnknown}) =>
+export const episodeTable = (episodes, zone, openEnd = "still firing") => el("table", {class: "episodes"}, el("tbody", {}, [...episodes].reverse().map(({name, labels, start, end, max, unit, isEndUnknown}) =>
     el("tr", {},
         el("th", {scope: "row"}, spoken(BigInt(start), zone), name && el("b", {}, name), el("small", {}, labelText(labels))),
-        el("td", {}, isEndUnknown ? "end unknown" : end ? `for ${lasting(BigInt(end) - BigInt(start))}` : openEnd), max != null && el("td", {}, `max ${number(max)}`)))));
+        el("td", {}, isEndUnknown ? "end unknown" : end ? `for ${lasting(BigInt(end) - BigInt(start))}` : openEnd), max != null && el("td", {}, `max ${withUnit(max, unit)}`)))));
 
 /**
  * Draws a line above the histogram while alerts were firing, and a flag where they began.

@@ -40,7 +40,7 @@ export class MeasureInputs {
      * @param {string[]} numericFields
      */
     constructor(first, numericFields) {
-        const rows = Math.min(6, Math.ceil(first.search.length / 80) + 1);
+        const rows = Math.min(6, Math.floor(first.search.length / 80) + 2);
         this.#offers = [...titles.keys(), ...numericFields.map((name) => `p95(${name})`)];
         this.search = el("textarea", {rows, spellcheck: "false", placeholder: "all lines", oninput: () => this.#read()}, first.search);
         this.measure = el("select", {oninput: () => this.#chooseMeasure()});

@@ -100,7 +100,8 @@ export async function openExtract(selected, show) {
         }, preview);
     };
     const form = el("form", {class: "alert-form", onsubmit, oninput: preview},
-        el("div", {class: "inputs"}, el("label", {}, "Name", name), el("label", {class: "wide"}, "Pattern", pattern)),
+        el("div", {class: "inputs"}, el("label", {}, "Name", name)),
+        el("div", {class: "inputs"}, el("label", {}, "Pattern", pattern)),
         el("p", {}, "The search keeps the lines that fit. <_> skips any text."), examples.box,
         el("div", {class: "confirm"}, el("button", {class: "strong"}, "Add field"), sort));
     const box = dialog("Extract field", [form], () => examples.stop());

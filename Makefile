@@ -47,7 +47,7 @@ PYTHON       = scripts/setup/python
 ACCIDENTS := scripts/setup/python -m accidents
 
 .DEFAULT_GOAL := help
-.PHONY: help run test build quick lint server build-tests test-all test-rest test-long web-test shipping-test kubernetes-test
+.PHONY: help run test build quick lint server build-tests test-all test-rest test-long web-test shipping-test kubernetes-test stack-test
 .PHONY: conformance cluster-conformance samples faults crash cluster-crash accidents accidents-safeguards upgrade-test
 .PHONY: soak cluster-soak streams tenants sanitize fuzz bench latency steady install package package-test logship lambda references man dashboards clean
 
@@ -129,6 +129,13 @@ shipping-test:    ## test logship with rotations, outages, reloads, kills and a 
 
 kubernetes-test: build ## test logship's discovery against kube-apiserver and etcd, installed with micromamba
 	@$(MAKE) stage-kubernetes
+
+stack-test: build ## test the AWS deploy command's failures, and the instance's start-up in an isolated root; needs root [ONLY=word]
+	@scripts/setup/system-packages bundle stack
+	@scripts/setup/venv .venv-provider requirements-provider.txt >/dev/null
+	@SIGYN_BINARIES=$(BINARIES) PYTHONPATH=scripts/lib:scripts/test AWS_EC2_METADATA_DISABLED=true PYTHONWARNINGS=ignore \
+	  $(TIMED) stack unshare --net sh -c 'ip link set lo up && exec "$$@"' sh \
+	  "$$(scripts/setup/test-servers)/python3" -m unittest -v $(if $(ONLY),-k $(ONLY)) aws_stack.lifecycle
 
 sanitize:         ## run library tests under AddressSanitizer and ThreadSanitizer [SANITIZER=address|thread ONLY=regex]
 	@scripts/setup/system-packages build tests

@@ -48,6 +48,9 @@ jobs:
           make crash ROUNDS=1000
           make crash ROUNDS=200 STORE=s3
           make cluster-crash ROUNDS=200
+      - name: AWS stacks
+        if: github.event_name != 'pull_request' && !cancelled()
+        run: make stack-test
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

@@ -17,9 +17,16 @@ Parameters:
     Description: The ECR repository, in this account and region, with the image of the Dockerfile.
   ImageTag:
     Type: String
+    Default: ""
+    Description: The tag of that image; empty runs the package at PackagePrefix on Amazon Linux's public image.
+  PackagePrefix:
+    Type: String
+    Default: ""
+    Description: The prefix in CodeBucket to which packaging/aws/deploy has uploaded the programs.
   CodeBucket:
     Type: String
-    Description: The bucket with the output of `make lambda`.
+    Default: ""
+    Description: The bucket with the package, or with the function's archive.
   CodeKey:
     Type: String
     Default: logship-lambda.zip
@@ -65,6 +72,22 @@ Parameters:
     Type: String
     Default: ""
     Description: A Secrets Manager secret whose text is a receivers file, for PagerDuty, chats and routing (docs/how-to/on-call.md).
+  ConfigSecretArn:
+    Type: String
+    Default: ""
+    Description: The same for sigyn.yaml. The settings that this stack makes take precedence.
+  OverridesSecretArn:
+    Type: String
+    Default: ""
+    Description: The same for an overrides file.
+  CredentialsSecretArn:
+    Type: String
+    Default: ""
+    Description: The same for a credentials file with a block list, to which the stack's tokens are added.
+  DataBucket:
+    Type: String
+    Default: ""
+    Description: The bucket of an earlier stack, whose logs this one takes over; empty creates one. Never change it.
   AlertEmail:
     Type: String
     Default: ""
@@ -77,15 +100,35 @@ Parameters:
   NodeCount:
     Type: Number
     Default: 2
-    MinValue: 1
+    MinValue: 0
   NodeCpu:
     Type: String
     Default: "1024"
   NodeMemory:
     Type: String
     Default: "4096"
+  WalObjectInterval:
+    Type: String
+    Default: 250ms
+    AllowedPattern: '[1-9][0-9]*m?s'
+    Description: The setting wal.object_interval. A longer one costs fewer S3 requests, and makes busy clients wait longer.
+  EnableTunnel:
+    Type: String
+    Default: "false"
+    AllowedValues: ["true", "false"]
+    Description: Enables ECS Exec, through which `deploy ui` reaches the web UI from outside the VPC.
 
 Rules:
+  NodesNeedPrograms:
+    RuleCondition: !Equals [!Ref ImageTag, ""]
+    Assertions:
+      - Assert: !Not [!Equals [!Ref PackagePrefix, ""]]
+        AssertDescription: Set ImageTag, or use packaging/aws/deploy.
+  CodeNeedsBucket:
+    RuleCondition: !Equals [!Ref CodeBucket, ""]
+    Assertions:
+      - Assert: !And [!Equals [!Ref AlbLogBucket, ""], !Equals [!Ref CloudFrontLogBucket, ""], !Equals [!Ref PackagePrefix, ""]]
+        AssertDescription: AlbLogBucket, CloudFrontLogBucket and PackagePrefix need CodeBucket.
   CertificateNeedsName:
     RuleCondition: !Not [!Equals [!Ref CertificateArn, ""]]
     Assertions:
@@ -94,6 +137,11 @@ Rules:
 
 Conditions:
   HasReceivers: !Not [!Equals [!Ref ReceiversSecretArn, ""]]
+  HasConfig: !Not [!Equals [!Ref ConfigSecretArn, ""]]
+  HasOverrides: !Not [!Equals [!Ref OverridesSecretArn, ""]]
+  HasCredentials: !Not [!Equals [!Ref CredentialsSecretArn, ""]]
+  CreatesBucket: !Equals [!Ref DataBucket, ""]
+  KeepsForever: !Equals [!Ref RetentionPeriod, "0"]
   HasAlbLogs: !Not [!Equals [!Ref AlbLogBucket, ""]]
   HasCloudFrontLogs: !Not [!Equals [!Ref CloudFrontLogBucket, ""]]
   HasLogBuckets: !Or [!Not [!Equals [!Ref AlbLogBucket, ""]], !Not [!Equals [!Ref CloudFrontLogBucket, ""]]]
@@ -102,12 +150,15 @@ Conditions:
   HasCertificate: !Not [!Equals [!Ref CertificateArn, ""]]
   HasEmail: !Not [!Equals [!Ref AlertEmail, ""]]
   HasMetrics: !Not [!Equals [!Ref CloudWatchMetrics, ""]]
+  HasTunnel: !Equals [!Ref EnableTunnel, "true"]
+  RunsPackage: !Equals [!Ref ImageTag, ""]
   IsArm: !Equals [!Ref Architecture, arm64]
 
 Resources:
   # Data. Both survive the deletion of the stack.
   Bucket:
     Type: AWS::S3::Bucket
+    Condition: CreatesBucket
     DeletionPolicy: Retain
     UpdateReplacePolicy: Retain
     Properties:
@@ -128,6 +179,7 @@ Resources:
             AbortIncompleteMultipartUpload: {DaysAfterInitiation: 1}
   BucketPolicy:
     Type: AWS::S3::BucketPolicy
+    Condition: CreatesBucket
     DeletionPolicy: Retain
     UpdateReplacePolicy: Retain
     Properties:
@@ -236,6 +288,9 @@ Resources:
   # Nodes.
   NodeLogs:
     Type: AWS::Logs::LogGroup
+    # After a rollback, it has the cause.
+    DeletionPolicy: Retain
+    UpdateReplacePolicy: Retain
     Properties: {RetentionInDays: 30}
   ExecutionRole:
     Type: AWS::IAM::Role
@@ -255,9 +310,18 @@ Resources:
                 Resource: !Sub "arn:${AWS::Partition}:ecr:${AWS::Region}:${AWS::AccountId}:repository/${ImageRepository}"
               - {Effect: Allow, Action: ["logs:CreateLogStream", "logs:PutLogEvents"], Resource: !GetAtt NodeLogs.Arn}
               - {Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: [!Ref PushToken, !Ref ReadToken, !Ref AdminToken]}
+              # During an upgrade, a task of the previous release needs its own files.
+              - Effect: Allow
+                Action: secretsmanager:GetSecretValue
+                Resource: !Sub "arn:${AWS::Partition}:secretsmanager:${AWS::Region}:${AWS::AccountId}:secret:sigyn-deploy/${AWS::StackName}/*"
               - !If [HasReceivers, {Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: !Ref ReceiversSecretArn}, !Ref AWS::NoValue]
+              - !If [HasConfig, {Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: !Ref ConfigSecretArn}, !Ref AWS::NoValue]
+              - !If [HasOverrides, {Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: !Ref OverridesSecretArn}, !Ref AWS::NoValue]
+              - !If [HasCredentials, {Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: !Ref CredentialsSecretArn}, !Ref AWS::NoValue]
   NodeRole:
     Type: AWS::IAM::Role
+    # The rule CodeNeedsBucket excludes an empty CodeBucket.
+    Metadata: {cfn-lint: {config: {ignore_checks: [W1031]}}}
     Properties:
       AssumeRolePolicyDocument:
         Version: "2012-10-17"
@@ -267,10 +331,12 @@ Resources:
           PolicyDocument:
             Version: "2012-10-17"
             Statement:
-              - {Effect: Allow, Action: "s3:ListBucket", Resource: !GetAtt Bucket.Arn}
+              - Effect: Allow
+                Action: s3:ListBucket
+                Resource: !If [CreatesBucket, !GetAtt Bucket.Arn, !Sub "arn:${AWS::Partition}:s3:::${DataBucket}"]
               - Effect: Allow
                 Action: [s3:GetObject, s3:PutObject, s3:DeleteObject, s3:AbortMultipartUpload]
-                Resource: !Sub "${Bucket.Arn}/sigyn/*"
+                Resource: !If [CreatesBucket, !Sub "${Bucket.Arn}/sigyn/*", !Sub "arn:${AWS::Partition}:s3:::${DataBucket}/sigyn/*"]
               - Effect: Allow
                 Action: [dynamodb:GetItem, dynamodb:PutItem, dynamodb:Query, dynamodb:BatchWriteItem]
                 Resource: !GetAtt Table.Arn
@@ -278,6 +344,21 @@ Resources:
               - !If
                 - HasKey
                 - {Effect: Allow, Action: ["kms:GenerateDataKey", "kms:Decrypt"], Resource: !Ref KmsKeyArn}
+                - !Ref AWS::NoValue
+              - !If
+                - RunsPackage
+                - Effect: Allow
+                  Action: [s3:GetObject, s3:ListBucket]
+                  Resource:
+                    - !Sub "arn:${AWS::Partition}:s3:::${CodeBucket}"
+                    - !Sub "arn:${AWS::Partition}:s3:::${CodeBucket}/${AWS::StackName}/*"
+                - !Ref AWS::NoValue
+              - !If
+                - HasTunnel
+                - Effect: Allow
+                  Action: [ssmmessages:CreateControlChannel, ssmmessages:CreateDataChannel,
+                           ssmmessages:OpenControlChannel, ssmmessages:OpenDataChannel]
+                  Resource: "*"
                 - !Ref AWS::NoValue
   Cluster:
     Type: AWS::ECS::Cluster
@@ -291,9 +372,16 @@ Resources:
       Memory: !Ref NodeMemory
       TaskRoleArn: !GetAtt NodeRole.Arn
       ExecutionRoleArn: !GetAtt ExecutionRole.Arn
+      Volumes: !If [RunsPackage, [{Name: programs}, {Name: data}], !Ref AWS::NoValue]
       ContainerDefinitions:
         - Name: sigyn
-          Image: !Sub "${AWS::AccountId}.dkr.ecr.${AWS::Region}.${AWS::URLSuffix}/${ImageRepository}:${ImageTag}"
+          Image: !If
+            - RunsPackage
+            - public.ecr.aws/amazonlinux/amazonlinux:2023
+            - !Sub "${AWS::AccountId}.dkr.ecr.${AWS::Region}.${AWS::URLSuffix}/${ImageRepository}:${ImageTag}"
+          User: !If [RunsPackage, "310", !Ref AWS::NoValue]
+          DependsOn: !If [RunsPackage, [{ContainerName: download, Condition: SUCCESS}], !Ref AWS::NoValue]
+          VolumesFrom: !If [RunsPackage, [{SourceContainer: download}], !Ref AWS::NoValue]
           # A limit on the container itself, so that the server finds it in its cgroup.
           Memory: !Ref NodeMemory
           PortMappings: [{ContainerPort: 3100}, {ContainerPort: 3101}]
@@ -302,32 +390,44 @@ Resources:
             - sh
             - -ec
             - |
-              credential() { echo "- {token: $1, token_sha256: '$(printf %s "$2" | sha256sum | cut -c1-64)', rights: [$3]}"; }
+              PATH=$PATH:/opt/sigyn
+              umask 077
+              cd "$(dirname "$SIGYN_AUTH_CREDENTIALS_FILE")"
+              indent=$(printf '%s\n' "$CREDENTIALS" | sed -n 's/^\( *\)- .*/\1/p' | head -n 1)
+              credential() { echo "$indent- {token: $1, token_sha256: '$(printf %s "$2" | sha256sum | cut -c1-64)', rights: [$3]}"; }
               {
-                echo credentials:
+                printf '%s\n' "${CREDENTIALS:-credentials:}"
                 credential push "$PUSH_TOKEN" push
                 credential read "$READ_TOKEN" read,rules,metrics
                 credential admin "$ADMIN_TOKEN" admin
               } > "$SIGYN_AUTH_CREDENTIALS_FILE"
               if [ -n "$RECEIVERS" ]; then
-                export SIGYN_RULER_RECEIVERS_FILE="$(dirname "$SIGYN_AUTH_CREDENTIALS_FILE")/receivers.yaml"
-                (umask 077; printf %s "$RECEIVERS" > "$SIGYN_RULER_RECEIVERS_FILE")
+                printf '%s\n' "$RECEIVERS" > receivers.yaml
+                export SIGYN_RULER_RECEIVERS_FILE="$PWD/receivers.yaml"
               fi
-              unset PUSH_TOKEN READ_TOKEN ADMIN_TOKEN RECEIVERS
-              exec sigyn serve
-          Secrets: !If
-            - HasReceivers
-            - - {Name: PUSH_TOKEN, ValueFrom: !Ref PushToken}
-              - {Name: READ_TOKEN, ValueFrom: !Ref ReadToken}
-              - {Name: ADMIN_TOKEN, ValueFrom: !Ref AdminToken}
-              - {Name: RECEIVERS, ValueFrom: !Ref ReceiversSecretArn}
-            - - {Name: PUSH_TOKEN, ValueFrom: !Ref PushToken}
-              - {Name: READ_TOKEN, ValueFrom: !Ref ReadToken}
-              - {Name: ADMIN_TOKEN, ValueFrom: !Ref AdminToken}
+              if [ -n "$OVERRIDES" ]; then
+                printf '%s\n' "$OVERRIDES" > overrides.yaml
+                export SIGYN_LIMITS_PER_TENANT_OVERRIDE_CONFIG="$PWD/overrides.yaml"
+              fi
+              printf '%s\n' "$CONFIG" > sigyn.yaml
+              unset PUSH_TOKEN READ_TOKEN ADMIN_TOKEN RECEIVERS CONFIG OVERRIDES CREDENTIALS
+              exec sigyn serve --config sigyn.yaml
+          Secrets:
+            - {Name: PUSH_TOKEN, ValueFrom: !Ref PushToken}
+            - {Name: READ_TOKEN, ValueFrom: !Ref ReadToken}
+            - {Name: ADMIN_TOKEN, ValueFrom: !Ref AdminToken}
+            - !If [HasReceivers, {Name: RECEIVERS, ValueFrom: !Ref ReceiversSecretArn}, !Ref AWS::NoValue]
+            - !If [HasConfig, {Name: CONFIG, ValueFrom: !Ref ConfigSecretArn}, !Ref AWS::NoValue]
+            - !If [HasOverrides, {Name: OVERRIDES, ValueFrom: !Ref OverridesSecretArn}, !Ref AWS::NoValue]
+            - !If [HasCredentials, {Name: CREDENTIALS, ValueFrom: !Ref CredentialsSecretArn}, !Ref AWS::NoValue]
           Environment:
             - {Name: AWS_REGION, Value: !Ref AWS::Region}
             - {Name: SIGYN_AUTH_CREDENTIALS_FILE, Value: /var/lib/sigyn/credentials.yaml}
-            - {Name: SIGYN_STORAGE_STORE, Value: !Sub "s3://${Bucket}/sigyn"}
+            - {Name: SIGYN_SERVER_LISTEN, Value: "0.0.0.0:3100"}
+            - {Name: SIGYN_STORAGE_DIRECTORY, Value: /var/lib/sigyn}
+            - {Name: SIGYN_STORAGE_STORE, Value: !If [CreatesBucket, !Sub "s3://${Bucket}/sigyn", !Sub "s3://${DataBucket}/sigyn"]}
+            - {Name: SIGYN_WAL_OBJECT_INTERVAL, Value: !Ref WalObjectInterval}
+            - {Name: SIGYN_LIMITS_REJECT_OLD_SAMPLES_MAX_AGE, Value: !If [KeepsForever, 3650d, !Ref RetentionPeriod]}
             - {Name: SIGYN_STORAGE_HEAD_MAX, Value: 32MiB}
             - {Name: SIGYN_STORAGE_HEAD_AGE_MAX, Value: 2m}
             - {Name: SIGYN_CATALOG_STORE, Value: !Sub "dynamodb://${Table}/sigyn"}
@@ -335,13 +435,29 @@ Resources:
             - {Name: SIGYN_S3_KMS_KEY_ID, Value: !Ref KmsKeyArn}
             - {Name: SIGYN_S3_STORAGE_CLASS, Value: !Ref StorageClass}
             - {Name: SIGYN_RETENTION_PERIOD, Value: !Ref RetentionPeriod}
-            - {Name: SIGYN_RULER_DIRECTORY, Value: /usr/share/sigyn/rules}
+            - {Name: SIGYN_RULER_DIRECTORY, Value: !If [RunsPackage, /opt/sigyn/rules, /usr/share/sigyn/rules]}
             - {Name: SIGYN_RULER_SNS_TOPIC_ARN, Value: !Ref Topic}
             - Name: SIGYN_RULER_EXTERNAL_URL
               Value: !If [HasCertificate, !Sub "https://${DomainName}", !Sub "http://${Balancer.DNSName}"]
           LogConfiguration:
             LogDriver: awslogs
             Options: {awslogs-group: !Ref NodeLogs, awslogs-region: !Ref AWS::Region, awslogs-stream-prefix: sigyn}
+        - !If
+          - RunsPackage
+          - Name: download
+            Image: public.ecr.aws/aws-cli/aws-cli:latest
+            Essential: false
+            MountPoints: [{SourceVolume: programs, ContainerPath: /opt/sigyn}, {SourceVolume: data, ContainerPath: /var/lib/sigyn}]
+            EntryPoint: [sh, -ec]
+            Command:
+              - !Sub |
+                aws s3 cp --recursive --only-show-errors s3://${CodeBucket}/${PackagePrefix}/ /opt/sigyn
+                chmod -R a+rx /opt/sigyn
+                chown 310 /var/lib/sigyn
+            LogConfiguration:
+              LogDriver: awslogs
+              Options: {awslogs-group: !Ref NodeLogs, awslogs-region: !Ref AWS::Region, awslogs-stream-prefix: download}
+          - !Ref AWS::NoValue
   Service:
     Type: AWS::ECS::Service
     DependsOn: [Listener, PeerIngress]
@@ -350,6 +466,7 @@ Resources:
       TaskDefinition: !Ref Task
       LaunchType: FARGATE
       DesiredCount: !Ref NodeCount
+      EnableExecuteCommand: !If [HasTunnel, true, false]
       HealthCheckGracePeriodSeconds: 120
       DeploymentConfiguration:
         MinimumHealthyPercent: 100
@@ -474,6 +591,8 @@ Resources:
               - {Effect: Deny, Action: "ec2:*", Resource: "*", Condition: {"Null": {"lambda:SourceFunctionArn": "false"}}}
   Function:
     Type: AWS::Lambda::Function
+    # The rule CodeNeedsBucket excludes an empty CodeBucket.
+    Metadata: {cfn-lint: {config: {ignore_checks: [W1030]}}}
     Condition: HasLogBuckets
     Properties:
       Runtime: provided.al2023
@@ -503,6 +622,8 @@ Resources:
   # CloudWatch metrics. A new task reads the last day again, and the server keeps one sample for each timestamp.
   MetricsRole:
     Type: AWS::IAM::Role
+    # The rule CodeNeedsBucket excludes an empty CodeBucket.
+    Metadata: {cfn-lint: {config: {ignore_checks: [W1031]}}}
     Condition: HasMetrics
     Properties:
       AssumeRolePolicyDocument:
@@ -512,8 +633,17 @@ Resources:
         - PolicyName: logship
           PolicyDocument:
             Version: "2012-10-17"
-            # These actions have no resource.
-            Statement: [{Effect: Allow, Action: ["cloudwatch:ListMetrics", "cloudwatch:GetMetricData"], Resource: "*"}]
+            Statement:
+              # These actions have no resource.
+              - {Effect: Allow, Action: ["cloudwatch:ListMetrics", "cloudwatch:GetMetricData"], Resource: "*"}
+              - !If
+                - RunsPackage
+                - Effect: Allow
+                  Action: [s3:GetObject, s3:ListBucket]
+                  Resource:
+                    - !Sub "arn:${AWS::Partition}:s3:::${CodeBucket}"
+                    - !Sub "arn:${AWS::Partition}:s3:::${CodeBucket}/${AWS::StackName}/*"
+                - !Ref AWS::NoValue
   MetricsTask:
     Type: AWS::ECS::TaskDefinition
     Condition: HasMetrics
@@ -525,9 +655,16 @@ Resources:
       Memory: "512"
       TaskRoleArn: !GetAtt MetricsRole.Arn
       ExecutionRoleArn: !GetAtt ExecutionRole.Arn
+      Volumes: !If [RunsPackage, [{Name: programs}, {Name: data}], !Ref AWS::NoValue]
       ContainerDefinitions:
         - Name: logship
-          Image: !Sub "${AWS::AccountId}.dkr.ecr.${AWS::Region}.${AWS::URLSuffix}/${ImageRepository}:${ImageTag}"
+          Image: !If
+            - RunsPackage
+            - public.ecr.aws/amazonlinux/amazonlinux:2023
+            - !Sub "${AWS::AccountId}.dkr.ecr.${AWS::Region}.${AWS::URLSuffix}/${ImageRepository}:${ImageTag}"
+          User: !If [RunsPackage, "310", !Ref AWS::NoValue]
+          DependsOn: !If [RunsPackage, [{ContainerName: download, Condition: SUCCESS}], !Ref AWS::NoValue]
+          VolumesFrom: !If [RunsPackage, [{SourceContainer: download}], !Ref AWS::NoValue]
           Memory: 512
           Command:
             - sh
@@ -538,6 +675,7 @@ Resources:
                 echo 'targets: [{url: "${SIGYN_URL}", bearer_token: "${PUSH_TOKEN}"}]'
                 echo "sources: [{type: cloudwatch_metrics, services: [$SERVICES]}]"
               } > "$STATE_DIR/logship.yaml"
+              PATH=$PATH:/opt/sigyn
               exec logship run --config "$STATE_DIR/logship.yaml"
           Secrets: [{Name: PUSH_TOKEN, ValueFrom: !Ref PushToken}]
           Environment:
@@ -549,6 +687,22 @@ Resources:
           LogConfiguration:
             LogDriver: awslogs
             Options: {awslogs-group: !Ref NodeLogs, awslogs-region: !Ref AWS::Region, awslogs-stream-prefix: logship}
+        - !If
+          - RunsPackage
+          - Name: download
+            Image: public.ecr.aws/aws-cli/aws-cli:latest
+            Essential: false
+            MountPoints: [{SourceVolume: programs, ContainerPath: /opt/sigyn}, {SourceVolume: data, ContainerPath: /var/lib/sigyn}]
+            EntryPoint: [sh, -ec]
+            Command:
+              - !Sub |
+                aws s3 cp --recursive --only-show-errors s3://${CodeBucket}/${PackagePrefix}/ /opt/sigyn
+                chmod -R a+rx /opt/sigyn
+                chown 310 /var/lib/sigyn
+            LogConfiguration:
+              LogDriver: awslogs
+              Options: {awslogs-group: !Ref NodeLogs, awslogs-region: !Ref AWS::Region, awslogs-stream-prefix: download}
+          - !Ref AWS::NoValue
   MetricsService:
     Type: AWS::ECS::Service
     Condition: HasMetrics
@@ -558,6 +712,8 @@ Resources:
       TaskDefinition: !Ref MetricsTask
       LaunchType: FARGATE
       DesiredCount: 1
+      DeploymentConfiguration:
+        DeploymentCircuitBreaker: {Enable: true, Rollback: true}
       NetworkConfiguration:
         AwsvpcConfiguration: {Subnets: !Ref SubnetIds, SecurityGroups: [!Ref FunctionGroup], AssignPublicIp: DISABLED}
 
@@ -577,6 +733,6 @@ Outputs:
   TopicArn:
     Value: !Ref Topic
   BucketName:
-    Value: !Ref Bucket
+    Value: !If [CreatesBucket, !Ref Bucket, !Ref DataBucket]
   TableName:
     Value: !Ref Table

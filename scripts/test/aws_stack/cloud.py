@@ -10,6 +10,7 @@ import threading
 import urllib.parse
 
 import boto3
+from moto.cloudformation.models import cloudformation_backends
 from moto.core.common_models import CloudFormationModel
 from moto.moto_server.werkzeug_app import DomainDispatcherApplication, create_backend_app
 from moto.secretsmanager.models import secretsmanager_backends
@@ -20,6 +21,8 @@ from server_process import LOOPBACK
 REGION, ACCOUNT, ADMINISTRATOR = "eu-central-1", "123456789012", "administrator"
 BUCKET_ACTIONS = {"list-type": "ListBucket", "uploads": "ListBucketMultipartUploads", "versioning": "GetBucketVersioning",
                   "lifecycle": "GetLifecycleConfiguration", "location": "GetBucketLocation"}
+EC2_RESOURCES = {"InstanceId": "instance", "VolumeId": "volume", "NetworkInterfaceId": "network-interface",
+                 "AllocationId": "elastic-ip"}
 
 
 class Secret(CloudFormationModel):
@@ -64,6 +67,15 @@ def permissions(service, environ, body):
     if service == "sns":
         form = dict(urllib.parse.parse_qsl(body.decode()))
         return [(f"sns:{form['Action']}", form["TopicArn"])]
+    if service in ("ec2", "cloudformation"):
+        form = dict(urllib.parse.parse_qsl(body.decode()))
+        resources = [f"{kind}/{form[field]}" for field, kind in EC2_RESOURCES.items() if field in form]
+        arns = [f"arn:aws:ec2:{REGION}:{ACCOUNT}:{name}" for name in resources or ["volume/*"]]
+        if service == "cloudformation":
+            arns = [cloudformation_backends[ACCOUNT][REGION].get_stack(form["StackName"]).stack_id]
+        return [(f"{service}:{form['Action']}", arn) for arn in arns]
+    if service == "logs":
+        return [(f"logs:{environ['HTTP_X_AMZ_TARGET'].split('.')[1]}", "*")]
     if service == "monitoring":
         return [(f"cloudwatch:{environ['HTTP_X_AMZ_TARGET'].split('.')[1]}", "*")]
     action, fields = f"{service}:{environ['HTTP_X_AMZ_TARGET'].split('.')[1]}", json.loads(body)
@@ -80,6 +92,8 @@ class Cloud:
         logging.getLogger("werkzeug").setLevel(logging.ERROR)
         logging.getLogger("moto").setLevel(logging.ERROR)
         self.statements, self.allowed, self.denied = {}, set(), set()
+        # Functions by action name, which run before moto gets a request. One that returns text replaces moto.
+        self.hooks = {}
         self.moto, self.lock = DomainDispatcherApplication(create_backend_app), threading.Lock()
         self.server = make_server(LOOPBACK, 0, self.respond, threaded=True)
         self.url = f"http://{LOOPBACK}:{self.server.port}"
@@ -116,6 +130,14 @@ class Cloud:
                 start_response("403 Forbidden", [])
                 return [b"<Error><Code>AccessDenied</Code></Error>"]
             self.allowed.add(action)
+        form = dict(urllib.parse.parse_qsl(body.decode())) if body.startswith(b"Action=") else {}
+        hook = self.hooks.get(form.get("Action") or environ.get("HTTP_X_AMZ_TARGET", "").rpartition(".")[2])
+        if hook and (response := hook(form or json.loads(body))):
+            start_response("200 OK", [])
+            return [response.encode()]
+        # A long poll must not block other requests.
+        if service == "sqs" and b"WaitTimeSeconds" in body:
+            return list(self.moto(environ, start_response))
         # moto's conditional writes are not atomic.
         with self.lock:
             return list(self.moto(environ, start_response))

@@ -1,92 +1,61 @@
-"""The commands of docs/how-to/aws-stack.md, then what ECS and Lambda would do with the stack: from an ALB log file to a notification."""
-import gzip
+"""The cluster of docs/how-to/aws-stack.md, then what ECS and Lambda would do with the stack: from an ALB log file to a notification."""
+import hashlib
 import json
 import queue
 import re
-import sys
 import time
-import zipfile
 from pathlib import Path
 
-from moto.cloudformation.models import cloudformation_backends
 from moto.sqs.models import sqs_backends
 
-from aws_stack.cloud import ACCOUNT, REGION, Cloud
-from client import timestamp
+from aws_stack.account import TOOLS, AccountTest, guide_command
+from aws_stack.cloud import ACCOUNT, REGION
 from harness import ProcessTest
 from listener import Handler, Listener
-from server_process import LOOPBACK, PATIENCE, ROOT, free_port, request
-
-TOOLS = Path(sys.executable).parent
-ALB_LINE = ('https {time} app/shop/50dc6c495c0c9188 203.0.113.10:{port} - -1 -1 -1 503 - 512 2048 '
-            '"GET https://shop.example.com:443/ HTTP/1.1" '
-            '"curl" - - - "Root=1-66828a40-0123456789abcdef01234567" "-" "-" 1 {time} "forward" "-" "-" "-" "-" "-" "-"\n')
+from server_process import LOOPBACK, PATIENCE, ROOT, request
 
 
-class StackTest(ProcessTest):
-    def shell(self, script, **variables):
-        variables |= self.cloud.environment() | {"PATH": f"{TOOLS}:{self.environment['PATH']}", "AWS_DEFAULT_REGION": REGION}
-        # Version 1 of the CLI ignores AWS_ENDPOINT_URL for some services.
-        script = 'aws() { command aws --endpoint-url "${AWS_ENDPOINT_URL:?}" "$@"; }\n' + script
-        return self.run_program("bash", "-eo", "pipefail", "-c", script, status=0, **variables).stdout
+class TemplateTest(ProcessTest):
+    def test_templates_pass_cfn_lint(self):
+        self.run_program(TOOLS / "cfn-lint", *Path(ROOT, "config/aws").glob("*.yaml"), status=0)
 
+    def test_the_manual_has_the_costs_that_the_command_shows(self):
+        manual = Path(ROOT, "docs/how-to/capacity.md").read_text()
+        totals = []
+        for gb, size in (1, "small"), (2, "small"), (5, "small"), (20, "small"), (50, "medium"):
+            estimate = self.shell(f"awk -f {ROOT}/packaging/aws/cost.awk -v kind=node -v gb={gb} -v type=t3.{size} "
+                                  "-v secrets=3 -v retention=30d")
+            totals.append(round(float(re.search(r"total +(\S+)", estimate)[1])))
+        self.assertIn(" | ".join(f"${total}" for total in totals), manual.replace("*", ""))
+
+
+class StackTest(AccountTest):
     def create_stack(self):
-        self.cloud = Cloud()
-        self.addCleanup(self.cloud.server.shutdown)
-        guide = Path(ROOT, "docs/how-to/aws-stack.md").read_text()
-        self.publish, self.deploy, self.query = re.findall(r"```sh\n(.*?)```", guide, re.DOTALL)
-        (self.directory / "config").symlink_to(Path(ROOT, "config"))
-        (self.directory / ".work").mkdir()
-        zipfile.ZipFile(self.directory / ".work/logship-lambda.zip", "w").close()
-        self.cloud.client("s3").create_bucket(Bucket="acme-logs", CreateBucketConfiguration={"LocationConstraint": REGION})
         self.key = self.cloud.client("kms").create_key()["KeyMetadata"]["Arn"]
-        first, second, *_ = self.cloud.client("ec2").describe_subnets()["Subnets"]
-        self.shell(f'docker() {{ [ $1 != login ] || cat; }}; make() {{ :; }}\n{self.publish}{self.deploy.rstrip()} '
-                   f"KmsKeyArn={self.key} StorageClass=INTELLIGENT_TIERING CloudWatchMetrics=rds,ec2",
-                   VPC=first["VpcId"], SUBNET_A=first["SubnetId"], SUBNET_B=second["SubnetId"])
-        # moto's change sets leave out the outputs.
-        [stack] = cloudformation_backends[ACCOUNT][REGION].stacks.values()
-        stack._parse_template()
-        stack.output_map = stack._create_output_map()
-        described = self.cloud.client("cloudformation").describe_stack_resources(StackName="sigyn")["StackResources"]
-        self.resources = {resource.get("LogicalResourceId"): resource.get("PhysicalResourceId") for resource in described}
-
-    def container(self, task):
-        """Returns its definition and its secrets."""
-        [container] = self.cloud.client("ecs").describe_task_definition(taskDefinition=self.resources[task])["taskDefinition"][
-            "containerDefinitions"]
-        secrets = self.cloud.client("secretsmanager", self.resources["ExecutionRole"])
-        variables = {secret["name"]: secrets.get_secret_value(SecretId=secret["valueFrom"])["SecretString"]
-                     for secret in container["secrets"]}
-        return container, variables
+        self.add_private_subnets()
+        self.write("config", "limits: {max_query_series: 4321}")
+        self.write("overrides", "overrides: {fake: {max_entries_limit_per_query: 1234}}")
+        self.write("credentials", f"credentials:\n  - token: own\n    token_sha256: {hashlib.sha256(b'own').hexdigest()}\n"
+                                  "    rights:\n      - admin")
+        output = self.deploy(f"{guide_command('--cluster')} KmsKeyArn={self.key} StorageClass=INTELLIGENT_TIERING "
+                             "CloudWatchMetrics=rds,ec2 WalObjectInterval=300ms "
+                             "--config config --overrides overrides --credentials credentials", self.launch_cluster)
+        self.assertIn("Test push: passed", output)
+        own = {"Authorization": "Bearer own"}
+        settings = request(self.first.url, "GET", "/config", None, own).text
+        for setting in "max_query_series.*4321", "object_interval.*300ms", "reject_old_samples_max_age.*30d":
+            self.assertRegex(settings, setting)
+        path = '/loki/api/v1/query_range?query={job="a"}&limit=2000'
+        self.assert_response(request(self.first.url, "GET", path, None, own), 400, "1234")
 
     def check_metrics_task(self, node):
         self.cloud.client("cloudwatch").put_metric_data(Namespace="AWS/EC2", MetricData=[{
             "MetricName": "CPUUtilization", "Dimensions": [{"Name": "InstanceId", "Value": "i-1"}], "Value": 42,
             "Timestamp": time.time() - 360}])
-        container, variables = self.container("MetricsTask")
-        variables |= {variable["name"]: variable["value"] for variable in container["environment"]}
-        variables |= {"STATE_DIR": str(self.directory), "SIGYN_URL": node.url}
-        variables |= self.cloud.environment(self.resources["MetricsRole"])
-        self.spawn("metrics", *container["command"], **variables)
+        command, variables = self.container("MetricsTask", "metrics")
+        self.spawn("metrics", *command, **variables | {"SIGYN_URL": node.url})
         path = "/prometheus/api/v1/query?query=aws_ec2_cpu_utilization_average"
         self.until(lambda: '"42"' in request(node.url, "GET", path, None, node.tokens["read"]).text)
-
-    def start_node(self, name):
-        """Only paths and ports differ from the task definition and the image."""
-        container, variables = self.container("Task")
-        data, address = self.directory / name, f"{LOOPBACK}:{free_port()}"
-        data.mkdir()
-        for variable in container["environment"]:
-            variables[variable["name"]] = (variable["value"].replace("/var/lib/sigyn", str(data))
-                                           .replace("/usr/share/sigyn", f"{ROOT}/config")
-                                           .replace("0.0.0.0:3101", f"{LOOPBACK}:{free_port()}"))
-        variables |= {"SIGYN_SERVER_LISTEN": address, "SIGYN_STORAGE_DIRECTORY": str(data)}
-        variables |= self.cloud.environment(self.resources["NodeRole"])
-        node = self.spawn(name, *container["command"], url=f"http://{address}", **variables)
-        node.await_ready()
-        node.tokens = {name: {"Authorization": f"Bearer {variables[name.upper() + '_TOKEN']}"} for name in ("push", "read", "admin")}
-        return node
 
     def invoke_function(self, url):
         """Does the work of the event source mapping, which moto would do with Docker, and returns the function's response."""
@@ -119,32 +88,21 @@ class StackTest(ProcessTest):
             sqs.delete_message(QueueUrl=self.resources["Queue"], ReceiptHandle=message["ReceiptHandle"])
         return response
 
-    def test_templates_pass_cfn_lint(self):
-        self.run_program(TOOLS / "cfn-lint", *Path(ROOT, "config/aws").glob("*.yaml"), status=0)
-
     def test_from_a_log_file_to_a_notification(self):
         self.create_stack()
-        s3, sqs, functions = (self.cloud.client(service) for service in ("s3", "sqs", "lambda"))
+        s3, functions = self.s3, self.cloud.client("lambda")
         [mapping] = functions.list_event_source_mappings()["EventSourceMappings"]
         self.assertEqual(mapping["EventSourceArn"].rpartition(":")[2], self.resources["Queue"].rpartition("/")[2])
         # Otherwise moto would run the function itself, with Docker.
         sqs_backends[ACCOUNT][REGION].queues[self.resources["Queue"].rpartition("/")[2]].lambda_event_source_mappings.clear()
-        inbox = sqs.create_queue(QueueName="inbox")["QueueUrl"]
-        self.cloud.client("sns").subscribe(TopicArn=self.resources["Topic"], Protocol="sqs",
-                                           Endpoint=f"arn:aws:sqs:{REGION}:{ACCOUNT}:inbox")
+        received = self.subscribe()
 
-        first = self.start_node("first")
+        first = self.first
         for token, path, status in [(None, "labels", 401), ("push", "labels", 403), ("read", "labels", 200), ("read", "delete", 403)]:
             method = "POST" if path == "delete" else "GET"
             self.assertEqual(request(first.url, method, f"/loki/api/v1/{path}", None, first.tokens.get(token)).status, status, token)
 
-        # The rule looks at the five minutes that ended ten minutes ago.
-        lines = [ALB_LINE.format(time=timestamp(time.time_ns() - (600 + number) * 10**9)[:-4] + "Z", port=1024 + number)
-                 for number in range(99)]
-        day = time.strftime("%Y/%m/%d", time.gmtime())
-        s3.put_object(Bucket="acme-logs", Body=gzip.compress("".join(lines).encode()),
-                      Key=f"AWSLogs/{ACCOUNT}/elasticloadbalancing/{REGION}/{day}/{ACCOUNT}_elasticloadbalancing_{REGION}_app.shop."
-                          f"50dc6c495c0c9188_{day.replace('/', '')}T0000Z_198.51.100.7_3fq2u8ab.log.gz")
+        lines = self.deliver_alb_file()
         response = self.invoke_function(first.url)
         self.assertEqual((response["batchItemFailures"], response["records"]["delivered"]), ([], 99), response)
 
@@ -152,16 +110,10 @@ class StackTest(ProcessTest):
         second = self.start_node("second")
         first.stop()
         self.assertEqual(first.process.returncode, 0)
-        found = self.shell(self.query.replace("$(output Url)", second.url))
+        found = self.run_program("logq", "query", '{job="aws_alb"}', "--since", "1h", LOKI_ADDR=second.url, LOKI_BEARER_TOKEN="own").stdout
         self.assertEqual(sorted(found.splitlines(keepends=True)), sorted(lines))
 
         self.check_metrics_task(second)
-
-        notifications = []
-
-        def received():
-            notifications.extend(message["Body"] for message in sqs.receive_message(QueueUrl=inbox).get("Messages", []))
-            return "".join(notifications)
 
         # NewError fires too, since this log has only errors.
         self.until(lambda: "has no healthy target" in received())
@@ -178,11 +130,30 @@ class StackTest(ProcessTest):
         for role, bucket in ("NodeRole", "acme-logs"), ("FunctionRole", self.resources["Bucket"]):
             client = self.cloud.client("s3", self.resources[role])
             self.assertRaises(client.exceptions.ClientError, client.list_objects_v2, Bucket=bucket)
-        template = json.loads(self.shell("python3 -c \"import json, cfnlint.decode.cfn_yaml as y; "
-                                         "print(json.dumps(y.load('config/aws/sigyn-stack.yaml')['Resources']))\""))
+        template = self.stack.template_dict["Resources"]
         self.assertEqual([template[name]["DeletionPolicy"] for name in ("Bucket", "Table")], ["Retain", "Retain"])
         alarm = template["NoHealthyNodeAlarm"]["Properties"]
         self.assertEqual([alarm[key] for key in ("Namespace", "MetricName", "ComparisonOperator", "Threshold", "TreatMissingData")],
                          ["AWS/ApplicationELB", "HealthyHostCount", "LessThanThreshold", 1, "breaching"])
         self.assertEqual([dimension["Name"] for dimension in alarm["Dimensions"]], ["LoadBalancer", "TargetGroup"])
         self.assertEqual(alarm["AlarmActions"], [{"Ref": "Topic"}])
+
+
+class NodeStackTest(AccountTest):
+    """What the instance does is tested by `make stack-test`."""
+
+    def test_the_default_stack_is_closed_and_costs_under_30_dollars(self):
+        queue_arn = f"arn:aws:sqs:{REGION}:{ACCOUNT}:other"
+        self.cloud.client("sqs").create_queue(QueueName="other")
+        existing = [{"Id": "other", "QueueArn": queue_arn, "Events": ["s3:ObjectCreated:*"]}]
+        self.s3.put_bucket_notification_configuration(Bucket="acme-logs", NotificationConfiguration={"QueueConfigurations": existing})
+
+        output = self.deploy(guide_command("LogGroups"), lambda: self.write_start_log("Test push: passed"))
+
+        self.assertLess(float(re.search(r"total +(\S+)", output)[1]), 30)
+        self.assertRegex(output, r"URL: +http://172\.31\.\d+\.\d+:3100")
+        self.assertEqual(self.s3.get_bucket_notification_configuration(Bucket="acme-logs")["QueueConfigurations"], existing)
+        [public] = self.properties("LaunchTemplate")["LaunchTemplateData"]["NetworkInterfaces"]
+        [group] = self.ec2.describe_security_groups(GroupIds=public["Groups"])["SecurityGroups"]
+        self.assertEqual(group["IpPermissions"], [])
+        self.assertEqual(self.stack.template_dict["Resources"]["Bucket"]["DeletionPolicy"], "Retain")

@@ -1,0 +1,170 @@
+# shellcheck shell=bash disable=SC2154
+# Part of deploy: checks and defaults. Nothing here changes the account.
+
+check_account() {
+    command -v aws >/dev/null || fail "cannot find the AWS CLI: install it"
+    region=${AWS_REGION:-${AWS_DEFAULT_REGION:-$(aws configure get region || true)}}
+    [ -n "$region" ] || fail "no region is configured: set AWS_REGION"
+    export AWS_REGION=$region AWS_DEFAULT_REGION=$region
+    account=$(aws sts get-caller-identity --query Account) || fail "cannot sign in to AWS"
+    echo "Stack $name in account $account, region $region."
+}
+
+check_parameters() {
+    local key pattern
+    declared AllowedPattern | while read -r key pattern; do
+        if [ -e "$work/given/$key" ] && ! [[ $(get "$key") =~ ^($pattern)$ ]]; then
+            fail "invalid $key \`$(get "$key")\`: expected $pattern"
+        fi
+    done
+    if is_deployed && [ "$(get DataBucket)" != "$(get DataBucket previous)" ]; then
+        fail "cannot change DataBucket: the stack would lose sight of its logs"
+    fi
+    if ! is_deployed && has DataBucket && ! has RetentionPeriod given; then
+        fail "DataBucket needs RetentionPeriod, because the default could delete its older logs"
+    fi
+    if has CertificateArn || has CertificateSecretArn || has CertificateSecretArn files; then
+        has DomainName || fail "a certificate needs DomainName"
+    fi
+    if has CertificateSecretArn files; then
+        grep -q 'PRIVATE KEY' "$work/files/CertificateSecretArn" ||
+            fail "invalid --certificate: expected the chain and its private key in one file"
+    fi
+    if has CredentialsSecretArn files; then
+        grep -q '^ *- ' "$work/files/CredentialsSecretArn" ||
+            fail "invalid --credentials: expected a list whose entries start with \`- \`"
+    fi
+}
+
+check_sources() {
+    local bucket location key
+    for bucket in $(log_buckets) $(get DataBucket) $(get CodeBucket given); do
+        location=$(aws s3api get-bucket-location --bucket "$bucket" --query LocationConstraint) ||
+            fail "cannot read the bucket $bucket"
+        case $location in
+            None) location=us-east-1 ;;
+            EU) location=eu-west-1 ;;
+        esac
+        [ "$location" = "$region" ] || fail "the bucket $bucket is in $location: expected $region"
+    done
+    for key in $secret_parameters; do
+        has "$key" given || continue
+        location=$(aws secretsmanager describe-secret --secret-id "$(get "$key")" --query ARN)
+        put "$key" "$location"
+    done
+}
+
+log_buckets() {
+    printf '%s\n' "$(get AlbLogBucket)" "$(get CloudFrontLogBucket)" | sort -u
+}
+
+# Sets VpcId and ClientCidr from a subnet, or else from the default VPC.
+find_vpc() { # [SUBNET]
+    local vpc cidr found filter=Name=is-default,Values=true
+    vpc=$(get VpcId)
+    if [ -n "$1" ]; then
+        found=$(aws ec2 describe-subnets --subnet-ids "$1" --query 'Subnets[0].VpcId')
+        [ "${vpc:=$found}" = "$found" ] || fail "the subnet $1 is in $found: expected $vpc"
+    fi
+    [ -z "$vpc" ] || filter=Name=vpc-id,Values=$vpc
+    found=$(aws ec2 describe-vpcs --filters "$filter" --query 'Vpcs[0].[VpcId,CidrBlock]')
+    is_found "$found" || fail "cannot find ${vpc:-a default VPC} in $region: pass SubnetId"
+    read -r vpc cidr <<<"$found"
+    put VpcId "$vpc"
+    has ClientCidr || put ClientCidr "$cidr"
+}
+
+# Prints the gateway of the default route, `other` for NAT and the like, or None.
+default_route() { # SUBNET
+    local own="RouteTables[?Associations[?SubnetId=='$1']]" main='RouteTables[?Associations[?Main]]'
+    local routes="Routes[?DestinationCidrBlock=='0.0.0.0/0' && State=='active']"
+    aws ec2 describe-route-tables --filters "Name=vpc-id,Values=$(get VpcId)" \
+        --query "($own || $main) | [0].$routes.not_null(GatewayId, 'other') | [0]"
+}
+
+check_instance_type() {
+    local type=$1 found memory_mib hypervisor architectures
+    found=$(aws ec2 describe-instance-types --instance-types "$type" --query \
+        "InstanceTypes[0].[MemoryInfo.SizeInMiB,Hypervisor,join(',',ProcessorInfo.SupportedArchitectures)]")
+    read -r memory_mib hypervisor architectures <<<"$found"
+    [[ $architectures == *$architecture* ]] ||
+        fail "invalid InstanceType \`$type\`: expected one for $architecture, like the programs"
+    [ "$memory_mib" -ge 2048 ] || fail "invalid InstanceType \`$type\`: expected 2 GiB or more"
+    [ "$hypervisor" = nitro ] || fail "invalid InstanceType \`$type\`: expected a Nitro type"
+}
+
+check_node() {
+    local zones subnet route image type=t3.small filter=Name=default-for-az,Values=true
+    [ "$architecture" = x86_64 ] || type=t4g.small
+    has InstanceType || put InstanceType $type
+    type=$(get InstanceType)
+    check_instance_type "$type"
+
+    find_vpc "$(get SubnetId)"
+    zones=$(aws ec2 describe-instance-type-offerings --location-type availability-zone \
+        --filters "Name=instance-type,Values=$type" --query 'InstanceTypeOfferings[].Location')
+    if has SubnetId; then
+        filter=Name=subnet-id,Values=$(get SubnetId)
+    fi
+    subnet=$(aws ec2 describe-subnets --query 'sort_by(Subnets, &AvailabilityZone)[0].SubnetId' \
+        --filters "$filter" "Name=vpc-id,Values=$(get VpcId)" \
+        "Name=availability-zone,Values=$(xargs <<<"$zones" | tr ' ' ,)")
+    is_found "$subnet" || fail "cannot find a subnet for $type: pass a SubnetId in one of $zones"
+    put SubnetId "$subnet"
+    route=$(default_route "$subnet")
+    is_found "$route" || fail "the subnet $subnet has no route to the internet: pass another SubnetId"
+
+    if ! has ImageId given; then
+        image=$(aws ssm get-parameter --query Parameter.Value \
+            --name "/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-$architecture")
+        put ImageId "$image"
+    fi
+}
+
+check_cluster() {
+    local subnets subnet zones route
+    has SubnetIds || fail "the cluster needs SubnetIds: private subnets in two zones"
+    IFS=, read -r -a subnets <<<"$(get SubnetIds)"
+    find_vpc "${subnets[0]}"
+    zones=$(aws ec2 describe-subnets --subnet-ids "${subnets[@]}" --query 'Subnets[].[AvailabilityZone]')
+    if [ ${#subnets[@]} -lt 2 ] || [ -n "$(sort <<<"$zones" | uniq -d)" ]; then
+        fail "invalid SubnetIds: expected two or more, each in a different zone"
+    fi
+    if ! is_deployed && has DataBucket && [ "$(get NodeCount)" != 0 ]; then
+        fail "DataBucket needs NodeCount=0 until the catalog is in the new table"
+    fi
+
+    if has ImageTag; then
+        has ImageTag given ||
+            fail "the stack runs your own image: pass its ImageTag, or ImageTag= for the package"
+        aws ecr describe-images --repository-name "$(get ImageRepository)" \
+            --image-ids "imageTag=$(get ImageTag)" >/dev/null
+        [ "$architecture" = "$(get Architecture)" ] ||
+            fail "the programs are for $architecture: expected $(get Architecture), like the image"
+        return
+    fi
+    put Architecture "$architecture"
+    is_deployed || has EnableTunnel given || put EnableTunnel true
+    for subnet in "${subnets[@]}"; do
+        route=$(default_route "$subnet")
+        if ! is_found "$route" || [[ $route == igw-* ]]; then
+            fail "the subnet $subnet has no NAT gateway, which only the one-node stack can do without"
+        fi
+    done
+}
+
+show_cost() { # GB-PER-DAY
+    local key secrets=3
+    for key in $secret_parameters; do
+        if has "$key" || has "$key" files; then
+            secrets=$((secrets + 1))
+        fi
+    done
+    awk -f "$root/packaging/aws/cost.awk" -v kind="$kind" -v gb="$1" -v secrets=$secrets \
+        -v retention="$(get RetentionPeriod)" -v type="$(get InstanceType)" \
+        -v nodes="$(get NodeCount)" -v cpu="$(get NodeCpu)" -v memory="$(get NodeMemory)" \
+        -v interval="$(get WalObjectInterval)"
+    if has CloudWatchMetrics; then
+        echo "Not included: CloudWatchMetrics, which AWS charges for by series."
+    fi
+}

@@ -1,0 +1,192 @@
+"""An account in moto for packaging/aws/deploy, with the parts of CloudFormation and ECS that moto lacks."""
+import gzip
+import json
+import re
+import shutil
+import sys
+import time
+from pathlib import Path
+from unittest import mock
+
+from moto.cloudformation.models import cloudformation_backends
+from moto.cloudformation.parsing import ResourceMap, clean_json
+from moto.core.base_backend import BackendDict
+
+from aws_stack.cloud import ACCOUNT, REGION, Cloud
+from client import timestamp
+from harness import ProcessTest
+from server_process import LOOPBACK, ROOT, free_port
+
+TOOLS = Path(sys.executable).parent
+ALB_LINE = ('https {time} app/{balancer}/50dc6c495c0c9188 203.0.113.10:{port} - -1 -1 -1 503 - 512 2048 '
+            '"GET https://shop.example.com:443/ HTTP/1.1" '
+            '"curl" - - - "Root=1-66828a40-0123456789abcdef01234567" "-" "-" 1 {time} "forward" "-" "-" "-" "-" "-" "-"\n')
+
+
+def guide_command(word):
+    """Returns the arguments of the guide's first deployment with this word."""
+    guide = Path(ROOT, "docs/how-to/aws-stack.md").read_text()
+    return re.search(f"^packaging/aws/deploy (.*{word}.*)", guide, re.MULTILINE)[1]
+
+
+def update_in_place(resources, template, parameters):
+    """moto would replace resources that AWS keeps. Tests read the new values with `properties`."""
+    resources.input_parameters = parameters
+    resources.load_parameters()
+    resources.load_conditions()
+    resources.create(template)
+
+
+class AccountTest(ProcessTest):
+    def setUp(self):
+        super().setUp()
+        BackendDict.reset()
+        self.addCleanup(BackendDict.reset)
+        self.enterContext(mock.patch.object(ResourceMap, "update", update_in_place))
+        self.cloud = Cloud()
+        self.addCleanup(self.cloud.server.shutdown)
+        self.s3, self.ec2 = self.cloud.client("s3"), self.cloud.client("ec2")
+        self.s3.create_bucket(Bucket="acme-logs", CreateBucketConfiguration={"LocationConstraint": REGION})
+        self.subnets = self.ec2.describe_subnets()["Subnets"]
+        gateway = self.ec2.create_internet_gateway()["InternetGateway"]["InternetGatewayId"]
+        self.add_default_route(self.ec2.describe_route_tables()["RouteTables"][0], GatewayId=gateway)
+
+        (self.directory / "bin").mkdir()
+        # Version 1 of the CLI ignores AWS_ENDPOINT_URL for some services.
+        self.add_program("aws", f'exec {TOOLS}/aws --endpoint-url {self.cloud.url} "$@"')
+        self.add_program("docker", "exit 1")
+        self.environment |= self.cloud.environment() | {"AWS_DEFAULT_REGION": REGION}
+        self.environment["PATH"] = f"{self.directory}/bin:{self.environment['PATH']}"
+        # The command reads only the programs' ELF header.
+        (self.directory / "package/lib").mkdir(parents=True)
+        for name in "sigyn", "logq", "logship":
+            shutil.copy("/bin/true", self.directory / "package" / name)
+
+    def add_program(self, name, script):
+        Path(self.write(f"bin/{name}", f"#!/bin/sh\n{script}\n")).chmod(0o755)
+
+    def add_default_route(self, table, **target):
+        self.ec2.create_route(RouteTableId=table["RouteTableId"], DestinationCidrBlock="0.0.0.0/0", **target)
+
+    def add_private_subnets(self):
+        public, *private = self.subnets
+        table = self.ec2.create_route_table(VpcId=public["VpcId"])["RouteTable"]
+        gateway = self.ec2.create_nat_gateway(SubnetId=public["SubnetId"])["NatGateway"]
+        self.add_default_route(table, NatGatewayId=gateway["NatGatewayId"])
+        for variable, subnet in zip(["SUBNET_A", "SUBNET_B"], private):
+            self.ec2.associate_route_table(RouteTableId=table["RouteTableId"], SubnetId=subnet["SubnetId"])
+            self.environment[variable] = subnet["SubnetId"]
+
+    def deploy(self, arguments, launch=None, status=0):
+        """Returns the command's output. `launch` runs while it waits for the stack, and returns whether that succeeds."""
+        submitted = []
+
+        def hold(_):
+            if submitted and not is_settled:
+                self.stack = cloudformation_backends[ACCOUNT][REGION].get_stack(submitted[0]["StackName"])
+                self.stack.status = "CREATE_IN_PROGRESS"
+
+        self.stack, is_settled = None, False
+        self.cloud.hooks |= {"CreateStack": submitted.append, "UpdateStack": submitted.append, "DescribeStacks": hold}
+        # The command's pause between two polls ends with `launch`.
+        settled = self.directory / "settled"
+        settled.unlink(missing_ok=True)
+        self.add_program("sleep", f"until [ -e {settled} ]; do /bin/sleep 0.1; done")
+        (self.directory / "deploy.log").unlink(missing_ok=True)
+        command = self.spawn("deploy", "bash", "-c", f"{ROOT}/packaging/aws/deploy --yes --package package {arguments}")
+        self.until(lambda: self.stack and self.stack.status == "CREATE_IN_PROGRESS" or command.process.poll() is not None)
+        if self.stack:
+            described = self.cloud.client("cloudformation").describe_stack_resources(StackName=self.stack.name)
+            self.resources = {one.get("LogicalResourceId"): one.get("PhysicalResourceId") for one in described["StackResources"]}
+            operation = "UPDATE" if submitted[0]["Action"] == "UpdateStack" else "CREATE"
+            outcome = "COMPLETE" if launch() else "ROLLBACK_COMPLETE"
+            self.stack.status = f"{operation}_{outcome}".replace("CREATE_ROLLBACK", "ROLLBACK")
+            is_settled = True
+            settled.touch()
+        self.until(lambda: command.process.poll() is not None)
+        output = command.log.read_text()
+        self.assertEqual(command.process.returncode, status, output)
+        return output
+
+    def properties(self, name):
+        return clean_json(self.stack.template_dict["Resources"][name]["Properties"], self.stack.resource_map)
+
+    def buckets(self):
+        return [bucket["Name"] for bucket in self.s3.list_buckets()["Buckets"]]
+
+    def subscribe(self):
+        """Returns a function that returns all notifications of the stack's topic so far."""
+        sqs, notifications = self.cloud.client("sqs"), []
+        inbox = sqs.create_queue(QueueName="inbox")["QueueUrl"]
+        self.cloud.client("sns").subscribe(TopicArn=self.resources["Topic"], Protocol="sqs",
+                                           Endpoint=f"arn:aws:sqs:{REGION}:{ACCOUNT}:inbox")
+
+        def received():
+            notifications.extend(message["Body"] for message in sqs.receive_message(QueueUrl=inbox).get("Messages", []))
+            return "".join(notifications)
+
+        return received
+
+    def deliver_alb_file(self, balancer="shop"):
+        """Returns its lines, all of which have the status 503."""
+        # The rule looks at the five minutes that ended ten minutes ago.
+        lines = [ALB_LINE.format(time=timestamp(time.time_ns() - (600 + number) * 10**9)[:-4] + "Z", port=1024 + number, balancer=balancer)
+                 for number in range(99)]
+        day = time.strftime("%Y/%m/%d", time.gmtime())
+        key = (f"AWSLogs/{ACCOUNT}/elasticloadbalancing/{REGION}/{day}/{ACCOUNT}_elasticloadbalancing_{REGION}_app.{balancer}."
+               f"50dc6c495c0c9188_{day.replace('/', '')}T0000Z_198.51.100.7_3fq2u8ab.log.gz")
+        self.s3.put_object(Bucket="acme-logs", Key=key, Body=gzip.compress("".join(lines).encode()))
+        return lines
+
+    def container(self, task, name):
+        """Returns its command and variables. Only paths and ports differ from the task definition."""
+        container, download = self.properties(task)["ContainerDefinitions"]
+        role = self.cloud.environment(self.properties(task)["TaskRoleArn"].rpartition("/")[2])
+        data, programs = self.directory / name, self.directory / f"programs-{task}"
+        data.mkdir()
+
+        def local(text):
+            return text.replace("/var/lib/sigyn", str(data)).replace("/opt/sigyn", str(programs))
+
+        if not programs.exists():
+            self.shell(local(download["Command"][0]).replace("chown 310", "test -d"), **role)
+        secrets = self.cloud.client("secretsmanager", self.resources["ExecutionRole"])
+        variables = {variable["Name"]: local(variable["Value"]) for variable in container["Environment"]}
+        for secret in filter(None, container["Secrets"]):
+            variables[secret["Name"]] = secrets.get_secret_value(SecretId=secret["ValueFrom"])["SecretString"]
+        return container["Command"], variables | role
+
+    def start_node(self, name):
+        command, variables = self.container("Task", name)
+        for variable in "SIGYN_SERVER_LISTEN", "SIGYN_CLUSTER_LISTEN":
+            variables[variable] = f"{LOOPBACK}:{free_port()}"
+        node = self.spawn(name, *command, url=f"http://{variables['SIGYN_SERVER_LISTEN']}", **variables)
+        node.await_ready()
+        node.tokens = {name: {"Authorization": f"Bearer {variables[name.upper() + '_TOKEN']}"} for name in ("push", "read", "admin")}
+        return node
+
+    def launch_cluster(self):
+        """Starts `first`, which also takes the load balancer's place for a task that the command runs."""
+        self.first = self.start_node("first")
+        _, variables = self.container("Task", "task")
+
+        def run_task(request):
+            [override] = request["overrides"]["containerOverrides"]
+            result = self.run_program(*override["command"][:-1], self.first.url, **variables)
+            self.log_from_task(result.stdout + result.stderr)
+            containers = [{"name": override["name"], "exitCode": result.returncode}]
+            response = json.dumps({"tasks": [{"taskArn": "task", "lastStatus": "STOPPED", "containers": containers}]})
+            self.cloud.hooks["DescribeTasks"] = lambda _: response
+            return response
+
+        self.cloud.hooks["RunTask"] = run_task
+        return True
+
+    def log_from_task(self, text):
+        logs, stream = self.cloud.client("logs"), {"logGroupName": self.resources["NodeLogs"], "logStreamName": "task"}
+        logs.create_log_stream(**stream)
+        logs.put_log_events(**stream, logEvents=[{"timestamp": time.time_ns() // 10**6, "message": text}])
+
+    def write_start_log(self, text):
+        parameters = self.stack.parameters
+        return self.s3.put_object(Bucket=parameters["CodeBucket"], Key=f"{parameters['PackagePrefix']}/start.log", Body=text)

@@ -56,6 +56,10 @@ server:
   roleArn: ""
   serviceAccountAnnotations: {}
   serviceAnnotations: {}
+  # ClusterIP, NodePort or LoadBalancer.
+  serviceType: ClusterIP
+  # A host creates an Ingress.
+  ingress: {host: "", className: "", tlsSecretName: "", annotations: {}}
   resources:
     # In a cluster, ephemeral-storage defaults to s3.cache_size plus 1Gi.
     requests: {cpu: 500m, memory: 2Gi}

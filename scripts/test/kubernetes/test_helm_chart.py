@@ -227,6 +227,13 @@ class ChartTests(ProcessTest):
             self.assertEqual([port["containerPort"] for port in container["ports"]], [3100, *expected])
             self.assertEqual([port["port"] for port in self.get("service/sigyn")["spec"]["ports"]], [3100, *expected])
 
+    def test_an_ingress_and_a_service_type(self):
+        self.install(SINGLE_NODE, "server: {serviceType: NodePort, ingress: {host: logs.example, tlsSecretName: logs}}")
+        self.assertEqual(self.get("service/sigyn")["spec"]["type"], "NodePort")
+        ingress = json.loads(self.cluster.call("GET", "/apis/networking.k8s.io/v1/namespaces/sigyn/ingresses/sigyn"))["spec"]
+        self.assertEqual(ingress["tls"], [{"hosts": ["logs.example"], "secretName": "logs"}])
+        self.assertEqual(ingress["rules"][0]["http"]["paths"][0]["backend"]["service"], {"name": "sigyn", "port": {"name": "http"}})
+
     def test_one_node_with_an_upgrade_and_a_reinstallation(self):
         self.assertIn('"size_max":"81920MiB"', self.install(SINGLE_NODE))
         server, log = self.start("statefulset/sigyn", self.kubelet.port), self.create_pod()

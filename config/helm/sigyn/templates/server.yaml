@@ -43,6 +43,9 @@ apiVersion: v1
 kind: Service
 metadata: {{- include "sigyn.metadata" (list . "sigyn" $server.serviceAnnotations) | nindent 2 }}
 spec:
+  {{- if ne ($server.serviceType | default "ClusterIP") "ClusterIP" }}
+  type: {{ $server.serviceType }}
+  {{- end }}
   selector: {{- include "sigyn.selector" $program | nindent 4 }}
   ports:
     - {name: http, port: 3100, targetPort: http}

@@ -8,7 +8,7 @@ import time
 from pathlib import Path
 from unittest import mock
 
-from moto.cloudformation.models import cloudformation_backends
+from moto.cloudformation.models import Stack, cloudformation_backends
 from moto.cloudformation.parsing import ResourceMap, clean_json
 from moto.core.base_backend import BackendDict
 
@@ -18,6 +18,7 @@ from harness import ProcessTest
 from server_process import LOOPBACK, ROOT, free_port
 
 TOOLS = Path(sys.executable).parent
+STAND_INS = Path(__file__).parent / "stand_ins"
 ALB_LINE = ('https {time} app/{balancer}/50dc6c495c0c9188 203.0.113.10:{port} - -1 -1 -1 503 - 512 2048 '
             '"GET https://shop.example.com:443/ HTTP/1.1" '
             '"curl" - - - "Root=1-66828a40-0123456789abcdef01234567" "-" "-" 1 {time} "forward" "-" "-" "-" "-" "-" "-"\n')
@@ -37,12 +38,21 @@ def update_in_place(resources, template, parameters):
     resources.create(template)
 
 
+def resolve(value, resources):
+    """moto would leave AWS::NoValue in a list."""
+    resolved = clean_json(value, resources)
+    return [item for item in resolved if item is not None] if isinstance(resolved, list) else resolved
+
+
 class AccountTest(ProcessTest):
     def setUp(self):
         super().setUp()
         BackendDict.reset()
         self.addCleanup(BackendDict.reset)
         self.enterContext(mock.patch.object(ResourceMap, "update", update_in_place))
+        self.enterContext(mock.patch("moto.cloudformation.parsing.clean_json", resolve))
+        # moto would describe a list parameter in Python's syntax.
+        self.enterContext(mock.patch.object(Stack, "stack_parameters", property(lambda stack: stack.parameters)))
         self.cloud = Cloud()
         self.addCleanup(self.cloud.server.shutdown)
         self.s3, self.ec2 = self.cloud.client("s3"), self.cloud.client("ec2")
@@ -53,7 +63,7 @@ class AccountTest(ProcessTest):
 
         (self.directory / "bin").mkdir()
         # Version 1 of the CLI ignores AWS_ENDPOINT_URL for some services.
-        self.add_program("aws", f'exec {TOOLS}/aws --endpoint-url {self.cloud.url} "$@"')
+        self.add_program("aws", f'exec {sys.executable} {STAND_INS}/aws.py --endpoint-url {self.cloud.url} "$@"')
         self.add_program("docker", "exit 1")
         self.environment |= self.cloud.environment() | {"AWS_DEFAULT_REGION": REGION}
         self.environment["PATH"] = f"{self.directory}/bin:{self.environment['PATH']}"
@@ -127,10 +137,10 @@ class AccountTest(ProcessTest):
 
         return received
 
-    def deliver_alb_file(self, balancer="shop"):
+    def deliver_alb_file(self, balancer="shop", age_seconds=600):
         """Returns its lines, all of which have the status 503."""
-        # The rule looks at the five minutes that ended ten minutes ago.
-        lines = [ALB_LINE.format(time=timestamp(time.time_ns() - (600 + number) * 10**9)[:-4] + "Z", port=1024 + number, balancer=balancer)
+        start = time.time_ns() - age_seconds * 10**9
+        lines = [ALB_LINE.format(time=timestamp(start - number * 10**6)[:-4] + "Z", port=1024 + number, balancer=balancer)
                  for number in range(99)]
         day = time.strftime("%Y/%m/%d", time.gmtime())
         key = (f"AWSLogs/{ACCOUNT}/elasticloadbalancing/{REGION}/{day}/{ACCOUNT}_elasticloadbalancing_{REGION}_app.{balancer}."
@@ -152,7 +162,7 @@ class AccountTest(ProcessTest):
             self.shell(local(download["Command"][0]).replace("chown 310", "test -d"), **role)
         secrets = self.cloud.client("secretsmanager", self.resources["ExecutionRole"])
         variables = {variable["Name"]: local(variable["Value"]) for variable in container["Environment"]}
-        for secret in filter(None, container["Secrets"]):
+        for secret in container["Secrets"]:
             variables[secret["Name"]] = secrets.get_secret_value(SecretId=secret["ValueFrom"])["SecretString"]
         return container["Command"], variables | role
 

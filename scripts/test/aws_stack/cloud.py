@@ -135,8 +135,10 @@ class Cloud:
         if hook and (response := hook(form or json.loads(body))):
             start_response("200 OK", [])
             return [response.encode()]
-        # A long poll must not block other requests.
+        # A long poll must not block other requests, nor outlive its client and take a message.
         if service == "sqs" and b"WaitTimeSeconds" in body:
+            body = json.dumps(json.loads(body) | {"WaitTimeSeconds": 1}).encode()
+            environ |= {"wsgi.input": io.BytesIO(body), "CONTENT_LENGTH": str(len(body))}
             return list(self.moto(environ, start_response))
         # moto's conditional writes are not atomic.
         with self.lock:

@@ -4,12 +4,9 @@ import os
 import shutil
 import subprocess
 import sys
-from pathlib import Path
 
-from aws_stack.account import TOOLS
+from aws_stack.account import STAND_INS, TOOLS
 from server_process import ROOT, until
-
-STAND_INS = Path(__file__).parent / "stand_ins"
 
 
 class Instance:
@@ -27,7 +24,7 @@ class Instance:
         variables = test.cloud.environment(role) | {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin"}
         variables["ZONE"] = described["Placement"]["AvailabilityZone"]
         test.cloud.statements[role] = [statement for policy in test.properties("NodeRole")["Policies"]
-                                       for statement in policy["PolicyDocument"]["Statement"] if statement]
+                                       for statement in policy["PolicyDocument"]["Statement"]]
         command = ["bwrap", "--die-with-parent", "--unshare-pid", "--cap-add", "ALL", "--bind", self.root, "/"]
         for path in "/usr", "/bin", "/sbin", "/lib", "/lib64", "/etc/alternatives", ROOT, TOOLS.parent.resolve(), sys.base_prefix:
             command += ["--ro-bind-try", path, path]

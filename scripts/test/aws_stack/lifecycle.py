@@ -7,8 +7,8 @@ import time
 import zipfile
 from pathlib import Path
 
-from aws_stack.account import AccountTest, guide_command
-from aws_stack.instance import STAND_INS, Instance
+from aws_stack.account import STAND_INS, AccountTest, guide_command
+from aws_stack.instance import Instance
 from harness import make_certificate
 from node import BINARIES
 from server_process import LOOPBACK, ROOT, request
@@ -49,7 +49,8 @@ class InstanceTest(AccountTest):
         django = subprocess.check_output([f"{ROOT}/scripts/setup/venv", ".venv-provider", "requirements-provider.txt"], text=True)
         self.run_program(f"{django.strip()}/python3", STAND_INS / "shop.py", URL, self.token("Push"), name, status=0)
         self.orders.append(name)
-        self.alb_lines += self.deliver_alb_file(name)
+        # Lines from before a restore would not page.
+        self.alb_lines += self.deliver_alb_file(name, age_seconds=0)
         self.check_lines()
         self.until(lambda: re.search(rf"{name}\S* has no healthy target", received()))
 
@@ -185,7 +186,7 @@ class CommandTest(AccountTest):
         self.add_private_subnets()
         self.shell("tar -czf package.tar.gz package")
         self.deploy(f"{guide_command('--cluster')} --package package.tar.gz ImageTag=1 NodeCount=0", lambda: True)
-        [container] = filter(None, self.properties("Task")["ContainerDefinitions"])
+        [container] = self.properties("Task")["ContainerDefinitions"]
         self.assertTrue(container["Image"].endswith("/sigyn:1"), container["Image"])
         code = self.properties("Function")["Code"]
         archive = zipfile.ZipFile(io.BytesIO(self.s3.get_object(Bucket=code["S3Bucket"], Key=code["S3Key"])["Body"].read()))

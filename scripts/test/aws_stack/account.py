@@ -44,6 +44,11 @@ def resolve(value, resources):
     return [item for item in resolved if item is not None] if isinstance(resolved, list) else resolved
 
 
+def described_parameters(stack):
+    """moto would describe a list in Python's syntax."""
+    return [{"ParameterKey": key, "ParameterValue": value} for key, value in stack.parameters.items()]
+
+
 class AccountTest(ProcessTest):
     def setUp(self):
         super().setUp()
@@ -51,8 +56,7 @@ class AccountTest(ProcessTest):
         self.addCleanup(BackendDict.reset)
         self.enterContext(mock.patch.object(ResourceMap, "update", update_in_place))
         self.enterContext(mock.patch("moto.cloudformation.parsing.clean_json", resolve))
-        # moto would describe a list parameter in Python's syntax.
-        self.enterContext(mock.patch.object(Stack, "stack_parameters", property(lambda stack: stack.parameters)))
+        self.enterContext(mock.patch.object(Stack, "parameter_list", property(described_parameters)))
         self.cloud = Cloud()
         self.addCleanup(self.cloud.server.shutdown)
         self.s3, self.ec2 = self.cloud.client("s3"), self.cloud.client("ec2")

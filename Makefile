@@ -134,7 +134,7 @@ stack-test: build ## test the AWS deploy command's failures, and the instance's 
 	@scripts/setup/system-packages bundle stack
 	@scripts/setup/venv .venv-provider requirements-provider.txt >/dev/null
 	@SIGYN_BINARIES=$(BINARIES) PYTHONPATH=scripts/lib:scripts/test AWS_EC2_METADATA_DISABLED=true PYTHONWARNINGS=ignore \
-	  $(TIMED) stack unshare --net sh -c 'ip link set lo up && exec "$$@"' sh \
+	  SIGYN_TEST_PATIENCE=900 $(TIMED) stack unshare --net sh -c 'ip link set lo up && exec "$$@"' sh \
 	  "$$(scripts/setup/test-servers)/python3" -m unittest -v $(if $(ONLY),-k $(ONLY)) aws_stack.lifecycle
 
 sanitize:         ## run library tests under AddressSanitizer and ThreadSanitizer [SANITIZER=address|thread ONLY=regex]

@@ -44,13 +44,12 @@ class InstanceTest(AccountTest):
         self.until(lambda: sorted(self.search('{job="aws_alb"}', url).splitlines(keepends=True)), equals=sorted(self.alb_lines))
         self.assertCountEqual(re.findall(r"ValueError: cannot charge order (\w+)", self.search('{app="shop"}', url)), self.orders)
 
-    def have_incident(self, name, received):
+    def have_incident(self, name, received, age_seconds=0):
         """New lines and all earlier ones are found once, and a page is sent."""
         django = subprocess.check_output([f"{ROOT}/scripts/setup/venv", ".venv-provider", "requirements-provider.txt"], text=True)
         self.run_program(f"{django.strip()}/python3", STAND_INS / "shop.py", URL, self.token("Push"), name, status=0)
         self.orders.append(name)
-        # Lines from before a restore would not page.
-        self.alb_lines += self.deliver_alb_file(name, age_seconds=0)
+        self.alb_lines += self.deliver_alb_file(name, age_seconds)
         self.check_lines()
         self.until(lambda: re.search(rf"{name}\S* has no healthy target", received()))
 
@@ -77,7 +76,8 @@ class InstanceTest(AccountTest):
         self.ec2.delete_volume(VolumeId=volume)
         self.instance = None
         self.assertTrue(self.replace_instance(), self.instance.log)
-        self.have_incident("third", received)
+        # A restore mutes the rule for one window, which these lines must outlast by an evaluation.
+        self.have_incident("third", received, age_seconds=-60)
         self.assertIn("was restored from S3", received())
         self.assertIn("Own", self.call("GET", "/loki/api/v1/rules"))
         self.instance.run("systemctl start sigyn-backup && sigyn check --deep")

@@ -1,13 +1,14 @@
 /// The stages of other query languages, and what to type instead.
 enum ForeignStage {
-    /// Nil unless the text starts with such a stage.
+    /// Nil unless the text starts with such a stage, or has one after `sort`.
     static func remedy(for text: String) -> String? {
+        let text = text.trimmingPrefix(/\|\s*+sort\s[^|]*+/)
         guard let (_, name, rest) = text.prefixMatch(of: /\|\s*+([A-Za-z]++)(?:\s++|$)([^|]*+)/)?.output else { return nil }
         let isCount = rest.allSatisfy { $0.isNumber || $0.isWhitespace || $0 == "-" || $0 == "n" }
         let remedy: String? =
             switch name.lowercased() {
             case "head" where isCount, "limit" where isCount, "take" where isCount:
-                "remove it, as the newest lines come first; `logq` takes --limit, and its MCP tools `limit`"
+                "remove it, as the newest lines come first, or those that `sort` puts there; `logq` takes --limit, and its MCP tools `limit`"
             case "tail" where isCount: "remove it and reverse the order; `logq` takes --forward and --limit"
             case "where", "filter": "write conditions without it, as in `status>=500 path=/pay`"
             case "fields", "table", "project": "remove it and choose columns; `logq` takes --fields"

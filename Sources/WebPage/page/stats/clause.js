@@ -9,7 +9,7 @@ import {levelClass} from "../common/text.js";
  *     each part as typed, or empty; `time` is such as `time(5m)`
  */
 
-const quotedOrStage = /\\.|"(?:[^"\\]|\\.)*"|`[^`]*`|“[^“”]*”|(?:^|[\s=:(-])'[^']*'|(\|\s*stats(?:\s*$|\s+(?=\w)(?!in\s*\()))/g;
+const quotedOrStage = /\\.|"(?:[^"\\]|\\.)*"|`[^`]*`|“[^“”]*”|(?:^|[\s=:(-])'[^']*'|(\|\s*stats(?:\s*$|\s+(?=\w|\(+\s*(?:\d|[\w.]+\())(?!in\s*\()))/g;
 const quoted = /\\.|"(?:[^"\\]|\\.)*"|`[^`]*`|“[^“”]*”|(?<=^|[\s=:(-])'[^']*'/g;
 const word = String.raw`[\p{L}\w@][\p{L}\w.@%-]*`, parentheses = String.raw`\(_*\)`;
 const operand = String.raw`-?(?:${word}(?:\s*${parentheses})?|${parentheses})(?:\s*if\s*${parentheses})?`;

@@ -2,11 +2,11 @@
 
 # Two builds (docs/decisions/0006-two-builds.md). BUILD=dev or BUILD=release on the command line selects the programs that a target uses.
 #   dev      only the hot modules of Package.swift are optimized: the default of `run` and `test`
-#   release  what ships: the default of every other target
+#   release  what ships: the default of every other target. DEBUG_INFO=0 builds it sooner, without line numbers in backtraces
 # The Swift test bundle is always part of the development build.
 BUILD         = release
 COMMON_FLAGS  := -c release -Xswiftc -no-emit-module-separately-wmo
-RELEASE_FLAGS := $(COMMON_FLAGS) -Xswiftc -cross-module-optimization
+RELEASE_FLAGS := $(COMMON_FLAGS) -Xswiftc -cross-module-optimization $(if $(filter 0,$(DEBUG_INFO)),-debug-info-format none)
 DEV_FLAGS     := $(COMMON_FLAGS) --scratch-path .build-dev -debug-info-format none \
                  $(addprefix -Xswiftc ,-Onone -enable-testing -cross-module-optimization -assert-config Release)
 $(if $(filter dev release,$(BUILD)),,$(error invalid BUILD "$(BUILD)": expected dev or release))
@@ -48,7 +48,7 @@ ACCIDENTS := scripts/setup/python -m accidents
 
 .DEFAULT_GOAL := help
 .PHONY: help run test build quick lint server build-tests test-all test-rest test-long web-test shipping-test kubernetes-test stack-test
-.PHONY: conformance cluster-conformance samples faults crash cluster-crash accidents accidents-safeguards upgrade-test
+.PHONY: test-recipes test-fluent-bit conformance cluster-conformance samples faults crash cluster-crash accidents accidents-safeguards upgrade-test
 .PHONY: soak cluster-soak streams tenants sanitize fuzz bench latency steady install package package-test logship lambda references man dashboards clean
 
 help:
@@ -136,6 +136,12 @@ stack-test: build ## test the AWS deploy command's failures, and the instance's 
 	@SIGYN_BINARIES=$(BINARIES) PYTHONPATH=scripts/lib:scripts/test AWS_EC2_METADATA_DISABLED=true PYTHONWARNINGS=ignore \
 	  SIGYN_TEST_PATIENCE=900 $(TIMED) stack unshare --net sh -c 'ip link set lo up && exec "$$@"' sh \
 	  "$$(scripts/setup/test-servers)/python3" -m unittest -v $(if $(ONLY),-k $(ONLY)) aws_stack.lifecycle
+
+test-recipes: build ## run the logging recipes of each language; needs micromamba
+	@SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m unittest -v recipes.languages
+
+test-fluent-bit: build ## run the Fluent Bit recipes; needs fluent-bit on the PATH
+	@SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m unittest -v recipes.fluent_bit
 
 sanitize:         ## run library tests under AddressSanitizer and ThreadSanitizer [SANITIZER=address|thread ONLY=regex]
 	@scripts/setup/system-packages build tests
@@ -248,7 +254,7 @@ SUITES := standard files week cliffs analytics shapes remote insight changes shi
 $(if $(filter-out $(SUITES),$(SUITE))$(filter-out 1,$(words $(SUITE))),$(error invalid SUITE "$(SUITE)": expected one of $(SUITES)))
 .PHONY: $(SUITES:%=bench-%)
 
-bench: bench-$(SUITE) ## measure CPU, memory, disk and latency [SUITE=standard|files|week|cliffs|analytics|shapes|remote|insight|changes|ship|rules|new-errors|age|series|policy|grpc|bulk|redaction|latency|steady]
+bench: bench-$(SUITE) ## measure CPU, memory, disk and latency [SUITE=standard|files|week|cliffs|analytics|shapes|remote|insight|changes|ship|rules|new-errors|stats|age|series|policy|grpc|bulk|redaction|latency|steady]
 
 bench-standard: server
 	@scripts/setup/system-packages bench
@@ -301,6 +307,9 @@ bench-rules: server
 
 bench-new-errors: server
 	@scripts/setup/python -m week.new_errors $(BINARIES) $(if $(GB),--gigabytes $(GB)) $(ARGS)
+
+bench-stats: server
+	@scripts/setup/python -m week.stats $(BINARIES) $(if $(GB),--gigabytes $(GB)) $(ARGS)
 
 bench-age: server
 	@$(TIMED) bench-age scripts/setup/python -m age $(BINARIES) $(if $(MB),--megabytes $(MB)) $(ARGS)

@@ -51,6 +51,9 @@ jobs:
       - name: AWS stacks
         if: github.event_name != 'pull_request' && !cancelled()
         run: make stack-test
+      - name: Logging recipes
+        if: github.event_name != 'pull_request' && !cancelled()
+        run: make test-recipes
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

@@ -199,7 +199,7 @@ wal:
   # sync: "always"
   # Maximum time between syncs with `wal.sync: interval`. [duration, e.g. 1h]
   # sync_interval: 1s
-  # Interval for batching pushes into one WAL object. A shorter one lowers push latency, and costs more S3 requests. [duration, e.g. 1h]
+  # Minimum average interval between WAL objects; up to 240 unused intervals are saved for bursts. A shorter one lowers the push latency of a busy node, and costs more S3 requests. [duration, e.g. 1h]
   # object_interval: 250ms
   # Batch size at which a WAL object is written without waiting for the interval. Smaller values cost more requests. [size, e.g. 256KiB]
   # object_full: 768KiB

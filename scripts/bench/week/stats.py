@@ -38,15 +38,15 @@ SEARCHES = [
 ]
 
 
-def milliseconds(store: Sigyn, path: str) -> float:
-    store.call(path)
+def milliseconds(store: Sigyn, paths: list[str]) -> list[float]:
+    """The requests take turns, so that a change in the machine's speed affects all."""
+    costs: dict[str, list[float]] = {path: [] for path in paths}
     idle_cpu(store)
-    costs = []
-    for _ in range(RUNS):
+    for path in paths * (1 + RUNS):
         cost, response = store.metered(path)
         response.checked(path)
-        costs.append(cost)
-    return statistics.median(costs)
+        costs[path].append(cost)
+    return [statistics.median(costs[path][1:]) for path in paths]
 
 
 def logql_request(query: str, end: int) -> str:
@@ -58,11 +58,11 @@ def logql_request(query: str, end: int) -> str:
 
 def compare(store: Sigyn, search: str, end: int) -> None:
     path = "/sigyn/api/v1/stats?" + urlencode({"query": search, "start": end - 7 * DAY, "end": end})
-    own = milliseconds(store, path)
-    row = f"{search.removeprefix(SHOP):65} {own:8.1f}"
-    if query := json.loads(store.call(path))["measures"][0]["logql"]:
-        other = milliseconds(store, logql_request(query, end))
-        row += f" {other:8.1f} {own / other:6.2f}"
+    query = json.loads(store.call(path))["measures"][0]["logql"]
+    costs = milliseconds(store, [path, logql_request(query, end)] if query else [path])
+    row = f"{search.removeprefix(SHOP):65} {costs[0]:8.1f}"
+    if query:
+        row += f" {costs[1]:8.1f} {costs[0] / costs[1]:6.2f}"
     print(row, flush=True)
 
 

@@ -2,7 +2,7 @@ import LogModel
 
 /// Terms of other search languages, which plain search reads as text or as a value.
 enum ForeignTerm {
-    private static let operators = ["and": "AND", "or": "OR", "Or": "OR", "not": "NOT", "!": "NOT", "IN": "="]
+    private static let operators = ["and": "AND", "&": "AND", "or": "OR", "Or": "OR", "not": "NOT", "!": "NOT", "IN": "="]
     /// The operators of SQL that have another form here.
     private static let keywords = [
         "IN": "NAME=(A,B)` or `NAME!=(A,B)", "XOR": "(A OR B) NOT (A AND B)", "LIKE": "NAME=A*", "BETWEEN": "NAME:[A TO B]",

@@ -125,6 +125,12 @@ struct JoinedScans {
 
     // MARK: Warnings
 
+    /// The stages of the conditions that have removed all lines.
+    var unmetConditions: [Stage] {
+        guard lineCount > 0 else { return [] }
+        return zip(list.items, totals).filter { $0.offset == 0 && $1.lines == 0 }.flatMap(\.0.condition)
+    }
+
     func warnOfMissingValues() {
         guard lineCount > 0 else { return }
         for (index, group) in clause.groups.enumerated() {

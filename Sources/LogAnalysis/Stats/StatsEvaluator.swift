@@ -26,6 +26,7 @@ struct StatsEvaluator {
             context.warn("`\(name)` is the field that the search has matched, not the label or metadata of that name")
         }
         scans.warnOfMissingValues()
+        try await UnmetConditions(request: request, context: context).explain(scans.unmetConditions)
         var result = try StatsRows(scans, request, context).result(limit: limit)
         result.lastStages = Self.revealing(hidden)
         return result

@@ -59,7 +59,7 @@ struct StatsRows {
     /// Whether it is a number that is clear without being in the unit.
     private static func fits(_ expression: StatsExpression, _ unit: StatsUnit) -> Bool {
         guard case .number(let number, let own) = expression else { return false }
-        if unit == .number { return own != .seconds }
+        if unit == .number { return own == .bytes }
         return number == 0 || own == .number && (unit == .bytes || unit == .ratio && number.magnitude <= 1)
     }
 

@@ -53,10 +53,8 @@ public struct StatsLogQL {
         case .number(let number, _):
             return Int(exactly: number).map { "\($0)" } ?? "\(number)"
         case .aggregate(let aggregate):
-            // LogQL has no series where `stats` counts zero.
-            let all = StatsAggregate(.count)
-            let needsZeros = !aggregate.function.readsNumbers && aggregate != all && (isOperand || !aggregate.condition.isEmpty)
-            return needsZeros ? "(\(text(of: aggregate)) or 0 * \(text(of: all)))" : text(of: aggregate)
+            let mayBeZero = isOperand || !aggregate.condition.isEmpty
+            return mayBeZero && !aggregate.function.readsNumbers ? withZeros(aggregate) : text(of: aggregate)
         case .binary(.divide, let left, let right):
             // A count is never zero there, and a division by anything else that is would give NaN.
             var mayBeZero = !right.aggregates.isEmpty
@@ -69,6 +67,13 @@ public struct StatsLogQL {
         case .binary(let operation, let left, let right):
             return "(\(text(of: left, isOperand: true)) \(operation.rawValue) \(text(of: right, isOperand: true)))"
         }
+    }
+
+    /// LogQL has no series where `stats` counts zero: in the groups that have other lines, now or earlier.
+    private func withZeros(_ count: StatsAggregate) -> String {
+        let totals = clause.offsets.map { StatsExpression.aggregate(StatsAggregate(.count)).earlier(by: $0) }
+        let zeros = totals.filter { $0 != .aggregate(count) }.map { " or 0 * " + text(of: $0) }
+        return zeros.isEmpty ? text(of: count) : "(" + text(of: count) + zeros.joined() + ")"
     }
 
     private func text(of aggregate: StatsAggregate) -> String {

@@ -9,7 +9,8 @@ extension StatsParser {
     private static let partsMax = 64
     private static let depthMax = 8
     private static let tooComplex = SyntaxError(.query, "an expression of `stats` is too large: use fewer operators")
-    private static let measureNames = "count(), or sum, avg, min, max, median, p95 or count_distinct of a field"
+    private static let measureNames =
+        "count(), count(CONDITION), or sum, avg, min, max, median, p95 or count_distinct of a field; `as NAME` names a column"
     private static let functions: [String: StatsAggregate.Function] = [
         "count": .count, "sum": .sum, "avg": .mean, "mean": .mean, "min": .minimum, "max": .maximum,
         "median": .quantile(0.5), "count_distinct": .distinctCount, "count_uniq": .distinctCount, "dc": .distinctCount,

@@ -137,6 +137,8 @@ struct StatsParser {
                 result.filter = try filter()
             } else if isOpen && sorting == nil && scanner.take("sort") {
                 sorting = scanner.text(upTo: "|")
+            } else if !isOpen {
+                throw scanner.expected("the end: `| head` is the last stage, and filters go before it")
             } else {
                 throw scanner.expected("\(stages); other filters go before `| stats`")
             }

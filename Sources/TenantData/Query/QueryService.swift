@@ -292,12 +292,11 @@ public struct QueryService: Sendable {
         var demand = all.plan.rowDemand
         for offset in clause.offsets.dropFirst() {
             let time = request.time(earlierBy: offset)
-            let earlier = try checkScan(try Self.logQuery(logQL), text: logQL, in: time, plain: plain, origin: .request)
             // A part of the earlier range would not be comparable.
-            guard earlier.request.time == time else {
-                throw APIError(400, "the earlier range begins before max_query_lookback: shorten the range or the offset")
+            if let oldest = checks.oldest(now: clock.now()), time.start < oldest {
+                throw APIError(400, "the range of `compare` or `offset` begins before max_query_lookback: shorten the range or the offset")
             }
-            ranges.append(earlier)
+            ranges.append(try checkScan(try Self.logQuery(logQL), text: logQL, in: time, plain: plain, origin: .request))
             demand.time.start = time.start
         }
         return try await measured(ranges, demand, source, work) { (engine, input) async throws(QueryError) in

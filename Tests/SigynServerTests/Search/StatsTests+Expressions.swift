@@ -134,6 +134,19 @@ extension StatsTests {
         #expect(try await samples(result["measures"]?[0]?["denominator"], by: "r", harness) == ["a": 2, "b": 1])
         #expect(try await table("| stats by (r) count() if (status:5xx) / count() as x | where x:>49%", harness) == "a 0.5")
         #expect(await send("| stats max(took) as x | filter x > 500", harness).text.contains("joins a duration and a number"))
+        let warnings: KeyValuePairs = [
+            "count(stauts>=500)": #"["no matching line has the field `stauts`"]"#, "count(status=404), count(took>9s)": "[]",
+            "count(took>500)": #"["`took` is a duration, but a condition compares it with a number"]"#,
+        ]
+        for (measure, expected) in warnings { #expect(try await stats("| stats " + measure, harness)["warnings"]?.text == expected) }
+    }
+
+    @Test func `a group that has only earlier lines is zero, also for an alert`() async throws {
+        let harness = try RouteHarness("limits: {reject_old_samples: false}")
+        await push([try JSONValue(parsing: #"{"stream":{"r":"gone"},"values":[["\#(Self.start - 3300)000000000","x"]]}"#)], harness)
+        let query = "| stats count() / count() offset 1h by r"
+        #expect(try await table(query, harness) == "gone 0")
+        #expect(try await samples(stats(query, harness)["measures"]?[0]?["series"], by: "r", harness) == ["gone": 0])
     }
 
     @Test func `a name is the field that the search has matched`() async throws {

@@ -42,6 +42,7 @@ def shop(web):
     for app, count, failures in [("checkout", 100, 5), ("search", 100, 1), ("cron", 2, 1)]:
         push(server, list(requests(start, count, failures)), {"app": app})
     push(server, list(requests(start - 168 * HOUR, 50, 0, factor=2)), {"app": "checkout"})
+    push(server, [(start - 50 * HOUR, "took=2s"), (start, "idle")], {"app": "batch"})
     return server
 
 
@@ -95,7 +96,42 @@ def question_any_measure(web):
     view.ask("level=error")
     page.click("#alert")
     dialog.get_by_label("Group by").fill("service")
-    fired(dialog, 3, "cron")
+    fired(dialog, 3, "service=cron")
+    assert "service=cron" in dialog.locator(".legend").inner_text()
+    assert dialog.locator(".save button").bounding_box()["y"] < page.viewport_size["height"] - 40
+    search = dialog.locator("textarea")
+    dialog.get_by_label("Measure").select_option(label="Error rate")
+    assert search.input_value() == "| stats count(level=error) / count() as error_rate by service"
+    dialog.get_by_label("Measure").select_option(label="Number of lines")
+    assert search.input_value() == "level=error | stats count() by service"
+    for text, expected in [
+        ("level=error | stats count(is:error) / count()", "100% in every group"),
+        ("service=batch | stats sum(took)", "unwrap duration(took)"),
+        ("service=absent | stats p95(took)", "the unit is unknown"),
+        ("| stats by (service) count() / count() offset 1w", "[5m] offset"),
+    ]:
+        search.fill(text)
+        dialog.get_by_text(expected).wait_for(state="attached")
+    click(dialog, "Close")
+    page.fill("#query", "level=error | stats error_")
+    page.locator("#choices").wait_for()
+    page.keyboard.press("Tab")
+    assert typed(view) == "| stats count(level=error) / count() as error_rate"
+
+    add_rate = """async (text) => {
+        const {clauseText, parseClause, withErrorRate} = await import('/ui/stats/clause.js');
+        return clauseText(withErrorRate(parseClause(text)));
+    }"""
+    for text, condition, expected in [
+        ("status>=500 AND a=b", "status>=500", "a=b | stats count() if (C), R"),
+        ("status:[500 TO 599] OR is:error -level=debug", "status:[500 TO 599] OR is:error", "-level=debug | stats count() if (C), R"),
+        ("is:error | stats (max(a) if (b=1) - min(a)) / 2", "is:error", "| stats (max(a) if (C b=1) - min(a) if (C)) / 2, R"),
+        ('"a level=error" | stats count(a || ")") as n n * .5', "is:error", '"a level=error" | stats count(a || ")") as n, n * .5, R'),
+        ("| stats by (bin(a, 5), b) count() offset 1w", "is:error", "| stats count() offset 1w, R by bin(a, 5), b"),
+        ("| stats count() | compare 1d | head | compare 1w | head 3", "is:error", "| stats count(), R | compare 1d | compare 1w | head 3"),
+    ]:
+        result = page.evaluate(add_rate, text)
+        assert result == expected.replace("R", "count(C) / count() as error_rate").replace("C", condition), result
 
 
 @test
@@ -143,6 +179,7 @@ def question_slowest_statements(web):
         web.picture(view, f"extract-{width}")
         click(page, "Slowest first")
         shows(view, term)
+        assert page.locator("#lines.wrap").is_visible()
         assert view.texts("#lines .column")[:10] == [f"{n}10.5" for n in range(29, 19, -1)]
         web.picture(view, f"slowest-{width}")
     view.ask('{service="test"}')

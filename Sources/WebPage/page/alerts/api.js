@@ -2,6 +2,7 @@
 import {send} from "../common/api.js";
 import {el} from "../common/dom.js";
 import {loadStyles} from "../common/styles.js";
+import {termName} from "../logql/plain.js";
 import {quote} from "../logql/query.js";
 
 /**
@@ -32,6 +33,10 @@ export const selector = (labels) => `{${Object.entries(labels).map(([name, value
 
 /** @param {Labels} labels */
 export const labelText = (labels) => Object.entries(labels).filter(([name]) => name !== "alertname" && !name.startsWith("__")).map((pair) => pair.join("=")).join(" ");
+
+/** @type {(labels: Labels, groups: {name: string}[]) => Labels} with the names that were typed in Group by */
+export const namedAsGroups = (labels, groups) => Object.fromEntries(Object.entries(labels).map(([label, value]) =>
+    [groups.find(({name}) => name === termName(label))?.name ?? label, value]));
 
 /** @param {string} time RFC 3339 */
 export const instant = (time) => BigInt(Date.parse(time)) * 1_000_000n;

@@ -1,4 +1,5 @@
 // The past of an alert that is being edited: its curve, and when it would have fired.
+import {namedAsGroups} from "./api.js";
 import {send} from "../common/api.js";
 import {drawCurves, loadCurves} from "./curve.js";
 import {el} from "../common/dom.js";
@@ -61,7 +62,7 @@ export class Backtest {
             const failure = episodes.find((/** @type {Episode} */ {error}) => error)?.error;
             if (failure) throw new Error(failure);
             this.#cached = {key, curves};
-            this.box.replaceChildren(...this.#chart(condition, curves, episodes), ...this.#episodes(episodes, condition.measure?.unit));
+            this.box.replaceChildren(...this.#chart(condition, curves, episodes), ...this.#episodes(episodes, condition));
         } catch (error) {
             if (!signal.aborted) this.fail(/** @type {Error} */ (error));
         }
@@ -75,9 +76,10 @@ export class Backtest {
         });
     }
 
-    /** @type {(episodes: Episode[], unit?: string) => HTMLElement[]} */
-    #episodes(episodes, unit) {
-        const latest = episodes.slice(-episodesListed).map((episode) => ({...episode, unit}));
+    /** @type {(episodes: Episode[], condition: Condition) => HTMLElement[]} */
+    #episodes(episodes, {measure, groups}) {
+        const latest = episodes.slice(-episodesListed).map((episode) =>
+            ({...episode, unit: measure?.unit, labels: namedAsGroups(episode.labels, groups)}));
         const listed = episodes.length > episodesListed ? `; the last ${episodesListed} are listed` : "";
         const summary = episodes.length ? `Would have fired ${plural(episodes.length, "time")}${listed}.` : "Would not have fired.";
         return [el("p", {class: "summary", role: "status"}, summary), episodeTable(latest, this.zone)];

@@ -1,14 +1,48 @@
 // The inputs of the alert dialog that say what is measured: the search, its measure and its groups.
-import {clauseText, errorRate, parseClause, splitStats, withStats} from "../stats/clause.js";
+import {Refusal} from "../common/api.js";
+import {clauseText, errorRate, isErrorRate, parseClause, splitStats, withStats, withErrorRate} from "../stats/clause.js";
 import {el} from "../common/dom.js";
 import {translate} from "../logql/plain.js";
 import {parse} from "../logql/query.js";
 import {loadStats} from "../stats/result.js";
 import {range} from "../common/state.js";
+import {second} from "../common/time.js";
 
 /** @typedef {import("./rule.js").Subject & {warnings?: string[]}} Subject */
+/** @typedef {import("../stats/result.js").Stats} Stats */
 
-const titles = new Map([["count()", "Number of lines"], [errorRate, "Error rate"]]);
+const day = 86_400n * second;
+const unknownUnit = "No matching line with a value was found, so the unit is unknown and the alert may never fire. Select a range with such lines.";
+const constantRatio = "The ratio is 100% in every group. If the search selects only failures, move that condition into count(…).";
+
+/** @param {string} measure */
+function titleOf(measure) {
+    if (isErrorRate(measure)) return "Error rate";
+    return measure === "count()" ? "Number of lines" : measure;
+}
+
+/** @type {(stats: Stats, index: number) => (number | null)[]} */
+const valuesOf = ({lines, rows}, index) => (lines ? rows.map(({values}) => values[index]).filter((value) => value !== null) : []);
+
+/**
+ * The server takes units and hidden fields from the lines, so the range grows until the measure has values.
+ * @type {(text: string, index: number) => Promise<Stats>}
+ */
+async function loadWithValues(text, index) {
+    const {from, to} = range();
+    let stats = await loadStats(text, {from, to, alert: true});
+    for (const start of [to - day, to - 7n * day]) {
+        if (start >= from || valuesOf(stats, index).length) continue;
+        try {
+            stats = await loadStats(text, {from: start, to, alert: true});
+        } catch (error) {
+            // Limits may forbid the longer range.
+            if (error instanceof Refusal) break;
+            throw error;
+        }
+    }
+    return stats;
+}
 
 /** @type {(search: string, measure: string, names: string[]) => Promise<Subject>} */
 async function resolve(search, measure, names) {
@@ -18,15 +52,20 @@ async function resolve(search, measure, names) {
         if (!names.length || parse(query).isMetric) return {search, query, groups: []};
     }
     const clause = parseClause(hasStats ? search : withStats(search, `count() by ${names.join(", ")}`));
-    const stats = await loadStats(clauseText({...clause, time: ""}), {...range(), alert: true});
-    const {name, unit, additive, series, denominator} = stats.measures[clause.measures.indexOf(measure)];
+    const index = clause.measures.indexOf(measure);
+    const stats = await loadWithValues(clauseText({...clause, time: ""}), index);
+    const {name, unit, additive, series, denominator} = stats.measures[index];
     if (!series) throw new Error("An alert cannot group by buckets: remove bucket(…), and measure a percentile or a count such as count(took>1s).");
+    const values = valuesOf(stats, index), warnings = [...stats.warnings];
+    const mayBeFiltered = stats.lines > 0 && clause.filters.length > 0;
+    if (series.includes("| unwrap ") && !values.length && !mayBeFiltered) warnings.push(unknownUnit);
+    else if (hasStats && !stats.lines) warnings.push("No matching line was found. Select a range with such lines to check the fields.");
+    if (unit === "percentunit" && values.length && values.every((value) => value === 1)) warnings.push(constantRatio);
     return {
-        search, series, denominator,
+        warnings, search, series, denominator,
         query: stats.logql,
         groups: stats.by.map(({name}) => ({name, sources: []})),
         measure: hasStats ? {text: measure, name, unit, isSum: additive && !clause.filters.length} : undefined,
-        warnings: stats.lines || !hasStats ? stats.warnings : ["No line matches in the selected range, so the units of fields are unknown."],
     };
 }
 
@@ -34,6 +73,8 @@ export class MeasureInputs {
     /** @type {Map<string, Subject>} */
     #resolved = new Map();
     #offers;
+    /** The search for lines before and after the error rate took terms from it. */
+    #moved = {before: "", after: ""};
 
     /**
      * @param {Subject} first
@@ -41,7 +82,7 @@ export class MeasureInputs {
      */
     constructor(first, numericFields) {
         const rows = Math.min(6, Math.floor(first.search.length / 80) + 2);
-        this.#offers = [...titles.keys(), ...numericFields.map((name) => `p95(${name})`)];
+        this.#offers = ["count()", errorRate, ...numericFields.map((name) => `p95(${name})`)];
         this.search = el("textarea", {rows, spellcheck: "false", placeholder: "all lines", oninput: () => this.#read()}, first.search);
         this.measure = el("select", {oninput: () => this.#chooseMeasure()});
         this.grouping = el("input", {
@@ -62,8 +103,9 @@ export class MeasureInputs {
     /** Shows the measures and groups of the search. */
     #read(chosen = this.measure.value) {
         const {measures, groups} = parseClause(this.search.value);
-        this.measure.replaceChildren(...[...new Set([...measures, ...this.#offers])].map((value) =>
-            el("option", {value}, titles.get(value) ?? value)));
+        const offers = this.#offers.map((offer) => (offer === errorRate && measures.find(isErrorRate)) || offer);
+        this.measure.replaceChildren(...[...new Set([...offers, ...measures])].map((value) =>
+            el("option", {value}, titleOf(value))));
         this.measure.value = measures.includes(chosen) ? chosen : measures[0];
         if (splitStats(this.search.value)) this.grouping.value = groups.join(", ");
     }
@@ -74,9 +116,16 @@ export class MeasureInputs {
     }
 
     #chooseMeasure() {
-        if (parseClause(this.search.value).measures.includes(this.measure.value)) return;
-        if (this.measure.value === errorRate) this.grouping.value ||= "service";
-        this.#write({measures: [this.measure.value], filters: []});
+        const typed = parseClause(this.search.value), chosen = this.measure.value;
+        if (typed.measures.includes(chosen)) return;
+        const before = typed.lines === this.#moved.after ? this.#moved.before : typed.lines;
+        const {lines, measures} = chosen === errorRate
+            ? withErrorRate({...typed, lines: before, measures: []})
+            : {lines: before, measures: [chosen]};
+        this.#moved = {before, after: lines};
+        if (chosen === errorRate) this.grouping.value ||= "service";
+        this.#write({lines, measures, filters: []});
+        this.#read();
     }
 
     async subject() {

@@ -105,7 +105,9 @@ export async function openAlertDialog({condition: given, rule, zone, fields, don
         measured.hidden = isMetric;
         expr.textContent = expression(current);
         logql.hidden = expr.textContent === current.search;
-        const gaps = current.op === "<" && current.groups.length ? ["A group without any line has no value, so it does not fire."] : [];
+        // A count is zero for a group that has only earlier lines.
+        const hasOffset = current.series?.includes("] offset ") && !current.series.includes("| unwrap ");
+        const gaps = current.op === "<" && current.groups.length && !hasOffset ? ["A group without any line has no value, so it does not fire."] : [];
         caveat.textContent = [...warnings, ...gaps].join("\n");
     }
 
@@ -143,7 +145,6 @@ export async function openAlertDialog({condition: given, rule, zone, fields, don
             done();
         } catch (error) {
             problem.textContent = /** @type {Error} */ (error).message;
-            problem.scrollIntoView({block: "nearest"});
         }
         submit.disabled = false;
     }
@@ -159,7 +160,7 @@ export async function openAlertDialog({condition: given, rule, zone, fields, don
         el("div", {oninput: changed}, el("div", {class: "inputs"}, label("Search", inputs.search)), isAlert && measured),
         isAlert && el("div", {class: "inputs", oninput: changed}, Object.values(parts), label("Pending for", pending), label("Late lines", lateness), label("Backtest", period)),
         el("datalist", {id: "group-names"}, fields.map((field) => el("option", {value: termName(field.name)}))),
-        sight.box, isAlert && backtest.box, logql, caveat, routing.box, problem, submit);
+        sight.box, isAlert && backtest.box, logql, routing.box, el("div", {class: "save"}, caveat, problem, submit));
     const box = dialog(title, [form], () => {
         for (const part of [backtest, routing, sight]) part.stop();
         clearTimeout(timer);

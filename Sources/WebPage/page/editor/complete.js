@@ -1,7 +1,7 @@
 // What could stand at the caret: names and values that the server has, stages and functions of LogQL.
 import {postJSON} from "../common/api.js";
 import {phrase, translate} from "../logql/plain.js";
-import {errorRate, masked, parseClause, splitStats} from "../stats/clause.js";
+import {clauseText, errorRate, masked, parseClause, splitStats, withErrorRate} from "../stats/clause.js";
 import {read} from "../logql/search.js";
 import {escapeRegex, fieldName, isPlain, parse, quote, tokens, unquote, withParsers} from "../logql/query.js";
 
@@ -193,6 +193,14 @@ async function searchNames(search, range) {
     return [...names].filter((name) => !["service_name", "detected_level"].includes(name));
 }
 
+/** @type {(lines: string, head: string) => object[]} the error rate may rewrite all that has been typed */
+function measuresAfter(lines, head) {
+    const typed = parseClause(`| stats ${head}`);
+    const clause = withErrorRate({...typed, lines, measures: head.trim() ? typed.measures : []});
+    if (clause.lines === lines || !/(^|,)\s*$/.test(head)) return measures;
+    return measures.map((choice) => (choice.insert === errorRate ? {...choice, from: 0, insert: clauseText(clause)} : choice));
+}
+
 /** @type {(stats: {lines: string, rest: string}, caret: number, range: Range) => Promise<object>} `rest` ends at the caret */
 async function inStats({lines, rest}, caret, range) {
     const [typed] = /[\w.]*$/.exec(rest), head = rest.slice(0, rest.length - typed.length), outer = masked(head);
@@ -206,6 +214,6 @@ async function inStats({lines, rest}, caret, range) {
     if (/\b(time|bin)\($/.test(head)) return offer(words(ranges.slice(1)));
     if (/\w\s*\($/.test(head)) return offer(await fields());
     if (/\bby\s+(.*,\s*)?$/.test(outer)) return offer([...groupings, ...await fields()]);
-    if (/(^|[-,+*/(])\s*$/.test(outer)) return offer(measures);
+    if (/(^|[-,+*/(])\s*$/.test(outer)) return offer(measuresAfter(lines, head));
     return /\s$/.test(outer) && !/\bby\b|\bas\s+$/.test(outer) ? offer(afterMeasure) : null;
 }

@@ -186,11 +186,11 @@ export class Editor {
     }
 
     #take(index) {
-        const {insert, text, back = 0} = this.#choices[index];
-        this.box.setSelectionRange(this.#from, this.box.selectionStart);
+        const {insert, text, back = 0, from = this.#from} = this.#choices[index];
+        this.box.setSelectionRange(from, this.box.selectionStart);
         const written = insert ?? text;
         // The browser's own undo knows of it only so.
-        if (!document.execCommand("insertText", false, written)) this.box.setRangeText(written, this.#from, this.box.selectionEnd, "end");
+        if (!document.execCommand("insertText", false, written)) this.box.setRangeText(written, from, this.box.selectionEnd, "end");
         if (back) this.box.setSelectionRange(this.box.selectionStart - back, this.box.selectionStart - back);
     }
 

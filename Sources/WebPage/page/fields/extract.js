@@ -3,7 +3,7 @@ import {styles} from "../alerts/api.js";
 import {Check} from "../alerts/checks.js";
 import {appended} from "../stats/clause.js";
 import {dialog, el} from "../common/dom.js";
-import {largestTitle} from "./fields.js";
+import {largestTitle, wrapLines} from "./fields.js";
 import {phrase, translate} from "../logql/plain.js";
 import {selectorOf} from "../logql/query.js";
 import {read} from "../logql/search.js";
@@ -96,6 +96,7 @@ export async function openExtract(selected, show) {
         const order = event.submitter === sort ? `by:${capture}` : view.order;
         searchWith(pattern.value).then(({text}) => {
             box.close();
+            if (event.submitter === sort) wrapLines();
             show(text, {order, columns: [...new Set([...view.columns ?? [], capture])]});
         }, preview);
     };

@@ -183,7 +183,10 @@ export class Fields {
             name !== "detected_level" && button("Split", `Split the histogram by ${term}`, () => this.#run(query, {split: name})),
             unit && button("p50, p99", `Chart the percentiles of ${term}`, stats(`p50(${term}), p99(${term}) by time()`)),
             unit && button(unit === "duration" ? "Slowest" : largestTitle(name), `Sort the whole range by ${name}`,
-                () => this.#run(query, {order: `by:${name}`, columns: [name], tab: "lines"})),
+                () => {
+                    wrapLines();
+                    this.#run(query, {order: `by:${name}`, columns: [name], tab: "lines"});
+                }),
             (traceKey.test(name) || /(^|_)(id|request|session)$|[a-z]I[dD]$/.test(name)) && button("All their lines", `All lines, in all services, with a value of ${name} that these lines have`, () => {
                 if (this.narrow.matches) this.toggle(false);
                 this.hooks.requests(field);
@@ -204,3 +207,5 @@ export class Fields {
             el("button", {type: "button", class: "not", title: "Exclude", "aria-label": `Exclude ${value.slice(0, 200)}`, onclick: () => run(true)}, "≠"));
     }
 }
+
+export const wrapLines = () => document.querySelector("#wrap[aria-pressed=false]")?.click();

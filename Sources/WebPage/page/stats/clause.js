@@ -5,16 +5,18 @@ import {levelClass} from "../common/text.js";
 
 /**
  * @typedef {{lines: string, measures: string[], groups: string[], time: string, filters: string[],
- *     compare: string, sort: string, limit: string}} Clause
+ *     compares: string[], sort: string, limit: string}} Clause
  *     each part as typed, or empty; `time` is such as `time(5m)`
  */
 
 const quotedOrStage = /\\.|"(?:[^"\\]|\\.)*"|`[^`]*`|“[^“”]*”|(?:^|[\s=:(-])'[^']*'|(\|\s*stats(?:\s*$|\s+(?=\w|\(+\s*(?:\d|[\w.]+\())(?!in\s*\()))/g;
-const quoted = /\\.|"(?:[^"\\]|\\.)*"|`[^`]*`|“[^“”]*”|(?<=^|[\s=:(-])'[^']*'/g;
-const word = String.raw`[\p{L}\w@][\p{L}\w.@%-]*`, parentheses = String.raw`\(_*\)`;
-const operand = String.raw`-?(?:${word}(?:\s*${parentheses})?|${parentheses})(?:\s*if\s*${parentheses})?`;
-const item = new RegExp(String.raw`${operand}(?:\s*[-+*/]\s*${operand})*(?:\s+as\s+${word})?`, "giu");
-export const errorRate = "count(is:error) / count() as error_rate";
+const quoted = /\\.|"(?:[^"\\]|\\.)*"|`[^`]*`|“[^“”]*”|(?<=^|[\s=:(~,-])'[^']*'/g;
+const word = String.raw`[\p{L}\w.@][\p{L}\p{M}\w.@-]*(?:\s*%)?`, parentheses = String.raw`\(_*\)`;
+const call = String.raw`${word}(?:\s*${parentheses})?`;
+const modifiers = String.raw`(?:\s*if\s*${parentheses})?(?:\s*offset\s+${word})?`;
+const operand = String.raw`(?:-\s*)?(?:${call}|${parentheses})${modifiers}`;
+const item = new RegExp(String.raw`${operand}(?:\s*[-+*/]\s*${operand})*(?:\s*as\s+${word})?`, "giu");
+const timeGroup = /^(time\s*\(|bin\s*\(\s*[\d)])/i;
 
 /** @param {string} text gets `_` for each character in quotes or parentheses */
 export function masked(text) {
@@ -30,6 +32,15 @@ export function masked(text) {
 /** @type {(text: string, pattern: RegExp) => string[]} its matches in the masked text, as typed */
 const outerMatches = (text, pattern) =>
     [...masked(text).matchAll(pattern)].map(({0: found, index}) => text.slice(index, index + found.length).trim());
+
+/** @type {(text: string, pattern: RegExp, change: (found: string) => string) => string} the same matches */
+const replaceOuter = (text, pattern, change) =>
+    [...masked(text).matchAll(pattern)].reduceRight((result, {0: {length}, index}) =>
+        result.slice(0, index) + change(text.slice(index, index + length)) + result.slice(index + length), text);
+
+/** @type {(expression: string, name: string) => boolean} whether it refers to a measure */
+export const usesName = (expression, name) =>
+    expression.replace(/\b(?!(?:and|or)\b)[\w.]+\s*\([^()]*\)/gi, " ").split(/[^\p{L}\w.@-]+/u).includes(name);
 
 /**
  * Follows the same rules as the server's `StatsSearch`.
@@ -49,19 +60,22 @@ export function parseClause(text) {
     const {lines, rest} = splitStats(text) ?? {lines: text, rest: ""};
     const [first = "", ...stages] = outerMatches(rest, /(?:\|\||[^|])+/g);
     const byStart = `${masked(first)} by `.search(/(?<=^|[\s,)])by[\s(]/i);
-    const measures = outerMatches(first.slice(0, byStart), item);
-    const groups = outerMatches(first.slice(byStart + "by".length).replace(/^\s*\((.*)\)$/s, "$1"), item);
-    const time = groups.find((group) => /^(time|bin)\s*\(/i.test(group)) ?? "";
+    const grouping = first.slice(byStart + "by".length).trim();
+    // Measures may follow groups that are in parentheses.
+    const [enclosed] = outerMatches(grouping, /^\(_*\)/g);
+    const measures = outerMatches(first.slice(0, byStart) + (enclosed ? grouping.slice(enclosed.length) : ""), item);
+    const groups = outerMatches(enclosed?.slice(1, -1) ?? grouping, new RegExp(call, "gu"));
+    const time = groups.filter((group) => timeGroup.test(group)).at(-1) ?? "";
     /** @param {RegExp} keyword */
     const after = (keyword) => stages.filter((stage) => keyword.test(stage)).map((stage) => stage.replace(keyword, "").trim());
     return {
         lines, time,
         measures: measures.length ? measures : ["count()"],
-        groups: groups.filter((group) => group !== time),
+        groups: groups.filter((group) => !timeGroup.test(group)),
         filters: after(/^(filter|where)/i),
-        compare: after(/^compare/i)[0] ?? "",
+        compares: after(/^compare/i),
         sort: after(/^sort/i)[0] ?? "",
-        limit: after(/^(head|limit)/i).map((count) => count || "10")[0] ?? "",
+        limit: after(/^(head|limit)/i).map((count) => count || "10").sort((a, b) => Number(a) - Number(b))[0] ?? "",
     };
 }
 
@@ -75,12 +89,12 @@ export function withStats(lines, clause) {
 }
 
 /** @param {Clause} clause */
-export function clauseText({lines, measures, groups, time, filters, compare, sort, limit}) {
+export function clauseText({lines, measures, groups, time, filters, compares, sort, limit}) {
     const by = [...groups, time].filter(Boolean).join(", ");
     const stages = [
         `${measures.join(", ")}${by && ` by ${by}`}`,
         ...filters.map((filter) => `filter ${filter}`),
-        compare && `compare ${compare}`,
+        ...compares.map((period) => `compare ${period}`),
         sort && `sort ${sort}`,
         limit && `head ${limit}`,
     ];
@@ -112,3 +126,60 @@ export function linesOfRow(text, {by, logql, rows}, {by: values, bucket}) {
     });
     return appended(takesTerms ? lines : logql, filters.join(" "));
 }
+
+// The error rate of a search. Terms that select failures belong in its numerator, or it would always be 100 %.
+
+/** @param {string} condition */
+const rateOf = (condition) => `count(${condition}) / count() as error_rate`;
+export const errorRate = rateOf("is:error");
+
+const status = String.raw`@?[\w.]*(?:status|status_?code|response_?code)`;
+const level = "@?(?:level|detected_level|severity|status)";
+const failure = new RegExp(`^\\(*(?:${[
+    String.raw`is:error|error:[\da-f]{16}`,
+    `${level}[:=>~"'(]+(?:warn|err|fatal|crit|panic|alert|emerg)`,
+    `${status}[:=>~"'([{]+(?:[45]|399)`,
+    `${status}![=~]"?2`,
+    `(?:-|not +)${status}[:=]+"?2`,
+].join("|")})`, "i");
+/** Alternatives are one term. */
+const term = /(?:(?:and|&&)\s+)?(?:not\s+)?\S+(?:\s+(?:or|\|\||to)\s+(?:not\s+)?\S+)*\s*/gi;
+const leadingAnd = /^(?:and|&&)\s+/i;
+const aggregate = /\b(?!(?:and|or)\b)[\w.]+\s*\(_*\)(?:\s*if\s*\()?|^count\b(?!\s*if)/gi;
+
+/** @type {(search: string) => {lines: string, condition: string}} */
+function splitFailures(search) {
+    const outer = masked(search);
+    const mixesOperators = /\s(or|\|\|)\s/i.test(outer) && /\s(and|&&)\s/i.test(outer);
+    if (!isPlain(search) || mixesOperators) return {lines: search, condition: ""};
+    const end = outer.search(/(?<!\S)\|(?!\|)|(?<!\|)\|\s|$/);
+    /** @type {string[]} */
+    const failures = [];
+    const others = replaceOuter(search.slice(0, end), term, (text) => {
+        const condition = text.replace(leadingAnd, "").trim();
+        if (!failure.test(condition)) return text;
+        failures.push(condition);
+        return "";
+    });
+    return {lines: (others.replace(leadingAnd, "") + search.slice(end)).trim(), condition: failures.join(" ")};
+}
+
+/** @type {(expression: string, condition: string) => string} each function gets the condition */
+function restricted(expression, condition) {
+    const inner = replaceOuter(expression, /(?<=(?:^|[-+*/<>=]|\band|\bor)\s*\()_+/gi, (text) => restricted(text, condition));
+    return replaceOuter(inner, aggregate, (text) => (text.endsWith("(") ? `${text}${condition} ` : `${text} if (${condition})`));
+}
+
+/** @type {(clause: Clause) => Clause} its other measures keep their values */
+export function withErrorRate(clause) {
+    const {lines, condition} = splitFailures(clause.lines);
+    if (!condition) return {...clause, measures: [...clause.measures, errorRate]};
+    return {
+        ...clause, lines, sort: "",
+        measures: [...clause.measures.map((text) => restricted(text, condition)), rateOf(condition)],
+        filters: clause.filters.map((text) => restricted(text, condition)),
+    };
+}
+
+/** @param {string} measure */
+export const isErrorRate = (measure) => measure.endsWith(" as error_rate");

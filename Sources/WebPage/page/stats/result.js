@@ -92,12 +92,12 @@ function table(stats, {text, show, sort}) {
 
 /** @type {(stats: Stats, context: Context) => HTMLElement} */
 function largeNumbers(stats, {text, show}) {
-    const {lines, compare} = parseClause(text), onclick = () => show(lines, {tab: "lines"});
+    const {lines, compares} = parseClause(text), onclick = () => show(lines, {tab: "lines"});
     const values = stats.rows[0].values.map((value, index) => withUnit(value, stats.measures[index].unit));
-    return el("div", {class: "stats-numbers"}, pairs(stats).map(([present, earlier]) =>
+    return el("div", {class: "stats-numbers"}, pairs(stats).map(([present, ...earlier]) =>
         el("button", {type: "button", title: "Show the lines", onclick},
             el("span", {}, stats.measures[present].name), el("b", {}, values[present]),
-            earlier && el("span", {}, `${compare} ago: ${values[earlier]}`))));
+            earlier.map((index, place) => el("span", {}, `${compares[place]} ago: ${values[index]}`)))));
 }
 
 /** @type {(stats: Stats, context: Context, columns: number[]) => HTMLElement} the columns have one unit */
@@ -107,7 +107,7 @@ function chart(stats, {text, from, to, zone, width, isPanel, go, show}, columns)
     const drawn = stats.rows.slice(0, seriesMax).flatMap((row, place) => columns.map((index) => {
         const {name, earlier} = stats.measures[index], isEarlier = earlier != null;
         const group = groupTexts(stats, row).map((value) => value || "(none)").join(", ");
-        const ago = isEarlier ? parseClause(text).compare : "";
+        const ago = (isEarlier && name.split(" ").at(-2)) || "";
         return {
             row, labels: {}, overall: row.values[index], back: parseDuration(ago) ?? 0n,
             name: group ? `${group}${ago && `, ${ago} ago`}` : name,

@@ -1,7 +1,7 @@
 // The view of a search that ends in `| stats`: its result, below the controls that build it from the fields of its lines.
 import {byId, copy, el, menuKeys, notice, popUp, say} from "../common/dom.js";
 import {cell, quoted, save, serverFlags} from "../lines/export.js";
-import {clauseText, errorRate, parseClause, splitStats} from "./clause.js";
+import {clauseText, errorRate, isErrorRate, parseClause, splitStats, usesName, withErrorRate} from "./clause.js";
 import {button, chartTools, showChart, stepMenu} from "../charts/figure.js";
 import {termName} from "../logql/plain.js";
 import {summarise, unitOf} from "../fields/fields.js";
@@ -56,14 +56,18 @@ function fieldMenu(label, query, items) {
 }
 
 /** @type {(clause: Clause, query: string, change: Change) => HTMLElement} */
-function measureMenu({measures}, query, change) {
+function measureMenu(clause, query, change) {
+    const {measures} = clause;
+    const rate = el("button", {
+        type: "button", "aria-label": errorRate, disabled: measures.some(isErrorRate), onclick: () => change(withErrorRate(clause)),
+    }, "error rate");
     /** @type {(text: string, measure: string) => HTMLElement} */
     const offer = (text, measure) => el("button", {type: "button", "aria-label": measure, disabled: measures.includes(measure), onclick: () => change({measures: [...measures, measure]})}, text);
     /** @param {Field} field */
     const row = ({name, isNumeric}) => el("div", {class: "stats-field"}, el("span", {}, name),
         isNumeric && numericFunctions.map((each) => offer(each, `${each}(${name})`)), offer("distinct", `count_distinct(${name})`));
     return fieldMenu("Measure", query, (fields) => [
-        el("div", {class: "stats-field"}, el("span", {}, "lines"), offer("count", "count()"), offer("error rate", errorRate)),
+        el("div", {class: "stats-field"}, el("span", {}, "lines"), offer("count", "count()"), rate),
         ...fields.sort((a, b) => Number(b.isNumeric) - Number(a.isNumeric)).map(row),
     ]);
 }
@@ -75,12 +79,13 @@ function builder(clause, stats, change) {
     const chips = (part, names) => clause[part].map((text, index) => {
         const name = names[index]?.name;
         const remove = () => change({
-            filters: clause.filters.filter((filter) => !name || !filter.includes(name)),
+            filters: clause.filters.filter((filter) => !name || !(name.includes("(") ? filter.includes(name) : usesName(filter, name))),
             sort: name === stats.sort.name ? "" : clause.sort,
             [part]: clause[part].filter((other) => other !== text),
         });
-        const isLast = part === "measures" && measures.length === 1;
-        return el("span", {class: "stats-chip"}, text, !isLast && button("×", remove, {"aria-label": `Remove: ${text}`, title: "Remove"}));
+        const isNeeded = part === "measures"
+            && (measures.length === 1 || measures.slice(index + 1).some((later) => usesName(later, name)));
+        return el("span", {class: "stats-chip"}, text, !isNeeded && button("×", remove, {"aria-label": `Remove: ${text}`, title: "Remove"}));
     });
     /** @param {Field} field */
     const groupsOf = ({name, isNumeric}) => (isNumeric && !stats.by.some(({bucket}) => bucket) ? [name, `bucket(${name})`] : [name]);
@@ -88,9 +93,11 @@ function builder(clause, stats, change) {
         el("button", {type: "button", onclick: () => change({groups: [...groups, name]})}, name)));
     const limits = [...new Set([5, 10, 20, 100, stats.limit])].sort((a, b) => a - b);
     const limit = el("select", {onchange: () => change({limit: limit.value})}, limits.map((count) => el("option", {selected: count === stats.limit}, count)));
-    const periods = Object.entries({[clause.compare]: `${clause.compare} earlier`, ...comparisons}).sort();
-    const compare = el("select", {onchange: () => change({compare: compare.value})},
-        periods.map(([value, text]) => el("option", {value, selected: value === clause.compare}, text)));
+    const compared = clause.compares.join(", ");
+    const periods = Object.entries({[compared]: `${compared} earlier`, ...comparisons}).sort();
+    const sort = stats.sort.name.endsWith(" ago") ? "" : clause.sort;
+    const compare = el("select", {onchange: () => change({compares: compare.value.split(", ").filter(Boolean), sort})},
+        periods.map(([value, text]) => el("option", {value, selected: value === compared}, text)));
     return el("div", {class: "stats-builder"},
         chips("measures", stats.measures), measureMenu(clause, stats.logql, change), el("span", {}, "by"), chips("groups", stats.by), groupMenu,
         clause.filters.length > 0 && el("span", {}, "where"), chips("filters", []),

@@ -66,7 +66,7 @@ class DjangoTests(DeliveryTest):
         self.check_delivery(self.order, *TRACE)
 
     def test_on_elastic_beanstalk(self) -> None:
-        self.shell(self.local("mkdir -p package /etc/systemd/system"))
+        self.shell(self.local("mkdir -p package /etc/systemd/system /etc/rsyslog.d"))
         (self.directory / "package/logship").symlink_to(BINARIES / "logship")
         self.shell(MOCK_COMMANDS + self.local(block(GUIDE, "sh", "systemctl")))
         unit = Path(self.local("/etc/systemd/system/logship.service")).read_text()

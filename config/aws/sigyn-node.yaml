@@ -481,6 +481,8 @@ Outputs:
   PublicAddress:
     Condition: HasCertificate
     Value: !Ref PublicAddress
+  PrivateAddress:
+    Value: !GetAtt Interface.PrimaryPrivateIpAddress
   PushTokenArn:
     Value: !Ref PushToken
   ReadTokenArn:

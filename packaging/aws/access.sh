@@ -6,6 +6,17 @@ token_command() { # RESOURCE
         "--secret-id $(resource "$1")"
 }
 
+# Behind NAT, the public address is unreachable.
+domain_target() {
+    if [ "$kind" = cluster ]; then
+        lookup "$outputs" LoadBalancerName
+    elif [[ $route == igw-* ]]; then
+        lookup "$outputs" PublicAddress
+    else
+        lookup "$outputs" PrivateAddress
+    fi
+}
+
 show_access() {
     outputs=$(describe 'Outputs[].[OutputKey,OutputValue]')
     cat <<END
@@ -19,8 +30,7 @@ Bucket:      $(lookup "$outputs" BucketName)
 END
     [ "$kind" = node ] || echo "Table:       $(lookup "$outputs" TableName)"
     if has CertificateArn || has CertificateSecretArn; then
-        echo "Point $(get DomainName) at" \
-            "$(lookup "$outputs" PublicAddress)$(lookup "$outputs" LoadBalancerName)."
+        echo "Point $(get DomainName) at $(domain_target)."
     fi
     if ! has AlertEmail; then
         echo "To be notified of alarms, pass AlertEmail, or subscribe to $(resource Topic)."

@@ -23,6 +23,9 @@ check_parameters() {
     if ! is_deployed && has DataBucket && ! has RetentionPeriod given; then
         fail "DataBucket needs RetentionPeriod, because the default could delete its older logs"
     fi
+    if has AlertEmail given && [[ $(get AlertEmail) != ?*@?* || $(get AlertEmail) == *@*@* ]]; then
+        fail "invalid AlertEmail \`$(get AlertEmail)\`: expected one address"
+    fi
     if has CertificateArn || has CertificateSecretArn || has CertificateSecretArn files; then
         has DomainName || fail "a certificate needs DomainName"
     fi
@@ -93,16 +96,62 @@ check_instance_type() {
     [ "$hypervisor" = nitro ] || fail "invalid InstanceType \`$type\`: expected a Nitro type"
 }
 
+# An upgrade ends the old instance first, so a mistake that only the new one finds is an outage.
+# Sets `volume_zone`, which is empty without a volume.
+check_volume() { # BUCKET
+    local found state zone
+    found=$(aws ec2 describe-volumes --query 'Volumes[].[AvailabilityZone,State]' \
+        --filters "Name=tag:sigyn-bucket,Values=$1" Name=status,Values=creating,available,in-use)
+    [ -n "$found" ] || return 0
+    [ "$(wc -l <<<"$found")" -eq 1 ] ||
+        fail "cannot choose a volume: remove the tag sigyn-bucket=$1 from all but one"
+    read -r volume_zone state <<<"$found"
+    if ! is_deployed && [ "$state" = in-use ]; then
+        fail "cannot take over $1: delete the stack that uses it first"
+    fi
+    has SubnetId || return 0
+    zone=$(aws ec2 describe-subnets --subnet-ids "$(get SubnetId)" --query 'Subnets[0].AvailabilityZone')
+    [ "$zone" = "$volume_zone" ] || fail "the volume is in $volume_zone: pass a SubnetId there," \
+        "or see docs/how-to/aws-stack.md#what-a-failure-of-one-node-loses"
+}
+
+# A move cannot be undone, and a cluster's DataBucket cannot be corrected afterwards.
+check_move() { # BUCKET
+    local table found
+    table=$(get MoveToTable)
+    if is_deployed && has MoveToTable previous; then
+        [ "$table" = "$(get MoveToTable previous)" ] ||
+            fail "cannot change MoveToTable: the catalog is in $(get MoveToTable previous)"
+    elif [ -n "$table" ]; then
+        found=$(aws cloudformation describe-stacks --query \
+            "Stacks[?Outputs[?OutputValue=='$table'] && Outputs[?OutputValue=='$1']].StackName")
+        is_found "$found" || fail "invalid MoveToTable \`$table\`:" \
+            "expected the table of a cluster whose DataBucket is this stack's bucket"
+    fi
+}
+
+# Sets `route`.
 check_node() {
-    local zones subnet route image type=t3.small filter=Name=default-for-az,Values=true
+    local zones subnet image bucket volume_zone=''
+    local type=t3.small filter=Name=default-for-az,Values=true
     [ "$architecture" = x86_64 ] || type=t4g.small
     has InstanceType || put InstanceType $type
     type=$(get InstanceType)
     check_instance_type "$type"
 
+    bucket=$(get DataBucket)
+    if is_deployed; then
+        bucket=$(describe "Outputs[?OutputKey=='BucketName'].OutputValue")
+    fi
+    check_move "$bucket"
+    [ -z "$bucket" ] || check_volume "$bucket"
+
     find_vpc "$(get SubnetId)"
     zones=$(aws ec2 describe-instance-type-offerings --location-type availability-zone \
         --filters "Name=instance-type,Values=$type" --query 'InstanceTypeOfferings[].Location')
+    [[ $zones == *$volume_zone* ]] ||
+        fail "invalid InstanceType \`$type\`: it is not offered in $volume_zone, the volume's zone"
+    zones=${volume_zone:-$zones}
     if has SubnetId; then
         filter=Name=subnet-id,Values=$(get SubnetId)
     fi

@@ -118,6 +118,10 @@ discard_release() { # UNUSED USED
     for key in $secret_parameters PackagePrefix CodeKey; do
         value=$(get "$key" "$1")
         [ "$value" != "$(get "$key" "$2")" ] || continue
+        # The operator may have named a secret of a deleted stack.
+        if [ "$1" = parameters ] && has "$key" given; then
+            continue
+        fi
         case $value in
             *":secret:sigyn-deploy/$name/"*) aws secretsmanager delete-secret --secret-id "$value" ;;
             "$name"/????????T??????Z-*.zip) aws s3 rm "s3://$bucket/$value" ;;

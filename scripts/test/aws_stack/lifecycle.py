@@ -57,11 +57,12 @@ class InstanceTest(AccountTest):
         logs, stream = self.cloud.client("logs"), {"logGroupName": "/aws/lambda/mail", "logStreamName": "one"}
         logs.create_log_group(logGroupName=stream["logGroupName"])
         logs.create_log_stream(**stream)
-        logs.put_log_events(**stream, logEvents=[{"timestamp": time.time_ns() // 10**6, "message": "mail sent"}])
+        trace = ["ERROR no mail", "Traceback (most recent call last):", '  File "mail.py", line 1, in send', "KeyError: 1"]
+        logs.put_log_events(**stream, logEvents=[{"timestamp": time.time_ns() // 10**6, "message": line} for line in trace])
         self.assertIn("Test push: passed", self.deploy(guide_command("LogGroups"), self.replace_instance))
         received, volume = self.subscribe(), self.instance.volume
         self.have_incident("first", received)
-        self.until(lambda: self.search('{log_group="/aws/lambda/mail"}'), equals="mail sent\n")
+        self.until(lambda: self.search('{log_group="/aws/lambda/mail"} |= "no mail"').splitlines(), equals=trace)
         self.assertIn("<html", self.call("GET", "/"))
         self.call("POST", "/loki/api/v1/rules/own", RULES)
 
@@ -94,6 +95,11 @@ class InstanceTest(AccountTest):
         self.assertEqual(reports[0], {"Namespace": alarm["Namespace"], "MetricData": [metric]})
         self.instance.run("systemctl start sigyn-watchdog; grep now /run/shutdown")
 
+        # An inactive server is left alone only while its volume is there.
+        check = "systemctl() { echo inactive; }; export -f systemctl; /opt/sigyn/node/watchdog"
+        self.instance.run(f"rm /run/sigyn-failures; {check}; test ! -e /run/sigyn-failures")
+        self.instance.run(f"rm /dev/disk/by-id/nvme-Amazon*; {check}; test -s /run/sigyn-failures")
+
     def test_a_failed_attempt_then_https_then_the_move_to_a_cluster(self):
         def fail_to_start():
             instance = Instance(self)
@@ -122,6 +128,7 @@ class InstanceTest(AccountTest):
         self.deploy(guide_command("NodeCount=0"), lambda: True)
         self.environment["TABLE"] = self.resources["Table"]
         self.deploy(guide_command("MoveToTable"), self.replace_instance)
+        self.assertIn("cannot change MoveToTable", self.deploy("MoveToTable=", status=1))
         settings = self.shell(f"curl --cacert server.pem --oauth2-bearer own {secure_url}/config")
         self.assertIn("4321", settings)
         self.assertIn("/etc/sigyn/overrides.yaml", settings)
@@ -137,6 +144,8 @@ class CommandTest(AccountTest):
         for arguments, message in [
             ("--package ''", "start Docker, or pass --package"),
             ("--config missing", "cannot read missing"),
+            ("--config=missing", "cannot read missing"),
+            ("AlertEmail=a@example.com,b@example.com", "invalid AlertEmail"),
             ("NodeCount=2", "unknown parameter NodeCount"),
             ("RetentionPeriod=month", "invalid RetentionPeriod"),
             ("DataBucket=acme-logs", "needs RetentionPeriod"),
@@ -146,6 +155,30 @@ class CommandTest(AccountTest):
         ]:
             self.assertIn(message, self.deploy(arguments, status=1))
         self.assertEqual(self.buckets(), ["acme-logs"])
+
+    def test_a_node_follows_its_volume(self):
+        first, *_, last = sorted(self.subnets, key=lambda subnet: subnet["AvailabilityZone"])
+        tags = [{"ResourceType": "volume", "Tags": [{"Key": "sigyn-bucket", "Value": "acme-logs"}]}]
+        volume = self.ec2.create_volume(AvailabilityZone=last["AvailabilityZone"], Size=20, TagSpecifications=tags)
+        arguments = "DataBucket=acme-logs RetentionPeriod=30d"
+        self.deploy(arguments, lambda: self.write_start_log("Test push: passed"))
+        self.assertEqual(self.stack.parameters["SubnetId"], last["SubnetId"])
+        self.assertIn("the volume is in", self.deploy(f"SubnetId={first['SubnetId']}", status=1))
+        self.assertIn("invalid MoveToTable", self.deploy("MoveToTable=missing", status=1))
+
+        [instance] = self.ec2.describe_instances()["Reservations"][0]["Instances"]
+        self.ec2.attach_volume(VolumeId=volume["VolumeId"], InstanceId=instance["InstanceId"], Device="/dev/sdf")
+        self.assertIn("delete the stack that uses it", self.deploy(f"--name second {arguments}", status=1))
+
+    def test_https_behind_nat_with_an_earlier_secret(self):
+        self.add_private_subnets()
+        secrets = self.cloud.client("secretsmanager")
+        arn = secrets.create_secret(Name="sigyn-deploy/sigyn/earlier/Certificate", SecretString="PEM")["ARN"]
+        arguments = f"SubnetId=$SUBNET_A DomainName=logs.example.com CertificateSecretArn={arn}"
+        self.deploy(arguments, lambda: False, status=1)
+        self.assertNotIn("DeletedDate", secrets.describe_secret(SecretId=arn))
+        output = self.deploy(arguments, lambda: self.write_start_log("Test push: passed"))
+        self.assertIn("Point logs.example.com at 172.31.", output)
 
     def test_a_failed_cluster_keeps_only_what_has_logs(self):
         def fail_after_writing(key):

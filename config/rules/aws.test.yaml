@@ -35,6 +35,14 @@ tests:
       - {at: 5m, alert: CloudFrontErrors, firing: [], pending: [{labels: {distribution: E1, severity: warning}}]}
       - {at: 15m, alert: CloudFrontErrors, firing: [{labels: {distribution: E1, severity: warning}}]}
 
+  - name: a function that pauses has not stopped, unless all log groups have
+    lines:
+      - {stream: '{job="aws_cloudwatch", service_name="nightly"}', values: {0s..1h/30s: working}}
+      - {stream: '{job="aws_cloudwatch", service_name="pay"}', values: {2h: paid}}
+    alerts:
+      - {at: 2h35m, alert: LogsStopped, firing: []}
+      - {at: 3h35m, alert: LogsStopped, firing: [{labels: {service_name: aws_cloudwatch, severity: warning}}]}
+
   - name: logs that are an hour late have not stopped, and those that stay away have
     lines:
       - {stream: '{job="aws_cloudfront", service_name="aws_cloudfront"}', values: {0s..1h/30s: GET /}}

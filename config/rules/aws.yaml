@@ -42,10 +42,14 @@ groups:
     interval: 5m
     rules:
       # CloudFront is up to an hour late, and load balancers, CloudWatch, CloudTrail and flow logs less. S3 access logs take hours.
+      # Log groups count together, since a function may run only once a day.
       - alert: LogsStopped
         expr: >-
-          sum by (service_name) (count_over_time({job=~"aws_.+", job!="aws_s3_access"} [6h] offset 90m)) > 100
+          sum by (service_name) (count_over_time({job=~"aws_.+", job!~"aws_s3_access|aws_cloudwatch"} [6h] offset 90m)) > 100
             unless sum by (service_name) (count_over_time({job=~"aws_.+"} [90m]))
+          or label_replace(
+            sum(count_over_time({job="aws_cloudwatch"} [6h] offset 90m)) > 100 unless sum(count_over_time({job="aws_cloudwatch"} [90m])),
+            "service_name", "aws_cloudwatch", "job", "")
         labels: {severity: warning}
         annotations:
           summary: 'The newest line of {{ $labels.service_name }} is more than 90 minutes old'

@@ -381,9 +381,14 @@ Resources:
             - !Sub "${AWS::AccountId}.dkr.ecr.${AWS::Region}.${AWS::URLSuffix}/${ImageRepository}:${ImageTag}"
           User: !If [RunsPackage, "310", !Ref AWS::NoValue]
           DependsOn: !If [RunsPackage, [{ContainerName: download, Condition: SUCCESS}], !Ref AWS::NoValue]
-          VolumesFrom: !If [RunsPackage, [{SourceContainer: download}], !Ref AWS::NoValue]
+          MountPoints: !If
+            - RunsPackage
+            - [{SourceVolume: programs, ContainerPath: /opt/sigyn}, {SourceVolume: data, ContainerPath: /var/lib/sigyn}]
+            - !Ref AWS::NoValue
           # A limit on the container itself, so that the server finds it in its cgroup.
           Memory: !Ref NodeMemory
+          # Only new tasks get ECS Exec, so the definition must change with it.
+          LinuxParameters: !If [HasTunnel, {InitProcessEnabled: true}, !Ref AWS::NoValue]
           PortMappings: [{ContainerPort: 3100}, {ContainerPort: 3101}]
           StopTimeout: 30
           Command:
@@ -664,7 +669,10 @@ Resources:
             - !Sub "${AWS::AccountId}.dkr.ecr.${AWS::Region}.${AWS::URLSuffix}/${ImageRepository}:${ImageTag}"
           User: !If [RunsPackage, "310", !Ref AWS::NoValue]
           DependsOn: !If [RunsPackage, [{ContainerName: download, Condition: SUCCESS}], !Ref AWS::NoValue]
-          VolumesFrom: !If [RunsPackage, [{SourceContainer: download}], !Ref AWS::NoValue]
+          MountPoints: !If
+            - RunsPackage
+            - [{SourceVolume: programs, ContainerPath: /opt/sigyn}, {SourceVolume: data, ContainerPath: /var/lib/sigyn}]
+            - !Ref AWS::NoValue
           Memory: 512
           Command:
             - sh

@@ -212,7 +212,7 @@ show_cost() { # GB-PER-DAY
     awk -f "$root/packaging/aws/cost.awk" -v kind="$kind" -v gb="$1" -v secrets=$secrets \
         -v retention="$(get RetentionPeriod)" -v type="$(get InstanceType)" \
         -v nodes="$(get NodeCount)" -v cpu="$(get NodeCpu)" -v memory="$(get NodeMemory)" \
-        -v interval="$(get WalObjectInterval)"
+        -v interval="$(get WalObjectInterval)" -v architecture="$architecture"
     if has CloudWatchMetrics; then
         echo "Not included: CloudWatchMetrics, which AWS charges for by series."
     fi

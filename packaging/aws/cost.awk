@@ -35,7 +35,8 @@ function node() {
 }
 
 function cluster() {
-    item(nodes " Fargate nodes", nodes * (cpu * 0.04048 + memory * 0.004445) / 1024 * hours)
+    discount = architecture == "arm64" ? 0.8 : 1
+    item(nodes " Fargate nodes", discount * nodes * (cpu * 0.04048 + memory * 0.004445) / 1024 * hours)
     item("load balancer", 0.0225 * hours + 0.008 * gb * 30)
     seconds = interval ~ /ms/ ? interval / 1000 : interval + 0
     by_interval = nodes * hours * 3600 / seconds * 0.000005

@@ -5,7 +5,7 @@ indirect enum Formula {
     /// - `missing`: its value without lines.
     case aggregate(Int, missing: Double?)
     case number(Double)
-    case binary(StatsExpression.Operator, Formula, Formula)
+    case binary(BinaryOperation.Operator, Formula, Formula)
 
     /// - Parameter known: gets the aggregates that it lacks.
     init(_ expression: StatsExpression, known: inout [StatsAggregate]) {
@@ -36,19 +36,11 @@ indirect enum Formula {
         }
     }
 
-    private static func apply(_ operation: StatsExpression.Operator, _ a: Double, _ b: Double) -> Double {
+    private static func apply(_ operation: BinaryOperation.Operator, _ a: Double, _ b: Double) -> Double {
         switch operation {
-        case .add: a + b
-        case .subtract: a - b
-        case .multiply, .and: a * b
-        case .divide: a / b
+        case .and: min(a, b)
         case .or: max(a, b)
-        case .equal: a == b ? 1 : 0
-        case .notEqual: a != b ? 1 : 0
-        case .greater: a > b ? 1 : 0
-        case .greaterOrEqual: a >= b ? 1 : 0
-        case .less: a < b ? 1 : 0
-        case .lessOrEqual: a <= b ? 1 : 0
+        default: Arithmetic.result(operation, a, b)
         }
     }
 }

@@ -49,7 +49,7 @@ struct StatsRows {
 
     private func warnOfMixedUnits() {
         for case .binary(let operation, let left, let right) in clause.expressions.flatMap(\.parts) {
-            if operation.isLogical || operation == .multiply || operation == .divide { continue }
+            if operation.isSetOperation || operation == .multiply || operation == .divide { continue }
             let (first, second) = (left.unit(given: scans.units), right.unit(given: scans.units))
             if first == second || Self.fits(right, first) || Self.fits(left, second) { continue }
             context.warn("`\(operation.rawValue)` joins \(first.noun) and \(second.noun): give both the same unit")

@@ -24,28 +24,10 @@ public struct StatsAggregate: Sendable, Equatable {
 
 /// A measure of `stats`, or the filter on its result.
 public indirect enum StatsExpression: Sendable, Equatable {
-    /// As LogQL spells it. The longer signs come first, since the parser takes the first that fits.
-    public enum Operator: String, Sendable, CaseIterable {
-        case add = "+"
-        case subtract = "-"
-        case multiply = "*"
-        case divide = "/"
-        case equal = "=="
-        case notEqual = "!="
-        case greaterOrEqual = ">="
-        case lessOrEqual = "<="
-        case greater = ">"
-        case less = "<"
-        case and, or
-
-        public var isArithmetic: Bool { [.add, .subtract, .multiply, .divide].contains(self) }
-        public var isLogical: Bool { self == .and || self == .or }
-    }
-
     case aggregate(StatsAggregate)
     /// In seconds, in bytes or as a fraction.
     case number(Double, StatsUnit)
-    case binary(Operator, StatsExpression, StatsExpression)
+    case binary(BinaryOperation.Operator, StatsExpression, StatsExpression)
 
     /// This expression, and all that are inside of it.
     public var parts: [StatsExpression] {
@@ -59,7 +41,8 @@ public indirect enum StatsExpression: Sendable, Equatable {
 
     /// Whether it is true or false, and not a number.
     public var isCondition: Bool {
-        if case .binary(let operation, _, _) = self { !operation.isArithmetic } else { false }
+        guard case .binary(let operation, _, _) = self else { return false }
+        return operation.isComparison || operation.isSetOperation
     }
 
     /// Whether the values of groups or steps add up to their total.

@@ -3,7 +3,7 @@ import LogQL
 
 /// Reads measures and filters: `count(status>=500) / count()`, `slow > 1s and count() >= 10`.
 extension StatsParser {
-    private typealias Operator = StatsExpression.Operator
+    private typealias Operator = BinaryOperation.Operator
 
     static let offsetMax = 3660 * UTCDay.nanoseconds
     private static let partsMax = 64
@@ -15,9 +15,10 @@ extension StatsParser {
         "count": .count, "sum": .sum, "avg": .mean, "mean": .mean, "min": .minimum, "max": .maximum,
         "median": .quantile(0.5), "count_distinct": .distinctCount, "count_uniq": .distinctCount, "dc": .distinctCount,
     ]
-    /// From the loosest to the tightest.
+    /// From the loosest to the tightest. The longer signs come first, since the first that fits is taken.
     private static let levels: [[Operator]] = [
-        [.or], [.and], Operator.allCases.filter { !$0.isArithmetic && !$0.isLogical }, [.add, .subtract], [.multiply, .divide],
+        [.or], [.and], [.equal, .notEqual, .greaterOrEqual, .lessOrEqual, .greater, .less],
+        [.add, .subtract], [.multiply, .divide],
     ]
 
     mutating func measure() throws(SyntaxError) -> StatsClause.Measure {
@@ -58,10 +59,10 @@ extension StatsParser {
     ) throws(SyntaxError) -> StatsExpression {
         let whole = StatsExpression.binary(operation, left, right)
         guard whole.parts.count <= Self.partsMax else { throw Self.tooComplex }
-        let hasRightOperands = left.isCondition == operation.isLogical && right.isCondition == operation.isLogical
+        let hasRightOperands = left.isCondition == operation.isSetOperation && right.isCondition == operation.isSetOperation
         let comparesNothing = whole.isCondition && whole.aggregates.isEmpty
         guard hasRightOperands && !comparesNothing else {
-            let operands = operation.isLogical ? "comparisons" : "measures"
+            let operands = operation.isSetOperation ? "comparisons" : "measures"
             throw SyntaxError(.query, "invalid `stats`: expected \(operands) around `\(operation.rawValue)`")
         }
         return whole

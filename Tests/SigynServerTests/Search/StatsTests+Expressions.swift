@@ -71,7 +71,7 @@ extension StatsTests {
             }
             let query =
                 "| stats \(measure.text) as m, count() as all by \(hasBuckets ? "bucket(n, 4)" : "user"), time(7m)"
-                + " | filter all > 25 or count() < 20 and all > 0 | compare 2m | head 99"
+                + " | filter all >= 26 or count() <= 19 and all > 0 | compare 2m | head 99"
             let expected = Set(lines.compactMap(key)).map { ($0, values($0, 0..<Self.seconds)) }
                 .filter { $0.1[1] != 0 && !(20...25).contains($0.1[1] ?? 0) }
             // The second request fills the cache, and the third reads it.

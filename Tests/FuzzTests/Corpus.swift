@@ -2,8 +2,7 @@ import TestSupport
 
 /// The inputs of Fuzz/Corpus.
 enum Corpus {
-    /// The folder, from this file: Tests/FuzzTests/Corpus.swift.
-    static let root = #filePath.split(separator: "/").dropLast(3).reduce("") { "\($0)/\($1)" } + "/Fuzz/Corpus"
+    static let root = Repository.root + "/Fuzz/Corpus"
 
     /// Files of a target, sorted by name.
     static func inputs(_ target: String) -> [(file: String, bytes: [UInt8])] {

@@ -219,9 +219,7 @@ extension Catalog {
     }
 
     @Test func `catalog_md has the tables that are made`() throws {
-        var root = #filePath.split(separator: "/", omittingEmptySubsequences: false)
-        root.removeLast(3)
-        let path = root.joined(separator: "/") + "/docs/format/catalog.md"
+        let path = Repository.root + "/docs/format/catalog.md"
         let page = String(decoding: try SystemDisk().open(path).readAll(), as: UTF8.self)
         let lines = page.split(separator: "\n", omittingEmptySubsequences: false)
         let sql = lines.drop { $0 != "```sql" }.dropFirst().prefix { $0 != "```" }

@@ -35,21 +35,11 @@ public enum TestServers {
     private static let found = Result<String, any Error> {
         let outputs = TemporaryFolder("sigyn-servers")
         let script = try ChildProcess(
-            "/bin/bash", ["\(repository)/scripts/setup/test-servers"], output: "\(outputs.path)/out", error: "\(outputs.path)/err")
+            "/bin/bash", ["\(Repository.root)/scripts/setup/test-servers"], output: "\(outputs.path)/out", error: "\(outputs.path)/err")
         let exit = script.wait(seconds: 900)
         guard exit == .status(0), let folder = script.output.split(whereSeparator: \.isNewline).last else {
             throw Missing(description: "no servers for this test: \(script.error)")
         }
         return String(folder)
     }
-
-    /// The checkout: three folders above this file.
-    private static let repository: String = {
-        var file = #filePath
-        if let resolved = realpath(file, nil) {
-            file = String(cString: resolved)
-            free(resolved)
-        }
-        return file.split(separator: "/").dropLast(3).reduce("") { "\($0)/\($1)" }
-    }()
 }

@@ -6,8 +6,7 @@ enum ClientScripts {
         var description: String
     }
 
-    /// Root of the checkout: this file is Tests/EndToEndTests/Clients/ClientScripts.swift.
-    static let root = "/" + #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
+    static let root = Repository.root
 
     static var python: String { root + "/.clients/venv/bin/python" }
     static var syslogNG: String { root + "/scripts/test/clients/syslog-ng" }

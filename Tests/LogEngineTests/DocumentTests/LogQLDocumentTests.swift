@@ -6,9 +6,7 @@ import Testing
 
 /// Every example of docs/reference/logql.md does what it says.
 @Suite struct LogQLDocumentTests {
-    /// Tests/LogEngineTests/DocumentTests/LogQLDocumentTests.swift
-    private static let root = #filePath.split(separator: "/").dropLast(4).reduce("") { "\($0)/\($1)" }
-    static let document = textOfFile(root + "/docs/reference/logql.md") ?? ""
+    static let document = Repository.text("docs/reference/logql.md") ?? ""
     static let examples = DocumentExample.all(in: document)
     static let templates = DocumentTemplate.all(in: document)
     /// 2026-03-01 10:00:00 UTC

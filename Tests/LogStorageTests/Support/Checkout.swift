@@ -1,15 +1,10 @@
 import LogModel
 import ObjectStores
+import TestSupport
 
 /// Files of the checkout the tests were built from.
 enum Checkout {
-    /// The folder of Package.swift.
-    static let root: String = {
-        // Tests/LogStorageTests/Support/Checkout.swift
-        var parts = #filePath.split(separator: "/", omittingEmptySubsequences: false)
-        parts.removeLast(4)
-        return parts.joined(separator: "/")
-    }()
+    static let root = Repository.root
 
     static func bytes(_ path: String) throws -> [UInt8] { try SystemDisk().open(root + "/" + path).readAll() }
 

@@ -1,4 +1,5 @@
 import LogModel
+import TestSupport
 import Testing
 import YAMLInput
 
@@ -44,9 +45,9 @@ import YAMLInput
     }
 
     @Test func `the template and the page of settings are those of this program`() {
-        #expect(repositoryText("config/sigyn.yaml") == LoadedConfig.template(), "run: sigyn check --template > config/sigyn.yaml")
+        #expect(Repository.text("config/sigyn.yaml") == LoadedConfig.template(), "run: sigyn check --template > config/sigyn.yaml")
         #expect(
-            repositoryText("docs/reference/configuration.md") == LoadedConfig.markdown(),
+            Repository.text("docs/reference/configuration.md") == LoadedConfig.markdown(),
             "run: sigyn check --markdown > docs/reference/configuration.md")
     }
 
@@ -55,7 +56,7 @@ import YAMLInput
         "config/conformance/tenant.yaml",
     ])
     func `the files we ship are right`(path: String) throws {
-        let text = try #require(repositoryText(path))
+        let text = try #require(Repository.text(path))
         let config = try LoadedConfig(file: (text, path)).config
         if path == "config/sigyn.yaml" { #expect(config == (try LoadedConfig(file: nil).config)) }
     }

@@ -1,4 +1,5 @@
 import HTTPTypes
+import TestSupport
 import Testing
 
 @testable import SigynServer
@@ -72,7 +73,7 @@ import Testing
 
     @Test func `every route stands in the page for users`() throws {
         // A name that may be anything stands there as NAME, NAMESPACE or GROUP.
-        let page = try #require(repositoryText("docs/reference/http-api.md")).replacing("NAMESPACE", with: "NAME").replacing(
+        let page = try #require(Repository.text("docs/reference/http-api.md")).replacing("NAMESPACE", with: "NAME").replacing(
             "GROUP", with: "NAME")
         for route in RouteTable.all {
             let path = route.path.split(separator: "*", omittingEmptySubsequences: false).joined(separator: "NAME")
@@ -126,7 +127,7 @@ import Testing
 
     /// What the lines answer is seen by HTTPDocsTests, which runs them.
     @Test func `every route has a curl line in docs/reference/http-api.md`() throws {
-        let page = try #require(repositoryText("docs/reference/http-api.md"))
+        let page = try #require(Repository.text("docs/reference/http-api.md"))
         let paths = page.split(separator: "http://127.0.0.1:3100").dropFirst().map { rest in
             rest.prefix { !"? '\n\"".contains($0) }.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
         }

@@ -1,4 +1,4 @@
-# Runs the linters and `make test` for each pull request, and every night `make test-all`, with all random seeds, and crash rounds with fresh ones.
+# Runs the linters and `make test` for each pull request, and every night `make test-all`, with all random seeds, crash rounds and the sanitizers.
 name: test
 
 on:
@@ -61,3 +61,25 @@ jobs:
           path: .work/test
           # The name .work counts as hidden.
           include-hidden-files: true
+
+  sanitize:
+    if: github.event_name != 'pull_request'
+    strategy:
+      fail-fast: false
+      matrix:
+        sanitizer: [address, thread]
+    runs-on: ubuntu-24.04
+    container:
+      image: swift:6.3-bookworm
+      options: --privileged
+    timeout-minutes: 300
+    steps:
+      - name: Prepare the container
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends make
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - run: make sanitize SANITIZER=${{ matrix.sanitizer }}

@@ -2,11 +2,11 @@
 
 # Two builds (docs/decisions/0006-two-builds.md). BUILD=dev or BUILD=release on the command line selects the programs that a target uses.
 #   dev      only the hot modules of Package.swift are optimized: the default of `run` and `test`
-#   release  what ships: the default of every other target. DEBUG_INFO=0 builds it sooner, without line numbers in backtraces
+#   release  what ships: the default of every other target
 # The Swift test bundle is always part of the development build.
 BUILD         = release
 COMMON_FLAGS  := -c release -Xswiftc -no-emit-module-separately-wmo
-RELEASE_FLAGS := $(COMMON_FLAGS) -Xswiftc -cross-module-optimization $(if $(filter 0,$(DEBUG_INFO)),-debug-info-format none)
+RELEASE_FLAGS := $(COMMON_FLAGS) -Xswiftc -cross-module-optimization
 DEV_FLAGS     := $(COMMON_FLAGS) --scratch-path .build-dev -debug-info-format none \
                  $(addprefix -Xswiftc ,-Onone -enable-testing -cross-module-optimization -assert-config Release)
 $(if $(filter dev release,$(BUILD)),,$(error invalid BUILD "$(BUILD)": expected dev or release))
@@ -105,12 +105,12 @@ test-all:         ## make test with eight times the random seeds, then make test
 	@$(MAKE) test
 	@$(MAKE) test-rest
 
-test-rest: build-tests build ## the tests that need outside servers, WebKit, nginx, qemu or Kubernetes; accidents, migration, access, the manual
+test-rest: build-tests build ## the tests that need outside servers, WebKit, nginx, qemu or Kubernetes; accidents, migration, access, the manual, most of the web UI
 	@$(TIMED) "system packages" scripts/setup/system-packages python alertmanager arm64 web web-rest
 	@$(TIMED) "test servers" sh -c 'scripts/setup/test-servers >/dev/null && scripts/test/clients/install'
 	@$(TIMED) "library tests with outside servers" $(SWIFT_TEST) --skip EndToEndTests --filter '$(HEAVY_TESTS)'
 	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) $(if $(SIGYN_TEST_LONG),--seed 0 --rounds 300,--seed 800)
-	@$(CONCURRENTLY) stage-end-to-end-rest stage-web-rest $(addprefix stage-,$(filter-out shipping web,$(TEST_FOLDERS))) \
+	@$(CONCURRENTLY) stage-web-rest stage-end-to-end-rest $(addprefix stage-,$(filter-out shipping web,$(TEST_FOLDERS))) \
 	  stage-advice stage-arm64
 
 test-long:        ## make test-all with all rounds and the release programs, then soak, streams and fuzz
@@ -250,7 +250,7 @@ tenants: build    ## test the flush of many small tenants [TENANTS=10000]
 ##@ Benchmarks (variables of each suite: docs/performance.md)
 
 SUITE  = standard
-SUITES := standard files week cliffs analytics shapes remote insight changes ship rules new-errors age series policy grpc bulk redaction latency steady
+SUITES := standard files week cliffs analytics shapes remote insight changes ship rules new-errors stats age series policy grpc bulk redaction latency steady
 $(if $(filter-out $(SUITES),$(SUITE))$(filter-out 1,$(words $(SUITE))),$(error invalid SUITE "$(SUITE)": expected one of $(SUITES)))
 .PHONY: $(SUITES:%=bench-%)
 

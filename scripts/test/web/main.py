@@ -16,8 +16,10 @@ from playwright.sync_api import Error, sync_playwright
 from node import work_directory
 from server_process import ROOT
 
+# The modules of `make test`. The others run in `make test-rest`.
+CORE = {"access", "errors", "plain", "reading", "strangers"}
 # They need WebKit, nginx or an identity provider.
-REST = {"proxies", "signing_on", "webkit"}
+NEED_PACKAGES = {"proxies", "signing_on", "webkit"}
 
 
 def title(test):
@@ -28,7 +30,7 @@ def discover(part, word):
     for path in sorted(Path(__file__).parent.glob("*.py")):
         if "\n@test\n" in path.read_text():
             importlib.import_module(path.stem)
-    tests = [test for test in TESTS if part in (None, "rest" if test.__module__ in REST else "core")]
+    tests = [test for test in TESTS if part in (None, "core" if test.__module__ in CORE else "rest")]
     # The tests of `pictures` add rules to the demo's server, so they run last.
     tests.sort(key=lambda test: test.__module__ == pictures.__name__)
     return [test for test in tests if word in title(test) or word in test.__name__]
@@ -67,7 +69,7 @@ def main():
     tests = [pictures.readme] if options.readme else discover(options.part, options.only)
     if not tests:
         sys.exit(f"web-test: no test matches {options.only!r}")
-    if any(test.__module__ in REST for test in tests):
+    if any(test.__module__ in NEED_PACKAGES for test in tests):
         subprocess.run([f"{ROOT}/scripts/setup/system-packages", "web-rest"], check=True)
     directory = work_directory(f"web-test-{options.part}" if options.part else "web-test")
     with sync_playwright() as playwright:

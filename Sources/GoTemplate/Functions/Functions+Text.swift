@@ -54,7 +54,7 @@ extension TemplateFunction {
             var out = context.buffers.takeText()
             if width > length {
                 out.append(contentsOf: text)
-                out.insert(contentsOf: repeatElement(0x20, count: width - length), at: isLeft ? text.count : 0)
+                out.insert(contentsOf: [UInt8](repeating: 0x20, count: width - length), at: isLeft ? text.count : 0)
             } else {
                 var at = isLeft ? 0 : GoText.offset(ofRune: length - width, in: text)
                 for _ in 0..<width {

@@ -65,6 +65,17 @@ package struct JSONObject {
         out += json
     }
 
+    /// An array of values that are JSON already.
+    package mutating func array(_ name: String, _ elements: [[UInt8]]) {
+        self.name(name)
+        out.append(UInt8(ascii: "["))
+        for (index, element) in elements.enumerated() {
+            if index > 0 { out.append(UInt8(ascii: ",")) }
+            out += element
+        }
+        out.append(UInt8(ascii: "]"))
+    }
+
     package mutating func object(_ name: String, _ body: (inout JSONObject) -> Void) {
         var inner = JSONObject(escaping: escaping)
         body(&inner)

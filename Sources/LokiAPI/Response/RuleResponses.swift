@@ -5,7 +5,7 @@ public enum RuleResponses {
         var object = JSONObject()
         object.string("status", "success")
         object.object("data") { data in
-            data.raw(name, [UInt8(ascii: "[")] + elements.joined(separator: [UInt8(ascii: ",")]) + [UInt8(ascii: "]")])
+            data.array(name, elements)
         }
         object.string("errorType", "")
         object.string("error", "")

@@ -17,6 +17,6 @@ extension JSONObject {
             write(element, &object)
             return object.closed
         }
-        raw(name, [UInt8(ascii: "[")] + objects.joined(separator: [UInt8(ascii: ",")]) + [UInt8(ascii: "]")])
+        array(name, objects)
     }
 }

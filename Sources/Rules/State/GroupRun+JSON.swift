@@ -24,7 +24,7 @@ extension GroupRun {
         var object = JSONObject()
         object.string("name", group.name)
         object.string("file", namespace)
-        object.raw("rules", Self.list(shown.map(\.json)))
+        object.array("rules", shown.map(\.json))
         object.double("interval", Double(interval) / 1e9)
         object.int("limit", group.limit)
         object.time("lastEvaluation", evaluatedAt)
@@ -34,10 +34,6 @@ extension GroupRun {
 
     /// Alerts that are pending or firing, one object each.
     public var alertsJSON: [[UInt8]] { rules.flatMap { $0.alerts.map(\.json) } }
-
-    fileprivate static func list(_ elements: [[UInt8]]) -> [UInt8] {
-        [UInt8(ascii: "[")] + elements.joined(separator: [UInt8(ascii: ",")]) + [UInt8(ascii: "]")]
-    }
 }
 
 extension RuleRun {
@@ -61,7 +57,7 @@ extension RuleRun {
         object.pairs("labels", rule.labels)
         if isAlert {
             object.pairs("annotations", rule.annotations)
-            object.raw("alerts", GroupRun.list(alerts.map(\.json)))
+            object.array("alerts", alerts.map(\.json))
         }
         object.string("health", health.rawValue)
         object.string("lastError", lastError)

@@ -34,18 +34,14 @@ extension GroupRun {
         object.int("time", Int(lastTime))
         // What changes with every evaluation comes first, so that a shared catalog stores only that.
         let timings = [(evaluatedAt, seconds)] + rules.map { ($0.evaluatedAt, $0.seconds) }
-        object.raw("timings", Self.list(timings.map { Array("[\($0.map(String.init) ?? "null"),\($1)]".utf8) }))
+        object.array("timings", timings.map { Array("[\($0.map(String.init) ?? "null"),\($1)]".utf8) })
         if let outbox = outbox.json { object.raw("outbox", outbox) }
-        object.raw("rules", Self.list(rules.map(\.snapshot)))
+        object.array("rules", rules.map(\.snapshot))
         for (name, alerts) in [("abandoned", abandoned), ("self", failures.all), ("announced", announced.all)] where !alerts.isEmpty {
-            object.raw(name, Self.list(alerts.map(\.snapshot)))
+            object.array(name, alerts.map(\.snapshot))
         }
-        if !orphans.isEmpty { object.raw("orphans", Self.list(orphans.sorted().map(Self.object))) }
+        if !orphans.isEmpty { object.array("orphans", orphans.sorted().map(Self.object)) }
         return String(decoding: object.closed, as: UTF8.self)
-    }
-
-    fileprivate static func list(_ elements: [[UInt8]]) -> [UInt8] {
-        [UInt8(ascii: "[")] + elements.joined(separator: [UInt8(ascii: ",")]) + [UInt8(ascii: "]")]
     }
 
     fileprivate static func object(_ labels: Labels) -> [UInt8] {
@@ -111,10 +107,10 @@ extension RuleRun {
         object.string("name", rule.name)
         object.pairs("labels", rule.labels)
         if health == .err { object.string("error", lastError) }
-        if !book.all.isEmpty { object.raw("alerts", GroupRun.list(book.all.map(\.snapshot))) }
+        if !book.all.isEmpty { object.array("alerts", book.all.map(\.snapshot)) }
         if let late = late.state.json { object.raw("late", late) }
-        if !blindness.isEmpty { object.raw("blind", GroupRun.list(blindness.map(\.json))) }
-        if !series.isEmpty { object.raw("series", GroupRun.list(series.sorted().map(GroupRun.object))) }
+        if !blindness.isEmpty { object.array("blind", blindness.map(\.json)) }
+        if !series.isEmpty { object.array("series", series.sorted().map(GroupRun.object)) }
         return object.closed
     }
 }

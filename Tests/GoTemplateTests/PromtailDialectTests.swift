@@ -58,7 +58,7 @@ import Testing
     }
 
     @Test func `the manual lists every additional function`() throws {
-        let manual = try #require(Repository.text("docs/how-to/shipping.md"))
+        let manual = try #require(Repository.text("docs/reference/logship.md"))
         let additional = Set(TemplateDialect.promtail.functions.keys).subtracting(TemplateDialect.logQL.functions.keys)
         #expect(additional.filter { !manual.contains("`\($0)`") } == [])
     }

@@ -89,7 +89,7 @@ import Testing
     }
 
     @Test func `every reason why something is left out is documented, and no other`() throws {
-        let text = try #require(Repository.text("docs/how-to/shipping.md"))
+        let text = try #require(Repository.text("docs/reference/logship.md"))
         func names(below heading: String) -> Set<String> {
             let rows = text.split(separator: heading + "\n")[1].split(separator: "\n", omittingEmptySubsequences: false).prefix {
                 $0.hasPrefix("|")

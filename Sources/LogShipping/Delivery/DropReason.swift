@@ -1,4 +1,4 @@
-/// Why a line was not stored: the whole list, also in docs/how-to/shipping.md and as the label `reason` of `logship_dropped_entries_total`.
+/// Why a line was not stored: the whole list, also in docs/reference/logship.md and as the label `reason` of `logship_dropped_entries_total`.
 public enum DropReason: String, CaseIterable, Sendable {
     /// A server answered 400 and the like; it says why.
     case rejected

@@ -44,7 +44,7 @@ class IngestRuleTests(ManualTest):
         self.assertEqual(json.loads(self.shell(block(VOLUME, "sh", "preview")))["saved"]["lines"], 300)
         server.stop()
 
-        overrides, config = blocks(VOLUME, "yaml")
+        overrides, config = blocks(VOLUME, "yaml")[:2]
         self.write("overrides.yaml", overrides)
         self.start(config)
         push_logs()

@@ -55,10 +55,10 @@ class SharingTests(test_tasks.ManualTest):
             self.shell(command)
 
     def test_cap_the_cost(self):
-        page, chat = "how-to/cap-the-cost.md", self.closing(Receiver())
+        page, chat = "how-to/reduce-volume.md", self.closing(Receiver())
         second_team = block("reference/limits.md", "yaml").replace("overrides:", "").replace("-a", "-b")
-        self.write("overrides.yaml", block(page, "yaml", "overrides") + second_team)
-        limits = block(page, "yaml", "limits").replace("10GB", "1000")
+        self.write("overrides.yaml", block(page, "yaml", "team-a") + second_team)
+        limits = block(page, "yaml", "10GB").replace("10GB", "1000")
         self.start(
             limits
             + "  per_tenant_override_config: /etc/sigyn/overrides.yaml\n  per_tenant_override_period: 100ms\n"

@@ -4,9 +4,10 @@ extension LogBatch {
     /// Checks what the engine relies on when it indexes a batch. The checks that visit every row run only in debug builds.
     public func checkInvariants(streamCount: Int) {
         if runs.isEmpty { return }
-        for length in [lineEnds.count, metadataCodes.count, lineCodes.count, lineValues.count, storedLineEnds.count] {
+        for length in [lineEnds.count, metadataCodes.count, lineCodes.count, storedLineEnds.count] {
             precondition(length == 0 || length == count, "a column of a batch must be empty or have a value for each row")
         }
+        precondition(lineValues.count.isMultiple(of: count), "a measure must have a value for each row")
         precondition(Int(lineEnds.last ?? 0) <= lines.count, "the lines of a batch must lie within its buffer")
         for key in keyColumns {
             precondition(key.ends.count == count && lineCodes.count == count, "a key column needs a value and a line code for each row")

@@ -4,10 +4,11 @@ import LogQL
 
 /// The results of all scans of a `stats` query, with one numbering of their groups.
 struct JoinedScans {
-    /// An aggregate, and the scan that has it.
+    /// An aggregate, and the scan and field that have it.
     struct Source {
         let aggregate: StatsAggregate
         let scan: Int
+        let field: Int
         let unit: StatsUnit
     }
 
@@ -23,8 +24,8 @@ struct JoinedScans {
     private var results: [StatsGroups] = []
     /// For each further scan, its own number of each group; negative if it lacks the group.
     private var ownNumbers: [[Int]] = []
-    /// By scan.
-    private var totals: [ValueTally] = []
+    /// By scan and field.
+    private var totals: [[ValueTally]] = []
     private var bucketTally = ValueTally()
     private(set) var units: [String: StatsUnit] = [:]
 
@@ -40,24 +41,29 @@ struct JoinedScans {
             let steps = request.step.map { (origin: request.origin - item.offset, length: $0) }
             let groups = try await StatsGroups(
                 item.scan, of: log, in: request.time(earlierBy: item.offset), steps: steps,
-                exactSamplesMax: exactSamplesPerScan, context)
+                exactSamplesMax: exactSamplesPerField, context)
             results.append(groups)
-            totals.append((0..<groups.count).reduce(into: ValueTally()) { $0.merge(groups.tally(of: $1)) })
+            let byField = (0..<max(1, item.scan.fields.count)).map { field in
+                (0..<groups.count).reduce(into: ValueTally()) { $0.merge(groups.tally(of: $1, field: field)) }
+            }
+            totals.append(byField)
         }
         findUnits()
         try join()
     }
 
-    private var exactSamplesPerScan: Int {
+    private var exactSamplesPerField: Int {
         let memory = context.budget.memoryLimit
         let fitting = memory > 0 ? memory / (4 * QuantileSamples.sampleBytes) : .max
-        return min(Self.exactSamplesMax, fitting) / max(1, list.items.count { $0.scan.detail == .samples })
+        return min(Self.exactSamplesMax, fitting) / max(1, list.items.flatMap(\.scan.fields).count { $0.detail == .samples })
     }
 
     private mutating func findUnits() {
         var tallies: [String: ValueTally] = [:]
-        for (item, total) in zip(list.items, totals) where item.scan.detail != .distinctValues {
-            if let field = item.scan.field { tallies[field, default: ValueTally()].merge(total) }
+        for (item, byField) in zip(list.items, totals) {
+            for (field, total) in zip(item.scan.fields, byField) where field.detail != .distinctValues {
+                tallies[field.name, default: ValueTally()].merge(total)
+            }
         }
         units = tallies.mapValues(\.unit)
         guard let buckets = clause.buckets else { return }
@@ -88,7 +94,7 @@ struct JoinedScans {
     // MARK: Reading
 
     var groupCount: Int { results[0].count }
-    var lineCount: Int { totals[0].lines }
+    var lineCount: Int { totals[0][0].lines }
 
     /// The value of the group field with this index.
     func label(_ index: Int, of group: Int) -> ArraySlice<UInt8> { results[0].label(labelNames[index], of: group) }
@@ -99,22 +105,23 @@ struct JoinedScans {
 
     func source(of aggregate: StatsAggregate) -> Source {
         let unit = StatsExpression.aggregate(aggregate).unit(given: units)
-        return Source(aggregate: aggregate, scan: list.index(of: aggregate), unit: unit)
+        let (scan, field) = list.place(of: aggregate)
+        return Source(aggregate: aggregate, scan: scan, field: field, unit: unit)
     }
 
     func hasNumbers(_ source: Source, in group: Int) -> Bool {
         guard let own = number(of: group, in: source.scan) else { return false }
-        return results[source.scan].tally(of: own).count(of: source.unit) > 0
+        return results[source.scan].tally(of: own, field: source.field).count(of: source.unit) > 0
     }
 
     func value(of source: Source, in group: Int) -> Double? {
         guard let own = number(of: group, in: source.scan) else { return nil }
-        return results[source.scan].value(of: source.aggregate, unit: source.unit, in: own, context)
+        return results[source.scan].value(of: source.aggregate, field: source.field, unit: source.unit, in: own, context)
     }
 
     func steps(of source: Source, in group: Int) -> [Int: Double?] {
         guard let own = number(of: group, in: source.scan) else { return [:] }
-        return results[source.scan].steps(of: source.aggregate, unit: source.unit, in: own, context)
+        return results[source.scan].steps(of: source.aggregate, field: source.field, unit: source.unit, in: own, context)
     }
 
     private func number(of group: Int, in scan: Int) -> Int? {
@@ -128,7 +135,7 @@ struct JoinedScans {
     /// The stages of the conditions that have removed all lines.
     var unmetConditions: [Stage] {
         guard lineCount > 0 else { return [] }
-        return zip(list.items, totals).filter { $0.offset == 0 && $1.lines == 0 }.flatMap(\.0.condition)
+        return zip(list.items, totals).filter { $0.offset == 0 && $1[0].lines == 0 }.flatMap(\.0.condition)
     }
 
     func warnOfMissingValues() {
@@ -142,7 +149,7 @@ struct JoinedScans {
             warnOfIgnored(bucketTally, of: buckets.field, unit: bucketUnit, remedy: remedy)
         }
         for source in clause.aggregates.map(source) {
-            let (aggregate, total) = (source.aggregate, totals[source.scan])
+            let (aggregate, total) = (source.aggregate, totals[source.scan][source.field])
             if total.lines == 0 && aggregate.condition.isEmpty {
                 context.warn("no line matched \(DurationText.prometheus(aggregate.offset)) earlier")
             }

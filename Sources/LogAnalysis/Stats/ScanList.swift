@@ -1,7 +1,7 @@
 import LogEngine
 import LogQL
 
-/// The fewest scans that yield the aggregates of a clause. Each reads one field under one condition,
+/// The fewest scans that yield the aggregates of a clause. Each reads its fields under one condition,
 /// and counts its lines.
 struct ScanList {
     struct Item {
@@ -9,12 +9,17 @@ struct ScanList {
         let condition: [Stage]
         let offset: Int64
 
-        fileprivate func serves(_ aggregate: StatsAggregate) -> Bool {
-            guard condition == aggregate.condition && offset == aggregate.offset else { return false }
-            guard let wanted = aggregate.field else { return true }
-            guard wanted == scan.field else { return false }
+        fileprivate func hasLines(of aggregate: StatsAggregate) -> Bool {
+            condition == aggregate.condition && offset == aggregate.offset
+        }
+
+        fileprivate func field(for aggregate: StatsAggregate) -> Int? {
+            guard hasLines(of: aggregate) else { return nil }
+            guard let wanted = aggregate.field else { return 0 }
+            guard let index = scan.fields.firstIndex(where: { $0.name == wanted }) else { return nil }
             let isDistinct = aggregate.function == .distinctCount
-            return aggregate.function == .count || isDistinct == (scan.detail == .distinctValues)
+            let hasDetail = isDistinct == (scan.fields[index].detail == .distinctValues)
+            return aggregate.function == .count || hasDetail ? index : nil
         }
     }
 
@@ -24,28 +29,30 @@ struct ScanList {
     init(_ clause: StatsClause) {
         let allLines = StatsAggregate(.count)
         let needs = (clause.aggregates + [allLines]).map { (aggregate: $0, detail: Self.detail(for: $0)) }
-        // A scan also serves the aggregates that need less.
+        // A field also serves the aggregates that need less.
         for (aggregate, detail) in needs.sorted(by: { $0.detail.rawValue > $1.detail.rawValue }) {
-            if items.contains(where: { $0.serves(aggregate) }) { continue }
-            var scan = StatsScan(groups: clause.groups.map(\.field), buckets: clause.buckets)
-            scan.detail = detail
-            scan.field = aggregate.field
-            items.append(Item(scan: scan, condition: aggregate.condition, offset: aggregate.offset))
+            if items.contains(where: { $0.field(for: aggregate) != nil }) { continue }
+            let shared = items.firstIndex { $0.hasLines(of: aggregate) && $0.scan.hasRoom(for: aggregate.field ?? "") }
+            if shared == nil {
+                let scan = StatsScan(groups: clause.groups.map(\.field), buckets: clause.buckets)
+                items.append(Item(scan: scan, condition: aggregate.condition, offset: aggregate.offset))
+            }
+            guard let name = aggregate.field else { continue }
+            items[shared ?? items.count - 1].scan.fields.append(StatsScan.Field(name, detail))
         }
-        items.swapAt(0, index(of: allLines))
+        items.swapAt(0, place(of: allLines).scan)
     }
 
-    func index(of aggregate: StatsAggregate) -> Int {
-        guard let index = items.firstIndex(where: { $0.serves(aggregate) }) else {
-            preconditionFailure("an aggregate has no scan")
+    func place(of aggregate: StatsAggregate) -> (scan: Int, field: Int) {
+        for (scan, item) in items.enumerated() {
+            if let field = item.field(for: aggregate) { return (scan, field) }
         }
-        return index
+        preconditionFailure("an aggregate has no scan")
     }
 
     private static func detail(for aggregate: StatsAggregate) -> StatsScan.Detail {
         switch aggregate.function {
-        case .count: aggregate.field == nil ? .lines : .sums
-        case .sum, .mean, .minimum, .maximum: .sums
+        case .count, .sum, .mean, .minimum, .maximum: .sums
         case .quantile: .samples
         case .distinctCount: .distinctValues
         }

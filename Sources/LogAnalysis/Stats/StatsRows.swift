@@ -41,7 +41,7 @@ struct StatsRows {
     func result(limit: Int) throws(QueryError) -> StatsResult {
         if scans.lineCount > 0 { warnOfMixedUnits() }
         let (first, count) = try firstGroups(limit)
-        let rows = try first.map { (rank) throws(QueryError) in try row(of: rank.group) }
+        let rows = try first.map { (rank) throws(QueryError) in try row(of: rank) }
         return StatsResult(
             units: clause.measures.map { $0.expression.unit(given: scans.units) }, fieldUnits: scans.units,
             rows: rows, groupCount: count, lineCount: scans.lineCount, limit: limit, step: request.step)
@@ -65,12 +65,13 @@ struct StatsRows {
 
     // MARK: Rows
 
-    private func row(of group: Int) throws(QueryError) -> StatsResult.Row {
+    private func row(of rank: Rank) throws(QueryError) -> StatsResult.Row {
+        let group = rank.group
         var labels = clause.groups.indices.map { String(decoding: scans.label($0, of: group), as: UTF8.self) }
         try context.reserve(labels.reduce(0) { $0 + Self.valueBytes + 4 * $1.utf8.count })
         let bucket = bucket(of: group)
         if let bucketed, let bucket { labels[bucketed] = bucket.from }
-        let totals = sources.map { scans.value(of: $0, in: group) }
+        let totals = sources.indices.map { $0 == sortedSource ? rank.number : scans.value(of: sources[$0], in: group) }
         var row = StatsResult.Row(group: labels, bucket: bucket, values: try values { totals[$0] })
         guard let length = request.step else { return row }
         let steps = sources.map { scans.steps(of: $0, in: group) }
@@ -78,6 +79,13 @@ struct StatsRows {
             row.points.append((request.origin + Int64(step) * length, try values { steps[$0][step] ?? nil }))
         }
         return row
+    }
+
+    /// The aggregate whose value a rank has already. A percentile takes a pass over its samples.
+    private var sortedSource: Int? {
+        guard case .measure(let sorted) = clause.sortColumn else { return nil }
+        guard case .aggregate(let source, _) = measures[sorted] else { return nil }
+        return source
     }
 
     private func values(given aggregate: (Int) -> Double?) throws(QueryError) -> [Double?] {

@@ -29,8 +29,7 @@ struct UnmetConditions {
 
     private func tally(of field: String, after stage: Stage) async throws(QueryError) -> ValueTally {
         var scan = StatsScan(groups: [], buckets: nil)
-        scan.detail = .sums
-        scan.field = field
+        scan.fields = [StatsScan.Field(field, .sums)]
         var log = request.query
         log.stages.append(stage)
         let groups = try await StatsGroups(scan, of: log, in: request.time, steps: nil, exactSamplesMax: 0, context)

@@ -10,29 +10,36 @@ struct MeasuredValues {
         var behind: [UInt8]
     }
 
-    /// NaN: the line says it.
+    /// For each measure in turn. NaN: the line says it.
     private(set) var byRow: [Double] = []
-    /// By template, the slots of the operands if its rows are measured.
-    private(set) var slots: [[Int]]
-    /// The rows of those templates that have no sample here.
+    /// By template, the positions of the operands that are measured in its rows.
+    private var measuredOperands: [[Int]]
+    /// The rows of those templates that lack a sample here.
     private(set) var unmeasured: RowBits
-    /// By template, whether the stages accept a digit in place of its operand.
-    private var acceptsStandIn: [Bool]
+    /// By template, the operands in whose place the stages accept a digit.
+    private var replaceableOperands: [[Int]]
 
     init(_ rows: ProjectedRows, _ labels: LabelColumns, _ scope: NameScope) throws(FormatError) {
-        slots = Array(repeating: [], count: rows.projected.count)
-        acceptsStandIn = Array(repeating: false, count: slots.count)
+        measuredOperands = Array(repeating: [], count: rows.projected.count)
+        replaceableOperands = measuredOperands
         unmeasured = RowBits(none: rows.block.count)
-        guard let measure = labels.measure, labels.operands.allSatisfy({ scope.binding(of: $0) == .line }) else { return }
+        for index in labels.measures.indices { try addMeasure(index, of: labels, rows, scope) }
+    }
+
+    private mutating func addMeasure(
+        _ index: Int, of labels: LabelColumns, _ rows: ProjectedRows, _ scope: NameScope
+    ) throws(FormatError) {
+        let measure = labels.measures[index]
+        let positions = labels.measures.count == 1 ? labels.operands.indices : index..<index + 1
+        guard labels.operands[positions].allSatisfy({ scope.binding(of: $0) == .line }) else { return }
         // Templates mostly share their columns.
         var groups: [(operands: [Operand], isMember: [Bool])] = []
         for case (let place, let template?) in rows.projected.enumerated() {
-            let found = labels.operands.indices.compactMap { position in template.slots.first { $0.operand == position } }
-            guard found.count == labels.operands.count else { continue }
-            slots[place] = found.map { $0.number }
+            let found = positions.compactMap { position in template.slots.first { $0.operand == position } }
+            guard found.count == positions.count else { continue }
             let operands = found.map { Operand(column: rows.column(of: $0, in: place), before: $0.before, behind: $0.behind) }
             let group = groups.firstIndex { $0.operands == operands } ?? groups.count
-            if group == groups.count { groups.append((operands, Array(repeating: false, count: slots.count))) }
+            if group == groups.count { groups.append((operands, Array(repeating: false, count: rows.projected.count))) }
             groups[group].isMember[place] = true
         }
         for (operands, isMember) in groups {
@@ -40,21 +47,22 @@ struct MeasuredValues {
             var values = try Self.fromNumbers(operands, of: members, in: rows.block, measure)
             let hasStandIn = !measure.isTemplate && (values != nil || operands[0].before.isEmpty && operands[0].behind.isEmpty)
             if values == nil && operands.count == 1 { values = try Self.fromTexts(operands[0], of: members, in: rows.block, measure) }
+            guard let values else { continue }
             for place in isMember.indices where isMember[place] {
-                acceptsStandIn[place] = hasStandIn
-                if values == nil { slots[place] = [] }
+                measuredOperands[place] += positions
+                if hasStandIn { replaceableOperands[place] += positions }
             }
-            if let values { scatter(values, to: members) }
+            if byRow.isEmpty { byRow = Array(repeating: .nan, count: labels.measures.count * members.count) }
+            scatter(values, to: members, from: index * members.count)
         }
     }
 
-    private mutating func scatter(_ values: [Double], to members: RowBits) {
-        if byRow.isEmpty { byRow = Array(repeating: .nan, count: members.count) }
+    private mutating func scatter(_ values: [Double], to members: RowBits, from start: Int) {
         let rows = members.rows
         precondition(values.count == rows.count)
         byRow.withUnsafeMutableBufferPointer { buffer in
             let byRow = buffer
-            for (row, value) in zip(rows, values) { byRow[Int(row)] = value }
+            for (row, value) in zip(rows, values) { byRow[start + Int(row)] = value }
         }
         for at in values.indices where values[at].isNaN { unmeasured.insert(Int(rows[at])) }
     }
@@ -107,16 +115,25 @@ struct MeasuredValues {
     /// differ only in them are parsed once, whichever block they are in.
     func withStandIns(_ rows: ProjectedRows) -> [ProjectedTemplate?] {
         rows.projected.enumerated().map { place, template in
-            guard let template, acceptsStandIn[place], let number = slots[place].first,
-                template.slots.count(where: { $0.number == number }) == 1,
-                let index = template.slots.firstIndex(where: { $0.number == number })
-            else { return template }
-            let slot = template.slots[index]
-            let stamp = rows.block.index.columns[rows.column(of: slot, in: place)].stamp
-            guard slot.conjuncts.isEmpty, !slot.isDistinguishing, stamp.classes.contains(.digit), stamp.shortest > 0 else {
-                return template
+            guard var shown = template else { return nil }
+            let slots = shown.slots
+            for operand in replaceableOperands[place] {
+                guard let index = shown.slots.firstIndex(where: { $0.operand == operand }) else { continue }
+                let slot = shown.slots[index]
+                let stamp = rows.block.index.columns[rows.column(of: slot, in: place)].stamp
+                let isRepeated = slots.count { $0.number == slot.number } > 1
+                if isRepeated || !slot.conjuncts.isEmpty || slot.isDistinguishing { continue }
+                guard stamp.classes.contains(.digit), stamp.shortest > 0 else { continue }
+                shown = shown.replacing(slotAt: index, with: UInt8(ascii: "0"))
             }
-            return template.replacing(slotAt: index, with: UInt8(ascii: "0"))
+            return shown
         }
+    }
+
+    /// Whether the slot has an operand that only the line can tell.
+    func lacks(_ slot: ProjectedTemplate.Slot, of place: Int, in rows: ProjectedRows) -> Bool {
+        guard let operand = slot.operand else { return false }
+        let first = rows.projected[place]?.slots.first { $0.operand == operand }
+        return first?.number != slot.number || !measuredOperands[place].contains(operand)
     }
 }

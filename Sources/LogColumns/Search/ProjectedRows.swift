@@ -30,7 +30,7 @@ struct ProjectedRows {
             separate.formUnion(keys.undecoded)
             let repeated = try RepeatedLines(block, projected, in: wanted, separate: separate) { template, slot in
                 slot.isDistinguishing || !decided.cover(slot, of: template)
-                    || slot.operand != nil && !measured.slots[template].contains(slot.number)
+                    || measured.lacks(slot, of: template, in: self)
                     || slot.key != nil && !keys.slots[template].contains(slot.number)
             }
             batch.lineValues = measured.byRow

@@ -31,7 +31,7 @@ extension ShareTask {
             plan.aggregation.range = range
             if !values.isEmpty { plan.pipeline = try plan.pipeline.given(inputs) }
             let evaluator = RangeEvaluator(plan: plan, grid: grid, context: context)
-            if evaluator.function.compaction == .inTimeOrder { break }
+            if evaluator.compaction == .inTimeOrder { break }
             var partial = RangePartial(evaluator.table)
             try await evaluator.gather(time, of: context.snapshot, evaluator.exactSamples(countMax: exactSamplesMax), into: &partial)
             return try result(context, bytes: partial.reserved / 2) { out in

@@ -44,7 +44,7 @@ extension RangeEvaluator {
     /// Nil where halves of the grid would not need less memory.
     private func ceiling(holding held: Int) -> Int? {
         guard grid.count > 1 else { return nil }
-        if function.compaction == .beyondExactSamples && grid.end.saturatingSubtract(grid.start) < aggregation.range { return nil }
+        if compaction == .beyondExactSamples && grid.end.saturatingSubtract(grid.start) < aggregation.range { return nil }
         // Three quarters of the free memory, which is more than a pass over many groups takes.
         return held / 4 + context.groupBytesMax / 2 * 3
     }

@@ -7,7 +7,7 @@ import Synchronization
 struct RangeEvaluator: Sendable {
     var plan: RangePlan
     let context: QueryContext
-    let function: RangeFunction
+    let compaction: RangeFunction.Compaction
     let panes: PaneGrid
     /// A table without groups.
     let table: GroupTable
@@ -17,9 +17,11 @@ struct RangeEvaluator: Sendable {
     init(plan: RangePlan, grid: StepGrid, context: QueryContext) {
         self.plan = plan
         self.context = context
-        function = plan.stats?.function ?? plan.aggregation.function
+        var functions = plan.stats?.fields.map(\.function) ?? []
+        if functions.isEmpty { functions = [plan.aggregation.function] }
+        compaction = functions.map(\.compaction).first { $0 != .never } ?? .never
         panes = PaneGrid(grid, range: plan.aggregation.range)
-        table = GroupTable(function.makeStates(panes))
+        table = GroupTable(functions.map { [panes] in $0.makeStates(panes) })
     }
 
     /// The same aggregation at other points.
@@ -44,6 +46,8 @@ struct RangeEvaluator: Sendable {
     private static let unrepeatedBytesMax = 512 << 10
     /// So many counts of the index are held at once: beyond, rows are read.
     private static let countsMax = 1 << 22
+    /// The counts of the index pay if they can save one in so many blocks.
+    private static let countedShare = 8
     /// Series are evaluated in batches of so many bytes at most.
     private static let batchBytesMax = 512 << 10
     private static let groupsPerCheck = 64
@@ -86,12 +90,12 @@ struct RangeEvaluator: Sendable {
 
     /// - Parameter countMax: that of the node that has received the query.
     func exactSamples(countMax: Int? = nil) -> ExactSamples? {
-        function.compaction == .beyondExactSamples ? ExactSamples(context, countMax: countMax) : nil
+        compaction == .beyondExactSamples ? ExactSamples(context, countMax: countMax) : nil
     }
 
     /// Adds the rows of all nodes.
     func gather(_ times: TimeRange, into all: inout RangePartial) async throws(QueryError) {
-        if function.compaction == .inTimeOrder { return try await gatherInOrder(times, into: &all) }
+        if compaction == .inTimeOrder { return try await gatherInOrder(times, into: &all) }
         let exact = exactSamples(countMax: plan.exactSamplesMax)
         let kind = ShareTask.Kind.range(
             number: context.pipelineNumber, range: aggregation.range, grid: grid, exactSamplesMax: exact?.countMax ?? 0, stats: plan.stats)
@@ -151,13 +155,14 @@ struct RangeEvaluator: Sendable {
         }
         let workerBytesMax = min(Self.workerBytesMax, context.groupBytesMax / 4 / max(1, context.parallelism))
         let counted = try counted(scan, in: time)
+        let known = counted?.rows
         var workers = try await context.forEachUnit(
             scan, make: { (isFirst) throws(QueryError) in try evaluator.worker(exact, sharesStages: isFirst) },
             body: { (worker, unit, batch) throws(QueryError) in
                 worker.sink.arrival = scan.units[unit].arrival
-                if let counted {
+                if let known {
                     var rest = batch
-                    counted.rows.removeCountedRows(of: unit, in: &rest)
+                    known.removeCountedRows(of: unit, in: &rest)
                     try worker.pipeline.run(rest, streams: scan.streams, into: &worker.sink)
                 } else {
                     try worker.pipeline.run(batch, streams: scan.streams, into: &worker.sink)
@@ -166,7 +171,7 @@ struct RangeEvaluator: Sendable {
                 let isLarge = worker.sink.groups.byteCount > bytesMax && worker.sink.groups.count >= RangePartial.dividedGroupsMin
                 if isLarge { try merge(&worker.sink) }
             },
-            isNeeded: { unit in counted?.rows.unitsToRead.contains(unit) ?? true }, reason: .counted)
+            isNeeded: { unit in known?.unitsToRead.contains(unit) ?? true }, reason: .counted)
         if var counted {
             try counted.worker.sink.take(counted.rows)
             context.release(counted.reserved)
@@ -199,8 +204,19 @@ struct RangeEvaluator: Sendable {
         var reserved: Int
     }
 
+    /// Whether steps end within the minutes of the index, and nearly all blocks are longer than a step.
+    /// Those have to be read anyway, and leaving out their counted rows costs more than counting them.
+    private func stepsCutBlocks(of scan: any LogScan) -> Bool {
+        let edge = grid.start.saturatingSubtract(aggregation.offset)
+        if grid.isInstant || Minute.end(Minute.number(of: edge)) == edge { return false }
+        let step = grid.step
+        let shorter = scan.units.count { $0.last.saturatingSubtract($0.first) < step }
+        return shorter < scan.units.count / Self.countedShare
+    }
+
     private func counted(_ scan: any LogScan, in time: TimeRange) throws(QueryError) -> Counted? {
-        guard plan.countsFromIndex, let minutes = MinuteUses(panes, of: aggregation, in: time) else { return nil }
+        guard plan.countsFromIndex, !stepsCutBlocks(of: scan) else { return nil }
+        guard let minutes = MinuteUses(panes, of: aggregation, in: time) else { return nil }
         var worker = try worker()
         let groups = try worker.sink.groupNumbers(of: scan.streams, names: &worker.pipeline.names)
         let count = worker.sink.groups.count * panes.count

@@ -60,11 +60,10 @@ extension RangeAggregation {
     }
 }
 
-extension StatsScan {
+extension StatsScan.Field {
     /// ``StatsGroups`` reads the states themselves; as a series, they are their lines.
     var function: RangeFunction {
         switch detail {
-        case .lines: RangeFunction(RowCountStates.self) { state, _ in Double(state.rows) }
         case .sums: RangeFunction(FieldSumStates.self) { state, _ in Double(state.tally.lines) }
         case .distinctValues: RangeFunction(FieldSketchStates.self) { state, _ in Double(state.tally.lines) }
         case .samples: RangeFunction(FieldSampleStates.self, compaction: .beyondExactSamples) { state, _ in Double(state.tally.lines) }

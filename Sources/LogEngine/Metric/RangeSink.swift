@@ -12,8 +12,8 @@ struct RangeSink: RowSink {
         case samples(UnwrapStage)
         /// The ``ValueHash`` of a field, to the sketch of its pane.
         case distinct(RowField)
-        /// The ``MeasuredValue/sample`` of a field, even if the row lacks it.
-        case field(RowField, any RowMeasure)
+        /// The ``MeasuredValue/sample`` of each field, even if the row lacks it.
+        case fields(FieldSamples)
     }
 
     /// Reserved ahead, so that not every row asks the budget.
@@ -32,7 +32,10 @@ struct RangeSink: RowSink {
     private var keys = ByteTexts()
     private let context: QueryContext
     private(set) var groups: GroupTable
-    private let pending = SampleBuffer()
+    /// One for each column of the groups. They fill up together.
+    private let buffers: [SampleBuffer]
+    /// The first of them.
+    private let pending: SampleBuffer
     private var tally = KindTally()
     private let known: KnownSamples
     private let countsBytes: Bool
@@ -56,8 +59,8 @@ struct RangeSink: RowSink {
             let stage = try UnwrapStage(unwrap, names: &names)
             measure = .samples(stage)
             hidden = plan.showsUnwrapped ? nil : stage.name
-        } else if let stats = plan.stats, let label = stats.field {
-            measure = .field(RowField(label, names: &names), stats.rowMeasure)
+        } else if let stats = plan.stats, !stats.fields.isEmpty {
+            measure = .fields(FieldSamples(stats, stored: plan.pipeline.scanHints.labelColumns, names: &names))
             hidden = nil
         } else if let label = plan.aggregation.countedLabel {
             let field = RowField(label, names: &names)
@@ -77,6 +80,8 @@ struct RangeSink: RowSink {
         key = SeriesKey(plan.grouping, hiding: hidden, names: &names)
         bucket = plan.stats?.buckets.map(BucketLabel.init)
         groups = evaluator.table
+        buffers = evaluator.table.columns.map { _ in SampleBuffer() }
+        pending = buffers[0]
         known = KnownSamples(names: plan.usedLabels)
         countsBytes = plan.aggregation.countsBytes
         seriesLimit = SeriesLimit(plan.resultGrouping, evaluator.context.limits)
@@ -88,6 +93,11 @@ struct RangeSink: RowSink {
     mutating func begin(_ batch: LogBatch) { isNewBlock = true }
 
     mutating func take(_ rows: RunRows, _ labels: inout RunLabels, of batch: LogBatch, names: inout RowNames) throws(QueryError) {
+        if case .fields(let fields) = measure, fields.isFull {
+            fields.removeAll()
+            known.removeAll()
+            isNewBlock = true
+        }
         // Streams mostly differ in labels that the query does not read.
         if !known.begin(labels.stream) || isNewBlock { tally.begin(labels.kinds) }
         isNewBlock = false
@@ -125,30 +135,47 @@ struct RangeSink: RowSink {
     {
         let kinds = labels.kinds
         try learn(rows, &labels, batch, &names)
-        var pane = panes.pane(at: batch.timestamps[rows[0]] &+ offset)
-        let (slots, times, values) = (tally.slots, batch.timestamps, batch.lineValues)
-        let (offset, countsBytes, arrival, pending) = (offset, countsBytes, arrival, pending)
         let chunk = SampleBuffer.capacity / 2
         for start in stride(from: 0, to: rows.count, by: chunk) {
             if pending.count >= chunk { try flush() }
             let part = rows[start..<min(rows.count, start + chunk)]
             let keyed = batch.keyColumns.isEmpty ? [] : try groups(of: part, kinds, batch)
-            var counted = 0
-            // swift-format-ignore: ReplaceForEachWithForLoop
-            part.forEach { row in
-                let slot = slots[kinds[row]]
-                guard let series = slot.series else { return }
-                let group = keyed.isEmpty ? series : keyed[counted]
-                counted += 1
-                let time = times[row] &+ offset
-                if time > pane.sameTo { pane = panes.pane(at: time) }
-                guard let number = pane.number else { return }
-                var value = values.isEmpty || values[row].isNaN ? slot.value : values[row]
-                if countsBytes { value = Double(batch.storedLineLength(row)) }
-                pending.append(Sample(group: Int32(group), pane: Int32(number), value: value, time: time, arrival: arrival))
-            }
-            passed += counted
+            for column in buffers.indices { addSamples(of: part, kinds, batch, groups: keyed, to: column) }
         }
+    }
+
+    /// - Parameter keyed: the group of each row that counts; empty: that of its kind.
+    @inline(__always)
+    private mutating func addSamples(
+        of rows: RunRows, _ kinds: RowKinds, _ batch: LogBatch, groups keyed: [Int], to column: Int
+    ) {
+        var fieldValues: [Double] = []
+        var storedMeasure: Int? = 0
+        if case .fields(let fields) = measure {
+            fieldValues = fields.values
+            storedMeasure = fields.storedMeasures[column]
+        }
+        let stored = storedMeasure == nil ? [] : batch.lineValues
+        let storedStart = (storedMeasure ?? 0) * batch.count
+        let (slots, times) = (tally.slots, batch.timestamps)
+        let (offset, countsBytes, arrival, pending) = (offset, countsBytes, arrival, buffers[column])
+        var pane = panes.pane(at: times[rows[0]] &+ offset)
+        var counted = 0
+        // swift-format-ignore: ReplaceForEachWithForLoop
+        rows.forEach { row in
+            let slot = slots[kinds[row]]
+            guard let series = slot.series else { return }
+            let group = keyed.isEmpty ? series : keyed[counted]
+            counted += 1
+            let time = times[row] &+ offset
+            if time > pane.sameTo { pane = panes.pane(at: time) }
+            guard let number = pane.number else { return }
+            var value = stored.isEmpty ? .nan : stored[storedStart + row]
+            if value.isNaN { value = fieldValues.isEmpty ? slot.value : fieldValues[Int(slot.value) + column] }
+            if countsBytes { value = Double(batch.storedLineLength(row)) }
+            pending.append(Sample(group: Int32(group), pane: Int32(number), value: value, time: time, arrival: arrival))
+        }
+        if column == 0 { passed += counted }
     }
 
     /// Returns the group of each row that counts: that of its kind, with the row's own values from the key columns.
@@ -211,7 +238,8 @@ struct RangeSink: RowSink {
         try known.learn(
             rows, &run, of: batch, &names, into: &tally,
             make: { (labels, names) throws(QueryError) in
-                guard let value = try value(&labels, &names) else { return nil }
+                guard var value = try value(&labels, &names) else { return nil }
+                if case .fields(let fields) = measure { value = Double(fields.keep(labels)) }
                 key.write(labels, &names)
                 keys.append(key.encoded)
                 return (keys.count - 1, value)
@@ -228,8 +256,6 @@ struct RangeSink: RowSink {
         } else if case .distinct(let field) = measure {
             guard let hash = field.withValue(in: labels, { $0.isEmpty ? nil : ValueHash.of($0) }) else { return nil }
             value = Double(hash)
-        } else if case .field(let field, let measure) = measure {
-            value = field.withValue(in: labels) { $0.isEmpty ? MeasuredValue(.absent).sample : measure.value(of: $0) }
         }
         if rejectsErrors, let error = labels.error { throw Self.pipelineError(error, labels.labels(names, [.stream, .metadata, .parsed])) }
         return value
@@ -241,7 +267,15 @@ struct RangeSink: RowSink {
         passed += 1
         let shifted = time &+ offset
         let group = try number(labels, &names)
-        try add(countsBytes ? Double(line.count) : value, to: group, panes.pane(at: shifted).number, time: shifted)
+        let pane = panes.pane(at: shifted).number
+        if case .fields(let fields) = measure, let pane {
+            if pending.count == SampleBuffer.capacity { try flush() }
+            for (column, buffer) in buffers.enumerated() {
+                buffer.append(Sample(group: Int32(group), pane: Int32(pane), value: fields.sample(of: column, in: labels)))
+            }
+        } else {
+            try add(countsBytes ? Double(line.count) : value, to: group, pane, time: shifted)
+        }
         try checkSeriesLimit()
     }
 
@@ -275,14 +309,14 @@ struct RangeSink: RowSink {
 
     @inline(never)
     private mutating func flush() throws(QueryError) {
-        groups.add(pending.samples)
+        for (column, buffer) in buffers.enumerated() { groups.add(buffer.samples, to: column) }
         if exact?.areTooMany(with: pending.count, groups: groups.count) == true && groups.byteCount > compactionBytes {
             try groups.compact(context)
             // Where compacting gains little the next time comes later, and the memory of the query is the bound.
             compactionBytes = max(compactionBytes, 2 * groups.byteCount)
             try context.reserve(groups, held: &reserved)
         }
-        pending.removeAll()
+        for buffer in buffers { buffer.removeAll() }
         try reserve()
     }
 

@@ -35,7 +35,7 @@ extension PipelinePlan {
     }
 
     private var liveAtEnd: Live {
-        Live(labels: demand.labels.union(NameSet(demand.unwrap.map { [$0.label] } ?? [])).withSources, line: demand.readsLine)
+        Live(labels: demand.labels.union(NameSet(demand.measured.map(\.label))).withSources, line: demand.readsLine)
     }
 
     /// Before each step, and at the end.
@@ -127,18 +127,19 @@ extension PipelinePlan {
     /// Lets storage shorten lines to the labels in use, and return keys and samples beside them.
     private mutating func project(_ used: Set<String>) {
         func isChanged(_ name: String) -> Bool { steps.contains { $0.effects.changes.contains(name) } }
-        let measured = demand.unwrap.map { [$0.label] } ?? []
+        let measured = demand.measured.map(\.label)
         let demanded = demand.labels.union(NameSet(measured))
         var columns = LabelColumns()
         var operands: [String] = []
         var formatStep: Int?
-        if let unwrap = demand.unwrap, !isChanged(unwrap.label), unwrap.label.isStoredName {
-            columns.measure = demand.measure ?? UnwrapMeasure(conversion: unwrap.conversion)
-            operands = measured
-        } else if let unwrap = demand.unwrap, demand.measure == nil,
+        for (label, measure) in demand.measured where !isChanged(label) && label.isStoredName {
+            columns.measures.append(measure)
+            operands.append(label)
+        }
+        if operands.isEmpty, let unwrap = demand.unwrap,
             let formatted = FormattedMeasure(steps, unwrap, demanded: demand.labels, names: names)
         {
-            columns.measure = formatted
+            columns.measures = [formatted]
             operands = formatted.sources
             formatStep = formatted.step
         }

@@ -20,10 +20,10 @@ package struct PipelinePlan: Sendable {
         var isAggregation = false
         /// Those of `labels` that it only groups by, and can take from ``LogBatch/keyColumns``.
         var keys: [String] = []
-        /// The label whose numeric value is aggregated. It is in `labels` only if it is also read in another way.
+        /// The labels whose values are aggregated. They are in `labels` only if they are also read in another way.
+        var measured: [(label: String, measure: any RowMeasure)] = []
+        /// Set if that is by `unwrap`.
         var unwrap: Unwrap?
-        /// Makes the sample of that label, in place of the conversion of `unwrap`.
-        var measure: (any RowMeasure)?
         /// See ``StageEffects/parserHints``.
         var parserHints = NameSet.all
         /// The consumer stops after so many rows.

@@ -42,22 +42,26 @@ struct RangePlan: Sendable {
         // A sum of counts without any label has none to hold the error.
         rejectsErrors = stats == nil && !grouping.showsErrors && !aggregation.isAbsence && !(aggregation.unwrap == nil && kept.names == [])
         let filtered = NameSet(aggregation.unwrap?.filters.flatMap(\.names) ?? [])
-        let measured = aggregation.unwrap ?? aggregation.countedLabel.map { Unwrap(label: $0) }
-        var demand = PipelinePlan.Demand(readsLine: aggregation.countsBytes, unwrap: measured)
-        if aggregation.countedLabel != nil { demand.measure = stats?.rowMeasure ?? HashMeasure() }
+        var demand = PipelinePlan.Demand(readsLine: aggregation.countsBytes, unwrap: aggregation.unwrap)
+        if let unwrap = aggregation.unwrap {
+            demand.measured.append((unwrap.label, UnwrapMeasure(conversion: unwrap.conversion)))
+        }
+        if let label = aggregation.countedLabel { demand.measured.append((label, HashMeasure())) }
+        for field in stats?.fields ?? [] { demand.measured.append((field.name, field.rowMeasure)) }
+        let measured = demand.measured.map(\.label)
         demand.keepsUnreadFormats = stats != nil
         demand.isAggregation = true
-        let readsError = rejectsErrors || aggregation.unwrap != nil || aggregation.countedLabel == RowNames.error
+        let readsError = rejectsErrors || aggregation.unwrap != nil || measured.contains(RowNames.error)
         demand.labels = grouping.names.union(filtered).withError.union(readsError ? .error : [])
-        demand.keys = Set(grouping.shown).sorted().filter { $0 != measured?.label && !filtered.withSources.contains($0) }
-        demand.parserHints = kept.names.union(filtered).union(NameSet(measured.map { [$0.label] } ?? []))
+        demand.keys = Set(grouping.shown).sorted().filter { !measured.contains($0) && !filtered.withSources.contains($0) }
+        demand.parserHints = kept.names.union(filtered).union(NameSet(measured))
         pipeline = try PipelinePlan(aggregation.log.withoutSort, for: demand, passes: passes)
         // Without `by`, lines still differ only in what the stages write, which may be few labels: the captures of a pattern.
         let written = pipeline.steps.reduce(NameSet([])) { $0.union($1.effects.adds).union($1.effects.changes) }
         if passes.contains(.pushProjection), pipeline.usedLabels == nil, grouping.names.members == nil, written != [],
             written.members != nil, aggregation.log.stages.allSatisfy({ $0.subquery == nil && !$0.isDistinct })
         {
-            let hidden = NameSet(showsUnwrapped ? [] : measured.map { [$0.label] } ?? [])
+            let hidden = NameSet(showsUnwrapped ? [] : measured)
             demand.labels = written.subtracting(hidden).union(filtered).union([RowNames.error, RowNames.errorDetails]).withError
             pipeline = try PipelinePlan(aggregation.log.withoutSort, for: demand, passes: passes)
             pipeline.scanHints.metadataNames = nil
@@ -68,7 +72,7 @@ struct RangePlan: Sendable {
             var names = RowNames()
             _ = try UnwrapStage(unwrap, names: &names)
         }
-        if aggregation.countsRows, !aggregation.countsBytes, case .by(let names) = grouping {
+        if measured.isEmpty, !aggregation.countsBytes, case .by(let names) = grouping {
             indexedErrors = try IndexedErrors(aggregation.log, reading: names, for: demand, passes: passes)
             pipeline.scanHints.usesErrorIndex = indexedErrors?.accepts
         }
@@ -90,7 +94,7 @@ struct RangePlan: Sendable {
     var usedLabels: Set<String>? { readsStoredLabels ? nil : pipeline.usedLabels }
 
     var countsFromIndex: Bool {
-        pipeline.passes.contains(.countFromIndex) && pipeline.demand.unwrap == nil && pipeline.keepsAllRows && pipeline.steps.isEmpty
+        pipeline.passes.contains(.countFromIndex) && pipeline.demand.measured.isEmpty && pipeline.keepsAllRows && pipeline.steps.isEmpty
     }
 
     var isCacheable: Bool { pipeline.passes.contains(.cacheResults) && pipeline.isDeterministic && !pipeline.dependsOnRange }

@@ -7,7 +7,8 @@ package struct StatsGroups: Sendable {
     package typealias Steps = (origin: Timestamp, length: Int64)
 
     private var table: GroupTable
-    private var states: any StatsStates
+    /// By field.
+    private var states: [any StatsStates]
 
     /// - Parameter exactSamplesMax: the rows beyond which percentiles are approximated.
     package init(
@@ -36,7 +37,7 @@ package struct StatsGroups: Sendable {
             try await evaluator.gather(time, into: &all)
             table = all.groups
         }
-        states = table.statsStates
+        states = table.columns.map(Self.statsStates)
     }
 
     package var count: Int { table.count }
@@ -69,21 +70,24 @@ package struct StatsGroups: Sendable {
     /// Joins the buckets that are the same in a unit, such as those of `2000` and `2kB`.
     package mutating func normalize(_ buckets: StatsClause.Buckets, to unit: StatsUnit) {
         table.relabel(BucketLabel(buckets).normalized(table.encodedLabels, to: unit))
-        states = table.statsStates
+        states = table.columns.map(Self.statsStates)
     }
 
-    package func tally(of group: Int) -> ValueTally { states.tally(of: group) }
+    /// - Parameter field: an index of ``StatsScan/fields``. Each has all lines.
+    package func tally(of group: Int, field: Int = 0) -> ValueTally { states[field].tally(of: group) }
 
     /// The value over the whole time, in seconds for durations.
-    package func value(of aggregate: StatsAggregate, unit: StatsUnit, in group: Int, _ context: QueryContext) -> Double? {
-        states.value(of: aggregate, unit: unit, in: group, context)
+    package func value(
+        of aggregate: StatsAggregate, field: Int, unit: StatsUnit, in group: Int, _ context: QueryContext
+    ) -> Double? {
+        states[field].value(of: aggregate, unit: unit, in: group, context)
     }
 
     /// The same for each step that has lines, by its number.
     package func steps(
-        of aggregate: StatsAggregate, unit: StatsUnit, in group: Int, _ context: QueryContext
+        of aggregate: StatsAggregate, field: Int, unit: StatsUnit, in group: Int, _ context: QueryContext
     ) -> [Int: Double?] {
-        states.steps(of: aggregate, unit: unit, in: group, context)
+        states[field].steps(of: aggregate, unit: unit, in: group, context)
     }
 }
 
@@ -128,8 +132,8 @@ extension StatsState {
     }
 }
 
-extension GroupTable {
-    fileprivate var statsStates: any StatsStates {
+extension StatsGroups {
+    private static func statsStates(_ states: any GroupStates) -> any StatsStates {
         // A cast to the protocol would search all conformances of the program, which takes milliseconds.
         switch states {
         case let counts as RowCountStates: counts

@@ -6,9 +6,10 @@ import LogModel
 public struct LabelColumns: Sendable {
     /// Grouping labels that no stage reads, for ``LogBatch/keyColumns``.
     public var keys: [LabelOrigin] = []
-    /// What ``measure`` computes ``LogBatch/lineValues`` from.
+    /// What ``measures`` compute ``LogBatch/lineValues`` from.
     public var operands: [LabelOrigin] = []
-    public var measure: (any RowMeasure)?
+    /// One for all operands, or one for each. The values of all rows follow each other by measure.
+    public var measures: [any RowMeasure] = []
     /// Whether a parser may reject a value with `=`.
     public var reservesEquals = false
 

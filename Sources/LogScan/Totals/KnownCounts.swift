@@ -63,6 +63,7 @@ public struct KnownCounts: Sendable {
 
     /// Removes the rows that the totals have counted from the selection.
     public func removeCountedRows(of unit: Int, in batch: inout LogBatch) {
+        if batch.runs.allSatisfy({ uses(unit, $0.stream) == nil }) { return }
         var selection: [UInt32] = []
         var next = 0
         for run in batch.runs {

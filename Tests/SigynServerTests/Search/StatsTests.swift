@@ -174,14 +174,41 @@ import Testing
         #expect(await send("| stats p95(tok) by p", harness).text.contains("no matching line has the field `tok`"))
     }
 
-    @Test func `three measures of a field read the lines once`() async throws {
+    @Test func `measures of several fields read the lines once`() async throws {
         let harness = try RouteHarness("limits: {reject_old_samples: false}")
         await push(lines: (0..<3000).map { "path=/\($0 % 3) took=\($0 % 997)ms user=u\($0 % 50)" }, harness)
         try await harness.services.store.flush()
         let one = try await stats("| stats p95(took) by path", harness)["cost"]
-        let three = try await stats("| stats count(), p95(took), avg(took) by user", harness)["cost"]
+        let three = try await stats("| stats count(path), p95(took), avg(took), dc(user) by path", harness)["cost"]
         #expect(one?["lines"]?.integer == 3000)
         for name in ["lines", "blocks"] { #expect(three?[name] == one?[name]) }
+    }
+
+    @Test(arguments: 1...2) func `fields that share a scan of columns have the values of plain mode`(seed: UInt64) async throws {
+        var random = SeededRandom(seed: seed)
+        let harness = try RouteHarness("limits: {reject_old_samples: false}")
+        let lines = (0..<1200).map { number in
+            let amount = Int.random(in: 1...900, using: &random)
+            // A value with an escape needs a line of its own.
+            let user = seed == 2 && amount % 50 == 0 ? #"u\u0031"# : "u\(amount % 70)"
+            let shapes = [
+                #"{"p":"/\#(number % 5)","took":"\#(amount).5 ms","n":\#(amount % 31),"user":"\#(user)"}"#,
+                "p=/\(number % 2) n=\(amount) size=\(amount % 13)kB took=\(amount)ms", "user=\(user) size=\(amount)",
+            ]
+            return shapes[number % shapes.count]
+        }
+        await push(lines: lines, harness)
+        try await harness.services.store.flush()
+        let measures = ["p95(took)", "sum(n)", "dc(n)", "dc(user)", "max(size)", "dc(service)", "count(p)", "min(absent)"]
+        for search in ["", "n>9", "took>300ms", "| label_format took=n", #"extract:"size=<absent>kB""#] {
+            let some = measures.shuffled(using: &random).prefix(5).joined(separator: ", ")
+            let query = "\(search) | stats count(), \(some) by \(seed == 1 ? "p" : "bucket(n)")"
+            let plain = try await stats(query, harness, headers: ["X-Sigyn-Plain": "1"])
+            let result = try await stats(query, harness)
+            for name in ["rows", "warnings"] { #expect(result[name] == plain[name], "\(query)") }
+        }
+        let cost = try await stats("| stats p95(took), sum(n), dc(user), max(size) by p", harness)["cost"]
+        #expect(try #require(cost?["evaluations"]?.integer) < 200)
     }
 
     @Test func `keys beyond ASCII are told apart`() async throws {

@@ -15,7 +15,7 @@ extension RangeEvaluator {
     /// - Parameter time: cuts the first and the last of consecutive windows short.
     /// - Returns: nil if the aggregation has to run without the cache.
     func cachedPanes(within time: TimeRange? = nil) async throws(QueryError) -> GroupTable? {
-        let keepsSamples = function.compaction == .beyondExactSamples
+        let keepsSamples = compaction == .beyondExactSamples
         // `stats` says when its percentiles are approximate.
         guard plan.isCacheable, context.mayAttempt, let parts = context.parts, let history = context.snapshot.history,
             !keepsSamples || plan.stats != nil

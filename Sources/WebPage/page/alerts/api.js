@@ -31,12 +31,15 @@ export const changeRule = (action, {namespace, group, revision}, more) => send(`
 /** @param {Labels} labels */
 export const selector = (labels) => `{${Object.entries(labels).map(([name, value]) => `${name}=${quote(value)}`).join(", ")}}`;
 
-/** @param {Labels} labels */
-export const labelText = (labels) => Object.entries(labels).filter(([name]) => name !== "alertname" && !name.startsWith("__")).map((pair) => pair.join("=")).join(" ");
-
-/** @type {(labels: Labels, groups: {name: string}[]) => Labels} with the names that were typed in Group by */
-export const namedAsGroups = (labels, groups) => Object.fromEntries(Object.entries(labels).map(([label, value]) =>
-    [groups.find(({name}) => name === termName(label))?.name ?? label, value]));
+/** @param {Labels} labels are named as in a search, but with `@` only where two would share a name */
+export function labelText(labels) {
+    const names = Object.keys(labels).filter((name) => name !== "alertname" && !name.startsWith("__"));
+    const terms = names.map(termName);
+    return names.map((name, index) => {
+        const shown = terms.includes(name) ? terms[index] : terms[index].replace(/^@/, "");
+        return `${shown}=${labels[name]}`;
+    }).join(" ");
+}
 
 /** @param {string} time RFC 3339 */
 export const instant = (time) => BigInt(Date.parse(time)) * 1_000_000n;

@@ -1,5 +1,4 @@
 // The past of an alert that is being edited: its curve, and when it would have fired.
-import {namedAsGroups} from "./api.js";
 import {send} from "../common/api.js";
 import {drawCurves, loadCurves} from "./curve.js";
 import {el} from "../common/dom.js";
@@ -77,9 +76,8 @@ export class Backtest {
     }
 
     /** @type {(episodes: Episode[], condition: Condition) => HTMLElement[]} */
-    #episodes(episodes, {measure, groups}) {
-        const latest = episodes.slice(-episodesListed).map((episode) =>
-            ({...episode, unit: measure?.unit, labels: namedAsGroups(episode.labels, groups)}));
+    #episodes(episodes, {measure}) {
+        const latest = episodes.slice(-episodesListed).map((episode) => ({...episode, unit: measure?.unit}));
         const listed = episodes.length > episodesListed ? `; the last ${episodesListed} are listed` : "";
         const summary = episodes.length ? `Would have fired ${plural(episodes.length, "time")}${listed}.` : "Would not have fired.";
         return [el("p", {class: "summary", role: "status"}, summary), episodeTable(latest, this.zone)];

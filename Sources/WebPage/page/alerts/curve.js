@@ -1,5 +1,5 @@
 // The curve of a rule's value, with its threshold and the times at which it fired.
-import {labelText, namedAsGroups} from "./api.js";
+import {labelText} from "./api.js";
 import {el} from "../common/dom.js";
 import {gridOf, loadSeries, plot} from "../charts/plot.js";
 import {guard, isCount, isFixed, valueExpression} from "./rule.js";
@@ -24,7 +24,7 @@ export async function loadCurves(condition, from, to, step, signal) {
     const grid = {...whole, start: Math.max(whole.start, first)};
     const times = Array.from({length: Math.round((grid.end - grid.start) / step)}, (_, index) => grid.start + (index + 1) * step);
     const series = found.slice(0, curvesMax).map(({labels, points}, index) => ({
-        name: labelText(namedAsGroups(labels, condition.groups)) || (isCount(condition) ? "lines" : "value"), color: `c${index}`, labels,
+        name: labelText(labels) || (isCount(condition) ? "lines" : "value"), color: `c${index}`, labels,
         points: isCount(condition) ? new Map(times.map((time) => [time, points.get(time) ?? 0])) : points,
     }));
     return {series, count: found.length, grid, max: found[0]?.max ?? 0};

@@ -69,6 +69,15 @@ async function resolve(search, measure, names) {
     };
 }
 
+/** @param {string} search a histogram has no value to compare, so it becomes a percentile of its field */
+function withoutBuckets(search) {
+    const clause = parseClause(search);
+    const bucket = clause.groups.map((group) => /^(?:bucket|bin)\s*\(\s*([^\s,)]+)/i.exec(group)).find(Boolean);
+    if (!bucket) return search;
+    const groups = clause.groups.filter((group) => group !== bucket.input);
+    return clauseText({...clause, groups, measures: [`p95(${bucket[1]})`], filters: [], compares: [], sort: ""});
+}
+
 export class MeasureInputs {
     /** @type {Map<string, Subject>} */
     #resolved = new Map();
@@ -83,7 +92,7 @@ export class MeasureInputs {
     constructor(first, numericFields) {
         const rows = Math.min(6, Math.floor(first.search.length / 80) + 2);
         this.#offers = ["count()", errorRate, ...numericFields.map((name) => `p95(${name})`)];
-        this.search = el("textarea", {rows, spellcheck: "false", placeholder: "all lines", oninput: () => this.#read()}, first.search);
+        this.search = el("textarea", {rows, spellcheck: "false", placeholder: "all lines", oninput: () => this.#read()}, withoutBuckets(first.search));
         this.measure = el("select", {oninput: () => this.#chooseMeasure()});
         this.grouping = el("input", {
             value: first.groups.map(({name}) => name).join(", "), placeholder: "service, path", list: "group-names",

@@ -12,7 +12,7 @@ const linesMax = 1000, parsedMax = 500, valuesMax = 20, fieldsMax = 200, exactVa
 /// What most people look for first.
 const first = ["detected_level", "service_name", "service", "app", "status"];
 const isNumber = (text) => /^-?\d+(\.\d+)?([eE][+-]?\d+)?$/.test(text);
-const isDuration = (text) => /^(\d+(\.\d+)?(ns|us|µs|ms|s|m|h))+$/.test(text);
+const isDuration = (text) => /^(\d+(\.\d+)?( ?[nuµm]?s|m|h))+$/.test(text);
 
 /// Counts of detected levels as `[level, count, spellings]`, named as in the rows and the histogram.
 function byLevelClass(counts) {

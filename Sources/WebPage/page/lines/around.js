@@ -37,7 +37,7 @@ export function around(entry, row, view, stay) {
             [...used].map(([name, isOn]) => el("button", {type: "button", class: "small", "aria-pressed": isOn, onclick: () => {
                 used.set(name, !isOn);
                 if ([...used.values()].includes(true)) load(); else { used.set(name, true); toast("Select at least one label"); }
-            }}, `${name} = ${entry.labels[name]}`)),
+            }}, `${name === "service_name" ? "service" : name} = ${entry.labels[name]}`)),
             el("button", {type: "button", class: "small", onclick: close}, "Close context"));
         /** @param {boolean} forward */
         const side = async (forward) => {

@@ -85,9 +85,9 @@ export class Results {
     #head(name) {
         const key = sortKey()?.name === name ? sortKey() : null;
         const next = !key ? `by:${name}` : key.isDescending ? `up:${name}` : "newest";
-        const sort = el("button", {type: "button", title: `Sort the whole range by ${name}`, disabled: view.live || !/^[A-Za-z_]\w*$/.test(name), onclick: () => this.hooks.order(next)},
+        const sort = el("button", {type: "button", title: `Sort the whole range by ${termName(name)}`, disabled: view.live || !/^[A-Za-z_]\w*$/.test(name), onclick: () => this.hooks.order(next)},
             el("span", {}, termName(name)), key && (key.isDescending ? "↓" : "↑"));
-        const remove = el("button", {type: "button", class: "remove", title: "Remove the column", "aria-label": `Remove the column ${name}`, onclick: () => this.toggleColumn(name)}, "×");
+        const remove = el("button", {type: "button", class: "remove", title: "Remove the column", "aria-label": `Remove the column ${termName(name)}`, onclick: () => this.toggleColumn(name)}, "×");
         return el("div", {class: key && "sorted"}, sort, remove);
     }
 

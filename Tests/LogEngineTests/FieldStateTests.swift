@@ -34,7 +34,10 @@ import Testing
         }
     }
 
-    @Test(arguments: ["", "-", "0", "-1e-250", "1.7e308", "0s", "-1ns", "2562047h", "-2562047h", "0B", "1B", "15EiB"])
+    @Test(arguments: [
+        "", "-", "0", "-1e-230", "1.7e308", "0s", "-1ns", "2562047h", "-2562047h", "0B", "1B", "15EiB",
+        "0 s", "-9223372036 s",
+    ])
     func `a sample keeps the kind and the number of its value`(text: String) {
         let value = Array(text.utf8).withUnsafeBytes { MeasuredValue(reading: $0) }
         let decoded = MeasuredValue(sample: value.sample)

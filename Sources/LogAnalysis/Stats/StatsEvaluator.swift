@@ -29,6 +29,7 @@ struct StatsEvaluator {
         try await UnmetConditions(request: request, context: context).explain(scans.unmetConditions)
         var result = try StatsRows(scans, request, context).result(limit: limit)
         result.lastStages = Self.revealing(hidden)
+        result.spacedFields = scans.spacedFields
         return result
     }
 

@@ -52,7 +52,7 @@ struct CutoffTest: LabelValueTest {
             let factor = ([UInt8(ascii: "1")] + unit).withUnsafeBytes(SortRank.quantity), factor > 0
         else { return nil }
         // Durations are cut to whole nanoseconds, and sizes to whole bytes.
-        let isDuration = unit.withUnsafeBytes(ValueText.unit) != nil
+        let isDuration = unit.withUnsafeBytes { ValueText.unit($0) != nil || ValueText.joiningTimeUnit($0) != nil }
         let limit = quantity / factor
         let margin = (unit.isEmpty ? 0 : (isDuration ? 2e-9 : 2) / factor) + limit.magnitude / 1e9
         let (below, above): (ValueVerdict, ValueVerdict) = isDescending ? (.fails, .open) : (.open, .fails)

@@ -121,6 +121,13 @@ indirect enum LabelTest: Sendable {
         }
     }
 
+    /// Whether the value passes in a `search` stage.
+    func finds(_ value: UnsafeRawBufferPointer) -> Bool {
+        let strict = verdict(value)
+        guard strict == .open, let joined = ValueText.joiningTimeUnit(value) else { return strict == .passes }
+        return joined.withUnsafeBytes { verdict($0) } == .passes
+    }
+
     func passes(_ labels: inout RowLabels) -> Bool {
         switch self {
         case .string(let name, let test): return labels.withValue(name) { test.holds($0) } ?? test.holds(Self.nothing)

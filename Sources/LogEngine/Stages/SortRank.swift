@@ -54,6 +54,7 @@ enum SortRank {
         if let last = value.last, Bytes.isDigit(last) || last == UInt8(ascii: "."), case .success(let number) = ValueText.number(value) {
             return number.isFinite ? number : nil
         }
+        if let nanoseconds = ValueText.spacedDuration(value) { return Double(nanoseconds) / 1e9 }
         if case .success(let nanoseconds) = ValueText.duration(value) { return Double(nanoseconds) / 1e9 }
         if case .success(let bytes) = ValueText.byteSize(value) { return Double(bytes) }
         return DurationText.parse(String(decoding: value, as: UTF8.self)).map { Double($0) / 1e9 }

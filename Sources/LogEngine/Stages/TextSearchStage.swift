@@ -67,7 +67,7 @@ struct TextSearchStage: PipelineStage {
             return row.labels.hidden.contains { $0.name == hiddenName && row.labels.withValue($0, passes) }
         }
 
-        private func passes(_ value: UnsafeRawBufferPointer) -> Bool { test.verdict(value) == .passes }
+        private func passes(_ value: UnsafeRawBufferPointer) -> Bool { test.finds(value) }
     }
 
     private var fields: [(test: FieldTest, isNegative: Bool)] = []

@@ -78,6 +78,21 @@ package enum ValueText {
         }
     }
 
+    /// `0.027ms` for `0.027 ms`, which `search`, `sort` and `stats` read, unlike Go. Nil for any other
+    /// text, and for `5 m`, which may be a length or a size.
+    static func joiningTimeUnit(_ text: UnsafeRawBufferPointer) -> [UInt8]? {
+        guard text.last == UInt8(ascii: "s"), let space = text.lastIndex(of: UInt8(ascii: " ")) else { return nil }
+        guard unit(UnsafeRawBufferPointer(rebasing: text[(space + 1)...])) != nil else { return nil }
+        var joined = Array(text)
+        joined.remove(at: space)
+        return joined
+    }
+
+    static func spacedDuration(_ text: UnsafeRawBufferPointer) -> Int64? {
+        guard case .success(let value) = joiningTimeUnit(text)?.withUnsafeBytes(duration) else { return nil }
+        return value
+    }
+
     /// `3.932ms`, as nearly all durations in logs are: one number, one unit. It computes as ``DurationText/parseGo(_:)`` does.
     private static func plainDuration(_ bytes: UnsafeRawBufferPointer) -> Int64? {
         // Nineteen digits always fit a UInt64.

@@ -23,13 +23,13 @@ package struct SearchedName {
     package var isTested: Bool { !stages.isEmpty }
 
     package func isSought(_ value: UnsafeRawBufferPointer) -> Bool {
-        stages.allSatisfy { $0.tests.contains { $0.verdict(value) == .passes } }
+        stages.allSatisfy { $0.tests.contains { $0.finds(value) } }
     }
 
     /// Whether a line with this value can only have matched by another one.
     package func excludes(_ value: UnsafeRawBufferPointer) -> Bool {
         stages.contains { stage in
-            !stage.hasOtherAlternatives && !stage.tests.contains { $0.verdict(value) == .passes }
+            !stage.hasOtherAlternatives && !stage.tests.contains { $0.finds(value) }
         }
     }
 }

@@ -9,6 +9,8 @@ package struct ValueTally: Accumulator, BitwiseCopyable {
     private var numbers = 0
     private var durations = 0
     private var sizes = 0
+    /// Those of the durations that have a space before their unit.
+    package private(set) var spaced = 0
 
     package init() {}
 
@@ -28,6 +30,7 @@ package struct ValueTally: Accumulator, BitwiseCopyable {
 
     @inline(__always)
     mutating func add(_ value: MeasuredValue, lines: Int = 1) {
+        if value.isSpaced { spaced &+= lines }
         switch value.kind {
         case .absent: absent &+= lines
         case .text: texts &+= lines
@@ -49,5 +52,6 @@ package struct ValueTally: Accumulator, BitwiseCopyable {
         numbers &+= other.numbers
         durations &+= other.durations
         sizes &+= other.sizes
+        spaced &+= other.spaced
     }
 }

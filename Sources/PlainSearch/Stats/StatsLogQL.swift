@@ -8,6 +8,8 @@ public struct StatsLogQL {
     private let lastStages: [Stage]
     private let units: [String: StatsUnit]
     private var window = "[$__range]"
+    /// The fields with durations such as `5 ms`, which `unwrap` cannot read.
+    public var spacedFields: Set<String> = []
 
     /// Nil for a clause with buckets, which LogQL lacks.
     ///
@@ -84,9 +86,13 @@ public struct StatsLogQL {
         let selected = "\(Query.log(log)) | drop __error__, __error_details__"
         guard let field = aggregate.field else { return "sum \(grouping) (count_over_time(\(selected) \(range)))" }
         let value = units[field] == .seconds ? "duration(\(field))" : units[field] == .bytes ? "bytes(\(field))" : field
-        let samples = "\(selected) | unwrap \(value) | __error__=\"\" \(range)"
+        let joining = " | label_format \(field)=`{{ regexReplaceAll \" ([nuµm]?s)$\" .\(field) \"$1\" }}`"
+        let count = "sum \(grouping) (count_over_time(\(selected) | \(field)!=\"\" \(range)))"
+        let samples = "\(selected)\(spacedFields.contains(field) ? joining : "") | unwrap \(value) | __error__=\"\" \(range)"
         return switch aggregate.function {
-        case .count: "sum \(grouping) (count_over_time(\(selected) | \(field)!=\"\" \(range)))"
+        case .count: count
+        // `approx_count_distinct` cannot group by its own field.
+        case .distinctCount where clause.groups.contains { $0.field == field }: "(\(count) > bool 0)"
         // Without a function that its grammar knows, Grafana sees a log query.
         case .distinctCount: "max \(grouping) (approx_count_distinct(\(field), \(selected) \(range)) \(grouping))"
         case .sum: "sum \(grouping) (sum_over_time(\(samples)))"

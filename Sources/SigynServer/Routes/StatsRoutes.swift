@@ -33,7 +33,8 @@ enum StatsRoutes {
             clause, of: logQL, in: parameters.range, step: form["step"] == nil ? nil : parameters.step, plain: call.isPlain,
             over: call.source(), in: call.work)
         statistics.warnings += warnings
-        let writer = StatsLogQL(clause, of: try QueryService.logQuery(logQL), lastStages: result.lastStages, units: result.fieldUnits)
+        var writer = StatsLogQL(clause, of: try QueryService.logQuery(logQL), lastStages: result.lastStages, units: result.fieldUnits)
+        writer?.spacedFields = result.spacedFields
         let measures = clause.measures.enumerated().map { index, measure in
             var members: [(name: String, value: JSONValue)] = [
                 ("name", .text(measure.name)), ("unit", .text(result.units[index].rawValue)),

@@ -148,9 +148,10 @@ import Testing
 
     @Test func `units are kept, ignored values are reported, and the LogQL of a measure gives its values`() async throws {
         let harness = try RouteHarness("limits: {reject_old_samples: false}")
-        let lines = ["p=10 took=1s size=1KiB u=a", "p=10 took=500ms size=2 u=b", "p=9 took=soon u=b", #"p=9 took=2s m="| stats x""#]
+        let lines = ["p=10 took=1s size=1KiB u=a", #"p=10 took="500 ms" size=2 u=b"#, "p=9 took=soon u=b", #"p=9 took=2s m="| stats x""#]
         await push(lines: lines, harness)
-        let result = try await stats("| stats avg(took), sum(size), count, count(u), dc(u), p50(took), min(took), max(size) by p", harness)
+        let result = try await stats(
+            "| stats avg(took), sum(size), count, count(u), dc(u), dc(p), p50(took), min(took), max(size) by p", harness)
         let measures = result["measures"]?.array ?? []
         #expect(measures.prefix(3).map { $0["unit"]?.string } == ["seconds", "bytes", "number"])
         #expect(result["warnings"] == .array([.text("ignored 1 of 4 values of `took`: expected a duration")]))
@@ -168,9 +169,14 @@ import Testing
             "stats count() by p | sort p": #"[{"by":["9"],"values":[2]},{"by":["10"],"values":[2]}]"#,
             "| stats count() as n by (u) | sort -n | limit 1": #"[{"by":["b"],"values":[2]}]"#,
             #""| stats x" | stats count(*)"#: #"[{"by":[],"values":[1]}]"#,
+            "took<1s | stats sum(took)": #"[{"by":[],"values":[0.5]}]"#,
+            "| stats count() by took | sort took | head 1": #"[{"by":["500 ms"],"values":[1]}]"#,
             "absent | stats count(), max(took)": #"[{"by":[],"values":[0,null]}]"#,
         ]
         for (query, expected) in rows { #expect(try await stats(query, harness)["rows"]?.text == expected, "\(query)") }
+        let fastest = URLEscape.escaped(#"{service_name="shop"} | logfmt | sort took asc"#)
+        let sorted = await harness.get("/loki/api/v1/query_range?limit=1&end=\(Self.start + 1)&query=\(fastest)")
+        #expect(sorted.text.contains("500 ms"), "\(sorted.text)")
         #expect(await send("| stats p95(tok) by p", harness).text.contains("no matching line has the field `tok`"))
     }
 
@@ -208,7 +214,7 @@ import Testing
             for name in ["rows", "warnings"] { #expect(result[name] == plain[name], "\(query)") }
         }
         let cost = try await stats("| stats p95(took), sum(n), dc(user), max(size) by p", harness)["cost"]
-        #expect(try #require(cost?["evaluations"]?.integer) < 200)
+        #expect(try #require(cost?["evaluations"]?.integer) < lines.count / 2)
     }
 
     @Test func `keys beyond ASCII are told apart`() async throws {

@@ -42,7 +42,7 @@ def shop(web):
     for app, count, failures in [("checkout", 100, 5), ("search", 100, 1), ("cron", 2, 1)]:
         push(server, list(requests(start, count, failures)), {"app": app})
     push(server, list(requests(start - 168 * HOUR, 50, 0, factor=2)), {"app": "checkout"})
-    push(server, [(start - 50 * HOUR, "took=2s"), (start, "idle")], {"app": "batch"})
+    push(server, [(start - 50 * HOUR, 'took="2 s"'), (start, "idle")], {"app": "batch"})
     return server
 
 
@@ -93,11 +93,20 @@ def question_any_measure(web):
     dialog.get_by_label("Group by").fill("bucket(duration_ms)")
     dialog.get_by_text("cannot group by buckets").wait_for()
     click(dialog, "Close")
+    view.ask("service=checkout | stats count() by path, bucket(duration_ms, 10) | compare 1w")
+    page.click("#alert")
+    assert dialog.locator("textarea").input_value() == "service=checkout | stats p95(duration_ms) by path"
+    dialog.get_by_label("Threshold (ms)").fill("1000")
+    fired(dialog, 1, "path=/pay")
+    click(dialog, "Close")
     view.ask("level=error")
     page.click("#alert")
     dialog.get_by_label("Group by").fill("service")
     fired(dialog, 3, "service=cron")
     assert "service=cron" in dialog.locator(".legend").inner_text()
+    dialog.get_by_label("Group by").fill("service_name, detected_level")
+    fired(dialog, 3, "level=error service=cron")
+    dialog.get_by_label("Group by").fill("service")
     assert dialog.locator(".save button").bounding_box()["y"] < page.viewport_size["height"] - 40
     search = dialog.locator("textarea")
     dialog.get_by_label("Measure").select_option(label="Error rate")
@@ -107,6 +116,7 @@ def question_any_measure(web):
     for text, expected in [
         ("level=error | stats count(is:error) / count()", "100% in every group"),
         ("service=batch | stats sum(took)", "unwrap duration(took)"),
+        ("service=batch | stats max(took)", '.took "$1"'),
         ("service=absent | stats p95(took)", "the unit is unknown"),
         ("| stats by (service) count() / count() offset 1w", "[5m] offset"),
     ]:

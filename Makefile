@@ -254,7 +254,7 @@ SUITES := standard files week cliffs analytics shapes remote insight changes shi
 $(if $(filter-out $(SUITES),$(SUITE))$(filter-out 1,$(words $(SUITE))),$(error invalid SUITE "$(SUITE)": expected one of $(SUITES)))
 .PHONY: $(SUITES:%=bench-%)
 
-bench: bench-$(SUITE) ## measure CPU, memory, disk and latency [SUITE=standard|files|week|cliffs|analytics|shapes|remote|insight|changes|ship|rules|new-errors|stats|age|series|policy|grpc|bulk|redaction|latency|steady]
+bench: bench-$(SUITE) ## measure CPU, memory, disk and latency [SUITE=standard|files|week|cliffs|analytics|shapes|remote|insight|changes|ship|rules|new-errors|stats|rewrites|age|series|policy|grpc|bulk|redaction|latency|steady]
 
 bench-standard: server
 	@scripts/setup/system-packages bench
@@ -310,6 +310,9 @@ bench-new-errors: server
 
 bench-stats: server
 	@scripts/setup/python -m week.stats $(BINARIES) $(if $(GB),--gigabytes $(GB)) $(ARGS)
+
+bench-rewrites: server
+	@scripts/setup/python -m week.rewrites $(BINARIES) $(if $(GB),--gigabytes $(GB)) $(ARGS)
 
 bench-age: server
 	@$(TIMED) bench-age scripts/setup/python -m age $(BINARIES) $(if $(MB),--megabytes $(MB)) $(ARGS)

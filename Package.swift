@@ -107,8 +107,8 @@ let package = Package(
         module(
             "TenantData", .warm,
             uses: [
-                "APIParameters", "BuildInfo", "Documents", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogScan",
-                "LogSnapshots", "LogStorage", "Logging", "LokiAPI", "ServerConfig", "ServerSupport", "WorkScheduling",
+                "APIParameters", "BuildInfo", "Documents", "IngestRules", "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel",
+                "LogQL", "LogScan", "LogSnapshots", "LogStorage", "Logging", "LokiAPI", "ServerConfig", "ServerSupport", "WorkScheduling",
             ]),
         module(
             "Ruler", .cold,
@@ -292,9 +292,9 @@ let package = Package(
         tests(
             "SimulationTests",
             uses: [
-                "Delivery", "LogAnalysis", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogQL", "LogRetention", "LogScan",
-                "LogSegments", "LogSnapshots", "LogStorage", "LogWAL", "Logging", "LokiAPI", "ObjectStores", "PlainSearch", "Ruler",
-                "Rules", "ServerConfig", "SharedCatalog", "SigynServer", "StoreTools", "TenantData", "TestSupport",
+                "Delivery", "Documents", "LogAnalysis", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogQL", "LogRetention",
+                "LogScan", "LogSegments", "LogSnapshots", "LogStorage", "LogWAL", "Logging", "LokiAPI", "ObjectStores", "PlainSearch",
+                "Ruler", "Rules", "ServerConfig", "SharedCatalog", "SigynServer", "StoreTools", "TenantData", "TestSupport",
             ]),
         tests("TidyTests", uses: ["TestSupport"]),
         tests("YAMLInputTests", uses: ["LogModel", "YAMLInput", "Yams"]),

@@ -1,6 +1,6 @@
 import LineRules
 
-/// What the server does to some of a tenant's entries before it stores them.
+/// What the server does to some of a tenant's entries before it stores them, or at an age.
 public struct IngestRule: Sendable {
     public enum Kind: String, CaseIterable, Sendable {
         case drop
@@ -28,6 +28,10 @@ public struct IngestRule: Sendable {
     /// Nil: all entries.
     public let selector: RuleSelector?
     public let action: Action
+    /// The nanoseconds after which it applies to a stored entry; nil: it applies at ingestion.
+    public var age: Int64?
+    /// A hash of all settings but the name.
+    public var fingerprint = ""
 
     public init(name: String, selector: RuleSelector?, action: Action) {
         self.name = name

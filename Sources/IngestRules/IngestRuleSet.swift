@@ -28,11 +28,12 @@ public struct IngestRuleSet: Sendable {
     private let thinning: [IngestRule]
     private let isInvalid: Bool
 
+    /// Leaves out the rules that have an age.
     public init(_ rules: [IngestRule]) { self.init(rules: rules, isInvalid: false) }
 
     private init(rules: [IngestRule], isInvalid: Bool) {
-        redacting = rules.filter { $0.action.kind == .redact }
-        thinning = rules.filter { $0.action.kind != .redact }
+        redacting = rules.filter { $0.age == nil && $0.action.kind == .redact }
+        thinning = rules.filter { $0.age == nil && $0.action.kind != .redact }
         self.isInvalid = isInvalid
     }
 

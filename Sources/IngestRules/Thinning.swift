@@ -6,6 +6,8 @@ struct Thinning {
     private enum Decision: Equatable {
         case open
         case dropped
+        /// Kept as it is.
+        case spared
         /// Kept by the sampler with this index.
         case sampled(Int)
     }
@@ -13,6 +15,11 @@ struct Thinning {
     /// By row; empty as long as no rule has selected one.
     private var decisions: [Decision] = []
     private var samplers: [Sampler] = []
+    private let isRepeatable: Bool
+
+    /// - Parameter isRepeatable: spares the entries that were sampled at a rule's rate or below. A mask
+    ///   may have changed their hash since.
+    init(isRepeatable: Bool = false) { self.isRepeatable = isRepeatable }
 
     var droppedRows: [Int] { decisions.indices.filter { decisions[$0] == .dropped } }
 
@@ -26,7 +33,9 @@ struct Thinning {
             for row in stream.rows where selection.hasRow(row) {
                 if decisions.isEmpty { decisions = [Decision](repeating: .open, count: columns.count) }
                 guard decisions[row] == .open else { continue }
-                if let sampler, Self.keeps(row, of: columns, in: stream.labels, sampler) {
+                if isRepeatable, let sampler, Self.rate(ofRow: row, in: columns) <= sampler.rate {
+                    decisions[row] = .spared
+                } else if let sampler, Self.keeps(row, of: columns, in: stream.labels, sampler) {
                     decisions[row] = .sampled(samplers.count)
                 } else {
                     decisions[row] = .dropped
@@ -52,7 +61,7 @@ struct Thinning {
             let start = columns.count
             for row in stream.rows {
                 switch decisions[row] {
-                case .open: columns.append(source, rows: row..<row + 1)
+                case .open, .spared: columns.append(source, rows: row..<row + 1)
                 case .dropped: break
                 case .sampled(let index):
                     var metadata = source.metadata(ofRow: row)
@@ -69,6 +78,11 @@ struct Thinning {
         }
         columns.trim()
         entries = PushedEntries(streams: streams, columns: columns)
+    }
+
+    private static func rate(ofRow row: Int, in columns: EntryColumns) -> Double {
+        let rate = columns.metadata(ofRow: row)[Sampler.rateName].flatMap { Double($0) } ?? 1
+        return rate > 0 ? min(rate, 1) : 1
     }
 
     private static func keeps(_ row: Int, of columns: EntryColumns, in labels: Labels, _ sampler: Sampler) -> Bool {

@@ -13,6 +13,12 @@ public enum ImportDeletes {
             if error.message.contains(/Retention is not enabled|deletion is not available/) { return [] }
             return ["delete requests were NOT checked; repeat any of the source's on the target: \(error.message)"]
         }
+        let redactions = requests.filter { $0.query.hasPrefix("redact ") }
+        let notes = redactions.map { "redaction request \($0.id) (\($0.status)) was NOT copied; repeat it with `logq redact`" }
+        return report(requests.filter { !redactions.contains($0) }, to: target, tenant: tenant) + notes
+    }
+
+    private static func report(_ requests: [DeleteRequest], to target: LokiClient, tenant: String?) -> [String] {
         if requests.isEmpty { return [] }
         // Without the admin permission, all of them are named.
         let known = (try? target.deleteRequests()) ?? []

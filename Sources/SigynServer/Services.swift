@@ -27,6 +27,7 @@ final class Services: Sendable {
     private let queryService: QueryService
     private let tenants: TenantTable
     let deletes: DeleteRequests
+    let ageRules: AgeRules
     let source: QueryDataSource
     let deleteWorker: DeleteWorker
     let documents: DocumentStore
@@ -54,8 +55,11 @@ final class Services: Sendable {
         tenants.follow { [store] in store.retention.setPolicy($0.retention) }
         // Peers delete nothing until they know this node's policy.
         store.retention.publish(isCatalogCurrent: true)
+        ageRules = AgeRules(store: store, ledger: RewriteLedger(store: documents, log: log)) { [tenants] in
+            tenants.limits(of: $0).ageRules
+        }
         deletes = try DeleteRequests(
-            config.deletes, store: store, clock: clock, log: log, pool: context.scheduler.pools.state,
+            config.deletes, store: store, clock: clock, log: log, pool: context.scheduler.pools.state, ageRules: ageRules,
             mayErase: { [tenants] in tenants.limits(of: $0).limits.deletionMode == "filter-and-delete" },
             removeQuotations: { [rejections = context.rejections] in rejections.removeMessages(of: $0) })
         store.erasure.followDeletes { [deletes] in deletes.follow($0) }

@@ -229,6 +229,9 @@ static const struct {
     {"shell/manage.js", (const unsigned char[]){
 #embed "page/shell/manage.js" suffix(, 0)
     }},
+    {"shell/redact.js", (const unsigned char[]){
+#embed "page/shell/redact.js" suffix(, 0)
+    }},
     {"shell/menu.js", (const unsigned char[]){
 #embed "page/shell/menu.js" suffix(, 0)
     }},

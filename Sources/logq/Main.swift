@@ -18,7 +18,8 @@ struct Logq: ParsableCommand {
             QueryCommand.self, InstantQueryCommand.self, TailCommand.self, LabelsCommand.self, SeriesCommand.self, StatsCommand.self,
             VolumeCommand.self, VolumeRangeCommand.self, PatternsCommand.self, ErrorsCommand.self, DetectedFieldsCommand.self,
             CompareCommand.self,
-            DeleteCommand.self, RulesCommand.self, SilencesCommand.self, ReceiversCommand.self, QueriesCommand.self, UsageCommand.self,
+            DeleteCommand.self, RedactCommand.self,
+            RulesCommand.self, SilencesCommand.self, ReceiversCommand.self, QueriesCommand.self, UsageCommand.self,
             AlertsCommand.self,
             SearchesCommand.self, MCPCommand.self, LoginCommand.self, LogoutCommand.self, FmtCommand.self, CompletionsCommand.self,
         ])

@@ -20,7 +20,12 @@ struct RetentionCommand: ParsableCommand {
             let loaded = try store.load()
             let status = try CommandFailure.wrapping { try StoreAdmin(loaded.config).retentionStatus(loaded.retentionPolicy()) }
             for line in status.heldByTenant { print(line) }
-            print(status.summary ?? "no deletion is waiting for the grace period")
+            if let rules = status.waitingRules {
+                print("\(rules) are waiting; `logq usage age-rules` shows what they will change")
+                if let summary = status.summary { print(summary) }
+            } else {
+                print(status.summary ?? "no deletion is waiting for the grace period")
+            }
             for line in status.sizeLimitLines { print(line) }
             if status.nodesDisagree {
                 print("retention settings differ between nodes, or from this configuration: the longest period applies")
@@ -37,13 +42,22 @@ struct RetentionCommand: ParsableCommand {
             let loaded = try store.load()
             let status = try CommandFailure.wrapping { try StoreAdmin(loaded.config).confirmRetention(loaded.retentionPolicy()) }
             for line in status.heldByTenant { print(line) }
-            print(
-                status.held.isEmpty
-                    ? "confirmed; no deletion was waiting for the grace period"
-                    : "confirmed: the grace period no longer keeps \(plural(status.held.count, "segment"))")
+            if let rules = status.waitingRules { print("confirmed: \(rules) apply once all nodes have them") }
+            if !status.held.isEmpty {
+                print("confirmed: the grace period no longer keeps \(plural(status.held.count, "segment"))")
+            } else if status.waitingRules == nil {
+                print("confirmed; no deletion was waiting for the grace period")
+            }
             if status.nodesDisagree {
                 print("retention settings differ between nodes, or from this configuration: the longest period applies")
             }
         }
+    }
+}
+
+extension RetentionStatus {
+    fileprivate var waitingRules: String? {
+        let owners = tenantsWithWaitingRules.map { $0.isEmpty ? "`defaults`" : "tenant \($0)" }
+        return owners.isEmpty ? nil : "the ingest rules with `after` of \(owners.joined(separator: ", "))"
     }
 }

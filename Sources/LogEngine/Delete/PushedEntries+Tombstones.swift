@@ -4,13 +4,19 @@ import LogScan
 extension PushedEntries {
     /// Returns the entries that no tombstone covers, in their order; nil if that is all of them.
     public func without(_ tombstones: [Tombstone]) throws(QueryError) -> PushedEntries? {
-        guard !tombstones.isEmpty, let oldest = columns.timestamps.min() else { return nil }
+        let covered = try rows(of: tombstones)
+        return covered.isEmpty ? nil : removing(Set(covered))
+    }
+
+    /// Returns the rows that a tombstone covers, ascending.
+    public func rows(of tombstones: [Tombstone]) throws(QueryError) -> [UInt32] {
+        guard !tombstones.isEmpty, let oldest = columns.timestamps.min() else { return [] }
         var eraser = try RowEraser(tombstones.filter { $0.time.end > oldest }, streams: StreamList(streams.map(\.labels)))
-        if eraser.isIdle { return nil }
+        if eraser.isIdle { return [] }
         let covered = try eraser.rows(of: try unsortedBatch())
         // A regular expression that the deadline has interrupted has an arbitrary result.
         try QueryError.underBudget(Budget.check)
-        return covered.isEmpty ? nil : removing(Set(covered))
+        return covered
     }
 
     /// Returns a batch with the same row numbers. A stream has a new run wherever its timestamps descend.
@@ -32,7 +38,7 @@ extension PushedEntries {
         return batch
     }
 
-    private func removing(_ rows: Set<UInt32>) -> PushedEntries {
+    public func removing(_ rows: Set<UInt32>) -> PushedEntries {
         var keptStreams: [Stream] = []
         var keptColumns = EntryColumns()
         for var stream in streams {

@@ -31,7 +31,7 @@ public struct RowEraser {
     var needsRows: Bool { parts.contains { $0.tombstone.needsRows } }
 
     /// Numbers of the streams that may have covered rows.
-    public var concerned: Set<Int> { Set(streams.indices.filter { stream in parts.contains { $0.matches[stream] } }) }
+    var concerned: Set<Int> { Set(streams.indices.filter { stream in parts.contains { $0.matches[stream] } }) }
 
     /// Covered rows among those that count, ascending.
     public mutating func rows(of batch: LogBatch) throws(QueryError) -> [UInt32] {

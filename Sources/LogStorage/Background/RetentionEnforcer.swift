@@ -39,6 +39,11 @@ public struct RetentionEnforcer: Sendable {
         return days.flatMap(\.records).reduce(0) { $0 + $1.storedBytes - shares.evictableBytes(of: $1, in: current) }
     }
 
+    /// Returns the fingerprints of a tenant's age rules that every node has had for the grace period.
+    public func ageRulesInForce(of tenant: String) -> Set<String> {
+        state.withLock { $0.retention.deletable($0.cluster, clock: clock) }.ageRules(of: tenant)
+    }
+
     /// The current time, not counting a recent forward jump of the clock.
     public var trustedTime: Timestamp {
         let (wall, trusted) = state.withLock { $0.retention.times(clock) }

@@ -125,8 +125,9 @@ public struct Erasure: Sendable {
 
     /// Marks a request as processed.
     ///
+    /// - Parameter query: replaces the request's own.
     /// - Returns: false if the request has changed in the catalog: it was cancelled, or an adopted segment has restarted it.
-    public func markProcessed(_ request: DeleteRecord) throws(StorageError) -> Bool {
+    public func markProcessed(_ request: DeleteRecord, query: String? = nil) throws(StorageError) -> Bool {
         try eviction.removeRetiredPages()
         var isCurrent = false
         try StorageError.retryingConflicts { () throws(StorageError) in
@@ -140,6 +141,7 @@ public struct Erasure: Sendable {
             var change = CatalogChange()
             (change.puttingDeletes, change.basedOn) = ([request], known.number)
             change.puttingDeletes[0].state = .processed
+            change.puttingDeletes[0].query = query ?? request.query
             try catalog.commit(change)
         }
         return isCurrent

@@ -4,7 +4,7 @@ import LogScan
 import LogSegments
 import ObjectStores
 
-/// Writes one segment anew without some of its rows, a block at a time, and puts it in the old one's place. Which rows go is the
+/// Writes one segment again with some rows removed or changed, a block at a time, and puts it in the old one's place. Which rows is the
 /// caller's business, so that storage needs to know neither retention rules nor a query language.
 ///
 ///     guard let rewriting = try store.erasure.rewriting(segment: 42, tenant: "fake") else { return }    // gone meanwhile
@@ -15,7 +15,7 @@ import ObjectStores
 /// is found by the reconciler.
 public final class SegmentRewriting {
     public enum Outcome: Equatable, Sendable {
-        /// No row was dropped.
+        /// No row was dropped or changed.
         case unchanged
         /// The new segment; nil when no row is left.
         case rewritten(UInt64?)
@@ -26,6 +26,11 @@ public final class SegmentRewriting {
     /// Of the batches: `LogBatch.Run.stream` is an index into it.
     public let streams: StreamList
     public let blocks: Int
+    /// The blocks that `next` and `edit` read; nil: all. The others stay as they are.
+    public var wantedBlocks: Set<Int>?
+    /// Whether the kept rows of a block that loses others are moved column by column, as retention
+    /// does. Otherwise they are encoded again, so that no template has text of the dropped ones.
+    public var movesColumns = false
     private let erasure: Erasure
     private let live: LiveSegment
     private let prefetch: SharedObjectPrefetch
@@ -34,7 +39,9 @@ public final class SegmentRewriting {
     private var nextBlock = 0
     /// Once it is known that all blocks are read.
     private var readAhead: SequentialReadAhead?
-    private var output: Output?
+    private var output: RewriteOutput?
+    private var entries = EntryColumns()
+    private var isEditing = false
     private var finished: Finished?
 
     /// Whether the block read last is in the output.
@@ -44,22 +51,6 @@ public final class SegmentRewriting {
     private struct Finished {
         /// Nil if no row is left.
         let record: SegmentRecord?
-    }
-
-    private final class Output {
-        let id: UInt64
-        /// Log files up to this number were in segments when it was begun.
-        let log: UInt64
-        let writer: SegmentWriter
-        /// Number of the stream that is open.
-        var stream = -1
-        var entries = EntryColumns()
-
-        init(id: UInt64, log: UInt64, writer: SegmentWriter) {
-            self.id = id
-            self.log = log
-            self.writer = writer
-        }
     }
 
     init(_ erasure: Erasure, _ live: LiveSegment) throws(StorageError) {
@@ -77,7 +68,14 @@ public final class SegmentRewriting {
         if let record = finished?.record { erasure.objects.abandon([record.objectID]) }
     }
 
-    /// Runs the calls of `next` and `drop`, and completes the new segment, in the turn and under the budget of a merge (decision 0032).
+    /// The old segment alone. It names no tenant, so that a scan hides no replaced sample of a series.
+    public var view: TenantView {
+        let days = SegmentIndex([live.record]).tenants[live.record.tenant] ?? []
+        let segments = TenantSegments(days: days, objects: erasure.catalog.segmentObjects)
+        return TenantView(tenant: "", segments: segments, cache: erasure.catalog.cache)
+    }
+
+    /// Runs `next` and `drop`, or `edit`, and completes the new segment, in the turn and under the budget of a merge (decision 0032).
     ///
     /// - Parameter extraBytes: what the caller needs to choose the rows.
     /// - Throws: ``BudgetError`` `.cancelled` if `isStopping` ends the wait for the turn.
@@ -94,18 +92,66 @@ public final class SegmentRewriting {
         }
     }
 
-    /// Reads the next block, all of its rows; false at the end. A block whose rows are not dropped stays as it is.
-    ///
-    /// - Parameter wanted: blocks without any of these streams are passed over; nil: none is.
-    public func next(_ batch: inout LogBatch, holding wanted: Set<Int>? = nil) throws(StorageError) -> Bool {
+    /// Moves to the next wanted block, and copies those before it; false at the end.
+    private func advance() throws(StorageError) -> Bool {
         // The block before, if nobody dropped rows of it.
         if output != nil && nextBlock > 0 && !isCopied { try copy(nextBlock - 1, without: []) }
-        while let wanted, nextBlock < blocks, !reader.directory.blocks[nextBlock].runs.contains(where: { wanted.contains($0.stream) }) {
+        while nextBlock < blocks, wantedBlocks?.contains(nextBlock) == false {
             if output != nil { try copy(nextBlock, without: []) }
             nextBlock += 1
         }
         guard nextBlock < blocks else { return false }
+        if readAhead == nil, wantedBlocks?.count ?? 0 > max(1, blocks / 2) { startReadAhead() }
         readAhead?.advance(to: nextBlock)
+        return true
+    }
+
+    private func startReadAhead() {
+        readAhead = SequentialReadAhead(reader, bytes: erasure.options.readAheadBytes(sources: 1))
+    }
+
+    /// Lets `body` remove entries of each wanted block, or change their lines and metadata.
+    public func edit(_ body: (inout PushedEntries) throws -> Void) throws {
+        isEditing = true
+        while try advance() {
+            let stored = try wholeEntries(of: nextBlock)
+            nextBlock += 1
+            isCopied = false
+            var edited = stored
+            try body(&edited)
+            if edited == stored { continue }
+            try beginIfNeeded()
+            try appendDistinct(edited)
+        }
+    }
+
+    private func wholeEntries(of block: Int) throws(StorageError) -> PushedEntries {
+        var columns = EntryColumns()
+        try reader.readEntries(block, into: &columns, scratch: scratch)
+        var start = 0
+        let runs = reader.directory.blocks[block].runs.map { run in
+            defer { start += run.rows }
+            return PushedEntries.Stream(labels: streams[run.stream], rows: start..<start + run.rows)
+        }
+        return PushedEntries(streams: runs, columns: columns)
+    }
+
+    private func appendDistinct(_ block: PushedEntries) throws(StorageError) {
+        do throws(ObjectStoreError) { try output?.appendDistinct(block) } catch { throw failure(error) }
+        isCopied = true
+    }
+
+    /// Returns whether a block begins with the stream and timestamp with which the one before ends.
+    private func continuesTimestamp(_ block: Int) -> Bool {
+        guard block > 0, block < blocks else { return false }
+        let before = reader.directory.blocks[block - 1].runs.last
+        let after = reader.directory.blocks[block].runs.first
+        return before?.stream == after?.stream && before?.last ?? .max >= after?.first ?? .min
+    }
+
+    /// Reads the next wanted block, all of its rows; false at the end. A block whose rows are not dropped stays as it is.
+    public func next(_ batch: inout LogBatch) throws(StorageError) -> Bool {
+        guard try advance() else { return false }
         try reader.read(nextBlock, into: &batch, scratch: scratch)
         batch.selection = nil
         batch.openRows = .untested
@@ -125,15 +171,13 @@ public final class SegmentRewriting {
     /// - Parameter rows: ascending, each once.
     public func drop(_ rows: [UInt32]) throws(StorageError) {
         if rows.isEmpty { return }
-        if output == nil {
-            try begin()
-            readAhead = SequentialReadAhead(reader, bytes: erasure.options.readAheadBytes(sources: 1))
-            for block in 0..<nextBlock - 1 { try copy(block, without: []) }
-        }
+        try beginIfNeeded()
         try copy(nextBlock - 1, without: rows)
     }
 
-    private func begin() throws(StorageError) {
+    /// Begins the output with the blocks before the one read last.
+    private func beginIfNeeded() throws(StorageError) {
+        guard output == nil else { return }
         try erasure.repair.ensureStarted()
         guard live.record.storedBytes <= (try erasure.merger.roomForRemoval()) else {
             throw StorageError(.unavailable, "cannot rewrite \(live.record.objectName): not enough free disk space")
@@ -144,25 +188,31 @@ public final class SegmentRewriting {
             let writer = try SegmentWriter(
                 erasure.objects, name: SegmentRecord.objectName(id), tenant: live.record.tenant,
                 options: erasure.options.writing, version: max(4, reader.directory.version))
-            output = Output(id: id, log: log, writer: writer)
+            output = RewriteOutput(id: id, log: log, writer: writer)
         } catch { throw failure(error) }
+        if readAhead == nil || nextBlock > 1 { startReadAhead() }
+        for block in 0..<nextBlock - 1 { try copy(block, without: []) }
     }
 
     private func copy(_ number: Int, without rows: [UInt32]) throws(StorageError) {
         guard let output else { return }
         readAhead?.advance(to: number)
-        try reader.readEntries(number, into: &output.entries, scratch: scratch)
+        if isEditing && (continuesTimestamp(number) || continuesTimestamp(number + 1)) {
+            return try appendDistinct(try wholeEntries(of: number))
+        }
+        let isMoving = rows.isEmpty || movesColumns
+        let read = try reader.readEntries(number, into: &entries, scratch: scratch, isMoving: isMoving)
+        let columns = isMoving ? read : BlockColumns()
         var (start, next) = (0, 0)
         for run in reader.directory.blocks[number].runs {
             let end = start + run.rows
+            let labels = streams[run.stream]
             while start < end {
                 // Rows up to the next one that is dropped.
                 let kept = start..<min(end, next < rows.count ? Int(rows[next]) : end)
-                if !kept.isEmpty {
-                    if output.stream != run.stream { output.writer.begin(streams[run.stream]) }
-                    output.stream = run.stream
-                    do throws(ObjectStoreError) { try output.writer.append(output.entries, rows: kept) } catch { throw failure(error) }
-                }
+                do throws(ObjectStoreError) {
+                    try output.append(labels, entries, rows: kept, from: columns)
+                } catch { throw failure(error) }
                 start = kept.upperBound
                 if start < end {
                     start += 1

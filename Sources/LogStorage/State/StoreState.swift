@@ -78,7 +78,8 @@ struct StoreState {
             let (old, new) = (before[tenant] ?? [], after[tenant] ?? [])
             // Cached query results stay valid where the tenant has exactly the same entries, as after a merge.
             let isMerge = new.count == 1 && old.allSatisfy { $0.level < new[0].level } && new[0].rows == old.reduce(0) { $0 + $1.rows }
-            if isMerge { continue }
+            // A peer may have masked entries before it merged them.
+            if isMerge && new[0].rawBytes == old.reduce(0, { $0 + $1.rawBytes }) { continue }
             let unchanged = TimeRange.all.gaps(between: (old + new).map(\.time))
             for time in TimeRange.all.gaps(between: unchanged) { subscribers.noteChange(in: time, tenant: tenant) }
         }

@@ -12,7 +12,7 @@ import Yams
 public struct IngestRuleReader: ConfigNodeReader {
     static let key = "ingest_rules"
     /// The keys of a rule.
-    public static let settingKeys = ["name", "action", "selector", "rate", "by"] + RedactOptions.settings.map(\.key)
+    public static let settingKeys = ["name", "action", "selector", "after", "rate", "by"] + RedactOptions.settings.map(\.key)
 
     private static let rulesMax = 100
     private static let nameBytesMax = 64
@@ -83,10 +83,32 @@ public struct IngestRuleReader: ConfigNodeReader {
                 throw section.error("selector", "is invalid: \(error.problem)")
             }
         }
+        let hasAge = section.names.contains("after")
+        // An empty value must not make it a rule for new lines.
+        let age = try section.string("after") ?? (hasAge ? "" : nil)
         let action = try action(kind, section)
         try section.finish()
         if selector == nil && kind != .redact { throw section.error("selector", "is missing: a \(kind.rawValue) rule needs one") }
-        return IngestRule(name: name, selector: selector, action: action)
+        var rule = IngestRule(name: name, selector: selector, action: action)
+        guard let age else { return rule }
+        guard let nanoseconds = DurationText.parse(age), nanoseconds > 0 else {
+            throw section.error("after", "must be a positive duration such as 12h or 30d")
+        }
+        rule.age = nanoseconds
+        rule.fingerprint = try fingerprint(try Section(node, path: path, surroundings))
+        return rule
+    }
+
+    private static func fingerprint(_ section: Section) throws(ConfigError) -> String {
+        var bytes: [UInt8] = []
+        for key in section.names where key != "name" {
+            for value in try section.strings(key) ?? [] {
+                let content = key == "hash_key_file" ? section.surroundings.file(value) : nil
+                bytes.append(string: key)
+                bytes.append(counted: content ?? Array(value.utf8))
+            }
+        }
+        return CryptoHash.sha256.hexDigest(bytes)
     }
 
     private static func action(_ kind: IngestRule.Kind, _ section: Section) throws(ConfigError) -> IngestRule.Action {

@@ -79,6 +79,8 @@ struct OverridesFile: ConfigNodeReader {
         for tenant in overrides.tenants.keys.sorted() where !TenantHeader.isPlainID(tenant) {
             overrides.mistakes.append("\(name): the overrides of `\(tenant)` have no effect: expected one tenant ID, or `defaults` for all")
         }
+        let streams = ([overrides.others] + overrides.tenants.values).flatMap(\.retentionStreams)
+        overrides.mistakes += Set(streams.compactMap(\.mistake)).sorted().map { "\(name): \($0)" }
         if !config.authEnabled, overrides.tenants.keys.contains(where: { $0 != TenantHeader.withoutAuthentication }) {
             overrides.mistakes.append("without auth_enabled, only the overrides of the tenant `fake` apply to requests (\(name))")
         }
@@ -90,13 +92,13 @@ struct OverridesFile: ConfigNodeReader {
         if !draft.config.limits.push.allowStructuredMetadata, let rule = draft.ingestRules.first(where: { $0.action.kind == .sample }) {
             throw ConfigError(place, "the ingest rule `\(rule.name)` stores its rate as metadata, so it needs allow_structured_metadata")
         }
-        do throws(RegexError) {
+        do {
             let keepsForever = draft.hasRetentionPeriod && draft.config.retention.period == 0
             return try TenantLimits(
                 draft.config, retentionStreams: draft.retentionStreams, keepsForever: keepsForever, otlp: draft.otlp,
-                ingestRules: IngestRuleSet(draft.ingestRules))
+                ingestRules: IngestRuleSet(draft.ingestRules), ageRules: try Rewrite.byAge(draft.ingestRules))
         } catch {
-            throw ConfigError(place, error.description)
+            throw ConfigError(place, "\(error)")
         }
     }
 

@@ -13,6 +13,10 @@ public final class TenantLimits: Sendable {
     public let attributes: OTLPAttributes
     let retention: RetentionRules
     public let ingestRules: IngestRuleSet
+    /// The ingest rules with `after`, by age.
+    public let ageRules: [Rewrite]
+    /// Stands for them in the retention policy.
+    let ageFingerprints: RetentionRules
 
     public var limits: Config.Limits { config.limits }
 
@@ -20,9 +24,11 @@ public final class TenantLimits: Sendable {
     /// - Throws: ``RegexError`` for a pattern that cannot be compiled.
     init(
         _ config: Config, retentionStreams: [RetentionStream] = [], keepsForever: Bool = false, otlp: OTLPConfig = OTLPConfig(),
-        ingestRules: IngestRuleSet = IngestRuleSet([])
+        ingestRules: IngestRuleSet = IngestRuleSet([]), ageRules: [Rewrite] = []
     ) throws(RegexError) {
         self.ingestRules = ingestRules
+        self.ageRules = ageRules
+        ageFingerprints = try RetentionRules(ageRules: ageRules.map(\.fingerprint))
         self.config = config
         self.retentionStreams = retentionStreams
         self.otlp = otlp
@@ -39,6 +45,8 @@ public final class TenantLimits: Sendable {
         validator = other.validator
         attributes = other.attributes
         retention = other.retention
+        ageRules = other.ageRules
+        ageFingerprints = other.ageFingerprints
         self.ingestRules = ingestRules
     }
 }

@@ -17,7 +17,7 @@ enum DeleteRoutes {
 
     private static let idHeader = HTTPField.Name("X-Delete-Request-Id")!
 
-    private static func enabled(_ call: Call) throws(APIError) -> (services: Services, tenant: String) {
+    static func enabled(_ call: Call) throws(APIError) -> (services: Services, tenant: String) {
         let services = try call.ready()
         // The words of a Loki that keeps everything, which clients know.
         guard services.config.deletes.enabled else { throw APIError(400, "Retention is not enabled") }

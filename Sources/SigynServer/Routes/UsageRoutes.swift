@@ -61,7 +61,8 @@ enum UsageRoutes {
             tenant.int("ingestedTodayBytes", max(atLeast, usage.ledger.usedBytes(of: scope.tenants[0])))
             tenant.int("sizeMaxBytes", scope.limits.maxStoredBytes)
             tenant.int("storedBytes", max(0, stored[scope.tenants[0], default: 0] - usage.exemptBytes(of: scope.tenants[0])))
-            let rules = call.server.tenants.limits(of: scope.tenants[0]).ingestRules.rules
+            let limits = call.server.tenants.limits(of: scope.tenants[0])
+            let rules = limits.ingestRules.rules + limits.ageRules.flatMap(\.rules)
             tenant.objects("ingestRules", rules) { rule, object in object.describe(rule) }
         }
         object.time("trackedSince", request.trackedSince)
@@ -160,6 +161,7 @@ extension JSONObject {
         string("action", rule.action.kind.rawValue)
         optional("selector", rule.action.kind == .redact ? nil : rule.selector?.query.description)
         if case .sample(let sampler) = rule.action { double("rate", sampler.rate) }
+        if let age = rule.age { string("after", DurationText.prometheus(age)) }
     }
 
     fileprivate mutating func sums(of groups: some Collection<UsageGroup>) {

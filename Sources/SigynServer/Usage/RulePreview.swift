@@ -51,7 +51,7 @@ struct RulePreview {
         let text = form["selector"] ?? Self.allStreams.description
         _ = try call.queries().checkScan(try QueryService.logQuery(text), text: text, in: .all, plain: false, origin: .openEnded)
         query = rule.selector?.query ?? Self.allStreams
-        time = try DetectedLabelsParameters(form, now: try call.ready().clock.now()).range
+        time = try DetectedLabelsParameters(form, now: try call.ready().clock.now().saturatingSubtract(rule.age ?? 0)).range
         let entriesMax = call.scope.limits.maxEntriesLimitPerQuery
         let asked = try UsageRoutes.number(form, "limit", default: Self.linesDefault, max: Self.linesMax)
         limit = entriesMax > 0 ? min(asked, entriesMax) : asked

@@ -11,6 +11,8 @@ public struct RetentionStatus {
     public let remaining: Int64
     public let hasClockJumped: Bool
     public let nodesDisagree: Bool
+    /// The tenants whose ingest rules with `after` are not in force yet; "" is the default.
+    public let tenantsWithWaitingRules: [String]
     public let storedBytes: Int
     /// The size limit; 0 if there is none.
     public let bytesMax: Int
@@ -48,6 +50,7 @@ public struct RetentionStatus {
         unreadable = removals.evicted.filter { shares.share(of: $0, in: current) == .unknown }
         hasClockJumped = wall != trusted
         nodesDisagree = history.entries.count { $0.ended == nil } > 1
+        tenantsWithWaitingRules = policy.tenantsWithAgeRules(missingFrom: history.entries.map(\.policy))
         let ends = history.entries.map { $0.ended?.saturatingAdd(max(grace, $0.grace)) } + [history.jump?.since.saturatingAdd(grace)]
         remaining = max(0, ends.compactMap { $0?.saturatingSubtract(trusted) }.max() ?? 0)
         history.confirm(at: wall)

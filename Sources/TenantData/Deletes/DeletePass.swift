@@ -1,13 +1,13 @@
+import IngestRules
 import LogCatalog
-import LogEngine
 import LogModel
 import LogStorage
 import Logging
 
-/// Erases the entries of due delete requests, one segment after the other. All calls block.
+/// Carries out due delete and redaction requests and the ingest rules with `after`, one segment after the other. All calls block.
 ///
 /// A request is processed once every object that held its entries is deleted, and a last flush of all nodes has brought no more of them.
-/// After a crash the pass examines the segments again, and the catalog still lists those objects.
+/// After a crash the pass resumes from its stored progress, and the catalog still lists those objects.
 struct DeletePass: Sendable {
     let requests: DeleteRequests
     let store: LogStore
@@ -17,6 +17,7 @@ struct DeletePass: Sendable {
     let log: Logger
     /// Empties the result cache, whose series may have labels that were extracted from erased lines.
     var clearResults: @Sendable () -> Void = {}
+    var failureMessage = "cannot process delete requests, retrying"
 
     /// Carries out what is due; a failure is tried again with the next pass, and does not delay other tenants.
     func run() {
@@ -32,7 +33,18 @@ struct DeletePass: Sendable {
             for known in requests.due(tenant, among: ids) { requests.endAttempt(at: known, isWaiting: waiting.contains(known.record.id)) }
             clearMemoryCachesIfDue()
         }
-        if store.erasure.canErase { logging(nil) { try requests.forgetOld() } }
+        guard store.erasure.canErase else { return }
+        logging(nil) { try requests.forgetOld() }
+        guard let rules = requests.ageRules else { return }
+        var aging = self
+        aging.failureMessage = "cannot apply ingest rules to stored lines, retrying"
+        aging.applyAgeRules(rules)
+        logging(nil) {
+            try rules.ledger.removeProgress { tenant, job in
+                let current = rules.configured(tenant).map(\.fingerprint) + requests.all(tenant).filter(\.hasWork).map(\.job.name)
+                return store.cluster.work.isOurs(tenant) && !current.contains(job)
+            }
+        }
     }
 
     /// Every node does this after a request is processed, whichever node has processed it.
@@ -42,11 +54,11 @@ struct DeletePass: Sendable {
         clearResults()
     }
 
-    private func logging(_ tenant: String?, _ body: () throws -> Void) {
+    func logging(_ tenant: String?, _ body: () throws -> Void) {
         do { try body() } catch {
             var metadata: Logger.Metadata = ["error": "\(error)"]
             metadata["tenant"] = tenant.map { "\($0)" }
-            log.error("cannot process delete requests, retrying", metadata: metadata)
+            log.error("\(failureMessage)", metadata: metadata)
         }
     }
 
@@ -84,7 +96,7 @@ struct DeletePass: Sendable {
         guard Safeguard.erasureBeforeProcessed.isEnabled else { return true }
         guard try store.erasure.purge(objects, erasing: known.record.extent) else { return false }
         // A peer's merge that lost the race against the erasure is retired only afterwards.
-        let late = isFinal ? [] : store.erasure.retiredObjects(overlapping: known.record.extent, except: known.examined)
+        let late = isFinal ? [] : store.erasure.retiredObjects(overlapping: known.record.extent, except: known.examined.all)
         if late.isEmpty { return true }
         requests.advance(known.record.id, known.record.tenant, to: .purging(late, isFinal: true))
         return try store.erasure.purge(late, erasing: known.record.extent)
@@ -101,37 +113,17 @@ struct DeletePass: Sendable {
         try store.cluster.readCatalog()
     }
 
-    /// Rewrites the segments that these requests have not examined. One that fails, such as a corrupt one, delays only those that need it.
+    /// Rewrites the segments that these requests have not examined. Deletes come first, because a mask may hide an entry from them.
     private func erase(_ ids: Set<String>, _ tenant: String) throws {
-        if ids.isEmpty { return }
-        var failed = Set<UInt64>()
-        try store.cluster.readCatalog()
-        while !isStopping() {
-            // Read each time: a request may be cancelled meanwhile.
-            let due = requests.due(tenant, among: ids).filter { $0.phase != .waiting }
-            let remaining = due.map { known in
-                known.tombstone.map { store.erasure.segments(tenant: tenant, in: $0.time).filter { !known.examined.contains($0) } } ?? []
+        for isRedaction in [false, true] {
+            let due = { requests.due(tenant, among: ids).filter { $0.phase != .waiting && $0.isRedaction == isRedaction } }
+            if due().isEmpty { continue }
+            // The object that held late entries has to be deleted too.
+            let restart = {
+                for known in due() where known.phase != .erasing { requests.advance(known.record.id, tenant, to: .erasing) }
             }
-            guard let segment = remaining.joined().first(where: { !failed.contains($0) }) else {
-                for (known, left) in zip(due, remaining) where left.isEmpty { try endErasure(of: known) }
-                return
-            }
-            var mayHaveChanged = true
-            failed.insert(segment)
-            logging(tenant) {
-                let outcome = try erase(due.compactMap(\.tombstone), segment, tenant)
-                switch outcome {
-                case .unchanged: requests.examined(segment, new: nil, of: Set(due.map(\.record.id)), tenant)
-                case .rewritten(let new): requests.examined(segment, new: new, of: Set(due.map(\.record.id)), tenant)
-                case .superseded, nil: break
-                }
-                mayHaveChanged = outcome != nil && outcome != .unchanged
-                failed.remove(segment)
-            }
-            // The object that held late entries has to be deleted too. A commit that seemed to fail may have succeeded.
-            for known in due where mayHaveChanged && known.phase != .erasing { requests.advance(known.record.id, tenant, to: .erasing) }
-            // This throws if the catalog is unavailable, and shows a segment that another node has replaced.
-            if failed.contains(segment) { try store.cluster.readCatalog() }
+            let finished = try sweep(tenant, jobs: { due().map(\.job) }, changed: restart)
+            for known in due() where finished.contains(known.job.name) { try endErasure(of: known) }
         }
     }
 
@@ -143,11 +135,7 @@ struct DeletePass: Sendable {
             return requests.advance(record.id, record.tenant, to: .purging(objects, isFinal: false))
         }
         try requests.finish(record.id, record.tenant)
-        log.info("entries deleted", metadata: ["tenant": "\(record.tenant)", "request": "\(record.id)"])
-    }
-
-    /// Nil: the segment is gone, or the server stops.
-    private func erase(_ tombstones: [Tombstone], _ segment: UInt64, _ tenant: String) throws -> SegmentRewriting.Outcome? {
-        try store.erasure.rewriting(segment: segment, tenant: tenant)?.erase(tombstones, isStopping: isStopping)
+        let message: Logger.Message = known.isRedaction ? "entries masked" : "entries deleted"
+        log.info(message, metadata: ["tenant": "\(record.tenant)", "request": "\(record.id)"])
     }
 }

@@ -12,21 +12,45 @@ import Synchronization
 import WorkScheduling
 
 /// Requests to delete entries: what they cover is hidden from every answer at once, and taken out of the segments later by
-/// ``DeleteWorker``. Known again after a restart.
+/// ``DeleteWorker``. Redaction requests are kept and processed alike. Known again after a restart.
 public final class DeleteRequests: Sendable {
     /// One request as it stands.
     struct Known: Sendable {
         var record: DeleteRecord
-        /// Nil when it is processed: nothing has to be hidden any more.
+        /// Of a delete request that is not processed.
         var tombstone: Tombstone?
-        /// Numbers of segments without covered entries.
-        var examined: Set<UInt64> = []
+        var redaction: StoredRedaction?
+        let examined = ExaminedSegments()
         var phase = Phase.waiting
         var progress = DeleteProgress()
         /// The monotonic time at which this process learned of it.
         var seen: Int64
         /// For the compiled filters of `tombstone`.
         var memory: Reservation?
+
+        var isRedaction: Bool { record.query.hasPrefix(StoredRedaction.keyword) }
+        /// False if it is processed or invalid.
+        var hasWork: Bool { tombstone != nil || redaction?.pending != nil }
+
+        /// An adopted segment changes the time of creation, and so discards the progress.
+        var job: RewriteJob {
+            RewriteJob(
+                name: "\(record.id)-\(record.created)", examined: examined,
+                time: TimeRange(start: record.start, end: record.end.saturatingAdd(1)),
+                tombstone: tombstone, rewrite: redaction?.rewrite)
+        }
+
+        var shownQuery: String {
+            isRedaction ? StoredRedaction.summary(redaction?.shownMatchers ?? []) : record.query
+        }
+
+        mutating func compile() throws(APIError) {
+            if isRedaction {
+                redaction = try StoredRedaction(record)
+            } else if record.state == .received {
+                tombstone = try DeleteRequests.tombstone(record.query, record.start, record.end)
+            }
+        }
     }
 
     /// The progress of this process with a request.
@@ -47,11 +71,13 @@ public final class DeleteRequests: Sendable {
     let pushes = PushesInFlight()
     /// Drops what this node keeps of a tenant's pushes outside the store.
     let removeQuotations: @Sendable (_ tenant: String) -> Void
-    private let clock: WallClock
-    private let cancelPeriod: Int64
+    let ageRules: AgeRules?
+    var ledger: RewriteLedger? { ageRules?.ledger }
+    let clock: WallClock
+    let cancelPeriod: Int64
     private let newID: @Sendable () -> UInt32
     /// False for a tenant whose requests only hide entries.
-    private let mayErase: @Sendable (_ tenant: String) -> Bool
+    let mayErase: @Sendable (_ tenant: String) -> Bool
     /// By tenant, in the order they came.
     private let known: Mutex<[String: [Known]]>
     private let hasNewlyProcessed = Atomic(false)
@@ -63,6 +89,7 @@ public final class DeleteRequests: Sendable {
 
     public init(
         _ config: Config.Deletes, store: LogStore, clock: WallClock, log: Logger, pool: MemoryPool = MemoryPool(),
+        ageRules: AgeRules? = nil,
         mayErase: @escaping @Sendable (_ tenant: String) -> Bool = { _ in true },
         removeQuotations: @escaping @Sendable (_ tenant: String) -> Void = { _ in },
         newID: @escaping @Sendable () -> UInt32 = { .random(in: 0...(.max)) }
@@ -70,6 +97,7 @@ public final class DeleteRequests: Sendable {
         self.store = store
         self.clock = clock
         cancelPeriod = config.cancelPeriod
+        self.ageRules = ageRules
         self.newID = newID
         self.mayErase = mayErase
         self.removeQuotations = removeQuotations
@@ -80,14 +108,12 @@ public final class DeleteRequests: Sendable {
     }
 
     private static func read(_ record: DeleteRecord, _ log: Logger, _ clock: WallClock) -> Known {
-        var tombstone: Tombstone?
-        if record.state == .received {
-            // It must take effect whatever becomes of the work during which it is read.
-            do { tombstone = try Budget.$current.withValue(nil) { try Self.tombstone(record.query, record.start, record.end) } } catch {
-                log.error("a stored delete request is invalid, and has no effect", metadata: ["id": "\(record.id)", "error": "\(error)"])
-            }
+        var known = Known(record: record, seen: clock.monotonic())
+        // It must take effect whatever becomes of the work during which it is read.
+        do { try Budget.$current.withValue(nil) { try known.compile() } } catch {
+            log.error("a stored delete request is invalid, and has no effect", metadata: ["id": "\(record.id)", "error": "\(error)"])
         }
-        return Known(record: record, tombstone: tombstone, seen: clock.monotonic())
+        return known
     }
 
     /// Takes what other servers have changed.
@@ -103,7 +129,21 @@ public final class DeleteRequests: Sendable {
     /// What has to be hidden from answers to this tenant. To be asked before a snapshot is taken: segments from which a request has
     /// taken its entries may be missing from the snapshot, but not the other way round.
     func tombstones(_ tenant: String) -> [Tombstone] {
-        known.withLock { ($0[tenant] ?? []).compactMap(\.tombstone) }
+        all(tenant).compactMap { $0.tombstone ?? $0.redaction?.pending?.hiding }
+    }
+
+    func all(_ tenant: String) -> [Known] { known.withLock { $0[tenant] ?? [] } }
+
+    func pendingDeletes(_ tenant: String) -> [Tombstone] { all(tenant).compactMap(\.tombstone) }
+
+    /// The valid delete requests, also the processed ones.
+    func deleteRecords(_ tenant: String) -> [DeleteRecord] {
+        all(tenant).filter { !$0.isRedaction && ($0.hasWork || $0.record.state == .processed) }.map(\.record)
+    }
+
+    /// The redaction requests that may have masked entries.
+    func begunRedactions(_ tenant: String) -> [StoredRedaction] {
+        all(tenant).filter { $0.redaction != nil && (!$0.hasWork || isDue($0)) }.compactMap(\.redaction)
     }
 
     static func tombstone(_ query: String, _ start: Timestamp, _ end: Timestamp) throws(APIError) -> Tombstone {
@@ -115,20 +155,28 @@ public final class DeleteRequests: Sendable {
     }
 
     /// Compiles a new request under a budget of its own, whose size is then moved to the pool of long-lived state.
-    private func admit(_ parameters: DeleteParameters) throws(APIError) -> (Tombstone, Reservation) {
-        try QueryChecks.checkStages(try QueryService.parse(parameters.query))
+    private func admit(_ record: DeleteRecord) throws(APIError) -> Known {
+        var new = Known(record: record, seen: clock.monotonic())
         let budget = Budget(pool: MemoryPool(limit: pool.limit))
         let compiled = Budget.$current.withValue(budget) {
-            Result { () throws(APIError) in try Self.tombstone(parameters.query, parameters.start, parameters.end) }
+            Result { () throws(APIError) in try new.compile() }
         }
         let memory = Reservation(in: pool)
         guard budget.failure == nil, memory.reserveIfPossible(budget.overhead.usedBytes) else {
             throw APIError(
                 400,
                 "the filters of the pending delete requests need more than the \(pool.limit) bytes of memory that memory.max leaves for them: "
-                    + "wait until some are processed, or raise memory.max")
+                    + "\(remedy(for: record.tenant)), or raise memory.max")
         }
-        return (try compiled.get(), memory)
+        try compiled.get()
+        new.memory = memory
+        return new
+    }
+
+    private func remedy(for tenant: String) -> String {
+        if mayErase(InternalTenant.owner(of: tenant)) { return "wait until some are processed" }
+        return "with limits.deletion_mode filter-only none is ever processed, so set it to filter-and-delete, "
+            + "or cancel some and join their filters with `or` in one request"
     }
 
     /// The id of the new request. Its entries are hidden when this returns, and its record is durable.
@@ -147,37 +195,47 @@ public final class DeleteRequests: Sendable {
     private func copies(of record: DeleteRecord) -> [Known] {
         let all = known.withLock { known in InternalTenant.allCases.flatMap { known[$0.name(of: record.tenant)] ?? [] } }
         return all.filter { copy in
-            (copy.record.created, copy.record.query, copy.record.start, copy.record.end)
+            if copy.isRedaction { return copy.record.id == record.id + Self.historySuffix }
+            return (copy.record.created, copy.record.query, copy.record.start, copy.record.end)
                 == (record.created, record.query, record.start, record.end)
         }
     }
 
     private func create(_ parameters: DeleteParameters, tenant: String, at created: Timestamp) async throws(APIError) -> String {
-        let (tombstone, memory) = try admit(parameters)
-        let digits = String(newID(), radix: 16)
+        try QueryChecks.checkStages(try QueryService.parse(parameters.query))
         let record = DeleteRecord(
-            id: String(repeating: "0", count: 8 - digits.count) + digits, tenant: tenant, query: parameters.query, start: parameters.start,
-            end: parameters.end, created: created)
+            id: makeID(), tenant: tenant, query: parameters.query, start: parameters.start, end: parameters.end, created: created)
+        try await add(record)
+        return record.id
+    }
+
+    func makeID() -> String {
+        let digits = String(newID(), radix: 16)
+        return String(repeating: "0", count: 8 - digits.count) + digits
+    }
+
+    func add(_ record: DeleteRecord) async throws(APIError) {
+        let new = try admit(record)
+        let tenant = record.tenant
         let waiting = known.withLock { known in (known[tenant] ?? []).count { $0.record.state == .received } }
         guard waiting < Self.waitingMax else {
-            throw APIError(400, "too many delete requests: \(Self.waitingMax) are pending; wait until some are processed")
+            throw APIError(400, "too many delete requests: \(Self.waitingMax) are pending; \(remedy(for: tenant))")
         }
         try await blocking { [store] () throws(StorageError) in try store.erasure.put(record) }
         known.withLock { known in
             // Another server may have brought it back to us already.
             if known[tenant]?.contains(where: { $0.record.id == record.id }) != true {
-                known[tenant, default: []].append(Known(record: record, tombstone: tombstone, seen: clock.monotonic(), memory: memory))
+                known[tenant, default: []].append(new)
             }
         }
         arrival.yield()
-        return record.id
     }
 
     /// Returns the requests that concern only streams which the policy allows.
     public func list(_ tenant: String, within policy: StreamPolicy) -> [DeleteResponses.Request] {
         visible(tenant, policy).sorted { ($0.record.created, $0.record.id) < ($1.record.created, $1.record.id) }.map { known in
             DeleteResponses.Request(
-                id: known.record.id, start: known.record.start, end: known.record.end, query: known.record.query, status: status(known),
+                id: known.record.id, start: known.record.start, end: known.record.end, query: known.shownQuery, status: status(known),
                 created: known.record.created)
         }
     }
@@ -185,6 +243,7 @@ public final class DeleteRequests: Sendable {
     private func visible(_ tenant: String, _ policy: StreamPolicy) -> [Known] {
         known.withLock { $0[tenant] ?? [] }.filter { known in
             if policy.allowsAll { return true }
+            if let redaction = known.redaction { return policy.covers(redaction.pending?.matchers ?? redaction.shownMatchers) }
             // A request that cannot be parsed is listed only for those who see all streams.
             do throws(SyntaxError) { return policy.covers(try LogQuery(parsingFilter: known.record.query).matchers) } catch { return false }
         }
@@ -195,8 +254,8 @@ public final class DeleteRequests: Sendable {
             return copies(of: known.record).first { $0.record.state != .processed }.map(status) ?? "processed"
         }
         if case .purging = known.phase { return "99% Complete" }
-        guard let tombstone = known.tombstone, !known.examined.isEmpty else { return "received" }
-        let segments = store.erasure.segments(tenant: known.record.tenant, in: tombstone.time)
+        guard !known.examined.all.isEmpty else { return "received" }
+        let segments = store.erasure.segments(tenant: known.record.tenant, in: known.job.time)
         let done = segments.count { known.examined.contains($0) }
         // All of them, and still not processed: the last step is under way.
         let percent = segments.isEmpty ? 99 : min(99, done * 100 / segments.count)
@@ -231,7 +290,7 @@ public final class DeleteRequests: Sendable {
         return age >= cancelPeriod && mayErase(InternalTenant.owner(of: known.record.tenant))
     }
 
-    private func blocking<T: Sendable>(_ body: @escaping @Sendable () throws(StorageError) -> T) async throws(APIError) -> T {
+    func blocking<T: Sendable>(_ body: @escaping @Sendable () throws(StorageError) -> T) async throws(APIError) -> T {
         switch await Blocking.run(body) {
         case .success(let value): return value
         case .failure(let error): throw APIError(error)
@@ -242,7 +301,7 @@ public final class DeleteRequests: Sendable {
     public var overdue: [DeleteRecord] {
         let work = store.cluster.work
         return known.withLock { $0 }.filter { work.isOurs($0.key) }.values.joined().filter { known in
-            known.record.state == .received && (known.tombstone == nil || known.progress.isOverdue) && isDue(known)
+            known.record.state == .received && (!known.hasWork || known.progress.isOverdue) && isDue(known)
         }.map(\.record)
     }
 
@@ -262,23 +321,13 @@ public final class DeleteRequests: Sendable {
 
     /// Tenants with requests whose time to be cancelled is over.
     func tenantsWithWork() -> [String] {
-        known.withLock { $0 }.filter { $0.value.contains { $0.tombstone != nil && isDue($0) } }.keys.sorted()
+        known.withLock { $0 }.filter { $0.value.contains { $0.hasWork && isDue($0) } }.keys.sorted()
     }
 
     /// Requests of the tenant that are due; of those in `ids`, if given.
     func due(_ tenant: String, among ids: Set<String>? = nil) -> [Known] {
         known.withLock { $0[tenant] ?? [] }.filter { known in
-            known.tombstone != nil && isDue(known) && ids?.contains(known.record.id) != false
-        }
-    }
-
-    /// A segment has no covered entry of these requests; nor has `new`, which took its place.
-    func examined(_ segment: UInt64, new: UInt64?, of ids: Set<String>, _ tenant: String) {
-        known.withLock { known in
-            for index in (known[tenant] ?? []).indices where ids.contains(known[tenant]![index].record.id) {
-                known[tenant]![index].examined.insert(segment)
-                if let new { known[tenant]![index].examined.insert(new) }
-            }
+            known.hasWork && isDue(known) && ids?.contains(known.record.id) != false
         }
     }
 
@@ -305,19 +354,20 @@ public final class DeleteRequests: Sendable {
 
     /// The entries of a request are gone.
     func finish(_ id: String, _ tenant: String) throws(StorageError) {
-        guard var record = known.withLock({ $0[tenant]?.first { $0.record.id == id && $0.phase != .waiting }?.record }),
-            try store.erasure.markProcessed(record)
-        else { return }
+        guard let found = all(tenant).first(where: { $0.record.id == id && $0.phase != .waiting }) else { return }
+        var record = found.record
         record.state = .processed
-        let processed = record
+        record.query = found.redaction?.processedQuery ?? record.query
+        guard try store.erasure.markProcessed(found.record, query: record.query) else { return }
+        let processed = Self.read(record, log, clock)
         hasNewlyProcessed.store(true, ordering: .relaxed)
         known.withLock { known in
             guard let index = known[tenant]?.firstIndex(where: { $0.record.id == id }) else { return }
-            known[tenant]![index] = Known(record: processed, seen: clock.monotonic())
+            known[tenant]![index] = processed
         }
     }
 
-    /// Processed requests do not stay for ever.
+    /// Processed requests do not stay for ever. A redaction stays while its range has segments, to recognize retries.
     func forgetOld() throws(StorageError) {
         guard store.erasure.mayForgetErasures else { return }
         let limit = store.retention.trustedTime.saturatingSubtract(Self.listedAge)
@@ -325,6 +375,7 @@ public final class DeleteRequests: Sendable {
             known.values.flatMap { $0 }.map(\.record).filter { $0.state == .processed && $0.created < limit }
         }
         for record in old {
+            if record.query.hasPrefix(StoredRedaction.keyword) && store.cluster.segments.overlaps(record.extent) { continue }
             try store.erasure.removeDelete(record.id)
             known.withLock { $0[record.tenant]?.removeAll { $0.record.id == record.id } }
         }

@@ -32,7 +32,7 @@ struct DeleteCreateCommand: ParsableCommand {
     @OptionGroup var server: ServerOptions
 
     func run() throws {
-        var range = try requestedRange()
+        var range = try times.range(allTime: allTime)
         if let maxInterval { _ = try TimeArguments.duration(maxInterval, flag: "--max-interval") }
         let client = try server.client()
         let (count, problems) = try countLines(in: range, client)
@@ -47,14 +47,6 @@ struct DeleteCreateCommand: ParsableCommand {
         let id = try answered { [range] () throws(LokiClientError) in try client.createDelete(query, in: range, maxInterval: maxInterval) }
         server.warn(summary)
         if let id { OutputBuffer.print(id + "\n") }
-    }
-
-    private func requestedRange() throws(CommandFailure) -> TimeRange {
-        guard allTime else { return try times.range() }
-        guard times.from == nil && times.since == nil else {
-            throw CommandFailure(sentence: "--all-time cannot be combined with --from or --since")
-        }
-        return TimeRange(start: .min, end: times.to == nil ? .max : try times.range().end)
     }
 
     /// Returns the count, or why there is none. That fails only a dry run: a corrupt segment must not keep lines from being hidden.
@@ -88,7 +80,7 @@ struct DeleteCreateCommand: ParsableCommand {
         let lines = count.map { plural($0.lines, "matching line") } ?? "matching lines"
         var sentences = ["\(lines) from \(range.start == .min ? "the beginning" : text(range.start)) to \(text(range.end)) (exclusive)"]
         if !allTime && times.from == nil && times.since == nil {
-            sentences.append("the default range is one hour: use --since, --from or --all-time for older lines")
+            sentences.append(TimeOptions.defaultRangeNote)
         }
         if let failed = count?.failedLines, failed > 0 {
             sentences.append(
@@ -96,5 +88,17 @@ struct DeleteCreateCommand: ParsableCommand {
                     + "append `| __error__=~\".*\"` to include them")
         }
         return sentences + (count?.warnings ?? [])
+    }
+}
+
+extension TimeOptions {
+    static let defaultRangeNote = "the default range is one hour: use --since, --from or --all-time for older lines"
+
+    func range(allTime: Bool) throws(CommandFailure) -> TimeRange {
+        guard allTime else { return try range() }
+        guard from == nil && since == nil else {
+            throw CommandFailure(sentence: "--all-time cannot be combined with --from or --since")
+        }
+        return TimeRange(start: .min, end: to == nil ? .max : try range().end)
     }
 }

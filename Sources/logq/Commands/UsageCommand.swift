@@ -12,7 +12,8 @@ struct UsageCommand: ParsableCommand {
 
             Without --org-id it covers every tenant that you may read. Tables round sizes; csv and jsonl have bytes.
             """,
-        subcommands: [Show.self, Quotas.self, Patterns.self, Unqueried.self, Rules.self], defaultSubcommand: Show.self)
+        subcommands: [Show.self, Quotas.self, Patterns.self, Unqueried.self, Rules.self, AgeRulesCommand.self],
+        defaultSubcommand: Show.self)
 
     private static let path = "/sigyn/api/v1/usage"
 
@@ -175,7 +176,8 @@ struct UsageCommand: ParsableCommand {
             let figures = try Figures(table, zone)
             let rows = (try server.json(path)["tenants"]?.array ?? []).flatMap { tenant in
                 (tenant["ingestRules"]?.array ?? []).map { rule -> [String] in
-                    let names = [tenant["tenant"], rule["name"], rule["action"]].map(figures.text)
+                    var names = [tenant["tenant"], rule["name"], rule["action"]].map(figures.text)
+                    if let age = rule["after"]?.string { names[2] += " after \(age)" }
                     return names + [rule["rate"]?.text ?? "", figures.text(rule["selector"])]
                 }
             }

@@ -13,7 +13,7 @@ from server_process import LOOPBACK
 IN_LINE, IN_METADATA, IN_LABEL = SECRETS = "zqxjkvwpyh", "wvkjxqzhyp", "kxzqwjhvyp"
 
 
-class CopiesTest(ProcessTest):
+class StoreTest(ProcessTest):
     def setUp(self):
         super().setUp()
         self.cloud = self.closing(FakeAWS(LOOPBACK))
@@ -39,6 +39,8 @@ class CopiesTest(ProcessTest):
             stored["table"] = repr(self.cloud.tables).encode()
         return holders(text, files_below(self.directory) | stored)
 
+
+class CopiesTest(StoreTest):
     def assert_found_in(self, *parts):
         for secret in SECRETS:
             places = self.places(secret)

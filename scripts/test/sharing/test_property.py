@@ -54,6 +54,8 @@ TAILS = [LOKI + "tail", "/api/prom/tail"]
 # They show what others have set up, or nothing of a tenant. No name of a hidden stream may appear in them.
 SEARCHED = [
     LOKI + "delete",
+    SIGYN + "redact/preview",
+    SIGYN + "ingest_rules/by_age",
     LOKI + "rules",
     LOKI + "rules/*",
     LOKI + "rules/*/*",
@@ -112,6 +114,7 @@ CHANGING = [
     *("/elasticsearch" + path for path in ("", "/", "/_bulk", "/*/_bulk", "/*", "/*/*", "/*/*/*")),
     *("/elasticsearch" + path for path in ("/_bulk/", "/*/_bulk/", "/*/*/_bulk", "/*/_doc", "/*/_doc/", "/*/_doc/*", "/*/_create/*")),
     SIGYN + "delete",
+    SIGYN + "redact",
     SIGYN + "alerts/rule",
     SIGYN + "silences/*",
     SIGYN + "searches/*",

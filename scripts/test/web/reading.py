@@ -400,6 +400,31 @@ def deletes(web):
 
 
 @test
+def masks(web):
+    """a text is masked after a preview, and the request can be cancelled"""
+    server = web.server("masks")
+    push(server, ["keep 1", "login with plum"])
+    view = web.view(address(server, '{service="test"}'))
+    page = view.page
+
+    def open_it(rows):
+        view.rows(rows)
+        view.settled()
+        page.click("#more")
+        page.get_by_role("button", name="Mask text in matching logs").click()
+
+    open_it(2)
+    page.get_by_label("What to mask").fill("plum")
+    page.keyboard.press("Enter")
+    page.get_by_text("login with [REDACTED]").wait_for()
+    page.get_by_role("button", name="Mask 1 line").click()
+    page.get_by_text("login with plum").wait_for(state="hidden")
+    open_it(1)
+    page.get_by_role("button", name="Restore").click()
+    view.rows(2)
+
+
+@test
 def deletes_count_exactly(web):
     """a range that reaches into the future can be deleted, and lines on which a stage fails are not counted as deleted"""
     server = web.server("deletes-exact")

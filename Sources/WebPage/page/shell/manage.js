@@ -25,10 +25,9 @@ async function countDeletion(query, from, to) {
     return total;
 }
 
-/// Deletes the lines of a query in a range, after their number was typed; below it what was deleted before, and can be had back for a while.
-export async function openDelete({query, from, to, zone, done}) {
-    const ask = el("div", {}, el("p", {}, "Counting…")), before = el("div", {});
-    const box = dialog("Delete matching logs", [ask, before]);
+/// Lists delete and redaction requests, with a button for those that can be cancelled.
+export function requestList(zone, done) {
+    const before = el("div", {});
     const list = async () => {
         const requests = await getJSON("delete").catch(() => []);
         before.replaceChildren(...(requests.length ? [el("h3", {}, "Delete requests"), el("table", {}, el("tbody", {}, requests.slice(-20).reverse().map((request) => el("tr", {},
@@ -43,6 +42,13 @@ export async function openDelete({query, from, to, zone, done}) {
             }}, "Restore") : request.status)))))] : []));
     };
     list();
+    return before;
+}
+
+/// Deletes the lines of a query in a range, after their number was typed; below it what was deleted before, and can be had back for a while.
+export async function openDelete({query, from, to, zone, done}) {
+    const ask = el("div", {}, el("p", {}, "Counting…"));
+    const box = dialog("Delete matching logs", [ask, requestList(zone, done)]);
     try {
         const {count, kept, end, warnings} = await countDeletion(query, from, to);
         if (kept) warnings.add(`Keeps ${plural(kept, "line")} on which a stage fails. Append | __error__=~".*" to include them.`);

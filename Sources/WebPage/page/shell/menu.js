@@ -45,6 +45,9 @@ export async function openMore(opener, {openKeys, later, go, show, session}) {
     menu.firstChild.focus();
     if (view.page || view.dashboard) return;
     const manage = await later("shell/manage"), deletes = await manage?.offersDeletes();
-    if (deletes && manage.canDelete(view.query)) more.append(item("Delete matching logs…", () => manage.openDelete({query: view.query, ...shownRange(), zone: view.zone, done: run})));
+    if (!deletes || !manage.canDelete(view.query)) return;
+    const search = () => ({query: view.query, ...shownRange(), zone: view.zone, done: run});
+    more.append(item("Mask text in matching logs…", async () => (await later("shell/redact"))?.openRedact(search())),
+        item("Delete matching logs…", () => manage.openDelete(search())));
     panel.place();
 }

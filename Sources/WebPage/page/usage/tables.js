@@ -9,7 +9,7 @@ import {openRulePreview} from "./rule.js";
 /**
  * @typedef {{lines: number, bytes: number, storedBytes: number}} Amounts
  * @typedef {Amounts & {tenant: string, value: string | null, linesPerDay: number[], bytesPerDay: number[], lastQueried: string | null}} Row
- * @typedef {{name: string, action: string, selector: string | null, rate?: number}} Rule
+ * @typedef {{name: string, action: string, selector: string | null, rate?: number, after?: string}} Rule
  * @typedef {{tenant: string, dailyQuotaBytes: number, ingestedTodayBytes: number, sizeMaxBytes: number, storedBytes: number, ingestRules?: Rule[]}} Quota
  * @typedef {{days: string[], by: string | null, total: Amounts, rows: Row[], other: (Amounts & {rows: number}) | null, tenants: Quota[],
  *     trackedSince: string}} Usage
@@ -105,8 +105,9 @@ export class Tables {
 
     /** @param {Quota[]} tenants */
     rules(tenants) {
-        return table(["Rule", "Action", "Selector"], tenants.flatMap(({tenant, ingestRules = []}) => ingestRules.map(({name, action, selector, rate}) =>
-            row(this.#title({tenant, value: name}), rate ? `keep ${percent(rate)}` : action, selector ? el("code", {}, selector) : ""))));
+        return table(["Rule", "Action", "Selector"], tenants.flatMap(({tenant, ingestRules = []}) => ingestRules.map(({name, action, selector, rate, after}) =>
+            row(this.#title({tenant, value: name}), (rate ? `keep ${percent(rate)}` : action) + (after ? ` after ${after}` : ""),
+                selector ? el("code", {}, selector) : ""))));
     }
 
     /** @param {Service} service */

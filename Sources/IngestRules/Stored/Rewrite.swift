@@ -1,0 +1,117 @@
+import LineRules
+import LogEngine
+import LogModel
+import LogQL
+
+/// Rules that change stored entries: those of one age, or that of a redaction request (decision 0071).
+///
+/// The result depends only on the entry, so duplicates stay duplicates wherever they are. Labels and
+/// timestamps never change.
+public struct Rewrite: Sendable {
+    /// The rows that a rewrite has affected, by their numbers before it.
+    public struct Changes {
+        public var removed: [Int] = []
+        public var masked: Set<Int> = []
+    }
+
+    private static let markLength = 8
+
+    public let rules: [IngestRule]
+    /// Together they cover every entry that may change.
+    public let filters: [Tombstone]
+    public let fingerprint: String
+    public var time = TimeRange.all
+    /// The entries of streams with this text in a label are removed.
+    public var forbiddenInLabels: [UInt8]?
+
+    /// - Parameter conditions: one of these stages passes every entry that changes; none if unknown.
+    public init(_ rules: [IngestRule], in time: TimeRange = .all, conditions: [Stage] = [])
+        throws(QueryError)
+    {
+        var filters: [Tombstone] = []
+        for rule in rules {
+            let query = rule.selector?.query ?? LogQuery(matchers: [])
+            for first in conditions.isEmpty ? [[]] : conditions.map({ [$0] }) {
+                let narrowed = LogQuery(matchers: query.matchers, stages: first + query.stages)
+                filters.append(try Tombstone(narrowed, time: time))
+            }
+        }
+        self.rules = rules
+        self.filters = filters
+        self.time = time
+        let digest = CryptoHash.sha256.hexDigest(Array(rules.map(\.fingerprint).joined().utf8))
+        fingerprint = String(digest.prefix(16))
+    }
+
+    /// Returns the rules that have an age, grouped by it, the lowest first.
+    public static func byAge(_ rules: [IngestRule]) throws(QueryError) -> [Rewrite] {
+        try Set(rules.compactMap(\.age)).sorted().map { (age) throws(QueryError) in
+            try Rewrite(rules.filter { $0.age == age })
+        }
+    }
+
+    public var age: Int64 { rules.first?.age ?? 0 }
+    public var masks: Bool { rules.contains { $0.action.kind == .redact } }
+    /// Whether it removes exactly what ``filters`` cover.
+    public var onlyDrops: Bool { rules.allSatisfy { $0.action.kind == .drop } }
+
+    /// Applies the rules in the order of ``IngestRuleSet``.
+    ///
+    /// - Parameter pending: the delete requests that are not processed.
+    /// - Throws: ``Conflict`` if a mask would change which entries those cover.
+    @discardableResult
+    public func apply(to entries: inout PushedEntries, tag: RedactionTag, pending: [Tombstone] = [])
+        throws -> Changes
+    {
+        var changes = Changes()
+        let original = entries
+        try Regex2.allowingSlowMatches {
+            for rule in rules {
+                guard case .redact(let redactor) = rule.action else { continue }
+                let rows = try select(original, for: rule)
+                let mark = String(rule.fingerprint.prefix(Self.markLength))
+                changes.masked.formUnion(try tag.mask(&entries, rows: rows, with: redactor, mark: mark))
+            }
+        }
+        if !changes.masked.isEmpty, try entries.rows(of: pending) != original.rows(of: pending) {
+            throw Conflict()
+        }
+        var thinning = Thinning(isRepeatable: true)
+        if let text = forbiddenInLabels {
+            let streams = entries.streams.map { $0.labels.hasValue(containing: text) }
+            let selection = EntrySelection(streams: streams, rows: try select(original, for: rules[0]))
+            _ = thinning.decide(selection, of: entries, sampler: nil)
+        }
+        for rule in rules where rule.action.kind != .redact {
+            let selection = EntrySelection(rows: try select(entries, for: rule))
+            _ = thinning.decide(selection, of: entries, sampler: rule.action.sampler)
+        }
+        // A regular expression that is interrupted has an arbitrary result.
+        try Budget.check()
+        changes.removed = thinning.droppedRows
+        changes.masked.subtract(changes.removed)
+        try thinning.apply(to: &entries)
+        return changes
+    }
+
+    public struct Conflict: Error, CustomStringConvertible {
+        public let description = "masking waits for a delete request that selects the same text"
+    }
+
+    private func select(_ entries: PushedEntries, for rule: IngestRule) throws(QueryError) -> [Bool] {
+        let labels = entries.streams.map(\.labels)
+        let selection = try rule.selector?.select(entries, labels: labels) ?? EntrySelection()
+        let times = entries.columns.timestamps
+        var rows = [Bool](repeating: false, count: entries.count)
+        for (index, stream) in entries.streams.enumerated() where selection.hasStream(index) {
+            for row in stream.rows { rows[row] = selection.hasRow(row) && time.contains(times[row]) }
+        }
+        return rows
+    }
+}
+
+extension Labels {
+    fileprivate func hasValue(containing text: [UInt8]) -> Bool {
+        pairs.contains { Array($0.value.utf8).withUnsafeBytes { Bytes.find(text, in: $0) != nil } }
+    }
+}

@@ -1,0 +1,74 @@
+import LogEngine
+import LogModel
+import LogScan
+
+/// What a rewrite would do to the stored entries.
+public struct RewriteEffect: Sendable {
+    public struct Example: Sendable {
+        public let time: Timestamp
+        public let isRemoved: Bool
+        /// A masked line is shown as it would become.
+        public let line: String
+    }
+
+    private static let examplesMax = 5
+    private static let exampleBytesMax = 4096
+
+    public private(set) var removedLines = 0
+    public private(set) var maskedLines = 0
+    /// Of lines and metadata, before compression.
+    public private(set) var savedBytes = 0
+    public private(set) var examples: [Example] = []
+    /// False if the deadline has ended the count, so that more lines are affected.
+    public private(set) var isComplete = true
+
+    /// Tries the rewrite day by day, the newest first. Blocks.
+    public init(of rewrite: Rewrite, on snapshot: any LogSnapshot, deadline: ContinuousClock.Instant) throws {
+        let time = rewrite.time
+        let days = snapshot.extents(in: time).map { UTCDay.start(UTCDay.number($0.first)) }
+        let bounds = Set(days.filter(time.contains) + [time.start, time.end]).sorted(by: >)
+        for (end, start) in zip(bounds, bounds.dropFirst()) {
+            for (index, filter) in rewrite.filters.enumerated() where isComplete {
+                let earlier = Array(rewrite.filters[..<index])
+                let day = TimeRange(start: start, end: end)
+                try filter.forEachEntries(in: snapshot, within: day) { entries in
+                    try Budget.forOneBlock { try add(try entries.without(earlier) ?? entries, rewrite) }
+                    isComplete = ContinuousClock.now < deadline
+                    return isComplete
+                }
+            }
+        }
+    }
+
+    private mutating func add(_ before: PushedEntries, _ rewrite: Rewrite) throws {
+        if before.isEmpty { return }
+        var after = before
+        let changes = try rewrite.apply(to: &after, tag: RedactionTag(key: [0]))
+        removedLines += changes.removed.count
+        maskedLines += changes.masked.count
+        savedBytes += before.byteCount - after.byteCount
+        for row in changes.masked.sorted().prefix(Self.examplesMax) {
+            addExample(row - changes.removed.count { $0 < row }, of: after.columns, isRemoved: false)
+        }
+        for row in changes.removed.prefix(Self.examplesMax) {
+            addExample(row, of: before.columns, isRemoved: true)
+        }
+    }
+
+    private mutating func addExample(_ row: Int, of columns: EntryColumns, isRemoved: Bool) {
+        guard examples.count(where: { $0.isRemoved == isRemoved }) < Self.examplesMax else { return }
+        let bytes = columns.lines[columns.lineRange(row)].prefix(Self.exampleBytesMax)
+        let line = String(decoding: bytes, as: UTF8.self)
+        examples.append(Example(time: columns.timestamps[row], isRemoved: isRemoved, line: line))
+    }
+}
+
+extension Budget {
+    /// Runs rules on one block of a long scan. They reserve memory until their budget ends, as for a
+    /// push, so each block needs a budget of its own.
+    public static func forOneBlock<T>(_ body: () throws -> T) throws -> T {
+        try check()
+        let budget = Budget(timeout: current?.nanosecondsLeft.map { max(1, $0) } ?? 0)
+        return try $current.withValue(budget, operation: body)
+    }
+}

@@ -1,0 +1,112 @@
+import APIParameters
+import HTTPServer
+import HTTPTypes
+import IngestRules
+import LogModel
+import LogScan
+import LokiAPI
+import Rules
+import ServerConfig
+import ServerSupport
+import TenantData
+import WorkScheduling
+
+/// Redaction requests, which ``DeleteRoutes`` lists and cancels, and the effect of rules with `after`.
+enum RewriteRoutes {
+    static let all = [
+        Route("/sigyn/api/v1/redact", [.post], .admin) { try await create($0) },
+        Route("/sigyn/api/v1/redact/preview", [.post], .query) { try await preview($0) },
+        Route("/sigyn/api/v1/ingest_rules/by_age", [.get], .query) { try await ageRules($0) },
+    ].auditingChanges(as: .delete)
+
+    private static let countTimeoutMax: Int64 = 20 * .nanosecondsPerSecond
+
+    private static func create(_ call: Call) async throws -> Reply {
+        let (services, tenant) = try DeleteRoutes.enabled(call)
+        let redaction = try await redaction(call)
+        let policy = call.scope.streams(of: tenant)
+        let id = try await services.deletes.create(redaction, tenant: tenant, within: policy)
+        call.trace.update { $0.object = id }
+        var object = JSONObject()
+        object.string("request_id", id)
+        return .json(object.closed)
+    }
+
+    private static func preview(_ call: Call) async throws -> Reply {
+        let redaction = try await redaction(call)
+        let demand = RowDemand(redaction.matchers, in: redaction.rewrite.time, .lines)
+        var object = JSONObject()
+        object.describe(try await effect(of: redaction.rewrite, demand, call, shares: 1))
+        return .json(object.closed)
+    }
+
+    /// The search is named `selector`, because the audit log records a `query` as it was sent.
+    private static func redaction(_ call: Call) async throws -> Redaction {
+        let (services, tenant) = try DeleteRoutes.enabled(call)
+        let form = try call.form()
+        guard let selector = form["selector"] else { throw APIError(400, "selector not set\n") }
+        var range = form
+        range.append("query", selector)
+        let now = services.clock.now()
+        let limited = try DeleteParameters(exact: range, newest: .max)
+            .limited(to: call.scope, tenant: tenant, now: now)
+        // Pushes may be so far ahead.
+        let newest = now.saturatingAdd(call.scope.limits.push.creationGracePeriod)
+        let time = TimeRange(start: limited.start, end: min(limited.end, newest) + 1)
+        if time.isEmpty { throw APIError(400, "cannot redact in the future: use an ingest rule\n") }
+        let redaction = try Redaction(form, selector: limited.query, time: time)
+        call.trace.update { facts in
+            facts.query = redaction.summary
+            facts.range = time
+        }
+        let snapshot = try await snapshot(RowDemand(redaction.matchers, in: time, .streams), call)
+        try await Blocking.runUnderBudget { try redaction.checkLabels(in: snapshot) }.get()
+        return redaction
+    }
+
+    private static func ageRules(_ call: Call) async throws -> Reply {
+        let tenant = try call.tenant()
+        let all = try call.ready().ageRules.status(of: tenant)
+        var rows: [(rewrite: Rewrite, isInForce: Bool, effect: RewriteEffect)] = []
+        for (rewrite, isInForce) in all {
+            let demand = RowDemand([], in: rewrite.time, .lines)
+            rows.append((rewrite, isInForce, try await effect(of: rewrite, demand, call, shares: all.count)))
+        }
+        var object = JSONObject()
+        object.objects("ages", rows) { row, object in
+            object.string("after", DurationText.prometheus(row.rewrite.age))
+            object.strings("rules", row.rewrite.rules.map(\.name))
+            object.string("status", row.isInForce ? "active" : "waiting")
+            object.describe(row.effect)
+        }
+        return .json(object.closed)
+    }
+
+    /// - Parameter shares: the number of counts that share the request's time.
+    private static func effect(of rewrite: Rewrite, _ demand: RowDemand, _ call: Call, shares: Int)
+        async throws -> RewriteEffect
+    {
+        let snapshot = try await snapshot(demand, call)
+        let timeout = min(countTimeoutMax, (call.work.budget.nanosecondsLeft ?? .max) / 2) / Int64(shares)
+        return try RewriteEffect(of: rewrite, on: snapshot, deadline: .now + .nanoseconds(timeout))
+    }
+
+    private static func snapshot(_ demand: RowDemand, _ call: Call) async throws -> any LogSnapshot {
+        let scope = call.scope.forAdministration
+        return try await call.ready().source.data(in: scope, for: demand, countsAsQueried: false).snapshot
+    }
+}
+
+extension JSONObject {
+    fileprivate mutating func describe(_ effect: RewriteEffect) {
+        int("removedLines", effect.removedLines)
+        int("maskedLines", effect.maskedLines)
+        int("savedBytes", effect.savedBytes)
+        bool("complete", effect.isComplete)
+        objects("examples", effect.examples) { example, object in
+            object.time("timestamp", example.time)
+            object.string("change", example.isRemoved ? "removed" : "masked")
+            object.string("line", example.line)
+        }
+    }
+}

@@ -1,0 +1,137 @@
+import IngestRules
+import LineRules
+import LogEngine
+import LogModel
+import LogQL
+import LogScan
+import LokiAPI
+import ServerConfig
+
+/// A request to mask text in stored entries, compiled from its parameters.
+public struct Redaction: Sendable {
+    private static let ruleKeys = ["selector", "expression", "presets", "replacement", "line_only"]
+    private static let keys = ruleKeys + ["text", "keep_labels"]
+    private static let bytesMax = 16 << 10
+
+    let settings: [String: String]
+    public private(set) var rewrite: Rewrite
+    /// Hides the entries with a literal text until they are masked.
+    let hiding: Tombstone?
+    let query: LogQuery
+    private let redactor: Redactor
+
+    /// - Parameter selector: that of the form, limited to the caller's streams.
+    public init(_ form: FormValues, selector: String, time: TimeRange) throws(APIError) {
+        var settings: [String: String] = [:]
+        for (name, value) in form.pairs where name != "start" && name != "end" && !value.isEmpty {
+            guard Self.keys.contains(name), settings.updateValue(value, forKey: name) == nil else {
+                let names = Self.keys.joined(separator: ", ")
+                throw APIError(400, "unknown or repeated parameter: expected start, end, \(names)\n")
+            }
+        }
+        settings["selector"] = selector
+        guard settings.values.reduce(0, { $0 + $1.utf8.count }) <= Self.bytesMax else {
+            throw APIError(400, "the request is too long: the maximum is \(Self.bytesMax) bytes\n")
+        }
+        try QueryChecks.checkStages(try QueryService.parse(selector))
+        try self.init(settings, time: time)
+        guard InternalStream.selected(by: query.matchers).isEmpty else {
+            throw APIError(400, "cannot redact series or alert history alone: use a delete request\n")
+        }
+    }
+
+    init(_ settings: [String: String], time: TimeRange) throws(APIError) {
+        let rule = try Self.rule(settings)
+        guard case .redact(let redactor) = rule.action, let query = rule.selector?.query else {
+            throw APIError(400, "selector not set\n")
+        }
+        let text = settings["text"]
+        let isHistory = !InternalStream.selected(by: query.matchers).isEmpty
+        let conditions = isHistory ? [] : try Self.conditions(for: text ?? "")
+        let search = try text.map { (text) throws(APIError) in try Self.search(Self.pattern(of: text)) }
+        do throws(QueryError) {
+            rewrite = try Rewrite([rule], in: time, conditions: conditions)
+            hiding = try search.map { (search) throws(QueryError) in
+                try Tombstone(LogQuery(matchers: query.matchers, stages: search + query.stages), time: time)
+            }
+        } catch { throw APIError(400, error.message) }
+        self.settings = settings
+        self.query = query
+        self.redactor = redactor
+        if isHistory && !keepsLabels { rewrite.forbiddenInLabels = text.map { Array($0.utf8) } }
+    }
+
+    private static func rule(_ settings: [String: String]) throws(APIError) -> IngestRule {
+        var values = settings.filter { ruleKeys.contains($0.key) }.mapValues { [$0] }
+        values["name"] = ["request"]
+        values["action"] = ["redact"]
+        values["presets"] = settings["presets"]?.split(separator: ",").map(String.init)
+        let hasPattern = values["expression"] != nil || values["presets"] != nil
+        guard hasPattern != (settings["text"] != nil) else {
+            throw APIError(400, "expected either a text, or an expression or presets\n")
+        }
+        if let text = settings["text"] {
+            if settings["replacement", default: Mask.defaultText].contains(text) {
+                throw APIError(400, "invalid replacement: it contains the text\n")
+            }
+            values["expression"] = [pattern(of: text)]
+        }
+        do throws(ConfigError) {
+            var rule = try IngestRuleReader.preview(values.map { ($0.key, $0.value) })
+            rule.fingerprint = settings["id"] ?? "preview"
+            return rule
+        } catch { throw APIError(400, error.problem + "\n") }
+    }
+
+    private static func pattern(of text: String) -> String {
+        text.unicodeScalars.map { scalar in
+            let isPunctuation = ("!"..."~").contains(scalar) && !Bytes.isNameByte(UInt8(scalar.value))
+            return isPunctuation ? "\\\(scalar)" : "\(scalar)"
+        }.joined()
+    }
+
+    private static func search(_ pattern: String) throws(APIError) -> [Stage] {
+        try QueryService.logQuery(#"{a="b"} | search "# + GoQuote.quoted(pattern)).stages
+    }
+
+    /// Indexes are searched for the longest part of the text that JSON and URLs do not escape.
+    private static func conditions(for text: String) throws(APIError) -> [Stage] {
+        let parts = Array(text.utf8).split { !Bytes.isNameByte($0) && $0 != UInt8(ascii: "-") }
+        guard let part = parts.max(by: { $0.count < $1.count }) else { return [] }
+        let inLine = LineFilter(operation: .contains, alternatives: [.text(Array(part))])
+        return try [.lineFilter(inLine)] + search(String(decoding: part, as: UTF8.self))
+    }
+
+    private var keepsLabels: Bool { redactor.isLineOnly || settings["keep_labels"] == "true" }
+
+    private func masks(_ name: String, _ value: String) -> Bool {
+        Array(name.utf8).withUnsafeBytes { name in
+            Array(value.utf8).withUnsafeBytes { redactor.redacted($0, name: name, copies: []) != nil }
+        }
+    }
+
+    public var matchers: [Matcher] { query.matchers }
+
+    /// The matchers that do not quote the secret.
+    var shownMatchers: [Matcher] {
+        let shown = matchers.filter { !masks($0.name, $0.value) }
+        return shown.isEmpty ? [Matcher("service_name", .matches, ".*")] : shown
+    }
+
+    /// What lists and the audit log show.
+    public var summary: String { StoredRedaction.summary(shownMatchers) }
+
+    /// Labels decide who may read a stream and how long it is kept, so they are never changed. Blocks.
+    ///
+    /// - Throws: ``APIError`` 400 if the text would stay in one.
+    public func checkLabels(in snapshot: any LogSnapshot) throws {
+        if keepsLabels { return }
+        for labels in try snapshot.streams(matching: try LabelMatching(matchers), in: rewrite.time) {
+            guard let label = labels.pairs.first(where: { masks($0.name, $0.value) }) else { continue }
+            throw APIError(
+                400,
+                "cannot mask the stream label `\(label.name)`: delete the streams that have the text in it "
+                    + "first, or leave it there with keep_labels=true (--keep-labels)\n")
+        }
+    }
+}

@@ -1,0 +1,77 @@
+import Documents
+import LogCatalog
+import LogModel
+import Logging
+
+/// The keys of tags and the progress of jobs, in the catalog (docs/format/rewrites.md).
+public struct RewriteLedger: Sendable {
+    private struct Row: Document {
+        var values: [String]
+
+        init(_ values: [String]) { self.values = values }
+
+        init(id: String, stored text: String) throws(FormatError) {
+            let bytes = Array(text.utf8)
+            let json = try JSONValue(parsing: bytes)
+            guard ChecksummedJSON.isIntact(bytes), json["v"]?.integer == 1,
+                let values = json.list("values", \.string)
+            else { throw FormatError(.invalid("checksum mismatch, or an unknown version"), at: 0) }
+            self.values = values
+        }
+
+        var stored: String {
+            let list = JSONValue.array(values.map { .text($0) })
+            let json = JSONValue.members([("v", .number("1")), ("values", list)])
+            return String(decoding: ChecksummedJSON.encode(json), as: UTF8.self)
+        }
+    }
+
+    /// Ten years; the days beyond them are examined again after a restart.
+    private static let checkpointsMax = 3660
+    private static let keyID = "tags"
+
+    private let store: DocumentStore
+    private let keys: DocumentTable<Row>
+    private let progress: DocumentTable<Row>
+
+    public init(store: DocumentStore, log: Logger) {
+        self.store = store
+        keys = DocumentTable(prefix: "rewrite-key/", store: store, log: log)
+        progress = DocumentTable(prefix: "rewrite-progress/", store: store, log: log)
+    }
+
+    func knownKey(of tenant: String) -> String? { keys.values(of: tenant).first?.values.first }
+
+    /// Creates the key if no node has. Blocks.
+    func key(of tenant: String) throws(StorageError) -> String {
+        if let known = knownKey(of: tenant) { return known }
+        do throws(CatalogError) {
+            if store.isShared { try store.reload() }
+            return try store.exclusively { () throws(CatalogError) in
+                if let known = knownKey(of: tenant) { return known }
+                let key = Hex.text((0..<16).map { _ in UInt8.random(in: 0...255) })
+                try keys.commit([DocumentKey(tenant, Self.keyID): Row([key])], isConditional: true)
+                return key
+            }
+        } catch { throw StorageError(wrapping: error) }
+    }
+
+    func resume(_ job: RewriteJob, of tenant: String, _ days: [SegmentIndex.Day]) {
+        guard case let row?? = progress.rows(of: tenant)[job.name] else { return }
+        job.resume(from: Set(row.values.compactMap { UInt64($0, radix: 16) }), days)
+    }
+
+    /// Blocks.
+    func save(_ job: RewriteJob, of tenant: String, _ days: [SegmentIndex.Day]) throws {
+        let values = job.checkpoints(days).prefix(Self.checkpointsMax).map { String($0, radix: 16) }
+        if values == progress.rows(of: tenant)[job.name]??.values ?? [] { return }
+        try store.exclusively { try progress.commit([DocumentKey(tenant, job.name): Row(values)]) }
+    }
+
+    /// Blocks.
+    func removeProgress(where isObsolete: (_ tenant: String, _ job: String) -> Bool) throws {
+        let obsolete = progress.all.keys.filter { isObsolete($0.tenant, $0.id) }
+        if obsolete.isEmpty { return }
+        try store.exclusively { try progress.commit([:], removing: obsolete) }
+    }
+}

@@ -1,0 +1,181 @@
+import Documents
+import Glibc
+import LogCatalog
+import LogModel
+import LogSegments
+import Logging
+import LokiAPI
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import LogStorage
+@testable import ServerConfig
+@testable import TenantData
+
+/// Rules with `after` and redaction requests on a simulated store.
+@Suite struct RewriteModelTests {
+    private static let day = UTCDay.nanoseconds
+    /// The expression also matches its own result.
+    private static let rules = """
+        - {name: debug, action: drop, after: 3d, selector: '{s=~".+"} |= "debug"'}
+        - {name: trace, action: sample, after: 3d, selector: '{s=~".+"} |= "trace"', rate: 0.5}
+        - {name: users, action: redact, after: 5d, expression: 'user=(.)'}
+        """
+
+    private final class MemoryRules: RuleCatalog {
+        private let state = Mutex(RuleState())
+
+        func rules() -> RuleState { state.withLock { $0 } }
+
+        func commit(_ change: RuleChange) -> CommitOutcome {
+            state.withLock { $0.memories.merge(change.remembering) { $1 } }
+            return .done
+        }
+    }
+
+    private struct Entry: Hashable {
+        var stream = "a"
+        var time: Timestamp
+        var line: String
+    }
+
+    private final class Server {
+        let simulation: SimulatedStore
+        private let documents = MemoryRules()
+        private(set) var pass: DeletePass
+
+        init(rules: String = "") throws {
+            var options = SimulatedStore.options
+            options.retentionGrace = day
+            simulation = try SimulatedStore(options: options)
+            pass = try simulation.deletePass()
+            try start(rules: rules)
+        }
+
+        func start(rules: String) throws {
+            let items = rules.split(separator: "\n").map { "    \($0)\n" }.joined()
+            let overrides = try OverridesFile.parse("defaults:\n  ingest_rules:\n" + items, name: "test", over: Config())
+            let (store, log) = (simulation.store, pass.log)
+            let documents = DocumentStore(directory: "", shared: documents)
+            let ledger = RewriteLedger(store: documents, log: log)
+            try documents.reload()
+            let ageRules = AgeRules(store: store, ledger: ledger) { overrides.limits(of: $0).ageRules }
+            let requests = try DeleteRequests(
+                Config.Deletes(), store: store, clock: simulation.time.clock, log: log, ageRules: ageRules)
+            store.erasure.followDeletes { requests.follow($0) }
+            store.retention.setPolicy(overrides.retention)
+            try store.erasure.prepare()
+            store.retention.publish()
+            pass = DeletePass(requests: requests, store: store, flushOthers: { [] }, isStopping: { false }, log: log)
+        }
+
+        func push(_ entries: [Entry]) async throws {
+            let batches = entries.map { entry in
+                var columns = EntryColumns()
+                columns.append(time: entry.time, line: entry.line)
+                return StreamBatch(labels: Labels([Label("s", entry.stream)]), entries: columns)
+            }
+            try await pass.requests.append(PushedEntries(batches), tenant: "t")
+            try await simulation.flush()
+        }
+
+        func redact(_ expression: String) async throws {
+            let redaction = try Redaction(["selector": #"{s="a"}"#, "expression": expression], time: .all)
+            _ = try await pass.requests.create(redaction, tenant: "t", within: .all)
+        }
+
+        func work(days: Int64) {
+            simulation.turn(days * day)
+            simulation.store.retention.publish()
+            pass.run()
+        }
+
+        /// Without the values of tags, whose key is random.
+        func rows() throws -> [String] {
+            try simulation.rows().map { $0.replacing(/redaction_id=\S+/, with: "masked") }.sorted()
+        }
+    }
+
+    @Test(arguments: SeededRandom.seeds(32))
+    func `retries, late lines, merges, kills and a full disk do not change the result`(seed: UInt64) async throws {
+        var random = SeededRandom(seed: seed)
+        let kinds = ["debug ", "trace user=", "user=", "pin=", "public "]
+        let entries = (0..<60).map { number in
+            Entry(
+                stream: Bool.random(using: &random) ? "a" : "b", time: .random(in: 1...3, using: &random),
+                line: kinds[number % kinds.count] + "\(Int.random(in: 0...5, using: &random))")
+        }
+        let server = try Server(rules: Self.rules)
+        // A processed request no longer has its expression, so its lines must be stored by then.
+        try await server.push(entries.filter { $0.line.hasPrefix("pin") })
+        try await server.redact(#"pin=(\d)"#)
+        for _ in 0..<30 {
+            switch Int.random(in: 0..<8, using: &random) {
+            case 0...2: try await server.push(Array(entries.shuffled(using: &random).prefix(15)))
+            case 3: _ = try server.simulation.merge()
+            case 4: server.work(days: 1)
+            default:
+                server.simulation.disk.fail(at: .random(in: 0..<60, using: &random), .error(ENOSPC))
+                server.work(days: 1)
+                server.simulation.disk.heal()
+                try server.simulation.kill()
+                try server.start(rules: Self.rules)
+            }
+        }
+        for _ in 0..<3 { server.work(days: 3) }
+        try await server.push(entries)
+
+        let undisturbed = try Server(rules: Self.rules)
+        try await undisturbed.push(entries.filter { $0.line.hasPrefix("trace") })
+        undisturbed.work(days: 9)
+        let expected = try (undisturbed.rows() + Set(entries).compactMap(Self.unsampledRow)).sorted()
+        #expect(try server.rows() == expected && server.simulation.processedRequests.count == 1)
+        while try server.simulation.merge() {}
+        let objects = server.simulation.namedObjects
+        server.work(days: 1)
+        #expect(try server.rows() == expected && server.simulation.namedObjects == objects)
+    }
+
+    private static func unsampledRow(_ entry: Entry) -> String? {
+        if entry.line.hasPrefix("debug") || entry.line.hasPrefix("trace") { return nil }
+        let isMasked = entry.line.hasPrefix("user") || entry.line.hasPrefix("pin") && entry.stream == "a"
+        return "\(entry.stream) \(entry.time) " + (isMasked ? entry.line.dropLast() + "[REDACTED] masked" : entry.line)
+    }
+
+    @Test func `a clock jump ages nothing, and a new rule waits for the grace period`() async throws {
+        let server = try Server(rules: Self.rules)
+        try await server.push([Entry(time: 1, line: "debug"), Entry(time: 1, line: "public")])
+        server.simulation.time.jump(100 * Self.day)
+        server.work(days: 0)
+        #expect(try server.rows().count == 2)
+        server.simulation.time.jump(-100 * Self.day)
+        server.work(days: 4)
+        try server.start(rules: Self.rules.replacing("debug", with: "public"))
+        server.work(days: 0)
+        #expect(try server.rows() == ["a 1 public"])
+        server.work(days: 1)
+        #expect(try server.rows() == [])
+    }
+
+    @Test func `a mask does not take a line away from a later delete request`() async throws {
+        let server = try Server(rules: Self.rules)
+        try await server.push([Entry(time: 1, line: "user=1"), Entry(time: 1, line: "user=2")])
+        server.simulation.turn(9 * Self.day)
+        try server.simulation.requestDelete("user=1")
+        try server.start(rules: Self.rules)
+        for days: Int64 in [0, 2, 1] { server.work(days: days) }
+        #expect(try server.rows() == ["a 1 user=[REDACTED] masked"])
+    }
+
+    @Test func `after a restart no examined segment is read again`() async throws {
+        let server = try Server(rules: Self.rules)
+        try await server.push([Entry(time: 1, line: "user=1")])
+        server.work(days: 9)
+        try server.simulation.kill()
+        try server.start(rules: Self.rules)
+        server.work(days: 0)
+        let store = server.simulation.store
+        #expect(store.erasure.segments(tenant: "t", in: .all).map(store.cache.isOpen) == [false])
+    }
+}

@@ -1,0 +1,163 @@
+"""Redaction requests and ingest rules with `after`, on running servers."""
+import base64
+import json
+import re
+from urllib.parse import urlencode
+
+from client import DAY, LOKI, SIGYN
+from erasure.search import files_below
+from erasure.test_copies import IN_LINE as SECRET
+from erasure.test_copies import StoreTest
+from node import Node
+from server_process import Response
+
+SHOP = {"app": "shop"}
+SELECTOR = '{app="shop"}'
+DROP_DEBUG = {"name": "debug", "action": "drop", "after": "3d", "selector": SELECTOR + ' | detected_level="debug"'}
+MASK_USERS = {"name": "users", "action": "redact", "after": "3d", "expression": r"user=(\w+)"}
+
+
+def stored(node: Node) -> list[str]:
+    return sorted(node.lines(SELECTOR, since="6d"))
+
+
+def redact(node: Node, route: str = "redact", **parameters: str) -> Response:
+    form = urlencode({"selector": SELECTOR, "start": "0", "end": "9000000000"} | parameters)
+    return node.send("POST", SIGYN + route, form.encode(), {"Content-Type": "application/x-www-form-urlencoded"})
+
+
+class RedactionTest(StoreTest):
+    def await_processed(self, *nodes: Node) -> None:
+        self.until(lambda: {request["status"] for node in nodes for request in node.get(LOKI + "delete")} == {"processed"})
+
+    def check_text_is_masked(self, *nodes: Node) -> None:
+        entries = [(self.past, SHOP, f"error login {SECRET} failed", {}), (self.past, SHOP, "error login [REDACTED] failed", {}),
+                   (self.past, SHOP, "header", {"token": SECRET}), (self.past + 1, SHOP, "kept", {})]
+        expected = ["error login [REDACTED] failed"] * 2 + ["header", "kept"]
+        for node in nodes:
+            node.push(entries).checked("push")
+            node.flush()
+            self.assertEqual(len(stored(node)), 4)
+        self.assertNotEqual(self.places(SECRET), [])
+        self.assertEqual(json.loads(redact(nodes[0], "redact/preview", text=SECRET).checked("preview"))["maskedLines"], 2)
+        redact(nodes[0], text=SECRET).checked("redact")
+        self.await_processed(*nodes)
+        for node in nodes:
+            node.push([*entries, (self.past + 2, SHOP, f"late {SECRET}", {})]).checked("retry")
+            self.assertEqual(stored(node), [*expected, "late [REDACTED]"])
+        self.until(lambda: self.places(SECRET), equals=[])
+
+    def test_on_a_disk_the_request_forgets_the_text(self) -> None:
+        self.check_text_is_masked(self.node(**{"audit.enabled": "true"}))
+        records = re.findall(rb"redact v1 ((?:[\w+/]{4})+)", b"\n".join(files_below(self.directory).values()))
+        self.assertEqual({SECRET.encode() in base64.b64decode(record) for record in records}, {False})
+
+    def test_in_a_cluster(self) -> None:
+        self.check_text_is_masked(*(self.node(name, "a", cluster=True) for name in ("one", "two")))
+
+    def test_a_pending_request_hides_and_can_be_cancelled(self) -> None:
+        node = self.node(auth_enabled="true", **{"deletes.cancel_period": "1h"})
+        for tenant in "ab":
+            node.headers["X-Scope-OrgID"] = tenant
+            node.push([(self.past, SHOP, f"{tenant} {SECRET}")]).checked("push")
+        preview = json.loads(redact(node, "redact/preview", text=SECRET).checked("preview"))
+        self.assertEqual([example["line"] for example in preview["examples"]], ["b [REDACTED]"])
+        redact(node, selector=f'{SELECTOR} |= "{SECRET}"', text=SECRET).checked("redact")
+        (request,) = node.get(LOKI + "delete")
+        self.assertEqual((request["query"], stored(node)), ("redact " + SELECTOR, []))
+        self.assertEqual(node.lines(SELECTOR, {"X-Scope-OrgID": "a"}, since="3h"), [f"a {SECRET}"])
+        node.send("DELETE", LOKI + "delete", request_id=request["request_id"]).checked("cancel")
+        self.assertEqual(stored(node), [f"b {SECRET}"])
+
+    def test_labels_escapes_and_invalid_requests(self) -> None:
+        node = self.node()
+        lines = [r'{"p":"pass\"w@rd"}', "GET /?p=pass%22w%40rd"]
+        node.push([(self.past, SHOP | {"user": SECRET}, line) for line in lines]).checked("push")
+        self.assert_response(redact(node, text=SECRET), 400, "stream label `user`")
+        for wrong in {}, {"expression": "("}, {"text": "RED"}, {"text": "zz", "dry_run": "true"}, {"presets": "none"}:
+            self.assert_response(redact(node, **wrong), 400)
+        redact(node, text='pass"w@rd').checked("redact")
+        self.await_processed(node)
+        self.assertEqual(stored(node), ["GET /?p=[REDACTED]", '{"p":"[REDACTED]"}'])
+
+    def test_an_alert_that_ends_later_does_not_write_the_text_into_the_history(self) -> None:
+        node = self.node()
+        for user in SECRET, "erased", "other":
+            node.push_line(f"user={user}", app="shop").checked("push")
+        rule = {"alert": "Seen", "expr": f"sum by (user) (count_over_time({SELECTOR} | logfmt [1h]))", "keep_firing_for": "1h"}
+        node.send("POST", LOKI + "rules/test", {"name": "shop", "interval": "1s", "rules": [rule]}).checked("rule")
+
+        def history() -> list[str]:
+            return sorted(entry.labels["user"] for entry in node.entries('{__alert__="Seen", user!="[REDACTED]"}'))
+
+        self.until(history, equals=["erased", "other", SECRET])
+        redact(node, text=SECRET).checked("redact")
+        node.send("POST", LOKI + "delete", query='{__alert__="Seen"} | user="erased"', start=1000000000).checked("delete")
+        self.await_processed(node)
+        node.send("DELETE", LOKI + "rules/test/shop").checked("the removal")
+        self.until(history, equals=["other", "other"])
+
+    def test_a_refusal_with_filter_only_names_the_mode(self) -> None:
+        node = self.node(**{"limits.deletion_mode": "filter-only"})
+        self.assert_response(redact(node, text=SECRET), 403, "filter-and-delete")
+        responses = [node.send("POST", LOKI + "delete", query=SELECTOR, start=1000000000) for _ in range(101)]
+        self.assert_response(responses[-1], 400, "filter-and-delete")
+
+
+class AgeRulesTest(StoreTest):
+    def overrides(self, name: str, *rules: object, **limits: object) -> dict[str, str]:
+        path = self.write(name + ".json", {"overrides": {"fake": {"ingest_rules": rules, **limits}}})
+        return {"limits.per_tenant_override_config": path, "limits.per_tenant_override_period": "100ms"}
+
+    def push_lines(self, node: Node) -> None:
+        old = [(self.past - 4 * DAY, SHOP, line) for line in ("level=debug old", f"user={SECRET}", "user=bob")]
+        node.push([*old, (self.past, SHOP, "level=debug user=new")]).checked("push")
+
+    def check_rules_wait(self, node: Node) -> None:
+        self.until(lambda: node.get(SIGYN + "ingest_rules/by_age")["ages"])
+        shown = self.run_program("logq", "usage", "age-rules", "--addr", node.url, status=0).stdout
+        self.assertIn("debug, users (after 3d, waiting): 1 line to remove, 2 lines to mask", shown)
+        self.assertIn("level=debug old", shown)
+
+    def check_rules_apply(self, node: Node) -> None:
+        expected = ["level=debug user=new", "user=[REDACTED]", "user=[REDACTED]"]
+        self.until(lambda: stored(node), equals=expected)
+        self.push_lines(node)
+        self.assertEqual(stored(node), expected)
+
+    def test_new_rules_wait_until_they_are_confirmed(self) -> None:
+        settings = self.overrides("rules") | {"retention.grace_period": "24h"}
+        node = self.node(**settings)
+        self.push_lines(node)
+        node.flush()
+        self.overrides("rules", DROP_DEBUG, MASK_USERS)
+        self.until(lambda: "removed_lines=1" in node.log.read_text())
+        self.check_rules_wait(node)
+
+        def retention(command: str) -> str:
+            variables = self.variables(None, False, **settings)
+            return self.run_program("sigyn", "retention", command, "--config", node.config_file, **variables).stdout
+
+        self.assertIn("of tenant fake are waiting", retention("status"))
+        self.until(lambda: "confirmed" in retention("confirm"))
+        self.check_rules_apply(node)
+        self.until(lambda: self.places(SECRET), equals=[])
+
+    def test_rules_wait_until_all_nodes_have_them(self) -> None:
+        one = self.node("one", "a", cluster=True, **self.overrides("one"))
+        two = self.node("two", "a", cluster=True, **self.overrides("two", DROP_DEBUG, MASK_USERS))
+        self.push_lines(two)
+        two.flush()
+        self.check_rules_wait(two)
+        self.overrides("one", DROP_DEBUG, MASK_USERS)
+        for node in one, two:
+            self.check_rules_apply(node)
+
+    def test_check_reports_mistakes(self) -> None:
+        def check(*rules: object, **limits: object) -> str:
+            return self.shell("sigyn check", status=None, **self.variables(None, False, **self.overrides("rules", *rules, **limits)))
+
+        for age in None, "0s", "3":
+            self.assertIn("after must be a positive duration", check(DROP_DEBUG | {"after": age}))
+        for selector, text in ('{detected_level="error"}', "`action: drop` and `after`"), ('{a="b", a="c"}', "never matches"):
+            self.assertIn(text, check(retention_stream=[{"selector": selector, "period": "365d"}]))

@@ -104,6 +104,16 @@ class AccessTest(SharingTest):
         self.assert_response(shop.send("DELETE", LOKI + "delete", request_id=own), 204)
         self.assertEqual(self.admin.lines(), ["of shop"])
 
+    def test_redactions_are_limited_to_the_streams(self):
+        self.start(shop=SHOP)
+        shop, request = User(self.server, "shop"), {"text": "of", "start": 0, "end": time.time_ns()}
+        self.assert_response(shop.send("POST", SIGYN + "redact", selector='{app="auth"}', **request), 403)
+        self.assert_response(shop.send("POST", SIGYN + "redact/preview", selector=EVERYTHING, **request), 200, '"maskedLines":1,')
+        self.assert_response(shop.send("POST", SIGYN + "redact", selector=EVERYTHING, **request), 200)
+        self.assertEqual(self.admin.lines(), ["of auth"])
+        self.admin.send("POST", SIGYN + "redact", selector='{app="auth"}', **request).checked("the redaction")
+        self.assertEqual(len(shop.get(LOKI + "delete")), 1)
+
     def test_rules_and_silences_reach_no_other_streams(self):
         self.start(shop=SHOP | {"max_query_lookback": "2h"})
         shop, own = User(self.server, "shop"), 'count_over_time({app="shop"}[1h])'

@@ -35,7 +35,7 @@ import Testing
     @Test func `every query route has the tenant's deadline`() async throws {
         let harness = try RouteHarness("limits: {query_timeout: 1ns}")
         for route in RouteTable.all where route.work == .query {
-            #expect(await harness.get(Self.target(route)).status == 504, "\(route.path)")
+            #expect(await harness.send(route.methods[0], Self.target(route)).status == 504, "\(route.path)")
         }
     }
 

@@ -44,7 +44,8 @@ public struct LogBatch: Sendable {
     public var lineCodes: [UInt32] = []
     /// For each of those numbers the row that has the line.
     public var lineRows: [UInt32] = []
-    /// Where a query adds up a value of each line: it, by row, as rows of one number may differ in it. NaN: the line says it. Empty: all lines do.
+    /// The values that a query aggregates: one for each row, for each measure in turn.
+    /// NaN, or an empty array, means that the value must be parsed from the line.
     public var lineValues: [Double] = []
     /// Where a query groups by labels with many values: those values, as rows of one number may differ in them too.
     public var keyColumns: [KeyColumn] = []

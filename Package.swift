@@ -51,28 +51,13 @@ func tests(_ name: String, uses: [String], exclude: [String] = []) -> Target {
 }
 
 func testLibrary(_ name: String, uses: [String]) -> Target {
-    .target(name: name, dependencies: dependencies(uses), path: "Tests/\(name)", swiftSettings: house)
+    .target(name: name, dependencies: dependencies(uses), swiftSettings: house)
 }
 
-// ARCHITECTURE.md describes the modules. Each imports only what it lists here, and LayeringTests has the rules for these lists.
-let package = Package(
-    name: "sigyn",
-    platforms: [.macOS(.v15)],
-    products: [
-        .executable(name: "sigyn", targets: ["sigyn"]),
-        .executable(name: "logq", targets: ["logq"]),
-        .executable(name: "logship", targets: ["logship"]),
-        .library(name: "SigynLogging", targets: ["SigynLogging"]),
-    ],
-    dependencies: [
-        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
-        .package(url: "https://github.com/apple/swift-http-types", from: "1.8.0"),
-        .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-        .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
-        .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
-        .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
-    ],
-    targets: [
+// ARCHITECTURE.md describes the modules. Each imports only what it lists here, and LayeringTests
+// has the rules for these lists.
+let folders: KeyValuePairs<String, [Target]> = [
+    "Sources/Programs": [
         .target(name: "Programs", dependencies: ["sigyn", "logq", "logship"]),
         program(
             "sigyn", .cold,
@@ -90,11 +75,23 @@ let package = Package(
             "LogqLines", .warm,
             uses: ["APIClient", "LineReading", "LogAnalysis", "LogEngine", "LogModel", "LogParsing", "LogQL", "LokiAPI"]),
         program("logship", .cold, uses: ["ArgumentParser", "BuildInfo", "Delivery", "LogModel", "LogParsing", "LogShipping", "ShipSetup"]),
-
-        // Applications depend on it, so it must stay `.warm`, which has no unsafe flags, and use none of our modules.
-        module("SigynLogging", .warm, uses: ["Logging", "ServiceLifecycle"], exclude: ["README.md"]),
-
-        // The server.
+        module("LokiImport", .warm, uses: ["APIClient", "Delivery", "LogModel", "LokiAPI", "Rules", "ServerSupport"]),
+    ],
+    "Sources/Agent": [
+        module(
+            "ShipSetup", .cold,
+            uses: ["AWS", "AlloySyntax", "Delivery", "HTTPTransport", "LogModel", "LogParsing", "LogShipping", "YAMLInput", "Yams"]),
+        module("AlloySyntax", .cold, uses: ["LogModel"]),
+        module(
+            "LogShipping", .warm,
+            uses: [
+                "AWS", "CMaxMind", "CShims", "Delivery", "GoTemplate", "HTTPTransport", "LineReading", "LineRules", "LineStages",
+                "LogModel", "LogParsing", "LogQL", "LokiAPI", "ObjectStores", "Settings", "YAMLInput", "Yams",
+            ]),
+        module("LogParsing", .warm, uses: ["CShims", "LineReading", "LogModel"]),
+        .target(name: "CMaxMind", cSettings: [.define("_GNU_SOURCE")], linkerSettings: [.linkedLibrary("maxminddb")]),
+    ],
+    "Sources/Server": [
         module(
             "SigynServer", .warm,
             uses: [
@@ -144,23 +141,13 @@ let package = Package(
                 "ServerSupport",
             ]),
         module("GRPCWire", .warm, uses: ["CNghttp2", "LogModel", "LokiAPI"]),
-        module("LokiImport", .warm, uses: ["APIClient", "Delivery", "LogModel", "LokiAPI", "Rules", "ServerSupport"]),
         module("ServerSupport", .warm, uses: ["CShims", "Delivery", "LogModel", "Logging", "LokiAPI"]),
-
-        // The agent.
-        module(
-            "ShipSetup", .cold,
-            uses: ["AWS", "AlloySyntax", "Delivery", "HTTPTransport", "LogModel", "LogParsing", "LogShipping", "YAMLInput", "Yams"]),
-        module("AlloySyntax", .cold, uses: ["LogModel"]),
-        module(
-            "LogShipping", .warm,
-            uses: [
-                "AWS", "CMaxMind", "CShims", "Delivery", "GoTemplate", "HTTPTransport", "LineReading", "LineRules", "LineStages",
-                "LogModel", "LogParsing", "LogQL", "LokiAPI", "ObjectStores", "Settings", "YAMLInput", "Yams",
-            ]),
-        module("LogParsing", .warm, uses: ["CShims", "LineReading", "LogModel"]),
-
-        // Queries.
+        // Embeds the web UI's files.
+        .target(name: "WebPage", exclude: ["page"]),
+        .target(name: "CJOSE", linkerSettings: ["cjose", "crypto"].map { .linkedLibrary($0) }),
+        .target(name: "CNghttp2", linkerSettings: [.linkedLibrary("nghttp2")]),
+    ],
+    "Sources/Queries": [
         module("IngestRules", .warm, uses: ["LineRules", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI"]),
         module("Rules", .warm, uses: ["GoTemplate", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "YAMLInput", "Yams"]),
         module("LogAnalysis", .hot, uses: ["ChangeStatistics", "LineReading", "LineStages", "LogEngine", "LogModel", "LogQL", "LogScan"]),
@@ -173,8 +160,9 @@ let package = Package(
         module("PlainSearch", .cold, uses: ["LogModel", "LogQL"]),
         module("LogQL", .warm, uses: ["LogModel"]),
         module("GoTemplate", .warm, uses: ["LogModel"], exclude: ["README.md"]),
-
-        // Storage.
+        .target(name: "CRedaction"),
+    ],
+    "Sources/Storage": [
         module(
             "StoreTools", .cold,
             uses: [
@@ -201,8 +189,9 @@ let package = Package(
         module("SharedCatalog", .warm, uses: ["AWS", "CShims", "LogCatalog", "LogModel", "ObjectStores"]),
         module("LogCatalog", .warm, uses: ["CSQLite", "CShims", "LogModel"]),
         module("ObjectStores", .warm, uses: ["AWS", "CShims", "Delivery", "HTTPTransport", "LogModel"]),
-
-        // Shared by all programs.
+        .target(name: "CSQLite", linkerSettings: [.linkedLibrary("sqlite3")]),
+    ],
+    "Sources/Shared": [
         module("APIClient", .warm, uses: ["APIParameters", "CShims", "Delivery", "HTTPTransport", "LogModel", "LokiAPI"]),
         module("APIParameters", .warm, uses: ["LogModel", "LokiAPI"]),
         module("LokiAPI", .hot, uses: ["CShims", "LineReading", "LogModel"]),
@@ -214,50 +203,25 @@ let package = Package(
         module("YAMLInput", .cold, uses: ["LogModel", "Yams"]),
         module("LogModel", .hot, uses: ["CShims"]),
         .target(name: "BuildInfo", swiftSettings: house, plugins: ["CommitPlugin"]),
-        .plugin(name: "CommitPlugin", capability: .buildTool()),
-
-        // C: the web UI's files by #embed; libraries that only logship or only the server links; those of all programs.
-        .target(name: "WebPage", exclude: ["page"]),
-        .target(name: "CMaxMind", cSettings: [.define("_GNU_SOURCE")], linkerSettings: [.linkedLibrary("maxminddb")]),
-        .target(name: "CJOSE", linkerSettings: ["cjose", "crypto"].map { .linkedLibrary($0) }),
-        .target(name: "CNghttp2", linkerSettings: [.linkedLibrary("nghttp2")]),
-        .target(name: "CRedaction"),
-        .target(name: "CSQLite", linkerSettings: [.linkedLibrary("sqlite3")]),
         .target(
             name: "CShims",
             cSettings: [.define("_GNU_SOURCE")],
             linkerSettings: ["zstd", "lz4", "snappy", "z", "bz2", "lzma", "re2", "curl", "crypt", "crypto", "ssl"].map {
                 .linkedLibrary($0)
             }),
-
-        testLibrary("TestSupport", uses: ["AWS", "Delivery", "LogCatalog", "LogModel", "ObjectStores", "SharedCatalog"]),
-        testLibrary(
-            "FuzzTargets",
-            uses: [
-                "APIClient", "APIParameters", "AWS", "AlloySyntax", "CShims", "GRPCWire", "GoTemplate", "LineReading", "LineStages",
-                "LogAnalysis", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogScan", "LogSegments",
-                "LogSnapshots", "LogStorage", "LokiAPI", "Rules", "TestSupport",
-            ]),
-        tests("AWSTests", uses: ["AWS", "Delivery", "HTTPTransport", "LogModel", "TestSupport"]),
-        tests("DeliveryTests", uses: ["Delivery", "LogModel", "TestSupport"]),
+    ],
+    "Sources/Standalone": [
+        // Applications depend on it, so it must stay `.warm`, which has no unsafe flags, and use none of our modules.
+        module("SigynLogging", .warm, uses: ["Logging", "ServiceLifecycle"], exclude: ["README.md"])
+    ],
+    "Tests/Programs": [
         tests(
             "EndToEndTests",
             uses: ["APIClient", "LogCatalog", "LogModel", "Logging", "LokiAPI", "ServiceLifecycle", "SigynLogging", "TestSupport"],
-            exclude: ["Fixtures"]),
-        tests("FuzzTests", uses: ["FuzzTargets", "LogColumns", "LogModel", "LokiAPI", "TestSupport"]),
-        tests("GoTemplateTests", uses: ["GoTemplate", "LogModel", "TestSupport"]),
-        tests("LineRulesTests", uses: ["LineRules", "LogModel", "TestSupport"]),
-        tests("LogCatalogTests", uses: ["LogCatalog", "LogModel", "ObjectStores", "TestSupport"], exclude: ["Fixtures"]),
-        tests(
-            "LogEngineTests",
-            uses: [
-                "GoTemplate", "LineStages", "LogAnalysis", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogQL", "LogScan",
-                "LogSegments", "LogSnapshots", "LogStorage", "ObjectStores", "TestSupport",
-            ],
-            exclude: ["Scripts"]),
-        tests("LogModelTests", uses: ["CShims", "LogModel", "TestSupport"]),
+            exclude: ["Fixtures"])
+    ],
+    "Tests/Agent": [
         tests("LogParsingTests", uses: ["LogModel", "LogParsing", "TestSupport"]),
-        tests("LogQLTests", uses: ["LogModel", "LogQL", "TestSupport"]),
         tests(
             "LogShippingTests",
             uses: [
@@ -265,22 +229,8 @@ let package = Package(
                 "TestSupport",
             ],
             exclude: ["Fixtures"]),
-        tests(
-            "LogStorageTests",
-            uses: [
-                "CShims", "LogCatalog", "LogColumns", "LogHead", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogSnapshots",
-                "LogStorage", "LogWAL", "ObjectStores", "StoreTools", "TestSupport",
-            ],
-            exclude: ["Fixtures"]),
-        tests(
-            "LokiAPITests",
-            uses: ["APIClient", "APIParameters", "CShims", "Delivery", "LineReading", "LogModel", "LokiAPI", "TestSupport"],
-            exclude: ["Fixtures"]),
-        tests("ObjectStoresTests", uses: ["AWS", "Delivery", "LogModel", "ObjectStores", "TestSupport"]),
-        tests("RulesTests", uses: ["LogEngine", "LogModel", "LogQL", "LokiAPI", "Rules", "TestSupport"]),
-        tests("SettingsTests", uses: ["LogModel", "Settings", "TestSupport", "YAMLInput"]),
-        tests("SharedCatalogTests", uses: ["AWS", "LogCatalog", "LogModel", "ObjectStores", "SharedCatalog", "TestSupport"]),
-        tests("SigynLoggingTests", uses: ["Logging", "ServiceLifecycle", "SigynLogging"]),
+    ],
+    "Tests/Server": [
         tests(
             "SigynServerTests",
             uses: [
@@ -296,8 +246,86 @@ let package = Package(
                 "LogScan", "LogSegments", "LogSnapshots", "LogStorage", "LogWAL", "Logging", "LokiAPI", "ObjectStores", "PlainSearch",
                 "Ruler", "Rules", "ServerConfig", "SharedCatalog", "SigynServer", "StoreTools", "TenantData", "TestSupport",
             ]),
-        tests("TidyTests", uses: ["TestSupport"]),
+    ],
+    "Tests/Queries": [
+        tests("GoTemplateTests", uses: ["GoTemplate", "LogModel", "TestSupport"]),
+        tests("LineRulesTests", uses: ["LineRules", "LogModel", "TestSupport"]),
+        tests(
+            "LogEngineTests",
+            uses: [
+                "GoTemplate", "LineStages", "LogAnalysis", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogQL", "LogScan",
+                "LogSegments", "LogSnapshots", "LogStorage", "ObjectStores", "TestSupport",
+            ],
+            exclude: ["Scripts"]),
+        tests("LogQLTests", uses: ["LogModel", "LogQL", "TestSupport"]),
+        tests("RulesTests", uses: ["LogEngine", "LogModel", "LogQL", "LokiAPI", "Rules", "TestSupport"]),
+    ],
+    "Tests/Storage": [
+        tests("LogCatalogTests", uses: ["LogCatalog", "LogModel", "ObjectStores", "TestSupport"], exclude: ["Fixtures"]),
+        tests(
+            "LogStorageTests",
+            uses: [
+                "CShims", "LogCatalog", "LogColumns", "LogHead", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogSnapshots",
+                "LogStorage", "LogWAL", "ObjectStores", "StoreTools", "TestSupport",
+            ],
+            exclude: ["Fixtures"]),
+        tests("ObjectStoresTests", uses: ["AWS", "Delivery", "LogModel", "ObjectStores", "TestSupport"]),
+        tests("SharedCatalogTests", uses: ["AWS", "LogCatalog", "LogModel", "ObjectStores", "SharedCatalog", "TestSupport"]),
+    ],
+    "Tests/Shared": [
+        tests("AWSTests", uses: ["AWS", "Delivery", "HTTPTransport", "LogModel", "TestSupport"]),
+        tests("DeliveryTests", uses: ["Delivery", "LogModel", "TestSupport"]),
+        tests("LogModelTests", uses: ["CShims", "LogModel", "TestSupport"]),
+        tests(
+            "LokiAPITests",
+            uses: ["APIClient", "APIParameters", "CShims", "Delivery", "LineReading", "LogModel", "LokiAPI", "TestSupport"],
+            exclude: ["Fixtures"]),
+        tests("SettingsTests", uses: ["LogModel", "Settings", "TestSupport", "YAMLInput"]),
         tests("YAMLInputTests", uses: ["LogModel", "YAMLInput", "Yams"]),
     ],
+    "Tests/Standalone": [
+        tests("SigynLoggingTests", uses: ["Logging", "ServiceLifecycle", "SigynLogging"])
+    ],
+    "Tests/AllLayers": [
+        testLibrary("TestSupport", uses: ["AWS", "Delivery", "LogCatalog", "LogModel", "ObjectStores", "SharedCatalog"]),
+        testLibrary(
+            "FuzzTargets",
+            uses: [
+                "APIClient", "APIParameters", "AWS", "AlloySyntax", "CShims", "GRPCWire", "GoTemplate", "LineReading", "LineStages",
+                "LogAnalysis", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogScan", "LogSegments",
+                "LogSnapshots", "LogStorage", "LokiAPI", "Rules", "TestSupport",
+            ]),
+        tests("FuzzTests", uses: ["FuzzTargets", "LogColumns", "LogModel", "LokiAPI", "TestSupport"]),
+        tests("TidyTests", uses: ["TestSupport"]),
+    ],
+    "Plugins": [
+        .plugin(name: "CommitPlugin", capability: .buildTool())
+    ],
+]
+
+for (folder, targets) in folders {
+    for target in targets {
+        target.path = "\(folder)/\(target.name)"
+    }
+}
+
+let package = Package(
+    name: "sigyn",
+    platforms: [.macOS(.v15)],
+    products: [
+        .executable(name: "sigyn", targets: ["sigyn"]),
+        .executable(name: "logq", targets: ["logq"]),
+        .executable(name: "logship", targets: ["logship"]),
+        .library(name: "SigynLogging", targets: ["SigynLogging"]),
+    ],
+    dependencies: [
+        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
+        .package(url: "https://github.com/apple/swift-http-types", from: "1.8.0"),
+        .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
+        .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
+        .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
+        .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
+    ],
+    targets: folders.flatMap(\.value),
     cxxLanguageStandard: .cxx17
 )

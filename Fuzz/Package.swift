@@ -13,17 +13,18 @@ let house: [SwiftSetting] = [
 ]
 
 let cTargets: [Target] = [
-    .target(name: "CNghttp2", path: "Libraries/CNghttp2", linkerSettings: [.linkedLibrary("nghttp2")]),
-    .target(name: "CSQLite", path: "Libraries/CSQLite", linkerSettings: [.linkedLibrary("sqlite3")]),
+    .target(name: "CNghttp2", path: "Libraries/Server/CNghttp2", linkerSettings: [.linkedLibrary("nghttp2")]),
+    .target(name: "CSQLite", path: "Libraries/Storage/CSQLite", linkerSettings: [.linkedLibrary("sqlite3")]),
     .target(
-        name: "CShims", path: "Libraries/CShims", exclude: ["README.md"],
+        name: "CShims", path: "Libraries/Shared/CShims", exclude: ["README.md"],
         cSettings: [.define("_GNU_SOURCE")],
         linkerSettings: ["zstd", "lz4", "snappy", "z", "bz2", "lzma", "re2", "curl", "crypt", "crypto", "ssl"].map { .linkedLibrary($0) }),
 ]
 
 /// Returns the directory of one of our modules. TestSupport has links to the files that targets use; the whole module needs Swift Testing.
 func path(of module: String) -> String? {
-    [module, "Sources/\(module)", "Libraries/\(module)"].first {
+    let libraries = ["Agent", "Server", "Queries", "Storage", "Shared"].map { "Libraries/\($0)/\(module)" }
+    return ([module, "Sources/\(module)"] + libraries).first {
         FileManager.default.fileExists(atPath: "\(Context.packageDirectory)/\($0)")
     }
 }

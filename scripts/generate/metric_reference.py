@@ -3,7 +3,7 @@
 import re
 from pathlib import Path
 
-AGENT_MODULES = ("LogShipping", "ShipSetup", "logship")
+AGENT_MODULES = ("Agent/LogShipping", "Agent/ShipSetup", "Programs/logship")
 SERVER_MODULES = ("SigynServer", "TenantData", "Ruler", "PeerClient", "WorkScheduling", "ServerConfig", "HTTPServer", "ServerSupport")
 PAGE = """# Metrics
 
@@ -66,5 +66,5 @@ def agent(directories: list[Path]) -> str:
 
 
 def page(sources: Path) -> str:
-    modules = [sources / name for name in SERVER_MODULES]
+    modules = [sources / "Server" / name for name in SERVER_MODULES]
     return PAGE.format(server=server(source(*modules)), agent=agent([sources / name for name in AGENT_MODULES]))

@@ -1,1 +1,1 @@
-../../../Tests/TestSupport/MemoryCatalog.swift
+../../../Tests/AllLayers/TestSupport/MemoryCatalog.swift

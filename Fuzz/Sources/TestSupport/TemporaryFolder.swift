@@ -1,1 +1,1 @@
-../../../Tests/TestSupport/TemporaryFolder.swift
+../../../Tests/AllLayers/TestSupport/TemporaryFolder.swift

@@ -287,16 +287,16 @@ static const struct {
 #embed "page/usage/usage.js" suffix(, 0)
     }},
     {"alb.json", (const unsigned char[]){
-#embed "../../dashboards/alb.json" suffix(, 0)
+#embed "../../../dashboards/alb.json" suffix(, 0)
     }},
     {"cloudfront.json", (const unsigned char[]){
-#embed "../../dashboards/cloudfront.json" suffix(, 0)
+#embed "../../../dashboards/cloudfront.json" suffix(, 0)
     }},
     {"errors.json", (const unsigned char[]){
-#embed "../../dashboards/errors.json" suffix(, 0)
+#embed "../../../dashboards/errors.json" suffix(, 0)
     }},
     {"logs.json", (const unsigned char[]){
-#embed "../../dashboards/logs.json" suffix(, 0)
+#embed "../../../dashboards/logs.json" suffix(, 0)
     }},
 };
 

@@ -2,7 +2,7 @@ import LogModel
 
 /// Times as people type them: `now-1h`, `yesterday 23:30 to 00:30`, `Dec 25, 2026 @ 09:00`.
 ///
-/// The web UI has the same grammar in timeinput.js; both are tested with Tests/LokiAPITests/Fixtures/time-expressions.json.
+/// The web UI has the same grammar in timeinput.js; both are tested with Tests/Shared/LokiAPITests/Fixtures/time-expressions.json.
 public struct TimeExpression {
     private static let day = 86_400 * Timestamp.nanosecondsPerSecond
     private static let months = [

@@ -7,7 +7,7 @@ import Testing
 @testable import LogShipping
 
 @Suite struct DetectionTests {
-    static let fixtures = "\(Repository.root)/Tests/LogShippingTests/Fixtures/applications"
+    static let fixtures = "\(Repository.root)/Tests/Agent/LogShippingTests/Fixtures/applications"
     static let traceID = "4bf92f3577b34da6a3ce929d0e0e4736"
     /// 2026-12-28T23:35:00Z: the fixtures were written in the 40 minutes after it.
     static let start: Timestamp = 1_798_500_900 * .nanosecondsPerSecond

@@ -13,7 +13,7 @@ import Testing
     private func config(_ more: String = "") throws -> String {
         mkdir("\(folder.path)/journal", 0o700)
         let unpack = try ChildProcess(
-            "/bin/gzip", ["-dc", "\(Repository.root)/Tests/LogShippingTests/Fixtures/web.journal.gz"],
+            "/bin/gzip", ["-dc", "\(Repository.root)/Tests/Agent/LogShippingTests/Fixtures/web.journal.gz"],
             output: "\(folder.path)/journal/web.journal",
             error: "/dev/null")
         #expect(unpack.wait() == .status(0))

@@ -7,7 +7,7 @@ import Testing
 @testable import ShipSetup
 
 @Suite struct MaxMindDatabaseTests {
-    let bytes = bytesOfFile("\(Repository.root)/Tests/LogShippingTests/Fixtures/composed.mmdb") ?? []
+    let bytes = bytesOfFile("\(Repository.root)/Tests/Agent/LogShippingTests/Fixtures/composed.mmdb") ?? []
     let folder = TemporaryFolder()
     var path: String { "\(folder.path)/city.mmdb" }
 

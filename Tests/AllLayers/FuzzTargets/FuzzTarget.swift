@@ -1,5 +1,5 @@
 /// Something that is fuzzed: a plain function over bytes, called by libFuzzer (Fuzz/Sources/fuzz) and, with the committed
-/// corpus, by `make test` (Tests/FuzzTests).
+/// corpus, by `make test` (Tests/AllLayers/FuzzTests).
 ///
 /// To add one: a file with an extension of this type, an element of ``all``, and a folder of inputs below Fuzz/Corpus.
 public struct FuzzTarget: Sendable, CustomStringConvertible {

@@ -2,14 +2,14 @@ import Glibc
 
 /// The checkout these tests were compiled from.
 public enum Repository {
-    /// Its root: two folders above this file.
+    /// Its root: three folders above this file.
     public static let root: String = {
         var file = #filePath
         if let resolved = realpath(file, nil) {
             file = String(cString: resolved)
             free(resolved)
         }
-        return file.split(separator: "/").dropLast(3).reduce("") { "\($0)/\($1)" }
+        return file.split(separator: "/").dropLast(4).reduce("") { "\($0)/\($1)" }
     }()
 
     public static func text(_ path: String) -> String? {

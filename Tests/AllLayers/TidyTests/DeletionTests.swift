@@ -8,7 +8,8 @@ import Testing
             let code = (Repository.text(file) ?? "").split(separator: "\n").filter { !$0.drop { $0 == " " }.hasPrefix("//") }
             return code.contains { line in words.contains { line.contains($0) } }
         }
-        return Set(files.map { String($0.dropFirst("Sources/".count).dropLast(".swift".count)) })
+        let pathsInLayers = files.map { $0.split(separator: "/", maxSplits: 2)[2] }
+        return Set(pathsInLayers.map { String($0.dropLast(".swift".count)) })
     }
 
     @Test func `only listed files hold a store that can delete`() {

@@ -19,7 +19,7 @@ import Testing
     @Test func `every file of format constants is named in docs/format`() {
         let documents = Repository.files(below: "docs/format", endingIn: ".md").compactMap { Repository.text($0) }.joined()
         let formats = ["ObjectStores", "LogColumns", "LogWAL", "LogCatalog"].flatMap {
-            Repository.files(below: "Sources/\($0)", endingIn: "Format.swift")
+            Repository.files(below: "Sources/Storage/\($0)", endingIn: "Format.swift")
         }
         .map { String($0.split(separator: "/").last!) }
         #expect(!formats.isEmpty)
@@ -27,7 +27,7 @@ import Testing
     }
 
     @Test func `every setting stands in config/sigyn.yaml, and nothing else`() throws {
-        let table = Repository.files(below: "Sources/ServerConfig", endingIn: ".swift").compactMap { Repository.text($0) }.joined()
+        let table = Repository.files(below: "Sources/Server/ServerConfig", endingIn: ".swift").compactMap { Repository.text($0) }.joined()
         let settings = Set(
             table.split(separator: "Setting(", omittingEmptySubsequences: false).dropFirst().compactMap { part -> String? in
                 guard let key = part.firstRange(of: "key: \"") else { return nil }

@@ -13,6 +13,17 @@ import Testing
         "FoundationEssentials": ["sigyn", "LokiImport"],
     ]
 
+    /// The folders of Sources, each with its level in the diagram of ARCHITECTURE.md.
+    private static let levels = [
+        "Programs": 4, "Agent": 3, "Server": 3, "Queries": 2, "Storage": 1, "Shared": 0,
+        "Standalone": 0,
+    ]
+
+    /// Returns nil for a module of another package.
+    private static func layer(of module: String) -> String? {
+        levels.keys.first { Repository.exists("Sources/\($0)/\(module)") }
+    }
+
     private static func dependencies(of module: String) -> Set<String> {
         var found = modules[module] ?? []
         while true {
@@ -22,14 +33,39 @@ import Testing
         }
     }
 
+    @Test func `the folders of Sources and Tests are the layers`() {
+        func folders(of root: String) -> Set<String> {
+            let files = Repository.files(below: root, endingIn: "")
+            return Set(files.map { String($0.split(separator: "/")[1]) })
+        }
+        #expect(folders(of: "Sources") == Set(Self.levels.keys))
+        #expect(folders(of: "Tests").symmetricDifference(Self.levels.keys) == ["AllLayers"])
+    }
+
+    @Test(arguments: modules.keys.sorted())
+    func `a module uses only its own layer and lower ones`(module: String) throws {
+        let layer = try #require(Self.layer(of: module))
+        let level = try #require(Self.levels[layer])
+        let lowerLayers = Self.levels.filter { $0.value < level }.keys
+        let usedLayers = Set(Self.dependencies(of: module).compactMap(Self.layer))
+        #expect(usedLayers.subtracting(lowerLayers).subtracting([layer]) == [])
+    }
+
+    @Test func `queries see storage only through LogScan`() {
+        let queries = Self.modules.keys.filter { Self.layer(of: $0) == "Queries" }
+        let used = Set(queries.flatMap(Self.dependencies))
+        #expect(used.filter { Self.layer(of: $0) == "Storage" } == ["LogScan"])
+    }
+
     @Test func `every directory of Swift sources is a module of the manifest`() {
-        let directories = Set(Repository.files(below: "Sources", endingIn: ".swift").map { String($0.split(separator: "/")[1]) })
+        let directories = Set(Repository.files(below: "Sources", endingIn: ".swift").map { String($0.split(separator: "/")[2]) })
         #expect(directories.symmetricDifference(Self.modules.keys) == ["BuildInfo", "Programs"])
     }
 
     @Test(arguments: modules.keys.sorted())
-    func `a module imports exactly what the manifest lists`(module: String) {
-        let files = Repository.files(below: "Sources/\(module)", endingIn: ".swift")
+    func `a module imports exactly what the manifest lists`(module: String) throws {
+        let layer = try #require(Self.layer(of: module))
+        let files = Repository.files(below: "Sources/\(layer)/\(module)", endingIn: ".swift")
         let imports = Set(files.flatMap { SwiftText.imports(Repository.text($0) ?? "") })
         let listed = imports.subtracting(Self.system).filter { Self.toolchainUsers[$0]?.contains(module) != true }
         #expect(listed == Self.modules[module])
@@ -38,14 +74,13 @@ import Testing
     @Test(arguments: [
         ("logq", ["CSQLite", "AWS", "ObjectStores", "LogStorage", "NIOCore"]),
         ("logship", ["CSQLite", "LogEngine", "LogScan", "NIOCore"]),
-        ("LogAnalysis", ["LogColumns", "LogCatalog", "ObjectStores", "LokiAPI"]),
-        ("LogEngine", ["ChangeStatistics", "LogColumns", "LogCatalog", "ObjectStores", "LokiAPI"]),
+        ("LogAnalysis", ["LokiAPI"]),
+        ("LogEngine", ["ChangeStatistics", "LokiAPI"]),
         ("LogColumns", ["LogCatalog", "ObjectStores"]),
         ("LogWAL", ["LogColumns", "LogScan"]),
-        ("StoreTools", ["LogQL", "LokiAPI", "Logging", "NIOCore"]),
+        ("StoreTools", ["LokiAPI", "Logging", "NIOCore"]),
         ("HTTPServer", ["LogScan", "LogQL", "ServerConfig"]),
         ("Ruler", ["LogSnapshots", "NIOCore"]),
-        ("SigynLogging", ["LogModel", "CShims"]),
     ])
     func `a module does not depend on these, even indirectly`(module: String, others: [String]) {
         #expect(!Self.dependencies(of: module).isEmpty)

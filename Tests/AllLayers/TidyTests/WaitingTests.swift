@@ -3,7 +3,7 @@ import Testing
 
 /// A sleep is too short on a busy machine and wasted on an idle one, and so is a short timeout. Tests wait with `eventually`.
 @Suite struct WaitingTests {
-    private static let exempt = ["Tests/TestSupport/Eventually.swift", "Tests/TidyTests/WaitingTests.swift"]
+    private static let exempt = ["Tests/AllLayers/TestSupport/Eventually.swift", "Tests/AllLayers/TidyTests/WaitingTests.swift"]
 
     /// Lines that sleep in real time, or that set a timeout below ten minutes. A simulation's sleeps take no time.
     private static func fixedWaits(in source: String) -> [String] {

@@ -62,14 +62,14 @@ import Testing
 
     /// Files as versions 1 to 3 wrote them: they must open for ever.
     @Test(arguments: [1, 2, 3]) func `a segment of an older version opens`(version: Int) throws {
-        let bytes = try Checkout.bytes("Tests/LogStorageTests/Fixtures/segment-v\(version).seg")
+        let bytes = try Checkout.bytes("Tests/Storage/LogStorageTests/Fixtures/segment-v\(version).seg")
         let (store, name) = try SegmentTests.put(bytes)
         let rows = try SegmentTests.rows(store, name)
         #expect(rows == Self.fixtureRows.sorted { ($0.labels, $0.time) < ($1.labels, $1.time) })
     }
 
     @Test func `a log file of version 1 opens`() throws {
-        let bytes = try Checkout.bytes("Tests/LogStorageTests/Fixtures/wal-v1.wal")
+        let bytes = try Checkout.bytes("Tests/Storage/LogStorageTests/Fixtures/wal-v1.wal")
         #expect(try WALReplay.header(bytes) == WALReplay.Header(number: 7, previous: 6, previousLength: 4096))
         let contents = WALReplay.read(bytes, file: "wal-v1.wal", limit: nil, isLast: true)
         #expect(contents.damage.isEmpty)

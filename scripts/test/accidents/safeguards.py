@@ -14,7 +14,7 @@ from .kinds import KINDS
 from .plan import Plan
 from .runner import DEFAULT_JOBS, Result, load_program, run_rounds
 
-SOURCE = Path(ROOT, "Sources", "LogModel", "Safeguard.swift")
+SOURCE = Path(ROOT, "Sources", "Shared", "LogModel", "Safeguard.swift")
 # After so many failures of other checks, the search for a failure of the data oracle ends.
 OTHER_FAILURES_MAX = 8
 

@@ -97,7 +97,7 @@ def find(root: Path = SOURCES) -> list[Advice]:
     advice, pattern = [], command_pattern()
     for path in sorted(root.rglob("*.swift")):
         name, code = str(path.relative_to(root)), path.read_text()
-        has_flags = name.startswith(STORE_MODULES)
+        has_flags = name.split("/")[1] in STORE_MODULES
         if any(part in name for part in REFERENCES) or not (has_flags or pattern.search(code)):
             continue
         for text in literals(code):

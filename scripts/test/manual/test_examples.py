@@ -49,7 +49,7 @@ class CookbookTests(ManualTest):
 
 class StageTests(ManualTest):
     def configure(self, stages):
-        database = str(ROOT / "Tests/LogShippingTests/Fixtures/composed.mmdb")
+        database = str(ROOT / "Tests/Agent/LogShippingTests/Fixtures/composed.mmdb")
         indented = re.sub(r"(?m)^(?=.)", " " * 6, stages).replace("/usr/share/GeoIP/GeoLite2-City.mmdb", database)
         config = block(STAGES, "yaml").partition("    stages:\n")[0] + "    stages:\n" + indented
         self.write("logship.yaml", self.local(config))

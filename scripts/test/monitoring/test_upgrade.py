@@ -14,7 +14,7 @@ from listener import Receiver
 from node import Node, variables_of
 from server_process import ROOT
 
-FIXTURE = Path(ROOT, "Tests/EndToEndTests/Fixtures/0.5.0/monitoring.tar.gz")
+FIXTURE = Path(ROOT, "Tests/Programs/EndToEndTests/Fixtures/0.5.0/monitoring.tar.gz")
 SAMPLED_AT = 1_798_000_000 * SECOND
 PODS = 14
 DASHBOARD = {"name": "shop", "panels": [{"title": "errors", "query": "level=error"}]}

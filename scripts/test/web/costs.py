@@ -8,7 +8,7 @@ from browser import address, push, test
 from server_process import ROOT
 
 PACKED_MAX, REQUESTS_MAX, MEMORY_MAX = 80_000, 29, 150 << 20
-FOLDER = os.path.join(ROOT, "Sources", "WebPage")
+FOLDER = os.path.join(ROOT, "Sources", "Server", "WebPage")
 
 
 def tell(text):

@@ -52,7 +52,7 @@ def values(view, module, name, args):
 def times(web):
     """B24: times are understood as people write them, as logq does"""
     view = web.view(web.demo().url)
-    with open(os.path.join(ROOT, "Tests", "LokiAPITests", "Fixtures", "time-expressions.json")) as file:
+    with open(os.path.join(ROOT, "Tests", "Shared", "LokiAPITests", "Fixtures", "time-expressions.json")) as file:
         fixture = json.load(file)
     found = view.page.evaluate("""async ({now, zone, ranges}) => {
         const {parseRange} = await import(new URL("ui/common/timeinput.js", location.href)), {iso} = await import(new URL("ui/common/state.js", location.href));

@@ -15,7 +15,7 @@ final class CatalogFaults: Sendable {
         flag = folder.path + "/sync-fails"
         older = folder.path + "/older-catalog"
         library = folder.path + "/failing-sync.so"
-        let source = Repository.root + "/Tests/EndToEndTests/Fixtures/failing-sync.c"
+        let source = Repository.root + "/Tests/Programs/EndToEndTests/Fixtures/failing-sync.c"
         try Self.run(["cc", "-shared", "-fPIC", "-o", library, source, "-ldl"], log: folder.path + "/cc.log")
     }
 

@@ -27,7 +27,7 @@ enum DashboardLogs: CaseIterable {
         guard self != .demo else {
             return try run(Programs.sigyn, ["demo", "--addr", server.url, "--once", "--seed", "7", "--rate", "5"], server, folder)
         }
-        let samples = "\(Repository.root)/Tests/EndToEndTests/Fixtures/samples"
+        let samples = "\(Repository.root)/Tests/Programs/EndToEndTests/Fixtures/samples"
         let records = TemporaryFolder.entries(samples).filter { $0.contains("2026-07-01-10") || $0.contains("elasticloadbalancing") }
         try run(Programs.logship, ["once", "--target", server.url] + records.map { "\(samples)/\($0)" }, server, folder)
         if self == .busySite {

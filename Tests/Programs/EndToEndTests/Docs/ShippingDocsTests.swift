@@ -73,7 +73,7 @@ extension EndToEnd {
             let key = "AWSLogs/123456789012/elasticloadbalancing/eu-central-1/2026/07/01/\(Self.file).gz"
             let delivery = """
 
-                gzip -c \(Repository.root)/Tests/EndToEndTests/Fixtures/samples/\(Self.file) > log.gz
+                gzip -c \(Repository.root)/Tests/Programs/EndToEndTests/Fixtures/samples/\(Self.file) > log.gz
                 aws s3 cp log.gz s3://$BUCKET/\(key)
 
                 """

@@ -117,7 +117,7 @@ extension EndToEnd {
         @Test func `a bucket behind TLS is trusted by the authority that the configuration names`() throws {
             let certificates = try Certificates(in: folder, authority: "authority")
             try certificates.sign("server", commonName: "bucket")
-            let fixtures = Repository.root + "/Tests/EndToEndTests/Fixtures"
+            let fixtures = Repository.root + "/Tests/Programs/EndToEndTests/Fixtures"
             let tls = try ChildProcess(
                 "/usr/bin/env",
                 [

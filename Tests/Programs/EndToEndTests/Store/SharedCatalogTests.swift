@@ -62,7 +62,7 @@ extension EndToEnd {
             #expect(try lines(nodes[0]) == (0..<4).map { "line \($0)" })
             #expect(try nodes[0].get("/metrics").text.contains(#"sigyn_query_shares_total{result="on_peer"} 1"#))
 
-            let fixtures = "\(Repository.root)/Tests/EndToEndTests/Fixtures"
+            let fixtures = "\(Repository.root)/Tests/Programs/EndToEndTests/Fixtures"
             let impostor = try ChildProcess(
                 "/usr/bin/env", ["python3"] + ["tls-server.py", "tls-certificate.pem", "tls-key.pem"].map { "\(fixtures)/\($0)" },
                 output: folder.path + "/port", error: folder.path + "/requests")
@@ -216,7 +216,7 @@ extension EndToEnd {
 
         @Test func `the data of version 0.1.0 moves into the bucket and back`() throws {
             let place = try StoreOnS3.place()
-            try Tool.succeed("cp", ["-r", "\(Repository.root)/Tests/LogStorageTests/Fixtures/released", "\(folder.path)/old"])
+            try Tool.succeed("cp", ["-r", "\(Repository.root)/Tests/Storage/LogStorageTests/Fixtures/released", "\(folder.path)/old"])
             func count(_ server: ServerProcess) throws -> Int {
                 let answer = try server.get(
                     "/loki/api/v1/query_range",

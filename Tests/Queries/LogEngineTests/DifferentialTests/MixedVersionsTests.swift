@@ -23,7 +23,7 @@ struct MixedVersionsTests {
         try SystemDisk().makeDirectory(folder.path + "/data/segments")
         for (number, name) in fixtures.enumerated() {
             try SystemDisk().copy(
-                Repository.root + "/Tests/LogStorageTests/Fixtures/\(name).seg",
+                Repository.root + "/Tests/Storage/LogStorageTests/Fixtures/\(name).seg",
                 to: folder.path + "/data/segments/000000000000000\(number + 1).seg")
         }
         var options = StorageOptions()

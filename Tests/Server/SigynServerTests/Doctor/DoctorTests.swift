@@ -50,7 +50,7 @@ import Testing
 
     @Test func `segments that the catalog names must be there`() throws {
         let folder = TemporaryFolder()
-        let released = Repository.root + "/Tests/LogStorageTests/Fixtures/released"
+        let released = Repository.root + "/Tests/Storage/LogStorageTests/Fixtures/released"
         let copied = try ChildProcess(
             "/bin/cp", ["-r", released, folder.path + "/data"], output: folder.path + "/o", error: folder.path + "/e")
         #expect(copied.wait() == .status(0))

@@ -6,7 +6,7 @@ import Testing
 
 struct TimeExpressionTests {
     @Test func `ranges are read as the web UI reads them`() throws {
-        let fixture = try JSONValue(parsing: try #require(Repository.text("Tests/LokiAPITests/Fixtures/time-expressions.json")))
+        let fixture = try JSONValue(parsing: try #require(Repository.text("Tests/Shared/LokiAPITests/Fixtures/time-expressions.json")))
         func time(_ value: JSONValue?) -> Timestamp? { value?.string.flatMap { TimeText.rfc3339($0) } }
         let summer = try #require(time(.text("2026-03-29T01:00:00Z")))..<(try #require(time(.text("2026-10-25T01:00:00Z"))))
         let expression = TimeExpression(now: try #require(time(fixture["now"]))) { summer.contains($0) ? 7200 : 3600 }

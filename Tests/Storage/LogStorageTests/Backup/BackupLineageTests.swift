@@ -65,7 +65,7 @@ import Testing
 
     /// Installs the backup that 0.2.0 made of one flushed and one unflushed line, and returns its name.
     private func useReleasedBackup() throws -> String {
-        try copy(Checkout.root + "/Tests/LogStorageTests/Fixtures/backup-0.2.0", to: target)
+        try copy(Checkout.root + "/Tests/Storage/LogStorageTests/Fixtures/backup-0.2.0", to: target)
         return try #require(try disk.list(target + "/states").first)
     }
 

@@ -15,7 +15,7 @@ import Testing
         let disk = SystemDisk()
         for path in ["wal", "segments"] { try disk.makeDirectory(folder.path + "/data/" + path) }
         for file in ["catalog.sqlite", "catalog.sqlite-wal", "wal/0000000000000002.wal", "segments/0000000000000001.seg"] {
-            try disk.copy(Checkout.root + "/Tests/LogStorageTests/Fixtures/released/" + file, to: folder.path + "/data/" + file)
+            try disk.copy(Checkout.root + "/Tests/Storage/LogStorageTests/Fixtures/released/" + file, to: folder.path + "/data/" + file)
         }
         return folder
     }

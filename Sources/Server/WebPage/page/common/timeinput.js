@@ -1,4 +1,4 @@
-// Times as people type them. logq has the same grammar; both are tested with Tests/LokiAPITests/Fixtures/time-expressions.json.
+// Times as people type them. logq has the same grammar; both are tested with Tests/Shared/LokiAPITests/Fixtures/time-expressions.json.
 import {lasting, nowNanoseconds, offset, rangeLabel, second} from "./time.js";
 
 /**

@@ -250,7 +250,7 @@ tenants: build    ## test the flush of many small tenants [TENANTS=10000]
 ##@ Benchmarks (variables of each suite: docs/performance.md)
 
 SUITE  = standard
-SUITES := standard files week cliffs analytics shapes remote insight changes ship rules new-errors stats age series policy grpc bulk redaction latency steady
+SUITES := standard files week cliffs analytics shapes remote insight changes ship rules new-errors stats rewrites age series policy grpc bulk redaction latency steady
 $(if $(filter-out $(SUITES),$(SUITE))$(filter-out 1,$(words $(SUITE))),$(error invalid SUITE "$(SUITE)": expected one of $(SUITES)))
 .PHONY: $(SUITES:%=bench-%)
 

@@ -33,6 +33,7 @@ struct CheckCommand: ParsableCommand {
         if deep { return try checkSegments(loaded.config) }
         do throws(ServerError) { try Server(loaded).check() } catch { throw CommandFailure(sentence: error.description) }
         print(loaded.yaml(), terminator: "")
+        print(UpgradeNote.comments(for: loaded.config), terminator: "")
     }
 
     private func checkSegments(_ config: Config) throws(CommandFailure) {

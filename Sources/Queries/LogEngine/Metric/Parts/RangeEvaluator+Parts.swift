@@ -29,19 +29,41 @@ extension RangeEvaluator {
             var kept = parts.panes(question) ?? KeptPanes(version: history.version)
             kept.update(to: history, for: grids, offset: aggregation.offset)
             if !kept.runs.isEmpty { context.trace { $0.usedCache = true } }
-            do throws(QueryError) {
-                guard try await fill(&kept, grids, bytesMax: bytesMax) else { return nil }
-            } catch {
-                if context.budget.failure == .timedOut { parts.keep(.panes(kept), for: question) }
-                throw error
+            let outcome = await mergedGroups(&kept, grids, bytesMax: bytesMax) {
+                parts.keep(.panes($0), for: question)
             }
-            parts.keep(.panes(kept), for: question)
-            var all = RangePartial(table)
-            for grid in grids { try merge(kept, of: grid, into: &all) { panes.pane(at: grid.edge($0 + 1)).number } }
-            return all.groups
+            return try outcome.get()
         }
         if groups == nil { parts.giveUp(question) }
         return groups
+    }
+
+    /// Completes the panes, and merges them. The groups are nil if they are too large for the cache.
+    ///
+    /// Swift 6.3 crashes when it optimizes these steps inside the caller's throwing closure.
+    @inline(never)
+    private func mergedGroups(
+        _ kept: inout KeptPanes, _ grids: [PartGrid], bytesMax: Int, keep: (KeptPanes) -> Void
+    ) async -> Result<GroupTable?, QueryError> {
+        do throws(QueryError) {
+            guard try await fill(&kept, grids, bytesMax: bytesMax) else { return .success(nil) }
+        } catch {
+            if context.budget.failure == .timedOut { keep(kept) }
+            return .failure(error)
+        }
+        keep(kept)
+        return merged(kept, of: grids)
+    }
+
+    @inline(never)
+    private func merged(_ kept: KeptPanes, of grids: [PartGrid]) -> Result<GroupTable?, QueryError> {
+        Result { () throws(QueryError) -> GroupTable? in
+            var all = RangePartial(table)
+            for grid in grids {
+                try merge(kept, of: grid, into: &all) { panes.pane(at: grid.edge($0 + 1)).number }
+            }
+            return all.groups
+        }
     }
 
     /// Reads the missing panes. If the time runs out, those that are complete stay, and the next query reads fewer at once.

@@ -78,6 +78,8 @@ final class Services: Sendable {
         }
         deleteWorker = DeleteWorker(deletes, store: store, queries: queryService, log: log) { [cluster, store] in
             cluster?.flushOthers(store) ?? []
+        } purgeJournal: { [cluster] in
+            try cluster?.session.catalog.purgeEndedRedactions()
         }
         let completeSource = QueryDataSource(store: store, deletes: deletes, history: history, clock: clock, acceptsGaps: false)
         let rules = RuleQueries(queryService, context: context, source: completeSource, clock: clock)

@@ -1,4 +1,5 @@
-"""Searches stored bytes for a text, inside compressed data too."""
+"""Searches stored bytes for a text, inside compressed data and redaction requests too."""
+import base64
 import ctypes
 import re
 import zlib
@@ -9,6 +10,7 @@ import cramjam
 
 ZSTD_MAGIC = re.compile(rb"\x28\xb5\x2f\xfd")
 GZIP_MAGIC = re.compile(rb"\x1f\x8b\x08")
+REDACTION = re.compile(rb"redact v1 ((?:[A-Za-z0-9+/]{4})+(?:[A-Za-z0-9+/]{2,3})?)")
 
 frame_size = ctypes.CDLL("libzstd.so.1").ZSTD_findFrameCompressedSize
 frame_size.argtypes, frame_size.restype = [ctypes.c_char_p, ctypes.c_size_t], ctypes.c_ssize_t
@@ -31,6 +33,11 @@ def forms(data: bytes) -> Iterator[bytes]:
             continue
 
 
+def holds(text: bytes, data: bytes) -> bool:
+    requests = (base64.b64decode(encoded + b"==") for encoded in REDACTION.findall(data))
+    return text in data or any(text in request for request in requests)
+
+
 def files_below(directory: Path) -> dict[str, bytes]:
     found = {}
     for path in directory.rglob("*"):
@@ -43,4 +50,4 @@ def files_below(directory: Path) -> dict[str, bytes]:
 
 def holders(text: str, contents: Mapping[str, bytes]) -> list[str]:
     """Returns the names of the contents that hold the text."""
-    return sorted(name for name, data in contents.items() if any(text.encode() in form for form in forms(data)))
+    return sorted(name for name, data in contents.items() if any(holds(text.encode(), form) for form in forms(data)))

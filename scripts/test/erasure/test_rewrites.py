@@ -1,11 +1,8 @@
 """Redaction requests and ingest rules with `after`, on running servers."""
-import base64
 import json
-import re
 from urllib.parse import urlencode
 
 from client import DAY, LOKI, SIGYN
-from erasure.search import files_below
 from erasure.test_copies import IN_LINE as SECRET
 from erasure.test_copies import StoreTest
 from node import Node
@@ -49,11 +46,23 @@ class RedactionTest(StoreTest):
 
     def test_on_a_disk_the_request_forgets_the_text(self) -> None:
         self.check_text_is_masked(self.node(**{"audit.enabled": "true"}))
-        records = re.findall(rb"redact v1 ((?:[\w+/]{4})+)", b"\n".join(files_below(self.directory).values()))
-        self.assertEqual({SECRET.encode() in base64.b64decode(record) for record in records}, {False})
 
     def test_in_a_cluster(self) -> None:
         self.check_text_is_masked(*(self.node(name, "a", cluster=True) for name in ("one", "two")))
+
+    def check_cancellation_forgets(self, prefix: str | None) -> None:
+        node = self.node("node", prefix, prefix is not None, **{"deletes.cancel_period": "1h"})
+        redact(node, text=SECRET).checked("redact")
+        self.assertNotEqual(self.places(SECRET), [])
+        (request,) = node.get(LOKI + "delete")
+        node.send("DELETE", LOKI + "delete", request_id=request["request_id"]).checked("cancel")
+        self.until(lambda: self.places(SECRET), equals=[])
+
+    def test_a_cancelled_request_leaves_the_disk(self) -> None:
+        self.check_cancellation_forgets(None)
+
+    def test_a_cancelled_request_leaves_the_journal(self) -> None:
+        self.check_cancellation_forgets("a")
 
     def test_a_pending_request_hides_and_can_be_cancelled(self) -> None:
         node = self.node(auth_enabled="true", **{"deletes.cancel_period": "1h"})

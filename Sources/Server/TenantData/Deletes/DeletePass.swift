@@ -17,6 +17,8 @@ struct DeletePass: Sendable {
     let log: Logger
     /// Empties the result cache, whose series may have labels that were extracted from erased lines.
     var clearResults: @Sendable () -> Void = {}
+    /// Removes the ended redaction requests from a cluster's journal.
+    var purgeJournal: @Sendable () throws -> Void = {}
     var failureMessage = "cannot process delete requests, retrying"
 
     /// Carries out what is due; a failure is tried again with the next pass, and does not delay other tenants.
@@ -33,6 +35,7 @@ struct DeletePass: Sendable {
             for known in requests.due(tenant, among: ids) { requests.endAttempt(at: known, isWaiting: waiting.contains(known.record.id)) }
             clearMemoryCachesIfDue()
         }
+        if store.cluster.work.isOurs("@journal") { logging(nil, purgeJournal) }
         guard store.erasure.canErase else { return }
         logging(nil) { try requests.forgetOld() }
         guard let rules = requests.ageRules else { return }

@@ -15,13 +15,14 @@ public final class DeleteWorker: Sendable {
 
     public init(
         _ requests: DeleteRequests, store: LogStore, queries: QueryService, log: Logger,
-        flushOthers: @escaping @Sendable () -> [OtherServer] = { [] }
+        flushOthers: @escaping @Sendable () -> [OtherServer] = { [] },
+        purgeJournal: @escaping @Sendable () throws -> Void = {}
     ) {
         let stopping = Stopping()
         (self.requests, self.stopping) = (requests, stopping)
         pass = DeletePass(
             requests: requests, store: store, flushOthers: flushOthers, isStopping: { stopping.isOn.load(ordering: .relaxed) }, log: log,
-            clearResults: { queries.clearResultCache() })
+            clearResults: { queries.clearResultCache() }, purgeJournal: purgeJournal)
     }
 
     /// - Parameter interval: nanoseconds between two looks at what has become due.

@@ -26,6 +26,7 @@ enum Checkpoint {
         head.set("segments", state.segments.count)
         head.set("sought", state.sought.sorted().map { .number("\($0)") })
         if state.isClosed { head.set("closed", .boolean(true)) }
+        if state.purgeBefore > 0 { head.set("purge_before", state.purgeBefore) }
         if state.format >= .lifecycle {
             head.set("epoch", state.epoch)
             head.set("last_entry", state.lastEntry)
@@ -89,6 +90,7 @@ enum Checkpoint {
         }
         (state.format, state.epoch, state.lastEntry) = (format, head["epoch"]?.unsigned ?? 0, head["last_entry"]?.unsigned ?? 0)
         state.log = log
+        state.purgeBefore = min(number, head["purge_before"]?.unsigned ?? 0)
         (state.number, state.nextNode, state.sought, state.isClosed) = (number, next, Set(sought), head["closed"] == .boolean(true))
         guard head["segments"]?.integer == Int64(state.segments.count) else { throw damaged }
         return state

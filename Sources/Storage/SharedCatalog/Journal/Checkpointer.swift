@@ -23,8 +23,8 @@ final class Checkpointer: Sendable {
     }
 
     /// - Parameter journal: the state after a commit of this process.
-    func committed(_ journal: JournalState) {
-        guard JournalStorage.isCheckpointDue(journal, every: interval) else { return }
+    func committed(_ journal: JournalState, isForced: Bool) {
+        guard isForced || JournalStorage.isCheckpointDue(journal, every: interval) else { return }
         let (wasRunning, isInBackground) = state.withLock { state in
             state.next = journal
             return (exchange(&state.isRunning, with: true), state.isInBackground)

@@ -26,6 +26,7 @@ public final class JournalCatalog: Catalog, RuleCatalog {
     private let journal: any Journal
     private let storage: JournalStorage
     private let checkpointer: Checkpointer
+    private let purge = Mutex(JournalPurge())
     private let clock: WallClock
     private let held: Monitor<Held>
     /// Set by ``begin(about:address:continuing:remember:)``; 0: whoever administers the catalog.
@@ -122,6 +123,19 @@ public final class JournalCatalog: Catalog, RuleCatalog {
     /// - Parameter inBackground: for a server. A command writes the checkpoint before its commit returns.
     public func writeCheckpoints(inBackground: Bool, onFailure: @escaping @Sendable (CatalogError) -> Void) {
         checkpointer.configure(inBackground: inBackground, onFailure: onFailure)
+    }
+
+    /// Starts a checkpoint if an ended redaction request may still be stored. Call it regularly: the
+    /// second checkpoint deletes the request.
+    public func purgeEndedRedactions() throws(CatalogError) {
+        let bound = held.withLock { $0.state.purgeBefore }
+        guard purge.withLock({ $0.beginAttempt(before: bound, now: clock.monotonic()) }) else { return }
+        // A checkpoint is deleted only after the entries that follow it.
+        if try storage.checkpoints().allSatisfy({ $0 >= bound }) {
+            return purge.withLock { $0.finish(before: bound) }
+        }
+        // Only the writer of an entry writes its checkpoint, so that none is overwritten.
+        try commit(forcesCheckpoint: true) { self.entry("checkpoint", of: node, in: $0) }.get()
     }
 
     /// Returns the number of the last entry or checkpoint that is stored, even after a gap.
@@ -311,9 +325,11 @@ public final class JournalCatalog: Catalog, RuleCatalog {
     }
 
     /// - Parameter decide: makes the entry for a state; asked again when somebody else was first.
-    private func commit(_ decide: (JournalState) throws(CatalogError) -> JournalEntry) -> CommitOutcome {
+    private func commit(
+        forcesCheckpoint: Bool = false, _ decide: (JournalState) throws(CatalogError) -> JournalEntry
+    ) -> CommitOutcome {
         var committed: JournalState?
-        defer { if let committed { checkpointer.committed(committed) } }
+        defer { if let committed { checkpointer.committed(committed, isForced: forcesCheckpoint) } }
         return held.withLock { held in
             // It may be this very change that is still undecided.
             do throws(CatalogError) { _ = try settle(&held) } catch { return .unknown(error) }

@@ -38,6 +38,8 @@ public struct JournalState: Equatable, Sendable {
     public internal(set) var nodes: [UInt64: Node] = [:]
     var segments = SegmentIndex()
     var deletes: [String: DeleteRecord] = [:]
+    /// The last entry that has ended a redaction request, whose secret is in what precedes it; or 0.
+    var purgeBefore: UInt64 = 0
     var sought: Set<UInt64> = []
     var groups: [RuleGroupRecord.Key: RuleGroupRecord] = [:]
     var memories: [RuleGroupRecord.Key: String] = [:]
@@ -116,6 +118,7 @@ public struct JournalState: Equatable, Sendable {
         for record in entry.adding { segments.insert(record) }
         sought.formUnion(entry.seeking)
         sought.subtract(entry.adding.map(\.id))
+        if endsRedaction(entry) { purgeBefore = number + 1 }
         for record in entry.puttingDeletes { deletes[record.id] = record }
         for id in entry.removingDeletes { deletes[id] = nil }
         for record in entry.rules.putting { groups[record.key] = record }

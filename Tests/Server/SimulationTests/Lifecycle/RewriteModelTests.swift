@@ -168,6 +168,33 @@ import Testing
         #expect(try server.rows() == ["a 1 user=[REDACTED] masked"])
     }
 
+    @Test(arguments: [false, true])
+    func `the end marker of a series does not name an erased customer`(isProcessed: Bool) async throws {
+        let server = try Server()
+        let requests = server.pass.requests
+        func record(_ line: String) async throws {
+            var columns = EntryColumns()
+            columns.append(time: server.simulation.time.now, line: line)
+            let batches = ["erased", "other"].map { StreamBatch(labels: Labels([Label("s", $0)]), entries: columns) }
+            try await requests.append(PushedEntries(batches), tenant: "t", isRecord: true)
+            try await server.simulation.flush()
+        }
+        try await record(SampleLine.text(1))
+        let now = server.simulation.time.now
+        // Its cancel period ends within the day in which ends are covered.
+        let request = DeleteRecord(
+            id: "request", tenant: "t", query: #"{s="erased"}"#, start: 0, end: now, created: now - Self.day + hour)
+        try await requests.add(request)
+        let delay = isProcessed ? 2 * hour : 1
+        server.simulation.turn(delay)
+        for _ in 0..<2 { server.work(days: 0) }
+        #expect(try server.simulation.processedRequests == (isProcessed ? ["request"] : []))
+        try await record(SampleLine.end)
+        for _ in 0..<2 { server.work(days: 1) }
+        let expected = ["other \(now) \(SampleLine.text(1))", "other \(now + delay) \(SampleLine.end)"]
+        #expect(try server.rows() == expected.sorted())
+    }
+
     @Test func `after a restart no examined segment is read again`() async throws {
         let server = try Server(rules: Self.rules)
         try await server.push([Entry(time: 1, line: "user=1")])

@@ -16,12 +16,19 @@ extension DeleteRequests {
         }
         if redactions.isEmpty { return nil }
         let result = await Blocking.runUnderBudget { [self] () throws -> PushedEntries? in
-            let retries = Set(try redactions.flatMap { try maskedRows(of: entries, by: $0, tenant) })
-            let others = retries.isEmpty ? nil : entries.removing(retries)
-            let rewrites = try redactions.compactMap { try $0.rewrite(ofLate: others ?? entries) }
-            return try applying(rewrites, to: others ?? entries, tenant: tenant) ?? others
+            try applying(redactions: redactions, to: entries, tenant: tenant)
         }
         do { return try result.get() } catch { throw Self.failure(error) }
+    }
+
+    /// Blocks.
+    func applying(redactions: [StoredRedaction], to entries: PushedEntries, tenant: String) throws
+        -> PushedEntries?
+    {
+        let retries = Set(try redactions.flatMap { try maskedRows(of: entries, by: $0, tenant) })
+        let others = retries.isEmpty ? nil : entries.removing(retries)
+        let rewrites = try redactions.compactMap { try $0.rewrite(ofLate: others ?? entries) }
+        return try applying(rewrites, to: others ?? entries, tenant: tenant) ?? others
     }
 
     /// Returns the rows that are stored in masked form. Their tags tell, so the secret is not needed.

@@ -36,6 +36,14 @@ import Testing
         #expect(cluster.counts["acknowledged"] ?? 0 > 0 && cluster.counts["answered"] ?? 0 > 0, "seed \(seed): \(cluster.counts)")
     }
 
+    @Test(arguments: Array(seeds.prefix(max(1, seeds.count / 20))))
+    func `age rules and a redaction change only their lines, in every copy`(seed: UInt64) async {
+        let cluster = SimulatedCluster(seed: seed, seconds: 12, hasRewrites: true)
+        await Self.run(cluster)
+        #expect(cluster.faults.isEmpty, "seed \(seed)")
+        #expect(cluster.counts["masked"] != nil, "seed \(seed): \(cluster.counts)")
+    }
+
     @Test(arguments: ClusterRule.allCases)
     func `without any one of the rules answers are wrong`(rule: ClusterRule) async {
         for seed in 1...5000 as ClosedRange<UInt64> {

@@ -37,6 +37,8 @@ final class SimulatedCluster: @unchecked Sendable {
     var unanswering = Set<UInt64>()
     /// As nodes of release 0.3 do.
     var omitsForgottenLog = false
+    /// Nil: the run has no age rules and no redaction.
+    private(set) var rewrites: SimulatedRewrites?
     private(set) var faults: [String] = []
     /// How often what happened: a run in which nothing does proves nothing.
     private(set) var counts: [String: Int] = [:]
@@ -54,11 +56,12 @@ final class SimulatedCluster: @unchecked Sendable {
     /// For some seeds only: their polls keep the catalog fresh, which could hide a fault.
     private let hasTails: Bool
 
-    init(seed: UInt64, seconds: Int64 = 0, without broken: ClusterRule? = nil, isUnsure: Bool = true) {
+    init(seed: UInt64, seconds: Int64 = 0, without broken: ClusterRule? = nil, isUnsure: Bool = true, hasRewrites: Bool = false) {
         simulation = Simulation(seed: seed)
         (self.broken, self.isUnsure) = (broken, isUnsure)
         deadAfter = (broken?.protectsSleepers ?? seed.isMultiple(of: 3) ? 10 : 2) * Self.second
-        hasTails = broken == nil && seed.isMultiple(of: 2)
+        rewrites = hasRewrites ? SimulatedRewrites() : nil
+        hasTails = broken == nil && !hasRewrites && seed.isMultiple(of: 2)
         end = simulation.now + seconds * Self.second
     }
 
@@ -150,10 +153,12 @@ final class SimulatedCluster: @unchecked Sendable {
         sleep(milliseconds: 1...60)
         guard let server = anyServer else { return }
         let number = sent.count
-        let line = "\(number) \(Self.word(number))"
+        let text = rewrites == nil ? "" : SimulatedRewrites.text(ofLine: number)
+        let line = "\(number) \(text)\(Self.word(number))"
         sent.insert(line)
         // Some are late.
-        let time = Int64(number * 10 - number % 7 * 35)
+        var time = Int64(number * 10 - number % 7 * 35)
+        if rewrites != nil { time = SimulatedRewrites.time(of: line, now: simulation.now) - Int64(number % 7) * Self.second }
         // Some are sent again, as by a client that has missed the response.
         let servers = [server] + (simulation.oneIn(8) ? [anyServer ?? server] : [])
         if servers.count > 1 { repeated.insert(line) }
@@ -180,7 +185,8 @@ final class SimulatedCluster: @unchecked Sendable {
     private func check(_ server: SimulatedServer, stream: Int? = nil, isDistributed: Bool = false) {
         let (due, start) = (due.filter { stream == nil || Int($0.prefix { $0 != " " }).map { $0 % 3 } == stream }, simulation.now)
         let gone = deletions.values.filter(\.isDone).reduce(into: Set<String>()) { $0.formUnion($1.covered) }
-        let found: [String]
+        let before = rewrites
+        var found: [String]
         do { found = try server.lines(stream: stream, distributedIn: isDistributed ? self : nil) } catch {
             // Rather none than a wrong one. But what the catalog names has to be there, as long as a query may take.
             let mayBeGone = server.isOver || simulation.now - start > SimulatedServer.options.orphanGrace / 2
@@ -189,13 +195,29 @@ final class SimulatedCluster: @unchecked Sendable {
             return count("not answered")
         }
         count("answered")
+        if let before { found = originals(of: found, before) }
         let known = Set(found)
         let asked = Set(deletions.keys.map(Self.word))
-        let missing = due.subtracting(known).filter { line in afterErasure.contains(line) || !asked.contains { line.hasSuffix($0) } }
+        var missing = due.subtracting(known).filter { line in afterErasure.contains(line) || !asked.contains { line.hasSuffix($0) } }
+        if let rewrites, let before { missing = missing.filter { !rewrites.mayLack($0, since: before) } }
         if !missing.isEmpty { fault("missing: \(missing.sorted())") }
         if known.count != found.count { fault("\(found.count - known.count) doubled") }
         if !known.isSubset(of: sent) { fault("foreign: \(known.subtracting(sent).sorted())") }
         if !known.isDisjoint(with: gone) { fault("deleted, and there: \(known.intersection(gone).sorted())") }
+    }
+
+    /// Checks the masks in a query's result, and returns its lines as they were pushed.
+    private func originals(of found: [String], _ rewrites: SimulatedRewrites) -> [String] {
+        let forbidden = found.filter(rewrites.forbids)
+        if !forbidden.isEmpty { fault("not rewritten: \(forbidden.sorted())") }
+        let known = Set(found)
+        return found.compactMap { line -> String? in
+            let original = SimulatedRewrites.original(line)
+            if original == line { return line }
+            count("masked")
+            let isSecondForm = repeated.contains(original) && known.contains(original)
+            return isSecondForm && rewrites.mayShowBothForms(line) ? nil : original
+        }
     }
 
     /// Tails for a while. Then every acknowledged line arrives, once for each push, unless the tail ends.
@@ -229,6 +251,10 @@ final class SimulatedCluster: @unchecked Sendable {
                 if (try? server.delete(word: Self.word(word), id: "request\(word)")) != nil { deletions[word]?.isDone = true }
             }
         }
+        if rewrites?.isRequested == false, simulation.oneIn(3) {
+            rewrites?.isRequested = true
+            try? SimulatedRewrites.request(on: server)
+        }
         server.work(self)
         checkErasures(known: server)
         count("tended")
@@ -240,12 +266,15 @@ final class SimulatedCluster: @unchecked Sendable {
         let named = Set(catalog.segments.map(\.objectName))
         let processed = catalog.deletes.filter { $0.state == .processed }.map(\.id)
         let words = deletions.keys.filter { processed.contains("request\($0)") && (again || deletions[$0]?.isProcessed == false) }
-        if words.isEmpty || broken != nil { return }
+        if processed.contains(SimulatedRewrites.requestID) { rewrites?.isProcessed = true }
+        if words.isEmpty && rewrites == nil || broken != nil { return }
         for word in words { deletions[word]?.isProcessed = true }
         let erased = Set(words.flatMap { deletions[$0]?.covered ?? [] })
         for name in bucket.list("segments/") + bucket.list("wal") where named.contains(name) || !bucket.isFromFencedNode(name) {
             do {
-                let left = try erased.intersection(bucket.lines(in: name))
+                let lines = try bucket.lines(in: name)
+                var left = erased.intersection(rewrites == nil ? lines : lines.map(SimulatedRewrites.original))
+                if let rewrites { left.formUnion(due.intersection(lines).filter(rewrites.forbids)) }
                 if !left.isEmpty { fault("erased, and in \(name)\(again ? " at the end" : ""): \(left.sorted())") }
             } catch { fault("\(name) is unreadable: \(error)") }
         }
@@ -324,6 +353,7 @@ final class SimulatedCluster: @unchecked Sendable {
             return leaks.isEmpty
         }
         if !isClean { fault("left over: \(leaks)") }
+        rewrites?.isSettled = true
         checkErasures(known: last, again: true)
         check(last)
         try last.stop()

@@ -82,6 +82,7 @@ final class SimulatedServer: @unchecked Sendable {
             var options = Self.options
             // Otherwise peers flush on their own before an erasure ends.
             if broken == .othersFlushFirst { (options.headBytesMax, options.headAgeMax) = (1 << 20, 20 * .nanosecondsPerSecond) }
+            if cluster.rewrites != nil { options.retentionGrace = 0 }
             let store = try LogStore(
                 disk: SimulatedDisk(), directory: "d", objects: SimulatedObjects(wire: wire, broken: broken), catalog: known,
                 neighbours: neighbours, options: options, clock: simulation.clock, report: { _ in })
@@ -89,7 +90,10 @@ final class SimulatedServer: @unchecked Sendable {
             config.cancelPeriod = 0
             let log = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
             let deletes: DeleteRequests
-            do { deletes = try DeleteRequests(config, store: store, clock: simulation.clock, log: log) } catch {
+            do {
+                let rules = cluster.rewrites == nil ? nil : try SimulatedRewrites.ageRules(of: store, catalog, log: log)
+                deletes = try DeleteRequests(config, store: store, clock: simulation.clock, log: log, ageRules: rules)
+            } catch {
                 wire.isCut = true
                 try? store.close()
                 throw error
@@ -98,7 +102,7 @@ final class SimulatedServer: @unchecked Sendable {
             let passes = DeletePass(
                 requests: deletes, store: store,
                 flushOthers: { [unowned cluster] in broken == .othersFlushFirst ? [] : cluster.flushOthers(of: store, by: wire) },
-                isStopping: { wire.isCut }, log: log)
+                isStopping: { wire.isCut }, log: log, purgeJournal: { try catalog.purgeEndedRedactions() })
             return (catalog, store, deletes, passes)
         }
         let detector = FailureDetector(
@@ -146,9 +150,15 @@ final class SimulatedServer: @unchecked Sendable {
         let ticket = deletes.pushes.begin()
         defer { deletes.pushes.end(ticket) }
         do {
+            pushed = try afterRedactions(pushed)
             if try deletes.withoutErased(pushed, tenant: Self.tenant) != nil {
                 try wire.simulation.within(group) { try store.cluster.readCatalog() }
+                pushed = try afterRedactions(pushed)
                 pushed = try deletes.withoutErased(pushed, tenant: Self.tenant) ?? pushed
+            }
+            if let rules = deletes.ageRules {
+                let due = try rules.due(Self.tenant).map { try rules.keyed($0, of: Self.tenant) }
+                pushed = try deletes.applying(due, to: pushed, tenant: Self.tenant) ?? pushed
             }
         } catch { return false }
         if pushed.isEmpty { return true }
@@ -159,6 +169,11 @@ final class SimulatedServer: @unchecked Sendable {
         if refusal != nil { return false }
         let failure: StorageError? = answer.wait { $0 }!
         return failure == nil
+    }
+
+    private func afterRedactions(_ entries: PushedEntries) throws -> PushedEntries {
+        let redactions = deletes.begunRedactions(Self.tenant)
+        return try deletes.applying(redactions: redactions, to: entries, tenant: Self.tenant) ?? entries
     }
 
     /// The lines of one stream, or of all.
@@ -201,11 +216,13 @@ final class SimulatedServer: @unchecked Sendable {
     }
 
     /// Returns when lines with this word are in no answer of this server any more.
-    func delete(word: String, id: String) throws {
+    func delete(word: String, id: String) throws { try request("{stream=~\".+\"} |= \"\(word)\"", id: id) }
+
+    func request(_ query: String, id: String) throws {
         try wire.simulation.within(group) {
             let now = wire.simulation.now
             try store.erasure.put(
-                DeleteRecord(id: id, tenant: Self.tenant, query: "{stream=~\".+\"} |= \"\(word)\"", start: .min, end: .max, created: now))
+                DeleteRecord(id: id, tenant: Self.tenant, query: query, start: .min, end: .max, created: now))
             try store.cluster.readCatalog()
         }
     }

@@ -35,7 +35,7 @@ struct Thinning {
                 guard decisions[row] == .open else { continue }
                 if isRepeatable, let sampler, Self.rate(ofRow: row, in: columns) <= sampler.rate {
                     decisions[row] = .spared
-                } else if let sampler, Self.keeps(row, of: columns, in: stream.labels, sampler) {
+                } else if let sampler, keeps(row, of: columns, in: stream.labels, sampler) {
                     decisions[row] = .sampled(samplers.count)
                 } else {
                     decisions[row] = .dropped
@@ -85,11 +85,16 @@ struct Thinning {
         return rate > 0 ? min(rate, 1) : 1
     }
 
-    private static func keeps(_ row: Int, of columns: EntryColumns, in labels: Labels, _ sampler: Sampler) -> Bool {
-        columns.withLine(ofRow: row) { line in
-            sampler.keeps(time: columns.timestamps[row], line: line) { name in
-                columns.metadata(ofRow: row).withValue(of: name) { Array($0) } ?? labels.withValue(of: name) { Array($0) }
-            }
+    private func keeps(_ row: Int, of columns: EntryColumns, in labels: Labels, _ sampler: Sampler) -> Bool {
+        func value(_ name: String) -> [UInt8]? {
+            columns.metadata(ofRow: row).withValue(of: name) { Array($0) } ?? labels.withValue(of: name) { Array($0) }
+        }
+        let time = columns.timestamps[row]
+        let earlierRate = isRepeatable ? Self.rate(ofRow: row, in: columns) : 1
+        let needsNewDraw = earlierRate < 1 && !RedactionTag.parts(ofRow: row, in: columns).isEmpty
+        return columns.withLine(ofRow: row) { line in
+            guard needsNewDraw else { return sampler.keeps(time: time, line: line, value: value) }
+            return sampler.keepsMasked(time: time, line: line, earlierRate: earlierRate, value: value)
         }
     }
 }

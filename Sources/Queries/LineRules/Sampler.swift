@@ -43,6 +43,24 @@ public struct Sampler: Sendable {
         return keeps(KeyedHash.stable(line, seed: Self.seed ^ UInt64(bitPattern: time)))
     }
 
+    /// Decides an entry that was sampled at `earlierRate`, and has been masked. A mask changes the hash,
+    /// so the samples are not nested, and a new draw keeps the right share of what is left.
+    public func keepsMasked(
+        time: Timestamp, line: UnsafeRawBufferPointer, earlierRate: Double, value: (String) -> [UInt8]?
+    ) -> Bool {
+        let rest = Sampler(rate: rate / earlierRate, fields: [])
+        let seed = Self.seed ^ earlierRate.bitPattern
+        func decide(_ text: UnsafeRawBufferPointer) -> Bool? {
+            guard let hash = Self.hash(text) else { return nil }
+            return Mask().isReplacement(text) ? rest.keeps(KeyedHash.stable(text, seed: seed)) : keeps(hash)
+        }
+        for field in fields {
+            let named = value(field.labelName)?.withUnsafeBytes(decide)
+            if let isKept = named ?? Self.value(of: field, in: line).flatMap(decide) { return isKept }
+        }
+        return rest.keeps(KeyedHash.stable(line, seed: seed ^ UInt64(bitPattern: time)))
+    }
+
     /// Returns the rate to store with a kept entry. Samples by one field are nested, so the lowest rate holds.
     public func rateText(after earlier: String?) -> String {
         if let earlier, let number = Double(earlier), number > 0, number < rate { return earlier }

@@ -52,7 +52,11 @@ final class Services: Sendable {
         audit = context.audit
         audit.attach(store)
         tenants = context.tenants
-        tenants.follow { [store] in store.retention.setPolicy($0.retention) }
+        tenants.follow { [store] overrides in
+            store.retention.setPolicy(overrides.retention)
+            // The invalid file may be an attempt to correct one of them.
+            if overrides.isOutdated { store.retention.suspendWaitingAgeRules() }
+        }
         // Peers delete nothing until they know this node's policy.
         store.retention.publish(isCatalogCurrent: true)
         ageRules = AgeRules(store: store, ledger: RewriteLedger(store: documents, log: log)) { [tenants] in
@@ -79,7 +83,7 @@ final class Services: Sendable {
         deleteWorker = DeleteWorker(deletes, store: store, queries: queryService, log: log) { [cluster, store] in
             cluster?.flushOthers(store) ?? []
         } purgeJournal: { [cluster] in
-            try cluster?.session.catalog.purgeEndedRedactions()
+            try cluster?.session.catalog?.purgeEndedRedactions()
         }
         let completeSource = QueryDataSource(store: store, deletes: deletes, history: history, clock: clock, acceptsGaps: false)
         let rules = RuleQueries(queryService, context: context, source: completeSource, clock: clock)

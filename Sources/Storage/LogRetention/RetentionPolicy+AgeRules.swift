@@ -13,12 +13,26 @@ extension RetentionPolicy {
         return Set(matchers.filter { $0.name == RetentionRules.fingerprintName }.map(\.value))
     }
 
+    /// Returns this policy without the age rules that a policy of the view lacks.
+    public func withoutAgeRules(waitingIn view: RetentionView) throws(RegexError) -> RetentionPolicy {
+        if tenantsWithAgeRules(missingFrom: view.policies).isEmpty { return self }
+        var rules = tenants
+        for tenant in Self.ageRuleOwners(in: [self] + view.policies) {
+            let inForce = ageRules(of: tenant).intersection(view.ageRules(of: tenant))
+            rules[Self.ageRulesPrefix + tenant] = try RetentionRules(ageRules: inForce.sorted())
+        }
+        return RetentionPolicy(tenants: rules, others: others, bytesMax: bytesMax, tenantSizes: tenantSizes)
+    }
+
+    private static func ageRuleOwners(in policies: [RetentionPolicy]) -> [String] {
+        Set(policies.flatMap(\.tenants.keys))
+            .filter { $0.hasPrefix(ageRulesPrefix) }
+            .map { String($0.dropFirst(ageRulesPrefix.count)) }
+    }
+
     /// Returns the tenants with age rules that one of these policies lacks; "" is the default.
     public func tenantsWithAgeRules(missingFrom policies: [RetentionPolicy]) -> [String] {
-        let names = Set(([self] + policies).flatMap(\.tenants.keys))
-            .filter { $0.hasPrefix(Self.ageRulesPrefix) }
-            .map { String($0.dropFirst(Self.ageRulesPrefix.count)) }
-        return names.sorted().filter { tenant in
+        Self.ageRuleOwners(in: [self] + policies).sorted().filter { tenant in
             policies.contains { !ageRules(of: tenant).isSubset(of: $0.ageRules(of: tenant)) }
         }
     }

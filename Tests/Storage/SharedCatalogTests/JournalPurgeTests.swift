@@ -24,6 +24,13 @@ import Testing
         }
     }
 
+    @Test func `a node of an earlier release is known to lack redactions`() throws {
+        let earlier = try start()
+        let catalog = try JournalCatalog.open(BucketJournal(bytes), bytes, clock: .system)
+        try catalog.begin(about: "test" + JournalState.Node.rewritesMarker)
+        #expect(catalog.state.nodesWithoutRedactions == [earlier.node])
+    }
+
     @Test(arguments: [false, true])
     func `an ended redaction request leaves the journal, also across restarts`(isCancelled: Bool) throws {
         let catalog = try start()

@@ -23,7 +23,13 @@ def redact(node: Node, route: str = "redact", **parameters: str) -> Response:
     return node.send("POST", SIGYN + route, form.encode(), {"Content-Type": "application/x-www-form-urlencoded"})
 
 
-class RedactionTest(StoreTest):
+class RewriteTest(StoreTest):
+    def overrides(self, name: str, *rules: object, **limits: object) -> dict[str, str]:
+        path = self.write(name + ".json", {"overrides": {"fake": {"ingest_rules": rules, **limits}}})
+        return {"limits.per_tenant_override_config": path, "limits.per_tenant_override_period": "100ms"}
+
+
+class RedactionTest(RewriteTest):
     def await_processed(self, *nodes: Node) -> None:
         self.until(lambda: {request["status"] for node in nodes for request in node.get(LOKI + "delete")} == {"processed"})
 
@@ -74,6 +80,7 @@ class RedactionTest(StoreTest):
         redact(node, selector=f'{SELECTOR} |= "{SECRET}"', text=SECRET).checked("redact")
         (request,) = node.get(LOKI + "delete")
         self.assertEqual((request["query"], stored(node)), ("redact " + SELECTOR, []))
+        self.assertFalse(json.loads(redact(node, "redact/preview", text="b ").checked("preview"))["complete"])
         self.assertEqual(node.lines(SELECTOR, {"X-Scope-OrgID": "a"}, since="3h"), [f"a {SECRET}"])
         node.send("DELETE", LOKI + "delete", request_id=request["request_id"]).checked("cancel")
         self.assertEqual(stored(node), [f"b {SECRET}"])
@@ -88,6 +95,61 @@ class RedactionTest(StoreTest):
         redact(node, text='pass"w@rd').checked("redact")
         self.await_processed(node)
         self.assertEqual(stored(node), ["GET /?p=[REDACTED]", '{"p":"[REDACTED]"}'])
+
+    def test_the_index_finds_escaped_and_colored_text(self) -> None:
+        node = self.node(**{"limits.reject_old_samples": "false", "limits.max_query_length": "0s"})
+        text = "Plum-Tree_42 x"
+        forms = ["".join(escape.format(ord(letter)) for letter in text)
+                 for escape in ("%{:02x}", "%25{:02X}", r"\u{:04x}", r"\\u{:04X}", r"\x{:02x}")]
+        forms += ["Plum%2DTree%5F42%20x", "Plum%2dTree_42 x", "Plum-Tree_42+x", "P\x1b[1mlum-\x1b[0mTree_42 x",
+                  r"Plum-Tr\u001b[0mee_42 x"]
+        places = [(form, {"level": "info"}) for form in forms] + [("line", {"level": form}) for form in [text, *forms]]
+        # Each day has a segment of its own.
+        node.push([(self.past - days * DAY, SHOP, *place) for days, place in enumerate(places)]).checked("push")
+        node.flush()
+        redact(node, text=text).checked("redact")
+        self.await_processed(node)
+        entries = node.entries(SELECTOR, since="30d")
+        self.assertEqual(len(entries), len(places))
+        self.assertEqual({(entry.line, entry.labels["level"]) for entry in entries}, {("[REDACTED]", "info"), ("line", "[REDACTED]")})
+        self.assertEqual({entry.labels["detected_level"] for entry in entries}, {"info", "unknown", "[REDACTED]"})
+
+    def test_masked_lines_stay_apart_and_in_their_series(self) -> None:
+        node = self.node(**{"limits.max_query_series": "5"})
+        metadata = {"redaction_id": "own", "sigyn_redaction_id": "z"}
+        node.push([(self.past, SHOP, f"n=1 pin={pin}", metadata) for pin in range(20)]).checked("push")
+        redact(node, expression=r"pin=(\d+)").checked("redact")
+        self.await_processed(node)
+        self.assertEqual(stored(node), ["n=1 pin=[REDACTED]"] * 20)
+        count = f"count_over_time({SELECTOR}[3h])"
+        for query in count, f"max without (app) ({count})", f"sum_over_time({SELECTOR} | logfmt | unwrap n [3h])":
+            for headers in {}, {"X-Sigyn-Plain": "1"}:
+                (series,) = node.get(LOKI + "query", headers, query=query)["data"]["result"]
+                self.assertEqual((series["metric"]["redaction_id"], series["value"][1]), ("own", "20"))
+
+    def test_overlapping_requests_mask_metadata(self) -> None:
+        node = self.node(**{"deletes.cancel_period": "1h"})
+        node.push([(self.past, SHOP, "line", {"db": "to ann:word now", "user": "ann"})]).checked("push")
+        for text in "ann", "ann:word":
+            redact(node, text=text).checked("redact")
+        node.stop()
+        node = self.node()
+        self.await_processed(node)
+        (entry,) = node.entries(SELECTOR, since="3h")
+        self.assertEqual((entry.labels["db"], entry.labels["user"]), ("to [REDACTED] now", "[REDACTED]"))
+
+    def test_a_retry_is_recognized_under_newer_ingest_rules(self) -> None:
+        old, *new = ({"name": word, "action": "redact", "expression": word} for word in ("ann", "login", SECRET))
+        node = self.node(**self.overrides("rules", old))
+        entries = [(self.past, SHOP, line) for line in (f"ann {SECRET}", "login pin=1", "login pin=2")]
+        node.push(entries).checked("push")
+        redact(node, text=SECRET).checked("redact")
+        redact(node, expression=r"pin=(\d)").checked("redact")
+        self.await_processed(node)
+        self.overrides("rules", old, *new)
+        self.until(lambda: node.metric("sigyn_overrides_reads_total") > 1)
+        node.push([*entries, (self.past, SHOP, "new login")]).checked("retry")
+        self.assertEqual(stored(node), ["[REDACTED] [REDACTED]", *["login pin=[REDACTED]"] * 2, "new [REDACTED]"])
 
     def test_an_alert_that_ends_later_does_not_write_the_text_into_the_history(self) -> None:
         node = self.node()
@@ -113,11 +175,7 @@ class RedactionTest(StoreTest):
         self.assert_response(responses[-1], 400, "filter-and-delete")
 
 
-class AgeRulesTest(StoreTest):
-    def overrides(self, name: str, *rules: object, **limits: object) -> dict[str, str]:
-        path = self.write(name + ".json", {"overrides": {"fake": {"ingest_rules": rules, **limits}}})
-        return {"limits.per_tenant_override_config": path, "limits.per_tenant_override_period": "100ms"}
-
+class AgeRulesTest(RewriteTest):
     def push_lines(self, node: Node) -> None:
         old = [(self.past - 4 * DAY, SHOP, line) for line in ("level=debug old", f"user={SECRET}", "user=bob")]
         node.push([*old, (self.past, SHOP, "level=debug user=new")]).checked("push")
@@ -170,3 +228,9 @@ class AgeRulesTest(StoreTest):
             self.assertIn("after must be a positive duration", check(DROP_DEBUG | {"after": age}))
         for selector, text in ('{detected_level="error"}', "`action: drop` and `after`"), ('{a="b", a="c"}', "never matches"):
             self.assertIn(text, check(retention_stream=[{"selector": selector, "period": "365d"}]))
+        self.assertIn('write `| detected_level!="error"` after', check(DROP_DEBUG | {"selector": '{app="a", detected_level!="error"}'}))
+        self.assertIn("`after` is a key of an ingest rule", check(after="3d"))
+        warnings = check(DROP_DEBUG | {"selector": '{app="a", level!="error"}'}, deletion_mode="disabled",
+                         retention_stream=[{"selector": f'{{app="{app}"}}', "period": "0s"} for app in "ab"])
+        for text in "without the label level", "deletion_mode is disabled", "retention period is 0":
+            self.assertEqual(warnings.count(text), 1, warnings)

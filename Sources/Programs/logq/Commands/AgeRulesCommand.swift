@@ -31,7 +31,11 @@ enum EffectText {
         if count("maskedLines") > 0 { totals.append("\(plural(count("maskedLines"), "line")) to mask") }
         if count("savedBytes") > 0 { totals.append("\(count("savedBytes")) bytes saved before compression") }
         if totals.isEmpty { totals = ["no lines to change"] }
-        if effect["complete"]?.text != "true" { totals.append("counting only the newest lines") }
+        if effect["hidden"] != nil {
+            totals.append("or more, because a pending request hides lines")
+        } else if effect["complete"]?.text != "true" {
+            totals.append("counting only the newest lines")
+        }
         let examples = (effect["examples"]?.array ?? []).map { example in
             let time = RFC3339.text(Int64(example["timestamp"]?.string ?? "") ?? 0)
             let line = GoQuote.quoted(example["line"]?.string ?? "")

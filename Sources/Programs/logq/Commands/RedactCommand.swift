@@ -57,7 +57,8 @@ struct RedactCommand: ParsableCommand {
         guard let id = try post(Self.path)["request_id"]?.string else {
             throw CommandFailure(sentence: "the response has no request ID: see `logq delete list`")
         }
-        server.warn([summary[0]])
+        let unchanged = text.isEmpty ? "recorded series and alert history" : "recorded series"
+        server.warn([summary[0], "\(unchanged) are not masked: delete those that have the text"])
         OutputBuffer.print(id + "\n")
     }
 

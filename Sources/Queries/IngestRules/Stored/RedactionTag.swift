@@ -1,13 +1,12 @@
 import LineRules
+import LogEngine
 import LogModel
 
 /// The metadata that keeps the identity of an entry that was masked after it was stored: a keyed hash
 /// of the original. Entries that masking makes equal differ in it, and duplicates share it.
 public struct RedactionTag: Sendable {
-    public static let name = "redaction_id"
+    public static let name = IdentityMetadata.name
     private static let hashBytes = 6
-    /// The server's own metadata, which no mask changes.
-    private static let protectedNames = [name, Sampler.rateName, "detected_level"]
 
     private let key: [UInt8]
 
@@ -15,7 +14,9 @@ public struct RedactionTag: Sendable {
 
     /// Returns the hash that an entry has, and then the marks of the rules that must not run again.
     public static func parts(ofRow row: Int, in columns: EntryColumns) -> [String] {
-        columns.metadata(ofRow: row)[name]?.split(separator: ".").map(String.init) ?? []
+        let parts = columns.metadata(ofRow: row)[name]?.split(separator: ".").map(String.init) ?? []
+        guard let hash = parts.first?.utf8, hash.count == 2 * hashBytes else { return [] }
+        return hash.allSatisfy { Hex.value($0) != nil } ? parts : []
     }
 
     /// Returns the hash that an entry gets when it is first masked, whether or not it was sampled.
@@ -30,66 +31,46 @@ public struct RedactionTag: Sendable {
         return Hex.text(Array(CryptoHash.hmacSHA256(bytes, key: key).prefix(Self.hashBytes)))
     }
 
-    /// Masks lines and metadata, and returns the rows that changed. A second call changes nothing.
+    /// Masks lines and metadata, and returns which rows changed. A second call changes nothing.
     ///
-    /// - Parameter mark: added to the tag of an entry whose masked text matches again.
-    func mask(_ entries: inout PushedEntries, rows: [Bool], with redactor: Redactor, mark: String)
-        throws(BudgetError) -> [Int]
-    {
+    /// Every rule sees the entries as they are now, so none hides a match from another.
+    func mask(_ entries: inout PushedEntries, with maskings: [Masking]) throws -> [Bool] {
         let source = entries.columns
-        let (masked, isChanged) = try Self.redact(source, rows: rows, redactor)
-        guard isChanged.contains(true) else { return [] }
-        let matchesAgain = try Self.redact(masked, rows: isChanged, redactor).isChanged
+        var steps: [(mark: String, outcome: Masking.Outcome, matchesAgain: [Bool])] = []
+        for masking in maskings {
+            let outcome = try masking.apply(to: source)
+            guard outcome.isChanged.contains(true) else { continue }
+            let again = try masking.limited(to: outcome.isChanged).apply(to: outcome.columns)
+            steps.append((masking.mark, outcome, again.isChanged))
+        }
+        let isChanged = source.timestamps.indices.map { row in steps.contains { $0.outcome.isChanged[row] } }
+        if steps.isEmpty { return isChanged }
         var columns = EntryColumns()
-        var changed: [Int] = []
         for stream in entries.streams {
             for row in stream.rows where isChanged[row] {
                 var parts = Self.parts(ofRow: row, in: source)
-                if parts.contains(mark) { continue }
                 if parts.isEmpty { parts = [hash(ofRow: row, in: source, labels: stream.labels)] }
-                if matchesAgain[row] { parts.append(mark) }
-                var metadata = Self.metadata(ofRow: row, in: masked, protecting: source)
+                parts += steps.filter { $0.matchesAgain[row] }.map(\.mark)
+                let outcomes = steps.map(\.outcome).filter { $0.isChanged[row] }
+                let line = Masking.line(ofRow: row, in: source, after: outcomes)
+                var metadata = Masking.metadata(ofRow: row, in: source, after: outcomes)
                 metadata[Self.name] = parts.joined(separator: ".")
-                let totalBytes = columns.byteCount + source.byteCount + masked.byteCount
-                guard totalBytes < Int(Int32.max) else { throw .columnOverflow }
+                let totalBytes = columns.byteCount + source.byteCount + line.count + metadata.encoded.count
+                guard totalBytes < Int(Int32.max) else { throw BudgetError.columnOverflow }
                 if columns.count < row { columns.append(source, rows: columns.count..<row) }
-                masked.withLine(ofRow: row) { line in
+                line.withUnsafeBytes { line in
                     metadata.encoded.withUnsafeBytes {
                         columns.append(time: source.timestamps[row], line: line, metadata: $0)
                     }
                 }
-                changed.append(row)
             }
         }
         if columns.count < source.count { columns.append(source, rows: columns.count..<source.count) }
         entries = PushedEntries(streams: entries.streams, columns: columns)
-        return changed
-    }
-
-    private static func redact(_ source: EntryColumns, rows: [Bool], _ redactor: Redactor)
-        throws(BudgetError) -> (columns: EntryColumns, isChanged: [Bool])
-    {
-        let unlabelled = PushedEntries.Stream(labels: Labels(), rows: 0..<source.count)
-        var entries = PushedEntries(streams: [unlabelled], columns: source)
-        let counts = try redactor.apply(to: &entries, in: EntrySelection(rows: rows))
-        let result = entries.columns
-        let isChanged = rows.indices.map { row in
-            guard counts.lines > 0, rows[row] else { return false }
-            if result.lines[result.lineRange(row)] != source.lines[source.lineRange(row)] { return true }
-            let before = source.metadata[source.metadataRange(row)]
-            if result.metadata[result.metadataRange(row)] == before { return false }
-            return metadata(ofRow: row, in: result, protecting: source).encoded[...] != before
+        // The replacement of a JSON number repeats its other digits, which another rule may match.
+        for masking in maskings where maskings.count > 1 {
+            _ = try mask(&entries, with: [masking.limited(to: isChanged)])
         }
-        return (result, isChanged)
-    }
-
-    private static func metadata(ofRow row: Int, in masked: EntryColumns, protecting source: EntryColumns)
-        -> Labels
-    {
-        let original = source.metadata(ofRow: row)
-        var metadata = masked.metadata(ofRow: row)
-        if metadata == original { return metadata }
-        for name in protectedNames { metadata[name] = original[name] }
-        return metadata
+        return isChanged
     }
 }

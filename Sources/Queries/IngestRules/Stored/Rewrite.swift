@@ -24,14 +24,14 @@ public struct Rewrite: Sendable {
     /// The entries of streams with this text in a label are removed.
     public var forbiddenInLabels: [UInt8]?
 
-    /// - Parameter conditions: one of these stages passes every entry that changes; none if unknown.
-    public init(_ rules: [IngestRule], in time: TimeRange = .all, conditions: [Stage] = [])
+    /// - Parameter conditions: one of these pipelines passes every entry that changes; none if unknown.
+    public init(_ rules: [IngestRule], in time: TimeRange = .all, conditions: [[Stage]] = [])
         throws(QueryError)
     {
         var filters: [Tombstone] = []
         for rule in rules {
             let query = rule.selector?.query ?? LogQuery(matchers: [])
-            for first in conditions.isEmpty ? [[]] : conditions.map({ [$0] }) {
+            for first in conditions.isEmpty ? [[]] : conditions {
                 let narrowed = LogQuery(matchers: query.matchers, stages: first + query.stages)
                 filters.append(try Tombstone(narrowed, time: time))
             }
@@ -57,30 +57,44 @@ public struct Rewrite: Sendable {
 
     /// Applies the rules in the order of ``IngestRuleSet``.
     ///
-    /// - Parameter pending: the delete requests that are not processed.
-    /// - Throws: ``Conflict`` if a mask would change which entries those cover.
+    /// - Parameters:
+    ///   - others: requests whose masks apply together with its own.
+    ///   - pending: the delete requests that are not processed.
+    ///   - waiting: the redaction requests that apply later.
+    /// - Throws: ``Conflict`` if a mask would change what a pending or waiting request does.
     @discardableResult
-    public func apply(to entries: inout PushedEntries, tag: RedactionTag, pending: [Tombstone] = [])
-        throws -> Changes
-    {
+    public func apply(
+        to entries: inout PushedEntries, tag: RedactionTag, with others: [Rewrite] = [],
+        pending: [Tombstone] = [], waiting: [Rewrite] = []
+    ) throws -> Changes {
         var changes = Changes()
         let original = entries
         try Regex2.allowingSlowMatches {
-            for rule in rules {
-                guard case .redact(let redactor) = rule.action else { continue }
-                let rows = try select(original, for: rule)
-                let mark = String(rule.fingerprint.prefix(Self.markLength))
-                changes.masked.formUnion(try tag.mask(&entries, rows: rows, with: redactor, mark: mark))
+            for own in try maskings(of: original) {
+                let maskings = try [own] + others.flatMap { try $0.maskings(of: original) }
+                let before = entries
+                let isChanged = try tag.mask(&entries, with: maskings)
+                changes.masked.formUnion(isChanged.indices.filter { isChanged[$0] })
+                for request in waiting where isChanged.contains(true) {
+                    var together = before
+                    var afterwards = entries
+                    let all = try maskings + request.maskings(of: before)
+                    let later = try request.maskings(of: afterwards)
+                    _ = try tag.mask(&together, with: all.map { $0.limited(to: isChanged) })
+                    _ = try tag.mask(&afterwards, with: later.map { $0.limited(to: isChanged) })
+                    if together != afterwards { throw Conflict() }
+                }
             }
         }
         if !changes.masked.isEmpty, try entries.rows(of: pending) != original.rows(of: pending) {
             throw Conflict()
         }
         var thinning = Thinning(isRepeatable: true)
-        if let text = forbiddenInLabels {
+        for rewrite in [self] + others {
+            guard let text = rewrite.forbiddenInLabels else { continue }
             let streams = entries.streams.map { $0.labels.hasValue(containing: text) }
-            let selection = EntrySelection(streams: streams, rows: try select(original, for: rules[0]))
-            _ = thinning.decide(selection, of: entries, sampler: nil)
+            let rows = try rewrite.select(original, for: rewrite.rules[0])
+            _ = thinning.decide(EntrySelection(streams: streams, rows: rows), of: entries, sampler: nil)
         }
         for rule in rules where rule.action.kind != .redact {
             let selection = EntrySelection(rows: try select(entries, for: rule))
@@ -95,7 +109,15 @@ public struct Rewrite: Sendable {
     }
 
     public struct Conflict: Error, CustomStringConvertible {
-        public let description = "masking waits for a delete request that selects the same text"
+        public let description = "masking waits for a pending request that selects the same text"
+    }
+
+    private func maskings(of entries: PushedEntries) throws -> [Masking] {
+        try rules.compactMap { rule in
+            guard case .redact(let redactor) = rule.action else { return nil }
+            let mark = String(rule.fingerprint.prefix(Self.markLength))
+            return Masking(redactor: redactor, mark: mark, rows: try select(entries, for: rule))
+        }
     }
 
     private func select(_ entries: PushedEntries, for rule: IngestRule) throws(QueryError) -> [Bool] {

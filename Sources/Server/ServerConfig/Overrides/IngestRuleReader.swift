@@ -94,6 +94,7 @@ public struct IngestRuleReader: ConfigNodeReader {
         guard let nanoseconds = DurationText.parse(age), nanoseconds > 0 else {
             throw section.error("after", "must be a positive duration such as 12h or 30d")
         }
+        if let mistake = selector?.metadataMistake { throw section.error("selector", mistake) }
         rule.age = nanoseconds
         rule.fingerprint = try fingerprint(try Section(node, path: path, surroundings))
         return rule

@@ -10,6 +10,8 @@ public struct Overrides: Sendable {
     var ignored = Set<String>()
     /// Sentences about entries of the file that have no effect, and are likely mistakes.
     var mistakes: [String] = []
+    /// The file has changed since, and cannot be loaded.
+    public internal(set) var isOutdated = false
 
     /// The file has no effect on the audit log, nor on how series are stored.
     private let audit: TenantLimits

@@ -79,8 +79,9 @@ struct OverridesFile: ConfigNodeReader {
         for tenant in overrides.tenants.keys.sorted() where !TenantHeader.isPlainID(tenant) {
             overrides.mistakes.append("\(name): the overrides of `\(tenant)` have no effect: expected one tenant ID, or `defaults` for all")
         }
-        let streams = ([overrides.others] + overrides.tenants.values).flatMap(\.retentionStreams)
-        overrides.mistakes += Set(streams.compactMap(\.mistake)).sorted().map { "\(name): \($0)" }
+        let all = [overrides.others] + overrides.tenants.values
+        let mistakes = all.flatMap(\.retentionStreams).compactMap(\.mistake) + all.flatMap(\.ruleMistakes)
+        overrides.mistakes += Set(mistakes).sorted().map { "\(name): \($0)" }
         if !config.authEnabled, overrides.tenants.keys.contains(where: { $0 != TenantHeader.withoutAuthentication }) {
             overrides.mistakes.append("without auth_enabled, only the overrides of the tenant `fake` apply to requests (\(name))")
         }
@@ -116,6 +117,9 @@ struct OverridesFile: ConfigNodeReader {
             case IngestRuleReader.key:
                 // A tenant's rules add to the default ones, so that they cannot switch a redaction off.
                 draft.ingestRules = try IngestRuleReader(name: name).rules(try list(value, key), before: draft.ingestRules)
+            case "after":
+                // Without it, the rule would remove new lines.
+                throw error(keyNode, "`after` is a key of an ingest rule: indent it like the rule's `action`")
             case "max_query_parallelism", "tsdb_max_query_parallelism":
                 // In Loki, 0 disables a tenant's queries. Other values count subqueries, which Sigyn does not have.
                 if value.string == "0" { draft.disablingKeys.insert(key) } else { draft.disablingKeys.remove(key) }

@@ -4,7 +4,7 @@ import LokiAPI
 
 extension RetentionStream {
     /// Names that the server stores as structured metadata.
-    private static let metadataNames: Set = [
+    static let metadataNames: Set = [
         "detected_level", "severity_text", "severity_number", "trace_id", "span_id", Sampler.rateName,
     ]
 
@@ -19,11 +19,18 @@ extension RetentionStream {
         if !InternalStream.selected(by: matchers).isEmpty {
             return "\(rule) never matches: series and alert history follow series.retention_period"
         }
+        return Self.contradictedName(in: matchers).map { name in
+            "\(rule) never matches: its conditions on \(name) exclude each other"
+        }
+    }
+
+    /// Returns a label whose matchers exclude each other.
+    static func contradictedName(in matchers: [Matcher]) -> String? {
         for required in matchers where required.operation == .equal {
             // An invalid pattern is an error of the file.
             let sameName = try? LabelMatching(matchers.filter { $0.name == required.name })
             if sameName?.matches(Labels([Label(required.name, required.value)])) == false {
-                return "\(rule) never matches: its conditions on \(required.name) exclude each other"
+                return required.name
             }
         }
         return nil

@@ -26,6 +26,12 @@ public final class TenantTable: Sendable {
         var reloads = 0
         var failures = 0
         var listener: (@Sendable (Overrides) -> Void)?
+
+        var announced: Overrides {
+            var announced = overrides
+            announced.isOutdated = !isCurrent
+            return announced
+        }
     }
 
     private let config: Config
@@ -62,7 +68,7 @@ public final class TenantTable: Sendable {
     public func follow(_ listener: @escaping @Sendable (Overrides) -> Void) {
         state.withLock { state in
             state.listener = listener
-            listener(state.overrides)
+            listener(state.announced)
         }
     }
 
@@ -105,6 +111,7 @@ public final class TenantTable: Sendable {
                 state.seen = now
                 state.isCurrent = false
                 state.failures += 1
+                state.listener?(state.announced)
             }
             log.error("cannot reload overrides, keeping the previous ones", metadata: ["error": "\(error)"])
         }

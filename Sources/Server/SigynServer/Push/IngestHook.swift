@@ -12,6 +12,10 @@ struct IngestHook: Sendable {
 
         /// Ascending.
         var droppedRows: [Int] { outcome.droppedRows }
+
+        func received(_ original: PushedEntries, limits: TenantLimits) -> ReceivedPush? {
+            ReceivedPush(original, rules: limits.ingestRules, outcome: outcome, validator: limits.validator)
+        }
     }
 
     private let metrics: TenantMetrics

@@ -1,5 +1,6 @@
 import HTTPServer
 import HTTPTypes
+import IngestRules
 import LogCatalog
 import LogModel
 import LogStorage
@@ -54,6 +55,8 @@ final class PushIntake: Sendable {
         let tenantLimits: TenantLimits
         /// Whether this is the part of the push with internal streams.
         var isInternal = false
+        /// Set if it is needed to recognize the retry of a masked entry.
+        var received: ReceivedPush?
 
         var limits: Config.Limits { tenantLimits.limits }
     }
@@ -116,8 +119,10 @@ final class PushIntake: Sendable {
             push = try decode(body, format, attempt)
             // Redaction gives equal entries one timestamp, which would lose their order.
             if hook.redacts(attempt.tenantLimits) { attempt.tenantLimits.validator.separateDuplicates(in: &push) }
+            let original = hook.redacts(attempt.tenantLimits) && deletes.hasRedactions(tenant) ? push.entries : nil
             // The ingest rules come first: validation quotes labels, truncates values and derives fields from them.
             receipt = try hook.apply(to: &push.entries, tenant: tenant, limits: attempt.tenantLimits)
+            attempt.received = original.flatMap { receipt.received($0, limits: attempt.tenantLimits) }
             push.items?.removeRows(receipt.droppedRows)
         } catch {
             record(RejectionReason(status: error.status), entries: push.entryCount, error.message, attempt)
@@ -231,7 +236,7 @@ final class PushIntake: Sendable {
             }
             metrics.refusedEntries(refused, reason: "stream_limited")
             let start = clock.monotonic()
-            try await deletes.append(push.entries, tenant: attempt.tenant)
+            try await deletes.append(push.entries, received: attempt.received, tenant: attempt.tenant)
             recordWait(of: push.entries, since: start, attempt)
             return refusal
         }

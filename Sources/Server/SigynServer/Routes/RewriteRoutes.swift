@@ -8,6 +8,8 @@ import LokiAPI
 import Rules
 import ServerConfig
 import ServerSupport
+import SharedCatalog
+import StoreAdmin
 import TenantData
 import WorkScheduling
 
@@ -24,6 +26,10 @@ enum RewriteRoutes {
     private static func create(_ call: Call) async throws -> Reply {
         let (services, tenant) = try DeleteRoutes.enabled(call)
         let redaction = try await redaction(call)
+        let earlier = await Blocking.run { services.cluster?.session.catalog?.state.nodesWithoutRedactions.first }
+        if let node = earlier.get() {
+            throw APIError(409, "cannot redact while node \(node) runs an earlier release: upgrade it first\n")
+        }
         let policy = call.scope.streams(of: tenant)
         let id = try await services.deletes.create(redaction, tenant: tenant, within: policy)
         call.trace.update { $0.object = id }
@@ -36,7 +42,8 @@ enum RewriteRoutes {
         let redaction = try await redaction(call)
         let demand = RowDemand(redaction.matchers, in: redaction.rewrite.time, .lines)
         var object = JSONObject()
-        object.describe(try await effect(of: redaction.rewrite, demand, call, shares: 1))
+        let hasHidden = try call.ready().deletes.hidesUnmaskedEntries(of: call.tenant(), in: redaction.rewrite.time)
+        object.describe(try await effect(of: redaction.rewrite, demand, call, shares: 1), hasHidden: hasHidden)
         return .json(object.closed)
     }
 
@@ -98,11 +105,12 @@ enum RewriteRoutes {
 }
 
 extension JSONObject {
-    fileprivate mutating func describe(_ effect: RewriteEffect) {
+    fileprivate mutating func describe(_ effect: RewriteEffect, hasHidden: Bool = false) {
         int("removedLines", effect.removedLines)
         int("maskedLines", effect.maskedLines)
         int("savedBytes", effect.savedBytes)
-        bool("complete", effect.isComplete)
+        bool("complete", effect.isComplete && !hasHidden)
+        if hasHidden { bool("hidden", true) }
         objects("examples", effect.examples) { example, object in
             object.time("timestamp", example.time)
             object.string("change", example.isRemoved ? "removed" : "masked")

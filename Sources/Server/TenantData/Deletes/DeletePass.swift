@@ -58,7 +58,9 @@ struct DeletePass: Sendable {
     }
 
     func logging(_ tenant: String?, _ body: () throws -> Void) {
-        do { try body() } catch {
+        do { try body() } catch let conflict as Rewrite.Conflict {
+            log.info("\(conflict)", metadata: ["tenant": "\(tenant ?? "")"])
+        } catch {
             var metadata: Logger.Metadata = ["error": "\(error)"]
             metadata["tenant"] = tenant.map { "\($0)" }
             log.error("\(failureMessage)", metadata: metadata)

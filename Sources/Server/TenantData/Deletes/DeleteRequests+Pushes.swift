@@ -1,3 +1,4 @@
+import IngestRules
 import LogEngine
 import LogModel
 import LogStorage
@@ -8,16 +9,18 @@ extension DeleteRequests {
     /// Stores a push without the entries that a due request covers.
     ///
     /// - Parameter isRecord: the server has made the entries, so they may use the disk's reserve.
-    public func append(_ entries: PushedEntries, tenant: String, isRecord: Bool = false) async throws(StorageError) {
+    public func append(
+        _ entries: PushedEntries, received: ReceivedPush? = nil, tenant: String, isRecord: Bool = false
+    ) async throws(StorageError) {
         let ticket = pushes.begin()
         defer { pushes.end(ticket) }
         var entries = isRecord ? try coveringEnds(entries, tenant: tenant) : entries
-        entries = try await afterRedactions(entries, tenant: tenant) ?? entries
+        entries = try await afterRedactions(entries, received: received, tenant: tenant) ?? entries
         var kept = try withoutErased(entries, tenant: tenant)
         // Another node may have cancelled or processed the request.
         if kept != nil && store.cluster.node > 0 {
             try await Blocking.waitForCatalog { [store] () throws(StorageError) in try store.cluster.readCatalog() }.get()
-            entries = try await afterRedactions(entries, tenant: tenant) ?? entries
+            entries = try await afterRedactions(entries, received: received, tenant: tenant) ?? entries
             kept = try withoutErased(entries, tenant: tenant)
         }
         kept = try await afterAgeRules(kept ?? entries, tenant: tenant) ?? kept

@@ -134,7 +134,11 @@ public final class DeleteRequests: Sendable {
 
     func all(_ tenant: String) -> [Known] { known.withLock { $0[tenant] ?? [] } }
 
-    func pendingDeletes(_ tenant: String) -> [Tombstone] { all(tenant).compactMap(\.tombstone) }
+    func pending(_ tenant: String) -> PendingRequests {
+        let all = all(tenant)
+        return PendingRequests(
+            deletes: all.compactMap(\.tombstone), redactions: all.compactMap { $0.redaction?.pending?.rewrite })
+    }
 
     /// The valid delete requests, also the processed ones.
     func deleteRecords(_ tenant: String) -> [DeleteRecord] {

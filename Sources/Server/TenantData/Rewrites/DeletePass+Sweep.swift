@@ -58,7 +58,7 @@ extension DeletePass {
             let rewriting = try store.erasure.rewriting(segment: segment.id, tenant: segment.tenant)
         else { return false }
         let rewrites = needing.compactMap(\.rewrite)
-        let pending = { requests.pendingDeletes(segment.tenant) }
+        let pending = { requests.pending(segment.tenant) }
         let outcome =
             rewrites.isEmpty
             ? try rewriting.erase(needing.compactMap(\.tombstone), isStopping: isStopping)

@@ -8,35 +8,34 @@ import ServerSupport
 /// Treats a late entry as its stored copy was treated, so that a retry or an import neither brings text
 /// back nor doubles a line. Each method returns nil if the entries stay as they are.
 extension DeleteRequests {
-    func afterRedactions(_ entries: PushedEntries, tenant: String) async throws(StorageError)
-        -> PushedEntries?
+    func afterRedactions(_ entries: PushedEntries, received: ReceivedPush?, tenant: String)
+        async throws(StorageError) -> PushedEntries?
     {
         let redactions = begunRedactions(tenant).filter {
             entries.columns.timestamps.contains(where: $0.time.contains)
         }
         if redactions.isEmpty { return nil }
         let result = await Blocking.runUnderBudget { [self] () throws -> PushedEntries? in
-            try applying(redactions: redactions, to: entries, tenant: tenant)
+            try applying(redactions: redactions, to: entries, received: received, tenant: tenant)
         }
         do { return try result.get() } catch { throw Self.failure(error) }
     }
 
     /// Blocks.
-    func applying(redactions: [StoredRedaction], to entries: PushedEntries, tenant: String) throws
-        -> PushedEntries?
-    {
-        let retries = Set(try redactions.flatMap { try maskedRows(of: entries, by: $0, tenant) })
+    func applying(
+        redactions: [StoredRedaction], to entries: PushedEntries, received: ReceivedPush? = nil, tenant: String
+    ) throws -> PushedEntries? {
+        let retries = Set(try redactions.flatMap { try maskedRows(of: entries, received, by: $0, tenant) })
         let others = retries.isEmpty ? nil : entries.removing(retries)
         let rewrites = try redactions.compactMap { try $0.rewrite(ofLate: others ?? entries) }
-        return try applying(rewrites, to: others ?? entries, tenant: tenant) ?? others
+        return try applying(rewrites, to: others ?? entries, tenant: tenant, isLastChance: true) ?? others
     }
 
     /// Returns the rows that are stored in masked form. Their tags tell, so the secret is not needed.
-    private func maskedRows(of entries: PushedEntries, by redaction: StoredRedaction, _ tenant: String)
-        throws -> [UInt32]
-    {
-        let columns = entries.columns
-        let times = Set(columns.timestamps.filter(redaction.time.contains)).sorted()
+    private func maskedRows(
+        of entries: PushedEntries, _ received: ReceivedPush?, by redaction: StoredRedaction, _ tenant: String
+    ) throws -> [UInt32] {
+        let times = Set(entries.columns.timestamps.filter(redaction.time.contains)).sorted()
         let snapshot = store.snapshot(tenant: tenant)
         var stored: [Timestamp: Set<String>] = [:]
         for ofDay in Dictionary(grouping: times, by: UTCDay.number).values {
@@ -49,10 +48,20 @@ extension DeleteRequests {
                 return true
             }
         }
-        return entries.streams.flatMap { stream in
+        if stored.isEmpty { return [] }
+        let tag = redaction.tag
+        let changedSince = try received?.hashesOfRetries(tag) { Self.rows(of: $0, among: stored, tag) }
+        for (time, hash) in changedSince ?? [] { stored[time, default: []].insert(hash) }
+        return Self.rows(of: entries, among: stored, tag)
+    }
+
+    private static func rows(of entries: PushedEntries, among stored: [Timestamp: Set<String>], _ tag: RedactionTag)
+        -> [UInt32]
+    {
+        entries.streams.flatMap { stream in
             stream.rows.filter { row in
-                guard let hashes = stored[columns.timestamps[row]] else { return false }
-                return hashes.contains(redaction.tag.hash(ofRow: row, in: columns, labels: stream.labels))
+                guard let hashes = stored[entries.columns.timestamps[row]] else { return false }
+                return hashes.contains(tag.hash(ofRow: row, in: entries.columns, labels: stream.labels))
             }.map { UInt32($0) }
         }
     }
@@ -68,14 +77,18 @@ extension DeleteRequests {
         }.get()
     }
 
-    func applying(_ rewrites: [KeyedRewrite], to entries: PushedEntries, tenant: String)
+    /// - Parameter isLastChance: their requests are processed, so they cannot wait for other redactions.
+    func applying(_ rewrites: [KeyedRewrite], to entries: PushedEntries, tenant: String, isLastChance: Bool = false)
         throws(StorageError) -> PushedEntries?
     {
         var result: PushedEntries?
-        for step in rewrites where entries.columns.timestamps.contains(where: step.rewrite.time.contains) {
+        let concerned = rewrites.filter { entries.columns.timestamps.contains(where: $0.rewrite.time.contains) }
+        for step in KeyedRewrite.steps(concerned) {
             var edited = result ?? entries
+            var pending = pending(tenant)
+            if isLastChance { pending.redactions = [] }
             do {
-                try step.rewrite.apply(to: &edited, tag: step.tag, pending: pendingDeletes(tenant))
+                try step.apply(to: &edited, pending: pending)
             } catch is Rewrite.Conflict {
                 // They are stored as they came, and masked with their segment.
                 continue

@@ -1,5 +1,6 @@
 import IngestRules
 import LogCatalog
+import LogEngine
 import LogModel
 import LogQL
 import LogStorage
@@ -11,6 +12,13 @@ extension DeleteRequests {
     static let historySuffix = "-history"
     /// An alert that quotes the text may resolve this long after the cancel period.
     private static let historyMargin = 30 * UTCDay.nanoseconds
+
+    public func hasRedactions(_ tenant: String) -> Bool { all(tenant).contains { $0.redaction != nil } }
+
+    /// Returns whether a pending redaction request hides entries of that time.
+    public func hidesUnmaskedEntries(of tenant: String, in time: TimeRange) -> Bool {
+        all(tenant).contains { $0.redaction?.pending?.hiding?.time.intersection(time).isEmpty == false }
+    }
 
     /// Returns the ID of the new request, whose record is durable.
     public func create(_ redaction: Redaction, tenant: String, within policy: StreamPolicy)

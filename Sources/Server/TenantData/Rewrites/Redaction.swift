@@ -47,8 +47,8 @@ public struct Redaction: Sendable {
         }
         let text = settings["text"]
         let isHistory = !InternalStream.selected(by: query.matchers).isEmpty
-        let conditions = isHistory ? [] : try Self.conditions(for: text ?? "")
-        let search = try text.map { (text) throws(APIError) in try Self.search(Self.pattern(of: text)) }
+        let conditions = isHistory ? [] : try TextSearch.conditions(for: text ?? "")
+        let search = try text.map { (text) throws(APIError) in try TextSearch.search(TextSearch.pattern(of: text)) }
         do throws(QueryError) {
             rewrite = try Rewrite([rule], in: time, conditions: conditions)
             hiding = try search.map { (search) throws(QueryError) in
@@ -74,32 +74,13 @@ public struct Redaction: Sendable {
             if settings["replacement", default: Mask.defaultText].contains(text) {
                 throw APIError(400, "invalid replacement: it contains the text\n")
             }
-            values["expression"] = [pattern(of: text)]
+            values["expression"] = [TextSearch.pattern(of: text)]
         }
         do throws(ConfigError) {
             var rule = try IngestRuleReader.preview(values.map { ($0.key, $0.value) })
             rule.fingerprint = settings["id"] ?? "preview"
             return rule
         } catch { throw APIError(400, error.problem + "\n") }
-    }
-
-    private static func pattern(of text: String) -> String {
-        text.unicodeScalars.map { scalar in
-            let isPunctuation = ("!"..."~").contains(scalar) && !Bytes.isNameByte(UInt8(scalar.value))
-            return isPunctuation ? "\\\(scalar)" : "\(scalar)"
-        }.joined()
-    }
-
-    private static func search(_ pattern: String) throws(APIError) -> [Stage] {
-        try QueryService.logQuery(#"{a="b"} | search "# + GoQuote.quoted(pattern)).stages
-    }
-
-    /// Indexes are searched for the longest part of the text that JSON and URLs do not escape.
-    private static func conditions(for text: String) throws(APIError) -> [Stage] {
-        let parts = Array(text.utf8).split { !Bytes.isNameByte($0) && $0 != UInt8(ascii: "-") }
-        guard let part = parts.max(by: { $0.count < $1.count }) else { return [] }
-        let inLine = LineFilter(operation: .contains, alternatives: [.text(Array(part))])
-        return try [.lineFilter(inLine)] + search(String(decoding: part, as: UTF8.self))
     }
 
     private var keepsLabels: Bool { redactor.isLineOnly || settings["keep_labels"] == "true" }

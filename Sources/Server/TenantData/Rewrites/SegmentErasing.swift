@@ -21,8 +21,8 @@ extension SegmentRewriting {
         }
     }
 
-    /// - Parameter pending: returns the tenant's delete requests that are not processed.
-    func apply(_ rewrites: [KeyedRewrite], pending: () -> [Tombstone], isStopping: () -> Bool) throws
+    /// - Parameter pending: returns the tenant's requests that are not processed.
+    func apply(_ rewrites: [KeyedRewrite], pending: () -> PendingRequests, isStopping: () -> Bool) throws
         -> Outcome?
     {
         let filters = rewrites.flatMap(\.rewrite.filters)
@@ -33,10 +33,8 @@ extension SegmentRewriting {
         return try run(on: filters, extraBytes: Self.editingBytes, isStopping: isStopping) {
             try edit { entries in
                 if isStopping() { throw BudgetError.cancelled }
-                for step in rewrites {
-                    _ = try Budget.forOneBlock {
-                        try step.rewrite.apply(to: &entries, tag: step.tag, pending: pending())
-                    }
+                for step in KeyedRewrite.steps(rewrites) {
+                    try Budget.forOneBlock { try step.apply(to: &entries, pending: pending()) }
                 }
             }
         }
@@ -72,10 +70,4 @@ extension SegmentRewriting {
         } catch let error as StorageError where error.kind == .corrupt { return nil }
         return found
     }
-}
-
-/// A rewrite with the key of its tenant's tags.
-struct KeyedRewrite: Sendable {
-    var rewrite: Rewrite
-    let tag: RedactionTag
 }

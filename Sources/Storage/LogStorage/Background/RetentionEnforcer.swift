@@ -24,6 +24,14 @@ public struct RetentionEnforcer: Sendable {
         }
     }
 
+    /// Takes the waiting age rules out of this node's policy, so that no node applies them. Their grace
+    /// period begins again with the next ``setPolicy(_:)``.
+    public func suspendWaitingAgeRules() {
+        let (policy, view) = state.withLock { ($0.retention.policy, $0.retention.promised(clock: clock)) }
+        guard let policy else { return }
+        do { setPolicy(try policy.withoutAgeRules(waitingIn: view)) } catch { setPolicy(RetentionPolicy()) }
+    }
+
     /// Set while pushes are rejected because the lines that are kept forever exceed the size limit.
     public var sizeLimitExcess: SizeLimitExcess? { state.withLock { $0.sizeLimitExcess } }
 

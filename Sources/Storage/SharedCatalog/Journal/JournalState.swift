@@ -18,6 +18,9 @@ public struct JournalState: Equatable, Sendable {
         /// Precedes the level at the end of `about`, the only free text that older releases preserve in their checkpoints.
         static let formatMarker = " format="
 
+        /// Part of `about` in the releases that know redaction requests.
+        public static let rewritesMarker = " rewrites=1"
+
         /// The newest format level that the node reads.
         var readableFormat: Int {
             guard let sign = about.lastIndex(of: "="), about[...sign].hasSuffix(Self.formatMarker) else { return 1 }

@@ -37,9 +37,11 @@ import Testing
         let table = try table("overrides: {a: {max_query_series: 1}}")
         try table.load()
         #expect(table.limits(of: "a").limits.maxQuerySeries == 1)
-        let heard = Mutex<[Int]>([])
+        let heard = Mutex<[Int?]>([])
         withExtendedLifetime(table) {
-            table.follow { overrides in heard.withLock { $0.append(overrides.limits(of: "a").limits.maxQuerySeries) } }
+            table.follow { overrides in
+                heard.withLock { $0.append(overrides.isOutdated ? nil : overrides.limits(of: "a").limits.maxQuerySeries) }
+            }
             table.poll()
             replace("overrides: {a: {max_query_series: 2}}")
             table.poll()
@@ -60,7 +62,7 @@ import Testing
             table.poll()
             #expect(table.limits(of: "a").limits.maxQuerySeries == 4)
             #expect(page(table).contains("sigyn_overrides_current 1\n"))
-            #expect(heard.withLock { $0 } == [1, 2, 4])
+            #expect(heard.withLock { $0 } == [1, 2, nil, nil, 4])
         }
     }
 

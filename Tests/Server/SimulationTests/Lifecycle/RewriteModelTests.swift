@@ -80,8 +80,8 @@ import Testing
             try await simulation.flush()
         }
 
-        func redact(_ expression: String) async throws {
-            let redaction = try Redaction(["selector": #"{s="a"}"#, "expression": expression], time: .all)
+        func redact(_ expression: String, filter: String = "") async throws {
+            let redaction = try Redaction(["selector": #"{s="a"}"# + filter, "expression": expression], time: .all)
             _ = try await pass.requests.create(redaction, tenant: "t", within: .all)
         }
 
@@ -93,7 +93,7 @@ import Testing
 
         /// Without the values of tags, whose key is random.
         func rows() throws -> [String] {
-            try simulation.rows().map { $0.replacing(/redaction_id=\S+/, with: "masked") }.sorted()
+            try simulation.rows().map { $0.replacing(/sigyn_redaction_id=\S+/, with: "masked") }.sorted()
         }
     }
 
@@ -156,6 +156,72 @@ import Testing
         #expect(try server.rows() == ["a 1 public"])
         server.work(days: 1)
         #expect(try server.rows() == [])
+    }
+
+    @Test func `downtime does not count towards the wait of a rule`() async throws {
+        let server = try Server()
+        try await server.push([Entry(time: 1, line: "debug")])
+        server.work(days: 4)
+        try server.start(rules: Self.rules)
+        server.simulation.turn(2 * Self.day)
+        try server.simulation.kill()
+        try server.start(rules: Self.rules)
+        server.work(days: 0)
+        #expect(try server.rows() == ["a 1 debug"])
+    }
+
+    @Test func `a suspended rule begins its wait again, and the active ones go on`() async throws {
+        let rules = Self.rules + "\n- {name: typo, action: drop, after: 3m, selector: '{s=\"a\"}'}"
+        let server = try Server(rules: Self.rules)
+        try await server.push([Entry(time: 1, line: "debug"), Entry(time: 1, line: "public")])
+        try server.start(rules: rules)
+        server.simulation.store.retention.suspendWaitingAgeRules()
+        for days: Int64 in [0, 2, 2] { server.work(days: days) }
+        try server.start(rules: rules)
+        server.work(days: 0)
+        #expect(try server.rows() == ["a 1 public"])
+        server.work(days: 1)
+        #expect(try server.rows() == [])
+    }
+
+    @Test(arguments: ["n=x", "n=x trace_id=", "trace_id=x"])
+    func `a second sample of masked lines has its rate`(prefix: String) async throws {
+        let server = try Server(
+            rules: """
+                - {name: half, action: sample, after: 1d, selector: '{s="a"}', rate: 0.5, by: trace_id}
+                - {name: mask, action: redact, after: 2d, expression: '=(x\\d*)'}
+                - {name: quarter, action: sample, after: 3d, selector: '{s="a"}', rate: 0.25, by: trace_id}
+                """)
+        try await server.push((1...1000).map { Entry(time: Int64($0), line: "\(prefix)\($0)") })
+        server.work(days: 4)
+        let rows = try server.rows()
+        #expect((210...290).contains(rows.count) && rows.allSatisfy { $0.contains("[REDACTED]") })
+    }
+
+    @Test(arguments: [0, 12 * hour])
+    func `a mask does not hide text from a later redaction`(delay: Int64) async throws {
+        let server = try Server()
+        let lines = ["ann pin=1", "ann:word", "ann-tail", "anna and bob", #"{"n":770880}"#, "pin=2"]
+        try await server.push(lines.map { Entry(time: 1, line: $0) })
+        try await server.redact("ann|77")
+        server.simulation.turn(delay)
+        try await server.redact(#"pin=(\d)"#, filter: #" |= "ann""#)
+        try await server.redact(#"ann:(\w+)"#)
+        try await server.redact("n-tail|bob|88")
+        server.simulation.turn(13 * hour)
+        for days: Int64 in [0, 0, 1, 1] { server.work(days: days) }
+        let masked = ["X pin=X", "X:X", "X", "Xa and X", #"{"n":"X0X0"}"#]
+        let expected = masked.map { "a 1 \($0.replacing("X", with: "[REDACTED]")) masked" } + ["a 1 pin=2"]
+        #expect(try server.rows() == expected.sorted() && server.simulation.processedRequests.count == 4)
+    }
+
+    @Test func `a rule does not hide text from a pending redaction`() async throws {
+        let server = try Server(rules: Self.rules)
+        try await server.push([Entry(time: 1, line: "user=1 pin=2")])
+        server.simulation.turn(9 * Self.day)
+        try await server.redact(#"pin=(\d)"#, filter: #" |= "user=1""#)
+        for days: Int64 in [0, 2, 1] { server.work(days: days) }
+        #expect(try server.rows() == ["a 1 user=[REDACTED] pin=[REDACTED] masked"])
     }
 
     @Test func `a mask does not take a line away from a later delete request`() async throws {

@@ -1,0 +1,110 @@
+import LineRules
+import LogModel
+
+/// One `redact` rule, and the rows that it selects.
+struct Masking {
+    /// What the rule alone makes of some entries.
+    struct Outcome {
+        let redactor: Redactor
+        let columns: EntryColumns
+        let isChanged: [Bool]
+    }
+
+    /// The server's own metadata, which no mask changes.
+    private static let protectedNames = [RedactionTag.name, Sampler.rateName]
+    private static let levelName = "detected_level"
+    /// Any other level is a copy of the user's text.
+    private static let protectedLevels: Set = [
+        "trace", "debug", "info", "warn", "error", "critical", "fatal", "unknown",
+    ]
+
+    let redactor: Redactor
+    /// Added to the tag of an entry whose masked text matches again, to exempt it from the rule.
+    let mark: String
+    let rows: [Bool]
+
+    func limited(to others: [Bool]) -> Masking {
+        Masking(redactor: redactor, mark: mark, rows: zip(rows, others).map { $0 && $1 })
+    }
+
+    func apply(to source: EntryColumns) throws(BudgetError) -> Outcome {
+        let unlabelled = PushedEntries.Stream(labels: Labels(), rows: 0..<source.count)
+        var entries = PushedEntries(streams: [unlabelled], columns: source)
+        let counts = try redactor.apply(to: &entries, in: EntrySelection(rows: rows))
+        let result = entries.columns
+        let isChanged = rows.indices.map { row in
+            guard counts.lines > 0, rows[row], Self.differs(row, in: result, from: source) else { return false }
+            return !RedactionTag.parts(ofRow: row, in: source).contains(mark)
+        }
+        return Outcome(redactor: redactor, columns: result, isChanged: isChanged)
+    }
+
+    private static func differs(_ row: Int, in result: EntryColumns, from source: EntryColumns) -> Bool {
+        if result.lines[result.lineRange(row)] != source.lines[source.lineRange(row)] { return true }
+        let before = source.metadata[source.metadataRange(row)]
+        if result.metadata[result.metadataRange(row)] == before { return false }
+        return metadata(ofRow: row, in: result, protecting: source).encoded[...] != before
+    }
+
+    private static func metadata(ofRow row: Int, in masked: EntryColumns, protecting source: EntryColumns)
+        -> Labels
+    {
+        let original = source.metadata(ofRow: row)
+        var metadata = masked.metadata(ofRow: row)
+        if metadata == original { return metadata }
+        for name in protectedNames { metadata[name] = original[name] }
+        if let level = original[levelName], protectedLevels.contains(level) { metadata[levelName] = level }
+        return metadata
+    }
+}
+
+/// Joins the outcomes of rules on one row: whatever one of them masks is masked.
+extension Masking {
+    private typealias Version = (redactor: Redactor, text: [UInt8])
+
+    static func line(ofRow row: Int, in source: EntryColumns, after outcomes: [Outcome]) -> [UInt8] {
+        let versions = outcomes.map { Version($0.redactor, Array($0.columns.lines[$0.columns.lineRange(row)])) }
+        return join(versions, of: Array(source.lines[source.lineRange(row)]))
+    }
+
+    static func metadata(ofRow row: Int, in source: EntryColumns, after outcomes: [Outcome]) -> Labels {
+        let sets = outcomes.map { metadata(ofRow: row, in: $0.columns, protecting: source) }
+        if sets.allSatisfy({ $0 == sets[0] }) { return sets[0] }
+        let original = source.metadata(ofRow: row)
+        var joined = original
+        for name in Set(([original] + sets).flatMap(\.pairs).map(\.name)) {
+            let values = sets.compactMap { $0[name] }
+            guard let value = original[name], values.count == sets.count else {
+                // A preset has renamed the pair.
+                joined[name] = original.has(name) ? nil : values.first
+                continue
+            }
+            if values.allSatisfy({ $0 == value }) { continue }
+            let versions = zip(outcomes, values).map { Version($0.redactor, Array($1.utf8)) }
+            joined[name] = String(decoding: join(versions, of: Array(value.utf8)), as: UTF8.self)
+        }
+        return joined
+    }
+
+    private static func join(_ versions: [Version], of original: [UInt8]) -> [UInt8] {
+        let changed = versions.filter { $0.text != original }
+        if changed.allSatisfy({ $0.text == changed[0].text }) { return changed.first?.text ?? original }
+        var edits: [MaskedText.Edit] = []
+        for (redactor, text) in changed {
+            var found: [Redactor.Found] = []
+            let own = original.withUnsafeBytes { redactor.edits(in: $0, found: &found) }
+            // The name or the line has given this metadata value away, so the place is unknown.
+            if MaskedText(text: original, edits: own).masked != text { return redactor.mask.text }
+            edits += own
+        }
+        var merged: [MaskedText.Edit] = []
+        for edit in edits.sorted(by: { $0.range.lowerBound < $1.range.lowerBound }) {
+            if let last = merged.last?.range, edit.range.lowerBound < last.upperBound {
+                merged[merged.count - 1].range = last.lowerBound..<max(last.upperBound, edit.range.upperBound)
+            } else {
+                merged.append(edit)
+            }
+        }
+        return MaskedText(text: original, edits: merged).masked
+    }
+}

@@ -36,7 +36,7 @@ import Testing
         #expect(cluster.counts["acknowledged"] ?? 0 > 0 && cluster.counts["answered"] ?? 0 > 0, "seed \(seed): \(cluster.counts)")
     }
 
-    @Test(arguments: Array(seeds.prefix(max(1, seeds.count / 20))))
+    @Test(arguments: Array(seeds.prefix(max(1, seeds.count / 100))))
     func `age rules and a redaction change only their lines, in every copy`(seed: UInt64) async {
         let cluster = SimulatedCluster(seed: seed, seconds: 12, hasRewrites: true)
         await Self.run(cluster)

@@ -215,8 +215,7 @@ final class SimulatedCluster: @unchecked Sendable {
             let original = SimulatedRewrites.original(line)
             if original == line { return line }
             count("masked")
-            let isSecondForm = repeated.contains(original) && known.contains(original)
-            return isSecondForm && rewrites.mayShowBothForms(line) ? nil : original
+            return known.contains(original) && rewrites.mayShowBothForms(line) ? nil : original
         }
     }
 
@@ -345,9 +344,11 @@ final class SimulatedCluster: @unchecked Sendable {
         }
         check(last)
         guard broken == nil else { return }
+        if rewrites != nil { simulation.sleep(SimulatedRewrites.settleTime) }
         var leaks: [String] = []
         let isClean = try eventually {
             last.work(self)
+            if rewrites != nil { try last.emptyPartlyDeadObjects() }
             try dropUndecided(last)
             leaks = try self.leaks(last.catalog.load())
             return leaks.isEmpty

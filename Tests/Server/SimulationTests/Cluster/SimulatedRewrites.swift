@@ -11,6 +11,8 @@ import SharedCatalog
 /// The age rules and the redaction request of a ``SimulatedCluster``, and what they may do to its lines.
 struct SimulatedRewrites {
     static let requestID = "redaction"
+    /// Longer than the ages, a flush interval and the pause after a failed rewrite.
+    static let settleTime: Int64 = 10 * .nanosecondsPerSecond
     /// Fixed, so that a seed stores the same bytes in each run.
     private static let key = "key"
     private static let overrides = """
@@ -45,7 +47,7 @@ struct SimulatedRewrites {
         return line.contains("debug") && !line.contains("young")
     }
 
-    /// The copies of a retried line are masked one segment after the other.
+    /// The copies that a retry or a failover has made are masked one segment after the other.
     func mayShowBothForms(_ line: String) -> Bool { !isSettled && line.contains("user=") }
 
     func forbids(_ line: String) -> Bool {

@@ -244,5 +244,13 @@ final class SimulatedServer: @unchecked Sendable {
         }
     }
 
+    /// Maintenance does this an hour after a merge, and age rules do not hasten it.
+    func emptyPartlyDeadObjects() throws {
+        try wire.simulation.within(group) {
+            let objects = Set(store.state.withLock { $0.segments.partlyDeadObjects })
+            while try store.merger.moveSome(of: objects) {}
+        }
+    }
+
     func takeOver(_ node: UInt64) { wire.simulation.within(group) { try? store.cluster.takeOver(node) } }
 }

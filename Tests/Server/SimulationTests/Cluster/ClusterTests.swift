@@ -44,7 +44,12 @@ import Testing
         #expect(cluster.counts["masked"] != nil, "seed \(seed): \(cluster.counts)")
     }
 
-    @Test(arguments: ClusterRule.allCases)
+    /// A rule for sleeping nodes can take a hundred seeds to show, and the others at most a few.
+    private static let disabledRules = ClusterRule.allCases.filter {
+        SeededRandom.isThorough || !$0.protectsSleepers
+    }
+
+    @Test(arguments: disabledRules)
     func `without any one of the rules answers are wrong`(rule: ClusterRule) async {
         for seed in 1...5000 as ClosedRange<UInt64> {
             let cluster = SimulatedCluster(seed: seed, seconds: 30, without: rule)

@@ -59,8 +59,8 @@ class ReferenceTests(ProcessTest):
         # The chart's values and the keys of its Secret share their sections' names with settings.
         chart = "".join(path.read_text() for path in ROOT.glob("config/helm/sigyn/templates/*"))
         known |= set(re.findall(r"(?:\.Values\.|\$|/)((?:auth|server|tls)\.\w+)", chart))
-        # The labels and annotations of rules share the prefix of metrics.
-        rules = "".join(path.read_text() for path in ROOT.glob("Sources/Queries/Rules/**/*.swift"))
+        # The labels and annotations of rules, and the tag of a masked line, share the prefix of metrics.
+        rules = "".join(path.read_text() for path in ROOT.glob("Sources/Queries/**/*.swift"))
         known |= set(re.findall(r'"(sigyn_\w+)"', rules))
         sections = "|".join(re.findall(r"(?m)^## ([a-z3]+)$", reference("configuration.md")))
         # The migration page names Loki's settings.

@@ -3,7 +3,9 @@ import LogModel
 import LogQL
 
 /// Filters, sorts and limits the groups of a `stats` query, and computes their measures.
-struct StatsRows {
+///
+/// As a struct, it would be copied for each group.
+final class StatsRows {
     private struct Rank: BitwiseCopyable {
         let number: Double?
         let isMissing: Bool
